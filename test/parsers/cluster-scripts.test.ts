@@ -138,6 +138,26 @@ it('a node in maintenance may stop while the others have a majority, and only th
   await must('docker', 'exec', THIRD, 'rabbitmq-upgrade', 'revive');
 });
 
+it('three nodes take a queue more while five are declared, two of which never came', async () => {
+  const queue = {
+    name: 'more',
+    vhost: '/',
+    durable: true,
+    auto_delete: false,
+    arguments: { 'x-queue-type': 'quorum' },
+  };
+  const steps = [
+    'saved=$(mktemp -d)',
+    'cp /etc/brokers/cluster /etc/rabbitmq/definitions.json "$saved"',
+    `trap 'cp "$saved/cluster" /etc/brokers; cp "$saved/definitions.json" /etc/rabbitmq' EXIT`,
+    `printf 'rabbit@${NAME}-%s\\n' 4 5 >>/etc/brokers/cluster`,
+    'echo "$0" >/etc/rabbitmq/definitions.json',
+    `${BIN}/rabbitmq-reload`,
+  ];
+  await must('docker', 'exec', FIRST, 'sh', '-euc', steps.join('\n'), JSON.stringify({ queues: [queue] }));
+  expect(await membersOf('more')).toEqual(NODES);
+});
+
 describe('nodes that leave a cluster', () => {
   it('are all asked before the first one goes', async () => {
     const access = {
