@@ -1,6 +1,6 @@
 import { defined } from '../model/options';
 import { Command } from '../model/service';
-import { IGroupControl } from '../rollout/control';
+import { IGroupControl, IHostControl } from '../rollout/control';
 import { ContainerService } from './container-service';
 
 /** Somewhat more than all limits of `rabbitmq-joined`, and of `rabbitmq-settle`. */
@@ -16,8 +16,7 @@ export interface DeclaredGroup {
 }
 
 /** A host and the containers of its services. */
-export interface ContainerHost {
-  readonly name: string;
+export interface ContainerHost extends IHostControl {
   readonly services: readonly ContainerService[];
 }
 

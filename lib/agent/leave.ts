@@ -15,6 +15,8 @@ export interface Member {
   readonly container: string;
   /** The engine that has the container. */
   readonly engine: Engine;
+  /** Whether its host takes no commands, e.g. a machine that never booted. @default false */
+  readonly isUnreachable?: boolean;
 }
 
 /** The group that hosts leave. */
@@ -66,8 +68,9 @@ export async function takeOut(
  * Notes that a member has to be restarted, which its leaving concerns. Nothing where that does not run: such a container is made anew.
  * @returns takes the note back
  */
-async function noteRestart({ host, service, container, engine }: Member): Promise<() => Promise<void>> {
-  if ((await engine.whyDown(container)) !== undefined) return () => Promise.resolve();
+async function noteRestart(member: Member): Promise<() => Promise<void>> {
+  if (!(await takesCommands(member))) return () => Promise.resolve();
+  const { host, service, container, engine } = member;
   const edit = async (script: string): Promise<void> => {
     const { code, stderr } = await engine.exec(container, ['sh', '-c', script]);
     if (code !== 0) throw new AgentError(`${host}: its restart cannot be noted: ${lastLine(stderr)}`);
@@ -79,7 +82,11 @@ async function noteRestart({ host, service, container, engine }: Member): Promis
 /** The first member that stays and runs; where none runs, the first one, which says why not. */
 async function speakerOf({ staying }: LeftGroup): Promise<Member | undefined> {
   for (const member of staying) {
-    if ((await member.engine.whyDown(member.container)) === undefined) return member;
+    if (await takesCommands(member)) return member;
   }
   return staying[0];
+}
+
+async function takesCommands({ isUnreachable = false, engine, container }: Member): Promise<boolean> {
+  return !isUnreachable && (await engine.whyDown(container)) === undefined;
 }

@@ -119,6 +119,8 @@ export interface IServiceControl {
 export interface IHostControl {
   readonly name: string;
   readonly services: readonly IServiceControl[];
+  /** Why the host takes no commands, with its name, e.g. since its machine does not boot. @default it takes them */
+  readonly unreachable?: string;
 }
 
 /** A group of hosts that is rolled out as one. */

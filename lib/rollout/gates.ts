@@ -23,6 +23,9 @@ export async function passGates(
 ): Promise<void> {
   const waits = announcer(run, host);
   if (stops.some(serves)) {
+    const absent = (run.absent ?? []).filter((other) => other !== host);
+    if (others.length === 0 && absent.length > 0)
+      throw new RollOutError(`${host}: not stopped, since it serves alone without ${absent.join(', ')}`);
     const open = await stillOpen(run, others, [host], ({ sentence }) => {
       waits(sentence);
     });

@@ -8,14 +8,19 @@ import { Run, Target, ask, hostsOf, labelled, sideBySide, targetsOf } from './ta
 /**
  * Brings all services of `group` to what is declared: what is missing at once, what runs host by host, each only while the
  * others serve. A run that ended half-way is gone on with by the next one.
- * @throws RollOutError with host, service and reason as soon as something fails. Hosts that come later are as they were. One that cannot
- * be made keeps no change from those that run
+ * @throws RollOutError with host, service and reason as soon as something fails. Hosts that come later are as they were. A host that is
+ * unreachable or cannot be made keeps no change from those that run
  */
 export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void> {
   const run = { group, io };
-  const all = await sideBySide(targetsOf(group), async (target): Promise<Found> => {
+  const unreachable = unreachableOf(group);
+  const reached = targetsOf(group).filter(({ host }) => !unreachable.has(host));
+  const all = await sideBySide(reached, async (target): Promise<Found> => {
     return { ...target, state: await ask(target, (service) => service.inspect()) };
   });
+  // An unreachable host may run on with the former secret.
+  if (unreachable.size > 0 && all.some(({ state }) => state.fullStop.length > 0))
+    throw new RollOutError([...unreachable.values()].join('\n'));
   const changed = all.filter(hasWork);
   // Before anything is done, so that a bad file costs nothing.
   const told = await sideBySide(changed, (target) => ask(target, (service) => service.check()));
@@ -23,7 +28,7 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
   const rolled = changed.filter(({ state }) => state.fullStop.length === 0);
   const broken = rolled.length > 0 ? await brokenOf(run, all.filter(isKept)) : [];
   const { made, failures } = await makeMissing(run, all);
-  if (failures.size > 0) await changeOthers(run, all, { rolled, broken, made, failures });
+  if (failures.size + unreachable.size > 0) await changeOthers(run, all, { rolled, broken, made, failures });
   const stopped = rolled.length > 0 && (await new RollOver(run, all, rolled, broken).roll(made));
   await joinUp(run, all, rolled.length > 0);
   const existed = all.some(({ state }) => state.presence !== 'absent');
@@ -45,12 +50,13 @@ async function changeOthers(
     failures,
   }: Made & { readonly rolled: readonly Found[]; readonly broken: readonly Target[] },
 ): Promise<never> {
-  const reasons = [...failures.values()];
+  const unreachable = unreachableOf(run.group);
+  const reasons = [...unreachable.values(), ...failures.values()];
   const others = all.filter((found) => !failures.has(found));
   const changed = rolled.filter(({ state }) => state.settings.length === 0);
   if (changed.length > 0) {
     for (const reason of reasons) run.io.print(reason);
-    const without = { ...run, absent: hostsOf([...failures.keys()]) };
+    const without = { ...run, absent: [...unreachable.keys(), ...hostsOf([...failures.keys()])] };
     try {
       await new RollOver(without, others, changed, broken).roll(made);
     } catch (error) {
@@ -59,6 +65,13 @@ async function changeOthers(
     }
   }
   throw new RollOutError(reasons.join('\n'));
+}
+
+/** Lists the reasons of the unreachable hosts, by host. */
+function unreachableOf({ hosts }: IGroupControl): ReadonlyMap<string, string> {
+  return new Map(
+    hosts.flatMap(({ name, unreachable }) => (unreachable === undefined ? [] : [[name, unreachable]])),
+  );
 }
 
 /** Whether `found` runs and stays up when those that are missing are made. */

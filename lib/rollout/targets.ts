@@ -4,7 +4,7 @@ import { IGroupControl, IServiceControl, RollOutError, RollOutIo } from './contr
 export interface Run {
   readonly group: IGroupControl;
   readonly io: RollOutIo;
-  /** Hosts of services that could not be made: nobody waits for them. @default none */
+  /** Hosts that are unreachable, or whose services could not be made: nobody waits for them. @default none */
   readonly absent?: readonly string[];
 }
 

@@ -21,6 +21,7 @@ what is not.
   status              print machines, load balancers and faults
   fault KIND          give the cloud trouble:
                         no-stock      no instances, of all types or of --instance-type, for all or the next --times
+                        no-boot       the next --times instances count as running, and never boot
                         quota         no more resources of --type than --most
                         throttling    the next --times requests are too many
                         latency       every request takes --milliseconds longer
@@ -42,6 +43,7 @@ const COMMANDS = ['up', 'run', 'status', 'fault', 'power-cut', 'secret', 'stop',
 /** Options that each kind of fault must have. */
 const FAULTS = {
   'no-stock': [],
+  'no-boot': ['times'],
   quota: ['type', 'most'],
   throttling: ['times'],
   latency: ['milliseconds'],

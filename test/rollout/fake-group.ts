@@ -24,6 +24,8 @@ export class FakeGroup {
   public readonly printed: string[] = [];
   /** Stops that cost somebody something. */
   public readonly violations: string[] = [];
+  /** Hosts that take no commands. */
+  public unreachable: readonly string[] = [];
   public leader: string | undefined;
   /** Whether the last run did not come to its end. */
   private unfinished = false;
@@ -228,6 +230,7 @@ export class FakeGroup {
       hosts: this.hosts.map((name): IHostControl => ({
         name,
         services: this.services.filter(({ host }) => host === name),
+        ...(this.unreachable.includes(name) ? { unreachable: `${name} does not boot` } : {}),
       })),
       readyTimeoutSeconds: this.readyTimeoutSeconds,
       ...(waves === undefined ? {} : { waves }),

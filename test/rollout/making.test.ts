@@ -92,6 +92,42 @@ describe('containers that are missing', () => {
   });
 });
 
+describe('an unreachable host', () => {
+  it('keeps no change from the others, and gets it from the next run', async () => {
+    const group = await three().deployed();
+    group.declare({ files: { '/x.conf': '2' } }).unreachable = ['a'];
+    expect(await group.failure()).toBe('a does not boot');
+    expect(group.stopped).toEqual(['b', 'c']);
+    expect(group.calls.filter((call) => call.startsWith('a '))).toEqual([]);
+    group.unreachable = [];
+    await group.forget().run();
+    expect(group.stopped).toEqual(['a']);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('costs the others no majority', async () => {
+    const group = await three().deployed();
+    await group.service('a').stop();
+    group.forget().declare({ files: { '/x.conf': '2' } }).unreachable = ['a'];
+    expect(await group.failure()).toMatch(/^a does not boot\nb: must not stop/);
+    expect(group.stopped).toEqual([]);
+  });
+
+  it('leaves the other host of a pair running', async () => {
+    const group = await new FakeGroup(['a', 'b']).deployed();
+    group.declare({ files: { '/x.conf': '2' } }).unreachable = ['a'];
+    expect(await group.failure()).toBe('a does not boot\nb: not stopped, since it serves alone without a');
+    expect(group.stopped).toEqual([]);
+  });
+
+  it('prevents a full stop', async () => {
+    const group = await three().deployed();
+    group.declare({ cookie: 'new' }).unreachable = ['a'];
+    expect(await group.failure()).toBe('a does not boot');
+    expect(group.actions).toEqual([]);
+  });
+});
+
 describe('full stop', () => {
   it('is told before it is done, and is one of all hosts together', async () => {
     const group = await three().deployed();

@@ -3,8 +3,9 @@ import { RollOutIo } from '../../rollout/control';
 import { isPassing } from './cloud-assistant';
 import { Machine } from './machine';
 
-/** How long a new machine may take until its agent of Cloud Assistant answers. */
+/** How long a new machine may take until its agent of Cloud Assistant answers, unless the variable says otherwise. */
 const AGENT_SECONDS = 600;
+const AGENT_VARIABLE = 'BROKERS_BOOT_SECONDS';
 /** More than the 3600 s that `host-first-boot` waits by itself. */
 const BOOT_SECONDS = 3660;
 const LOG_SECONDS = 60;
@@ -19,14 +20,15 @@ const UNFINISHED = 'first boot: it did not end well';
 export async function awaitFirstBoot(machine: Machine, script: string, io: RollOutIo): Promise<void> {
   const { name } = machine;
   const started = io.now();
+  const patience = agentSeconds();
   if (!(await machine.answers(0))) {
     io.print(`${name}: waits for the agent of Cloud Assistant`);
-    if (!(await machine.answers(AGENT_SECONDS))) throw silent(name);
+    if (!(await machine.answers(patience))) throw silent(name, patience);
   }
   // After a stop the agent counts as there while the machine is still to boot.
   const title = 'wait for the first boot';
-  const execution = await machine.begin(title, script, BOOT_SECONDS, AGENT_SECONDS);
-  if (isPassing(execution)) throw silent(name);
+  const execution = await machine.begin(title, script, BOOT_SECONDS, patience);
+  if (isPassing(execution)) throw silent(name, patience);
   const { status, output, problem } = execution;
   if (status === 'Success') {
     if (output.includes(UNFINISHED)) {
@@ -45,9 +47,17 @@ export async function awaitFirstBoot(machine: Machine, script: string, io: RollO
   throw new AgentError(`${name}: ${problem || output.trim()}\n${log.output.trimEnd()}`);
 }
 
-function silent(name: string): AgentError {
+/** @throws AgentError when the variable holds no number of seconds */
+function agentSeconds(): number {
+  const given = process.env[AGENT_VARIABLE] ?? '';
+  if (given === '') return AGENT_SECONDS;
+  if (/^\d+$/.test(given)) return Number(given);
+  throw new AgentError(`${AGENT_VARIABLE} must be a whole number of seconds, got "${given}": write e.g. 60`);
+}
+
+function silent(name: string, seconds: number): AgentError {
   return new AgentError(
-    `${name}: its agent of Cloud Assistant does not answer after ${AGENT_SECONDS} s: look at its console whether it has booted; ` +
+    `${name}: its agent of Cloud Assistant does not answer after ${seconds} s: look at its console whether it has booted, or replace it; ` +
       'an image without the agent needs `rollOut: false`',
   );
 }

@@ -8,6 +8,10 @@ import { MachineAgentGroup, PlacedMachine } from './request';
 
 const STOP_SECONDS = 600;
 
+interface MachineMember extends Member {
+  readonly machine: Machine;
+}
+
 /** A host and its services by their names. */
 interface NamedHost {
   readonly name: string;
@@ -31,13 +35,15 @@ export async function leave(
   const [speaking] = hosts[0]?.services ?? [];
   if (speaking === undefined) return;
   const declared = new Map(hosts.map((host) => [host.name, host.services.map((service) => service.name)]));
-  const memberOf = (host: string): (Member & { readonly machine: Machine })[] => {
-    const placed = machines[host];
-    if (placed === undefined) return [];
-    const machine = new Machine(assistant, host, placed.instanceId);
-    const engine = new MachineEngine(machine);
-    return [{ host, service: speaking.name, container: speaking.name, engine, machine }];
-  };
+  const members = await Promise.all(
+    Object.entries(machines).map(async ([host, { instanceId }]): Promise<MachineMember> => {
+      const machine = new Machine(assistant, host, instanceId);
+      const engine = new MachineEngine(machine);
+      const isUnreachable = !(await machine.answers(0));
+      return { host, service: speaking.name, container: speaking.name, engine, machine, isUnreachable };
+    }),
+  );
+  const memberOf = (host: string): MachineMember[] => members.filter((member) => member.host === host);
   const former = Object.entries(before).flatMap(([host, services]) => {
     const ended = services.filter((service) => declared.get(host)?.includes(service) !== true);
     return ended.length === 0 ? [] : memberOf(host).map((member) => ({ ...member, ended }));

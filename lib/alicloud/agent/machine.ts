@@ -40,7 +40,7 @@ export class Machine {
    */
   public async answers(seconds: number): Promise<boolean> {
     const deadline = Date.now() + seconds * 1000;
-    while (!((await this.assistant.isOnline(this.instanceId)) && (await this.runs()))) {
+    while (!((await this.runs()) && (await this.assistant.isOnline(this.instanceId)))) {
       if (Date.now() >= deadline) return false;
       await pause(POLL_MILLISECONDS);
     }

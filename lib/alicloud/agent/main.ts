@@ -7,8 +7,9 @@ import { AgentError } from '../../agent/engine';
 import { variable } from '../../agent/environment';
 import { fail } from '../../agent/failure';
 import { groupControlOf } from '../../agent/group-control';
+import { RollOutError } from '../../rollout/control';
 import { rollOut } from '../../rollout/roll-out';
-import { sideBySide } from '../../rollout/targets';
+import { labelled, sideBySide } from '../../rollout/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { provenCredentials } from './credentials';
 import { EcsApi } from './ecs-api';
@@ -84,12 +85,18 @@ async function rollOutMachines(
   });
   const instances = Object.values(machines).map(({ instanceId }) => instanceId);
   await taggedUntilDone(api, instances, async (resumed) => {
-    await sideBySide(hosts, async ({ machine }) => {
-      if (await new Instance(api, machine.instanceId).start())
-        IO.print(`${machine.name}: its machine is started`);
-      await awaitFirstBoot(machine, scripts['first-boot'] ?? '', IO);
+    const controls = await sideBySide(hosts, async ({ machine, ...host }) => {
+      const placed = placedHost(api, request, host, machine);
+      try {
+        if (await labelled(host.name, () => new Instance(api, machine.instanceId).start()))
+          IO.print(`${host.name}: its machine is started`);
+        await awaitFirstBoot(machine, scripts['first-boot'] ?? '', IO);
+        return placed;
+      } catch (error) {
+        if (!(error instanceof RollOutError)) throw error;
+        return { ...placed, unreachable: error.message };
+      }
     });
-    const controls = hosts.map((host) => placedHost(api, request, host, host.machine));
     await rollOut({ ...groupControlOf(group, controls), resumed }, IO);
   });
 }

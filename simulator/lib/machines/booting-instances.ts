@@ -56,6 +56,7 @@ export class BootingInstances extends InstanceMachines implements CloudMachines 
     const { type, id } = operation;
     switch (`${operation.operation} ${type}`) {
       case `create ${INSTANCE}`: {
+        if (this.provider.faults.takes('no-boot')) break;
         const name = this.hostName(id);
         // The cloud calls an instance running long before it has booted, and Terraform goes on.
         this.know(id, this.start(name, { instanceId: id, ...this.machineProps(name) }));

@@ -26,6 +26,12 @@ export type Fault =
       readonly times?: number;
     }
   | {
+      /** New instances count as running, and never boot. */
+      readonly kind: 'no-boot';
+      /** How many instances. */
+      readonly times: number;
+    }
+  | {
       /** Only so many resources of a type can exist. */
       readonly kind: 'quota';
       /** E.g. `alicloud_instance`. */
@@ -97,7 +103,7 @@ export class Faults {
   }
 
   /** Whether a request meets such a fault, which then is used up once more. */
-  public takes(kind: 'throttling' | 'lost-answer'): boolean {
+  public takes(kind: 'throttling' | 'lost-answer' | 'no-boot'): boolean {
     return this.use(({ fault }) => fault.kind === kind);
   }
 
