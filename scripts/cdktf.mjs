@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { converse } from './setup/command.mjs';
 import { CDKTF, ROOT } from './setup/paths.mjs';
-import { replacedHost, variablesFor } from './setup/replaced-machine.mjs';
+import { replacedHost, runsFor, synthesised } from './setup/replaced-machine.mjs';
 import { progressTo, runMain } from './setup/report.mjs';
 import { removeSavedPlans } from './setup/saved-plans.mjs';
 import { setUp } from './setup/setup.mjs';
@@ -15,7 +15,16 @@ await runMain(async () => {
   const rocketmq = args.some((word) => word.startsWith('rocketmq'));
   const answers = answersFor(args, process.stdin.isTTY === true);
   const environment = { ...answers, ...process.env, ...(await setUp({ rocketmq })) };
-  if (replaced !== undefined) Object.assign(environment, await variablesFor(replaced, environment));
+  if (replaced === undefined) return cdktf(args, environment);
+  for (const run of runsFor(replaced, await synthesised(replaced.stack, environment), environment)) {
+    const code = await cdktf(args, run);
+    if (code !== 0) return code;
+  }
+  return 0;
+});
+
+/** Resolves to the exit code. */
+async function cdktf(args, environment) {
   try {
     return await withSpareState(args, ROOT, () =>
       converse(
@@ -27,4 +36,4 @@ await runMain(async () => {
   } finally {
     removeSavedPlans(join(ROOT, 'cdktf.out'));
   }
-});
+}

@@ -35,12 +35,16 @@ export function replacedHost(args) {
   );
 }
 
-/** The variable by which Terraform hears of it. @throws SetupError when there is no such machine */
-export async function variablesFor({ variable, stack, hosts }, environment) {
-  const made = await synthesised(stack, environment);
-  const options = hosts.map((host) => `-replace=${addressIn(made, host)}`);
-  const { [variable]: others } = process.env;
-  return { [variable]: [...(others === undefined ? [] : [others]), ...options].join(' ') };
+/**
+ * Returns the environment of each run of cdktf, one run a machine: a new machine serves only at the end of its deploy.
+ * @param made the synthesised stack
+ * @throws SetupError when there is no such machine
+ */
+export function runsFor({ variable, hosts }, made, environment) {
+  return [...new Set(hosts)].map((host) => ({
+    ...environment,
+    [variable]: `${environment[variable] ?? ''} -replace=${addressIn(made, host)}`.trim(),
+  }));
 }
 
 /** @throws SetupError with the names that there are */
@@ -54,7 +58,8 @@ export function addressIn({ resource = {} }, host) {
   );
 }
 
-async function synthesised(stack, environment) {
+/** @throws SetupError when there is no such stack */
+export async function synthesised(stack, environment) {
   const output = mkdtempSync(join(tmpdir(), 'brokers-replace-'));
   try {
     const app = join(ROOT, 'dist/stacks/main.js');

@@ -128,6 +128,18 @@ describe('cdktf', () => {
     },
   );
 
+  it('runs once for each machine that is to be replaced', async () => {
+    const { runsFor } = await load<{ runsFor: (...args: object[]) => object[] }>('replaced-machine');
+    const made = {
+      resource: { alicloud_instance: { a: { instance_name: 'mq-1' }, b: { instance_name: 'mq-2' } } },
+    };
+    const replaced = { variable: 'TF_CLI_ARGS_apply', hosts: ['mq-2', 'mq-1', 'mq-2'] };
+    expect(runsFor(replaced, made, { TF_CLI_ARGS_apply: '-lock-timeout=9s' })).toEqual([
+      { TF_CLI_ARGS_apply: '-lock-timeout=9s -replace=alicloud_instance.b' },
+      { TF_CLI_ARGS_apply: '-lock-timeout=9s -replace=alicloud_instance.a' },
+    ]);
+  });
+
   it('gets the machine that a deploy is to replace by its address', async () => {
     const { replacedHost, addressIn } = await load<{
       replacedHost: (args: string[]) => object;

@@ -1,8 +1,10 @@
 import { groupControlOf } from '../../agent/group-control';
 import { AgentError } from '../../agent/engine';
 import { ServiceOperations } from '../../model/service';
+import { RollOutError } from '../../rollout/control';
 import { passGates } from '../../rollout/gates';
-import { sideBySide, Target, targetsOf } from '../../rollout/targets';
+import { brokenOf } from '../../rollout/order';
+import { targetsOf } from '../../rollout/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { IEcsApi } from './ecs-api';
 import { findInstances, FoundInstance } from './instance';
@@ -12,8 +14,8 @@ import { IO, placedHost } from './placed-host';
 import { Deliveries, MachineAgentGroup } from './request';
 import { isDissolved, oneAtATime } from './run-notes';
 
-/** How long other hosts may take to serve: as long as a machine takes to boot that is replaced in the same run. */
-const OTHERS_SECONDS = 600;
+/** Covers a moment of trouble of other hosts. A machine that the same run replaces serves only after the roll-out, which comes later. */
+const OTHERS_SECONDS = 60;
 
 /** A service, as far as its end concerns it. */
 interface EndingService {
@@ -96,21 +98,20 @@ async function standDown(
     const host = { name, services: declared, instance: { type: '' }, files: {}, scripts: {} };
     return placedHost(api, NOTHING_DELIVERED, host, new Machine(assistant, name, id));
   });
-  const control = groupControlOf({ ...group, readyTimeoutSeconds: OTHERS_SECONDS }, hosts);
-  const run = { group: { ...control, mayStopTimeoutSeconds: OTHERS_SECONDS }, io: IO };
+  const run = { group: groupControlOf({ ...group, readyTimeoutSeconds: OTHERS_SECONDS }, hosts), io: IO };
   const all = targetsOf(run.group);
   const own = all.filter(({ host }) => host === machine.name);
-  const serving = new Set<Target>();
-  await sideBySide(own, async (target) => {
-    if ((await target.service.ready({ without: [] })) === undefined) serving.add(target);
-  });
+  const broken = await brokenOf(run, own);
   const others = all.filter((target) => !own.includes(target));
   try {
-    await passGates(run, others, machine.name, own, (target) => serving.has(target));
+    await passGates(run, others, machine.name, own, (target) => !broken.includes(target));
   } catch (error) {
     // All of the group goes, which was not known at first.
     if (isDissolved(group.name)) return;
-    throw error;
+    if (!(error instanceof RollOutError)) throw error;
+    throw new AgentError(
+      `${error.message}\n${machine.name} keeps its machine: deploy until all hosts serve, then replace one machine a deploy`,
+    );
   }
   IO.print(`${machine.name}: stops, since its machine is replaced`);
   await stopServices(

@@ -106,6 +106,8 @@ describe('a machine that Terraform is about to take', () => {
 
   it('is drained and stopped while the others serve, when its host gets another one', async () => {
     await end(1);
+    // A host that only misses another one serves, and has to wait for the others.
+    expect(machines.asked[0]).toBe('i-1: ready --without app-2');
     expect(machines.asked).toContainEqual(expect.stringMatching(/^i-2: ready/));
     expect(done()).toEqual([
       'i-1: may-stop',
