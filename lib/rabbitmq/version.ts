@@ -202,6 +202,11 @@ export class RabbitMqVersion {
     return this.isAtLeast(3, 12);
   }
 
+  /** Whether a declaration without a type is relaxed only in a vhost that has a default type. 3.12 and 3.13; see `augment_declare_args`. */
+  public get relaxesByVhostDefault(): boolean {
+    return this.relaxedRedeclaration && !this.isAtLeast(4, 0);
+  }
+
   /** Whether clients may log in without a user unless `anonymous_login_user` is `none`. From 4.0. */
   public get anonymousLogin(): boolean {
     return this.isAtLeast(4, 0);

@@ -3,14 +3,21 @@ import { ROOT } from '../../scripts/load';
 import { Deployment } from './support/deployment';
 import { deployedAt } from './support/earlier-version';
 import { expectServed, SteadyTraffic } from './support/steady-traffic';
+import { connect, drain, publish } from './support/traffic';
 
 /** The first one whose containers are made by the agent. */
 const COMMIT = 'cba69cf';
+/** Declared without a type, as frameworks do. */
+const OWN_QUEUE = { queue: 'own', durable: true };
 const deployment = new Deployment({ prefix: 'e2e-release', subnet: '172.30.19.0/24' });
 const outputs = deployedAt(COMMIT, deployment);
 
 describe(`a cluster that commit ${COMMIT} deployed`, () => {
   it('is gone on with while it serves, with its data, its network and its secrets', async () => {
+    const connection = connect(outputs());
+    await connection.queueDeclare(OWN_QUEUE);
+    await publish(connection, OWN_QUEUE.queue, 10);
+    await connection.close();
     const traffic = new SteadyTraffic(outputs(), 'orders');
     await traffic.goesOn();
     const said = deployment.transcript.length;
@@ -22,6 +29,16 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
       /docker_(network|volume)\.\S+: (Creating|Modifying|Destroying)/,
     );
     expect(await deployment.outputs()).toEqual(outputs());
+  });
+
+  it('keeps the classic queue that a client made, for the same client, which may now declare a quorum queue as well', async () => {
+    const connection = connect(outputs());
+    expect(await connection.queueDeclare(OWN_QUEUE)).toMatchObject({ messageCount: 10 });
+    expect((await drain(connection, OWN_QUEUE.queue, 10)).size).toBe(10);
+    expect(await connection.queueDeclare({ ...OWN_QUEUE, queue: 'orders' })).toMatchObject({
+      queue: 'orders',
+    });
+    await connection.close();
   });
 
   it('is done with that: the next diff shows no changes', async () => {

@@ -36,7 +36,9 @@ conditions=${answer#:}
 # million of them in a tenth of a second.
 answer=$(/opt/brokers/bin/rabbitmq-eval '
   Khepri = fun() -> [khepri_db || rabbit_feature_flags:is_enabled(khepri_db)] end,
-  NameOf = fun(Q) -> element(4, amqqueue:get_name(Q)) end,
+  NameOf = fun(Q) -> case amqqueue:get_name(Q) of
+    {_, <<"/">>, _, Queue} -> Queue;
+    {_, Vhost, _, Queue} -> [Queue, " in vhost ", Vhost] end end,
   Set = fun(Key, Q) -> rabbit_queue_type_util:args_policy_lookup(Key, fun(Value, _) -> Value end, Q) =/= undefined end,
   Dropping = fun() -> [Q || Q <- rabbit_amqqueue:list_by_type(rabbit_quorum_queue),
     not Set(<<"delivery-limit">>, Q), not Set(<<"dead-letter-exchange">>, Q)] end,

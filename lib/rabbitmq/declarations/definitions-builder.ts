@@ -26,7 +26,7 @@ import { assertApplied } from './policy-match';
 import { queueDefinition, QueueOptions } from './queue';
 import { assertUserName, permissionDefinitions, userDefinition, UserOptions, userSecretName } from './user';
 import { RabbitMqVersion } from '../version';
-import { DEFAULT_VHOST, QueueType, vhostDefinition, VhostOptions } from './vhost';
+import { DEFAULT_VHOST, QueueType, vhostDefinition, VhostOptions, withDefaultQueueType } from './vhost';
 
 /** More than any deploy takes, whatever they are called: who asks for ten times as many hears of it at once. */
 const MOST_OF_A_KIND = 50_000;
@@ -211,7 +211,9 @@ export class DefinitionsBuilder implements Declarations {
     const vhosts = [...this.vhosts.values()];
     const all = '.*';
     return {
-      vhosts,
+      vhosts: this.version.relaxesByVhostDefault
+        ? withDefaultQueueType(vhosts, this.options.extraConfiguration)
+        : vhosts,
       users: [
         {
           name: administrator.name,

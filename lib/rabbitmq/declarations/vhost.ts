@@ -1,4 +1,5 @@
 import { VhostDefinition } from '../../config/rabbitmq/definitions';
+import { settingsOf } from '../../config/rabbitmq/extra-conf';
 import { ErrorSubject, ValidationError } from '../../model/errors';
 import { LIST } from '../../model/option-kinds';
 import { assertOptions, defined } from '../../model/options';
@@ -38,6 +39,18 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   const type = defined({ default_queue_type: defaultQueueType });
   const texts = { description, tags: [...tags] };
   return { name, ...texts, metadata: { ...texts, ...type } };
+}
+
+/** Gives each vhost without a default type of queues that of the broker, which `extraConfiguration` may set. */
+export function withDefaultQueueType(
+  vhosts: readonly VhostDefinition[],
+  extraConfiguration: readonly string[] = [],
+): readonly VhostDefinition[] {
+  const type = settingsOf(extraConfiguration).get('default_queue_type') ?? 'classic';
+  return vhosts.map((vhost) => ({
+    ...vhost,
+    metadata: { ...vhost.metadata, default_queue_type: vhost.metadata.default_queue_type ?? type },
+  }));
 }
 
 /** @throws ValidationError unless `type` is one of the types of queues */

@@ -1,3 +1,5 @@
+import { DefinitionsBuilder } from '../../../lib/rabbitmq/declarations/definitions-builder';
+import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
 import { VhostOptions } from '../../../lib/rabbitmq/declarations/vhost';
 import { ADMINISTRATOR, builder } from './topologies';
 
@@ -32,3 +34,19 @@ describe('vhosts', () => {
     );
   });
 });
+
+it.each([
+  ['3.11', [], undefined],
+  ['3.12', [], 'classic'],
+  ['3.13', [], 'classic'],
+  ['3.13', ['default_queue_type = quorum'], 'quorum'],
+  ['4.0', [], undefined],
+])(
+  'a vhost of RabbitMQ %s with %j names the default type %s, for clients that declare none',
+  (series, extraConfiguration, type) => {
+    const builder = new DefinitionsBuilder(RabbitMqVersion.of(series), { nodes: 1, extraConfiguration });
+    builder.addVhost('logs', { defaultQueueType: 'stream' });
+    const { vhosts } = builder.toDocument({ name: 'administrator', passwordSecretName: 'password' });
+    expect(vhosts.map(({ metadata }) => metadata.default_queue_type)).toEqual([type, 'stream']);
+  },
+);
