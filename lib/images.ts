@@ -11,7 +11,7 @@ export type ImageName = string | Readonly<Record<string, string>>;
 export type ImageNames = Readonly<Record<string, ImageName>>;
 
 /** Software that an image is asked for. */
-export interface ImagedSoftware extends Pick<SoftwareSpec, 'kind' | 'version'> {
+export interface ImagedSoftware extends Pick<SoftwareSpec, 'kind' | 'version' | 'formerVersion'> {
   /** @deprecated Use `kind`, which it is the same as. */
   readonly role?: HostRole;
 }
@@ -48,9 +48,9 @@ class NamedImages implements IImageSource {
     assertKind('Images', 'names', NAMES, names);
   }
 
-  public nameFor(subject: ErrorSubject, { kind, version }: Pick<SoftwareSpec, 'kind' | 'version'>): string {
+  public nameFor(subject: ErrorSubject, { kind, version, formerVersion = version }: ImagedSoftware): string {
     const names = this.names[kind];
-    const name = typeof names === 'string' ? names : names?.[version];
+    const name = typeof names === 'string' ? names : (names?.[version] ?? names?.[formerVersion]);
     if (name !== undefined && name.trim() !== '') return name;
     const example =
       typeof names === 'object' ? `{ ${kind}: { '${version}': 'name:tag' } }` : `{ ${kind}: 'name:tag' }`;

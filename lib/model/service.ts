@@ -77,6 +77,8 @@ export interface SoftwareSpec {
   readonly look: 'broker' | 'proxy';
   /** Version line, e.g. `4.3`. */
   readonly version: string;
+  /** Default version of an earlier release, where nobody has chosen one. Its image runs where `version` has none. @default none */
+  readonly formerVersion?: string;
   /** Whether a deploy checks that this version runs; of others, what an image has may differ. */
   readonly versionIsChecked: boolean;
 }

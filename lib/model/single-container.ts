@@ -2,6 +2,7 @@ import type { GroupSpec, HostSpec } from './host';
 import { keepingLast } from './last-answer';
 import type { NamedSecret } from './secret';
 import type { Command, FileSpec, PortSpec, ScriptSpec, ServiceSpec, SoftwareSpec } from './service';
+import type { TopologyHost } from './topology';
 
 // Hosts as they were described while each had one container. Programs from then are answered in their words.
 
@@ -88,20 +89,35 @@ function isSingleContainerGroup(group: GroupSpec | SingleContainerGroup): group 
 
 function serviceOf({ container, ...host }: SingleContainer, ready: Command): ServiceSpec {
   const { image, reloadCommand, ...settings } = container;
-  const { role: kind, version } = image;
   return {
     ...settings,
     ...host,
-    name: kind,
-    software: {
-      kind,
-      label: kind,
-      look: kind === 'proxy' ? 'proxy' : 'broker',
-      version,
-      versionIsChecked: false,
-    },
+    name: image.role,
+    software: softwareOf(image),
     operations: { ready, ...(reloadCommand === undefined ? {} : { reload: reloadCommand }) },
   };
+}
+
+function softwareOf({ role: kind, version }: ContainerSpec['image']): SoftwareSpec {
+  return { kind, label: kind, look: kind === 'proxy' ? 'proxy' : 'broker', version, versionIsChecked: false };
+}
+
+/** Gives a host of a picture its one service, where a construct from then describes it by `image` and `ports`. */
+export function describedByServices(host: TopologyHost): TopologyHost {
+  const { image, ports = [], disks } = host;
+  if (image === undefined || Object.hasOwn(host, 'services')) return host;
+  return {
+    ...host,
+    services: [{ name: image.role, software: softwareOf(image), ports }],
+    disks: disks.map((disk) => ({ ...disk, service: image.role })),
+  };
+}
+
+/** Returns `host` itself, in which programs from then find `image` and `ports`. */
+export function describedByImage(host: TopologyHost): TopologyHost {
+  const [service] = host.services;
+  if (service !== undefined) hide(host, { image: withRole(service.software), ports: service.ports });
+  return host;
 }
 
 /**

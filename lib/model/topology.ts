@@ -1,5 +1,6 @@
 import { HostSpec } from './host';
 import { PortSpec, SoftwareSpec, VolumeSpec } from './service';
+import { describedByImage, describedByServices, ImageSpec } from './single-container';
 
 /** A frame around hosts: a network, or a zone of one. */
 export interface TopologyArea {
@@ -37,6 +38,10 @@ export interface TopologyHost extends Pick<HostSpec, 'name' | 'address'> {
   readonly group: { readonly id: string; readonly name: string };
   /** Services that run on it, in the order of the declaration. */
   readonly services: readonly TopologyService[];
+  /** @deprecated Use `services`. */
+  readonly image?: ImageSpec;
+  /** @deprecated Use `services`. */
+  readonly ports?: readonly PortSpec[];
   /** Id of the area that it is in. */
   readonly area: string;
   /** Type of the machine, where there is one. */
@@ -155,7 +160,7 @@ export function topologyHost(
   place: Pick<TopologyHost, 'group' | 'area' | 'machine' | 'disks'>,
 ): TopologyHost {
   const told = services.map(({ name: service, software, ports }) => ({ name: service, software, ports }));
-  return { name, address, services: told, ...place };
+  return describedByImage({ name, address, services: told, ...place });
 }
 
 /** The data of the services of a host, in their order; `kindOf` says what a platform keeps it on. */
@@ -182,7 +187,7 @@ export function isTopologySource(candidate: object): candidate is ITopologySourc
 export function mergeTopology(parts: readonly Partial<Topology>[]): Topology {
   return {
     areas: mergeById(parts.flatMap(({ areas = [] }) => areas)),
-    hosts: parts.flatMap(({ hosts = [] }) => hosts),
+    hosts: parts.flatMap(({ hosts = [] }) => hosts.map(describedByServices)),
     frontEnds: parts.flatMap(({ frontEnds = [] }) => frontEnds),
     links: parts.flatMap(({ links = [] }) => links),
     peerings: parts.flatMap(({ peerings = [] }) => peerings),

@@ -20,7 +20,12 @@ import { FloatingAddress, IPlacedGroup, IPlatform } from '../platform';
 import { Secret } from '../secret';
 import { HaproxyListener } from './haproxy-listener';
 import { HAPROXY_PAIR_PROPS, STATISTICS_OPTIONS, VRRP_OPTIONS } from './haproxy-pair-options';
-import { checkHaproxyVersion, DEFAULT_HAPROXY_VERSION, HaproxyVersion } from './haproxy-version';
+import {
+  checkHaproxyVersion,
+  DEFAULT_HAPROXY_VERSION,
+  FORMER_HAPROXY_VERSION,
+  HaproxyVersion,
+} from './haproxy-version';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 
 /** Where the pair listens besides its listeners, unless it is told otherwise. */
@@ -70,7 +75,7 @@ export interface HaproxyPairProps {
   readonly addresses?: readonly string[];
   /** @default the address moves in 0.56 s at most when its holder dies */
   readonly vrrp?: VrrpOptions;
-  /** Series of HAProxy in the image. A later one than 3.2 is taken with a warning. @default '3.2' */
+  /** Series of HAProxy in the image. A later one than 3.2 is taken with a warning. @default '3.2', or '3.0' where only that has an image */
   readonly version?: HaproxyVersion;
   /**
    * Port of the health answers, open to the two hosts only.
@@ -314,6 +319,7 @@ export class HaproxyPair extends Construct implements IPlacedGroup, ITopologySou
     const { memoryMiB } = this.props;
     return proxyService({
       version: this.version,
+      ...(this.props.version === undefined ? { formerVersion: FORMER_HAPROXY_VERSION } : {}),
       haproxy,
       floatingAddress: this.floatingAddress,
       statisticsPassword: this.statisticsPassword,

@@ -8,6 +8,8 @@ export type HaproxyVersion = `${number}.${number}`;
 
 /** Newest series with long-term support that this library was made for: that support ends in 2030. */
 export const DEFAULT_HAPROXY_VERSION: HaproxyVersion = '3.2';
+/** Default of an earlier release, whose programs may name an image of that series alone. */
+export const FORMER_HAPROXY_VERSION: HaproxyVersion = '3.0';
 /** Series that this library was made for. */
 const SERIES: readonly HaproxyVersion[] = ['2.6', '2.8', '3.0', DEFAULT_HAPROXY_VERSION];
 

@@ -27,6 +27,8 @@ const SCRIPTS = [
 export interface ProxyService {
   /** Series of HAProxy, e.g. `3.2`. */
   readonly version: string;
+  /** See `SoftwareSpec.formerVersion`. */
+  readonly formerVersion?: string;
   readonly haproxy: HaproxyConfig;
   /** The address that the hosts of a pair hand to each other. */
   readonly floatingAddress: string;
@@ -38,11 +40,18 @@ export interface ProxyService {
 
 /** HAProxy and Keepalived as the service of a host. */
 export function proxyService(proxy: ProxyService): ServiceSpec {
-  const { version, haproxy, floatingAddress, files, ports, memoryMiB } = proxy;
+  const { version, formerVersion, haproxy, floatingAddress, files, ports, memoryMiB } = proxy;
   const healthPort = String(haproxy.health.port);
   return {
     name: PROXY_KIND,
-    software: { kind: PROXY_KIND, label: 'HAProxy', look: 'proxy', version, versionIsChecked: false },
+    software: {
+      kind: PROXY_KIND,
+      label: 'HAProxy',
+      look: 'proxy',
+      version,
+      versionIsChecked: false,
+      ...defined({ formerVersion }),
+    },
     command: [`${SCRIPTS_DIRECTORY}/proxy-entrypoint`],
     environment: { FLOATING_ADDRESS: floatingAddress, HEALTH_PORT: healthPort },
     capabilities: [

@@ -1,5 +1,7 @@
 import { App, TerraformStack, Testing } from 'cdktf';
-import { IImageSource, IPlacedGroup } from '../../lib';
+import { Construct } from 'constructs';
+import { HaproxyListener, HaproxyPair, IImageSource, Images, IPlacedGroup } from '../../lib';
+import { drawStack, topologyOf } from '../../lib/diagram';
 import { Connections } from '../../lib/connections/connections';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { GroupSpec } from '../../lib/model/host';
@@ -51,4 +53,38 @@ it('a source of images of that time, which asks for the role, names the image', 
   const platform = new DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24', images });
   new RabbitMqCluster(stack, 'orders', { platform, nodes: 1, version: RabbitMqVersion.V4_3 });
   expect(Testing.synth(stack, true)).toContain('"name": "mine/rabbitmq:4.3"');
+});
+
+/** Builds a broker behind a pair, whose images are named by the series of that time. */
+function withProxies(settings: { readonly version?: '3.2' } = {}): TerraformStack {
+  const stack = new TerraformStack(new App(), 'stack');
+  const images = Images.fromRegistry({ rabbitmq: 'rabbitmq:4.0.9', proxy: { '3.0': 'front:3.0' } });
+  const platform = new DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24', images });
+  const cluster = new RabbitMqCluster(stack, 'orders', { platform, nodes: 1, version: RabbitMqVersion.V4_0 });
+  new HaproxyPair(stack, 'proxy', { platform, listeners: [HaproxyListener.amqp(cluster)], ...settings });
+  return stack;
+}
+
+it('a pair of that time runs the image of the default of that time, unless it asks for another series', () => {
+  expect(Testing.synth(withProxies(), true)).toContain('"name": "front:3.0"');
+  expect(() => withProxies({ version: '3.2' })).toThrow('no image for proxy 3.2');
+});
+
+it('a program of that time reads image and ports of a topology, and has a host of its own drawn', async () => {
+  const stack = withProxies();
+  const [{ image, ports, area } = {}] = topologyOf(stack).hosts;
+  expect(image).toMatchObject({ role: 'rabbitmq', version: '4.0' });
+  expect(ports?.map(({ from }) => from)).toContain(5672);
+  const disks = [{ kind: 'tape', mountPath: '/data' }];
+  const own = {
+    name: 'cache-1',
+    address: '172.29.0.99',
+    group: { id: 'cache', name: 'cache' },
+    image,
+    ports,
+    area,
+    disks,
+  };
+  Object.assign(new Construct(stack, 'cache'), { describeTopology: () => ({ hosts: [own] }) });
+  expect(await drawStack(stack)).toMatch(/cache-1[^]*tape/);
 });
