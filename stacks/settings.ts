@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { ValidationError } from '../lib/model/errors';
 import { nearest } from '../lib/model/nearest';
+import { hasTemplate } from '../lib/terraform/identifiers';
 import { ARCHITECTURE_NAMES, RABBITMQ_ARCHITECTURES } from './architectures';
 import { Architecture } from './architectures/architecture';
 import { pushedImages } from './images';
@@ -26,6 +27,11 @@ const TYPOGRAPHIC = /^[\u2018-\u201f\u00ab\u00bb].*[\u2018-\u201f\u00ab\u00bb]$/
 const text = v.pipe(
   v.string('must be a text'),
   v.check((value) => !TYPOGRAPHIC.test(value), 'must stand in straight quotes or none'),
+);
+/** An id, or the name of what exists. Terraform would evaluate a template in it. */
+const identifier = v.pipe(
+  text,
+  v.check((value) => !hasTemplate(value), 'must have no ${ or %{'),
 );
 const flag = v.boolean('must be true or false');
 const texts = v.array(text, 'must be a list');
@@ -54,7 +60,7 @@ const entries = {
   /** Instance type of the proxies. */
   proxyInstanceType: v.optional(text),
   /** Id of the machines' image. A change reaches new machines only. */
-  image: text,
+  image: identifier,
   /** What that image holds. */
   os: oneOf('debian-12', 'debian-13', 'ubuntu-22.04', 'ubuntu-24.04', 'alinux-3'),
   /** `mirror` (inside the VPC), `distribution`, `image`, or the address of another mirror. */
@@ -111,13 +117,13 @@ const entries = {
   /** Of every broker: its messages and its log. */
   dataDiskGiB: v.optional(whole(20, 32_768, 'GiB'), 100),
   /** Id of the key of KMS that encrypts the disks; the service's own key when absent. */
-  kmsKey: v.optional(text),
+  kmsKey: v.optional(identifier),
   /** Where the cookie and the passwords come from; with kms and oos a secret is named `<environment>-<secret>`. */
   secrets: v.optional(oneOf('generated', 'kms', 'oos'), 'generated'),
   /** RAM role of the machines, needed for kms and oos. */
-  ramRole: v.optional(text),
+  ramRole: v.optional(identifier),
   /** Name of a key pair for SSH to the machines; none when absent. */
-  keyPair: v.optional(text),
+  keyPair: v.optional(identifier),
   /** Put another `image` on machines that run as well, one after the other. */
   renewSystemDisks: v.optional(flag, false),
   /** Name of the updates that the systems have, e.g. 2026-12: another one installs those that there are, machine after machine. */

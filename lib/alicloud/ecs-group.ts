@@ -34,6 +34,7 @@ import { INetwork, IVswitch } from './network';
 import { PackedScripts } from './packed-scripts';
 import { forFirstBoot, withoutUnused } from './first-scripts';
 import { SecurityGroup } from './security-group';
+import { tagsOf } from './tags';
 import { UndeclaredRules } from './undeclared-rules';
 import { UserData, UserDataProps } from './user-data';
 import { keepingLast } from '../model/last-answer';
@@ -257,7 +258,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       }),
       deletionProtection: props.deletionProtection,
       ...defined({ keyName: props.keyPair, password: props.password?.value }),
-      tags: { ...props.tags },
+      ...tagsOf(this, props.tags),
       userData: userData.base64,
       dependsOn: dependsOn(this, [
         // Machines boot side by side: what they come after is waited for by the roll-out.
@@ -331,7 +332,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       encrypted: dataDisk.encrypted,
       ...defined({ kmsKeyId: dataDisk.kmsKeyId, performanceLevel: dataDisk.performanceLevel }),
       deleteWithInstance: false,
-      tags: { ...tags },
+      ...tagsOf(this, tags),
       lifecycle: { preventDestroy: deletionProtection, ignoreChanges: [...REPLACING_DISK] },
     });
   }

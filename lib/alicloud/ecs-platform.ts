@@ -13,6 +13,7 @@ import { assertOptions, defined } from '../model/options';
 import { assertSecret } from '../model/secret';
 import { ITopologySource, Topology } from '../model/topology';
 import { AddressRequest, FloatingAddress, IPlacedGroup, IPlatform, RoleAddressRequest } from '../platform';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { DockerInstallation } from './docker-installation';
 import { EcsGroup, EcsGroupProps, HostMachine } from './ecs-group';
 import { ECS_PLATFORM_PROPS, EcsPlatformProps } from './ecs-platform-props';
@@ -23,7 +24,7 @@ import { assertOwnUnits } from './machine-units';
 import { IVswitch, networkAreas } from './network';
 import { assertPublicImage } from './public-image';
 import { regionOfZone } from './region';
-import { MOST_OF_MACHINE, tagsOf } from './tags';
+import { assertTags, MOST_OF_MACHINE } from './tags';
 import { RegistryLogin } from './user-data';
 
 /** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
@@ -55,6 +56,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   ) {
     super(scope, id);
     if (new.target === EcsPlatform) assertOptions(this, props, ECS_PLATFORM_PROPS);
+    assertIdentifiers(this, { keyPair: props.keyPair, ramRole: props.ramRole, httpTokens: props.httpTokens });
     this.machines = new MachineChoice(this, props.machines);
     this.assertNested();
     if (props.keyPair !== undefined && props.password !== undefined) {
@@ -146,6 +148,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     }
     const { props } = this;
     const floatingAddress = this.floating.get(name);
+    const tags = { stack: TerraformStack.of(this).node.id, ...props.tags };
+    assertTags(this, tags, props.rollOut === false ? undefined : MOST_OF_MACHINE);
     const group = new EcsGroup(this, name, {
       spec,
       after,
@@ -165,12 +169,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       deleteDisks: props.deleteDisks ?? [],
       renewSystemDisks: props.renewSystemDisks ?? false,
       httpTokens: props.httpTokens ?? 'required',
-      tags:
-        tagsOf(
-          this,
-          { stack: TerraformStack.of(this).node.id, ...props.tags },
-          props.rollOut === false ? undefined : MOST_OF_MACHINE,
-        ).tags ?? {},
+      tags,
       ...defined({
         floatingAddress,
         keyPair: props.keyPair,
@@ -217,6 +216,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   private imageFor(instanceType: string): string {
     const { machineImage } = this.props;
     const id = machineImage.idIn(this, this.region);
+    assertIdentifiers(this, { machineImage: id });
     assertPublicImage(this, machineImage, id, instanceType);
     return id;
   }

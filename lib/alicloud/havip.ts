@@ -5,6 +5,7 @@ import { Construct } from 'constructs';
 import { ValidationError } from '../model/errors';
 import { FLAG } from '../model/option-kinds';
 import { assertOptions, defined, OptionNames } from '../model/options';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { keptWhen } from '../terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
 import { IVswitch } from './network';
@@ -64,6 +65,7 @@ abstract class HaVipHosts extends Construct implements IHaVip {
   private readonly attachments: havipAttachment.HavipAttachment[] = [];
 
   public attach(hostName: string, instanceId: string, vswitch: IVswitch): void {
+    assertIdentifiers(this, { haVipId: this.haVipId, instanceId });
     this.assertSame('zone', hostName, vswitch.zone, this.vswitch.zone);
     this.assertSame('vSwitch', hostName, vswitch.vswitchId, this.vswitch.vswitchId);
     if (this.attachments.length === MOST_HOSTS) {
@@ -130,6 +132,7 @@ export class HaVip extends HaVipHosts {
     super(scope, id);
     if (new.target === HaVip) assertOptions(this, props, HAVIP_PROPS);
     const { vswitch, address, deletionProtection = false, tags } = props;
+    assertIdentifiers(this, { vswitchId: vswitch.vswitchId });
     if (address !== undefined) assertVswitchAddress(this, address, vswitch);
     this.vswitch = vswitch;
     this.resource = new vpcHaVip.VpcHaVip(this, 'havip', {

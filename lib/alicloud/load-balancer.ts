@@ -11,6 +11,7 @@ import { ValidationError } from '../model/errors';
 import { FLAG, REQUIRED_LIST } from '../model/option-kinds';
 import { assertOptions, defined, OptionNames } from '../model/options';
 import { ITopologySource, Topology } from '../model/topology';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { RemovalGuard } from '../terraform/removal-guard';
 import { Undeclared } from '../terraform/undeclared';
 import { assertVswitchAddress } from './cidr';
@@ -166,6 +167,7 @@ export class LoadBalancer extends Construct implements ITopologySource {
 
   private createLoadBalancer(): SlbLoadBalancer {
     const { address, specification, deletionProtection = true } = this.props;
+    assertIdentifiers(this, { specification });
     const master = this.masterVswitch();
     const slaveZone = this.slaveZone(master);
     if (address !== undefined) assertVswitchAddress(this, address, master);

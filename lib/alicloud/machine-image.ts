@@ -4,6 +4,7 @@ import { Construct } from 'constructs';
 import { MachineOs } from '../config/machine/docker-install';
 import { ErrorSubject, ValidationError } from '../model/errors';
 import { exactPattern } from '../model/regular-expression';
+import { assertIdentifiers } from '../terraform/identifiers';
 
 /** The image of a machine, and the system that it holds. */
 export interface IMachineImage {
@@ -64,6 +65,7 @@ export class MachineImage {
     os: MachineOs,
     options: MachineImageOptions = {},
   ): IMachineImage {
+    assertIdentifiers('MachineImage.named', { name });
     const found = new dataAlicloudImages.DataAlicloudImages(scope, id, {
       nameRegex: exactPattern([name]),
       owners: 'self',

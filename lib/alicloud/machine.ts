@@ -2,6 +2,7 @@ import { Token } from 'cdktf';
 import { ErrorSubject, ValidationError } from '../model/errors';
 import { FLAG } from '../model/option-kinds';
 import { assertOptions, defined, OptionNames } from '../model/options';
+import { assertIdentifiers } from '../terraform/identifiers';
 
 /** A disk of a machine. */
 export interface DiskOptions {
@@ -84,6 +85,7 @@ const SMALLEST_GIB = { PL0: 20, PL1: 20, PL2: 461, PL3: 1261 };
 /** @throws ValidationError for a size out of range, a performance level that the category lacks, or a key without use */
 export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, options: DiskOptions): Disk {
   assertOptions(subject, options, DISK_OPTIONS, name);
+  assertIdentifiers(subject, { ...options });
   const { sizeGiB, category = 'cloud_essd', encrypted = true } = options;
   const essd = category === 'cloud_essd';
   if (options.performanceLevel !== undefined && !essd) {

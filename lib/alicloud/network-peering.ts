@@ -11,6 +11,7 @@ import { overlaps } from '../model/addresses';
 import { ValidationError } from '../model/errors';
 import { assertOptions, defined, OptionNames } from '../model/options';
 import { ITopologySource, Topology } from '../model/topology';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
 import { INetwork } from './network';
 import { regionOfZone } from './region';
@@ -172,6 +173,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
         `the route table of network ${side.network.cidr} is not known: pass its routeTableId`,
       );
     }
+    assertIdentifiers(this, { routeTableId });
     return new routeEntry.RouteEntry(this, id, {
       routeTableId,
       destinationCidrblock: other.cidr,

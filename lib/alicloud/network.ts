@@ -9,6 +9,7 @@ import { ErrorSubject, ValidationError } from '../model/errors';
 import { FLAG, REQUIRED_LIST } from '../model/option-kinds';
 import { assertOptions, defined, OptionNames } from '../model/options';
 import { ITopologySource, Topology, TopologyArea } from '../model/topology';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { keptWhen } from '../terraform/removal-guard';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
 import { regionOfZone } from './region';
@@ -97,6 +98,8 @@ export class Network extends Construct implements INetwork, ITopologySource {
    */
   public static fromAttributes(attributes: INetwork): INetwork {
     const { vpcId, cidr, vswitches, routeTableId } = attributes;
+    assertIdentifiers('Network.fromAttributes', { vpcId, routeTableId });
+    for (const { vswitchId } of vswitches) assertIdentifiers('Network.fromAttributes', { vswitchId });
     assertVswitches(`network ${Token.isUnresolved(vpcId) ? '' : vpcId}`.trim(), cidr, vswitches);
     const copy = vswitches.map((vswitch) => ({ ...vswitch }));
     return {

@@ -7,6 +7,7 @@ import { ErrorSubject, ValidationError } from '../model/errors';
 import { REQUIRED_LIST } from '../model/option-kinds';
 import { assertOptions, OptionNames } from '../model/options';
 import { ITopologySource, Topology, TopologyName } from '../model/topology';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { INetwork } from './network';
 import { regionOfZone } from './region';
 import { tagsOf } from './tags';
@@ -113,6 +114,7 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
     if (this.node.tryFindChild(id) !== undefined) {
       throw new ValidationError(this, `record ${name} is added twice: give one another name`);
     }
+    assertIdentifiers(this, { zoneId: this.zoneId, zoneName: this.zoneName, target: value });
     this.records.push({ name: full, target: value });
     new pvtzZoneRecord.PvtzZoneRecord(this, id, {
       zoneId: this.zoneId,

@@ -3,6 +3,7 @@ import { Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../model/errors';
 import { assertOptions, defined, OptionNames } from '../model/options';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { ALICLOUD_PROVIDER_VERSION, constrainAlicloudProvider } from './provider-version';
 import { assertRegion } from './region';
 
@@ -77,6 +78,7 @@ export class AlibabaCloudProvider extends AlicloudProvider {
     }
     assertOptions(subject, assumeRole, ASSUME_ROLE_OPTIONS, 'assumeRole');
     if (assumeRole !== undefined) assertRole(subject, assumeRole);
+    assertIdentifiers(subject, { accountType, externalId: assumeRole?.externalId });
     super(scope, id, {
       region,
       accountType,

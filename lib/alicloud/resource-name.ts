@@ -1,5 +1,6 @@
 import { Token } from 'cdktf';
 import { ErrorSubject, ValidationError } from '../model/errors';
+import { assertIdentifiers } from '../terraform/identifiers';
 
 /** Form of the names of what belongs to a VPC, see "CreateVpc", "CreateHaVip" and "CreateVpcPeerConnection" in its API reference. */
 const FORM = /^(?!https?:\/\/).{1,128}$/su;
@@ -9,6 +10,7 @@ const FORM = /^(?!https?:\/\/).{1,128}$/su;
  * @throws ValidationError when the cloud does not take it; what is not known at synth is not checked
  */
 export function resourceName(subject: ErrorSubject, name: string, suffix = ''): string {
+  assertIdentifiers(subject, { name });
   const full = `${name}${suffix}`;
   if (Token.isUnresolved(full) || FORM.test(full)) return full;
   const added = suffix === '' ? '' : ` with ${suffix} at its end`;

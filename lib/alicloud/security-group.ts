@@ -8,6 +8,7 @@ import { Port } from '../connections/port';
 import { ValidationError } from '../model/errors';
 import { assertOptions, defined, OptionNames } from '../model/options';
 import { ITopologySource, Topology, TopologyRule } from '../model/topology';
+import { assertIdentifiers } from '../terraform/identifiers';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
 import { idPart } from './id-part';
 import { INetwork } from './network';
@@ -69,6 +70,7 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
    * port. So the peer gets VRRP and other protocols without a name, and no port that was not opened to it.
    */
   public addIngress(peer: Peer, port: Port, description?: string): void {
+    assertIdentifiers(this, peer.rule);
     const from = this.nameOf(peer);
     this.admitted.push({
       peer: peer.rule.kind === 'ipv4' ? { cidr: peer.rule.cidr } : { firewall: peer.rule.securityGroupId },
@@ -152,6 +154,7 @@ class ImportedSecurityGroup extends SecurityGroupRules {
     public readonly securityGroupId: string,
   ) {
     super(scope, id);
+    assertIdentifiers(this, { securityGroupId });
   }
 
   protected override describe(description?: string): string {

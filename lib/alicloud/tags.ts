@@ -15,16 +15,20 @@ const LONGEST = 128;
 export function tagsOf(
   subject: ErrorSubject,
   tags: Readonly<Record<string, string>> | undefined,
-  most = MOST,
 ): { tags?: Record<string, string> } {
   if (tags === undefined) return {};
+  assertTags(subject, tags);
+  const asText = Object.entries(tags).map((tag) => tag.map(terraformText));
+  return { tags: Object.fromEntries(asText) as Record<string, string> };
+}
+
+/** @throws ValidationError for more than `most` tags, or one that the cloud refuses */
+export function assertTags(subject: ErrorSubject, tags: Readonly<Record<string, string>>, most = MOST): void {
   const count = Object.keys(tags).length;
   if (count > most) {
     throw new ValidationError(subject, `tags must be at most ${most}, got ${count}: leave some out`);
   }
   for (const [key, value] of Object.entries(tags)) assertTag(subject, key, value);
-  const asText = Object.entries(tags).map((tag) => tag.map(terraformText));
-  return { tags: Object.fromEntries(asText) as Record<string, string> };
 }
 
 function assertTag(subject: ErrorSubject, key: string, value: string): void {

@@ -33,6 +33,7 @@ import { agentMembers } from './agent-request';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { EngineContainers } from './engine-containers';
 import { IImageSource } from '../images';
+import { assertIdentifiers } from '../terraform/identifiers';
 
 /** The first release with the data source `docker_containers`, and the end of that major line. */
 const PROVIDER_VERSION = '>= 4.1.0, < 5.0.0';
@@ -224,6 +225,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
 
   private assertNames(): void {
     const { engine } = this.props;
+    assertIdentifiers(this, { engine, networkName: this.networkName });
     if (engine !== undefined && !/^(unix|tcp|ssh|npipe|https?):\/\/./.test(engine)) {
       throw new ValidationError(
         this,
@@ -363,6 +365,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
 
   private imageIdFor(software: SoftwareSpec): string {
     const name = this.props.images.nameFor(this, withRole(software));
+    assertIdentifiers(this, { image: name });
     const known = this.images.get(name);
     if (known !== undefined) return known;
     const { imageId } = new Image(this, `image-${software.kind}-${software.version}`, {
