@@ -1,8 +1,10 @@
-import { Annotations, ITerraformDependable, Token } from 'cdktf';
+import { Annotations, Aspects, ITerraformDependable, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { assertLimits } from '../config/limits';
 import { assertInteger } from '../config/values';
-import { Connections } from '../connections/connections';
+import { Connections, IConnectable } from '../connections/connections';
+import { Peer } from '../connections/peer';
+import { Port } from '../connections/port';
 import { MOST_HOSTS } from '../model/addresses';
 import { ValidationError } from '../model/errors';
 import { GroupSpec } from '../model/host';
@@ -31,7 +33,7 @@ import { RocketMqDeclarations, RocketMqUserOptions } from './declarations/declar
 import { TopicOptions } from './declarations/topic';
 import { ClusterHosts, RocketMqHost } from './hosts';
 import { placeGroups } from './placement';
-import { ROCKETMQ_PORTS } from './ports';
+import { directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ_KIND } from './services';
 import { RocketMqVersion } from './version';
 
@@ -59,12 +61,15 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
   public readonly grpcPort: number = ROCKETMQ_PORTS.grpcProxy;
   /**
    * Port of the proxies for clients of the remoting protocol, which are those of RocketMQ 4 as well. Give its listener `balance: 'first'`:
-   * consumers at different proxies get messages twice until these know of all.
+   * consumers at different proxies get messages twice until these know of all. Producers of transactions must not use it: see
+   * `allowDirectClientsFrom`.
    */
   public readonly remotingPort: number = ROCKETMQ_PORTS.remotingProxy;
   private readonly hosts: ClusterHosts;
   private readonly declared: RocketMqDeclarations;
   private readonly placed: IPlacedGroup;
+  private readonly groupCount: number;
+  private hasDirectClients = false;
   private cached: GroupSpec | undefined;
   private remotingAddress: string | undefined;
 
@@ -99,6 +104,7 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
           "'sync' or 'async'",
       );
     }
+    this.groupCount = groups;
     const placement = placeGroups(this, { hosts: count, groups, copies });
     if (replication === 'sync' && copies === 1) {
       throw new ValidationError(this, "replication 'sync' needs copies 2 or more, got 1: use 'async'");
@@ -134,6 +140,11 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
     });
     this.placed = props.platform.place(() => this.spec(), props.after);
     this.node.addValidation({ validate: () => problemsIn(() => this.spec()) });
+    Aspects.of(this).add({
+      visit: (construct) => {
+        if (construct === this) this.warnOfLostCommits();
+      },
+    });
   }
 
   /** Depend on this to come after the cluster serves. */
@@ -143,7 +154,7 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
 
   /**
    * Who may reach the cluster, e.g. `cluster.connections.allowFrom(app, Port.tcp(8081))`. Neither name servers nor controllers ask who
-   * comes: open their ports (9876, 9878) to nobody else.
+   * comes: open 9878 to nobody else, and 9876 by `allowDirectClientsFrom` alone.
    */
   public get connections(): Connections {
     return this.placed.connections;
@@ -206,8 +217,28 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
     this.cached = undefined;
   }
 
+  /**
+   * Lets `clients` reach name servers and brokers without the proxies, by `nameServers`. Producers of the remoting protocol need that for
+   * transactions: the proxies drop their commits. Name servers ask for no password, so name only clients that you trust.
+   */
+  public allowDirectClientsFrom(clients: IConnectable | Peer): void {
+    for (const port of directPorts(this.groupCount))
+      this.connections.allowFrom(clients, Port.tcp(port), 'direct clients');
+    this.hasDirectClients = true;
+  }
+
   public describeTopology(): Partial<Topology> {
     return { links: this.hosts.links() };
+  }
+
+  /** Warns where clients of the remoting protocol are led to the proxies, and a topic takes transactions (apache/rocketmq issue 8313). */
+  private warnOfLostCommits(): void {
+    const topic = this.declared.transactionTopic();
+    if (topic === undefined || this.remotingAddress === undefined || this.hasDirectClients) return;
+    Annotations.of(this).addWarning(
+      `topic ${topic} takes transactions, and the proxies drop commits of the remoting protocol (RocketMQ 4), so that such messages come ` +
+        'late or never: send them by gRPC, or call allowDirectClientsFrom and give those producers nameServers',
+    );
   }
 
   private declare(change: (declared: RocketMqDeclarations) => void): void {

@@ -29,9 +29,7 @@ export function assertExtraProperties(
   extra: readonly string[],
   ways: Readonly<Record<string, string>> = {},
 ): void {
-  assertExtraLines(subject, extra, (line) =>
-    /^[\w.]+=\S.*$/.test(line) ? undefined : `extra line must be a property, got "${line}": write name=value`,
-  );
+  assertExtraLines(subject, extra, problemOf);
   assertNoContradiction(subject, linesOf(properties), extra, nameOf, ways);
   const twice = extra.find(
     (line, index) => extra.findIndex((other) => nameOf(other) === nameOf(line)) !== index,
@@ -39,6 +37,13 @@ export function assertExtraProperties(
   if (twice !== undefined) {
     throw new ValidationError(subject, `extra lines must set a property once, got "${twice}": keep one`);
   }
+}
+
+function problemOf(line: string): string | undefined {
+  if (!/^[\w.]+=\S.*$/.test(line)) return `extra line must be a property, got "${line}": write name=value`;
+  return line.replaceAll('\\\\', '').endsWith('\\')
+    ? `extra line must not end with a backslash, which joins the next line to it, got "${line}": write two`
+    : undefined;
 }
 
 function linesOf(properties: Properties): readonly string[] {

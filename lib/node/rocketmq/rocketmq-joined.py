@@ -84,9 +84,9 @@ def send_probe(group):
     raise Trouble('%s does not take a message: %s' % (group, remoting.reason(header)))
 
 def topics():
-  """All that are declared, and those for the retries of consumer groups: clients of RocketMQ 4 that consume in order expect them."""
-  retries = [dict(PROBE, name='%RETRY%' + group['name']) for group in DECLARED['consumerGroups']]
-  return list(dict((topic['name'], topic) for topic in retries + [PROBE] + DECLARED['topics']).values())
+  """Lists the declared topics, and those for retries and dead letters of consumer groups: clients ask for their routes before they are used."""
+  of_groups = [dict(PROBE, name=kind + group['name']) for group in DECLARED['consumerGroups'] for kind in ('%RETRY%', '%DLQ%')]
+  return list(dict((topic['name'], topic) for topic in of_groups + [PROBE] + DECLARED['topics']).values())
 
 def provide(address, inner):
   # One that was to go, or whose host was, takes messages again.

@@ -63,6 +63,11 @@ export class RocketMqDeclarations {
     this.rules.push({ user, rules: aclRules(this.subject, user, options) });
   }
 
+  /** Returns the first topic that takes messages of transactions. */
+  public transactionTopic(): string | undefined {
+    return [...this.topics.values()].find(({ type }) => type === 'TRANSACTION' || type === 'MIXED')?.name;
+  }
+
   /** Passwords under the names that the nodes know them by. */
   public secrets(): readonly NamedSecret[] {
     return [...this.users.values()].map(({ name, password }) => ({

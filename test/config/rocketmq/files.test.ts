@@ -75,6 +75,7 @@ describe('the configuration of RocketMQ', () => {
 
   it.each([
     ['listenPort=1', 'extra line must not contradict "listenPort=10911"'],
+    ['regionId=a\\', 'extra line must not end with a backslash'],
     ['fileReservedTime=1', 'use retentionHours'],
     ['flush disk', 'extra line must be a property, got "flush disk": write name=value'],
   ])('refuses the extra line %s', (line, message) => {

@@ -6,7 +6,7 @@ import { eventually, run } from '../../../scripts/command';
 import type { RocketMqSettings } from '../rocketmq-app';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
-import { request, sendTo } from './servers';
+import { sendTo } from './servers';
 import { loginOf, RocketMqAccess, SILENT } from './traffic';
 
 // What a single broker shows: that starts in half a minute.
@@ -71,12 +71,6 @@ it('a broker and a proxy on one host show their metrics', async () => {
     const answer = await fetch(`http://${address}:${port}/metrics`);
     expect(await answer.text()).toContain(metric);
   }
-});
-
-it('a consumer group has the topic for its retries, which clients of RocketMQ 4 look for', async () => {
-  const [{ code }, settings] = await request(BROKER, 351, { topic: '%RETRY%orders' });
-  expect(code).toBe(0);
-  expect(JSON.parse(settings)).toMatchObject({ readQueueNums: 1, writeQueueNums: 1, perm: 6 });
 });
 
 it('a group does not go while messages wait for a delay level, or for a consumer that may give them back', async () => {

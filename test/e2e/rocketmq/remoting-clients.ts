@@ -1,5 +1,7 @@
 import { ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { Login } from '../../../examples/rocketmq/clients';
+import { run } from '../../../scripts/command';
 import {
   ConsumerGroup,
   IClientMaker,
@@ -13,6 +15,18 @@ import {
 /** Image of the clients, which set-up builds for tests. */
 export const CLIENT_IMAGE = 'cdktf-brokers-test/rocketmq-client:5.5';
 const MESSAGES_PER_SECOND = 50;
+/** Saves a short-lived Java process processor time: its optimising compiler would never pay off. */
+export const BRIEF_JAVA = 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1';
+const RUN_CLIENTS = ['run', '--rm', '--env', BRIEF_JAVA, '--interactive', '--network', 'host', CLIENT_IMAGE];
+
+/** Has the clients do one `work` of `Clients.java` and end. Returns the lines that they tell. */
+export async function remotingJob({ endpoint, user, password }: Login, work: string): Promise<string[]> {
+  const { code, stdout, output } = await run('docker', RUN_CLIENTS, {
+    input: `as ${endpoint} ${user} ${password}\n${work}\n`,
+  });
+  if (code !== 0) throw new Error(output);
+  return stdout.trim().split('\n');
+}
 
 /**
  * Clients of a run that speak the remoting protocol, in Java. All are in one process: a virtual machine for each would take the cores from
@@ -72,7 +86,7 @@ export class RemotingClients implements IClientMaker {
   }
 
   private run({ endpoints, username, password }: Site, observer: Observer): Promise<void> {
-    const program = spawn('docker', ['run', '--rm', '--interactive', '--network', 'host', CLIENT_IMAGE]);
+    const program = spawn('docker', RUN_CLIENTS);
     this.program = program;
     // Who ends early closes it; the exit code tells.
     program.stdin.on('error', () => undefined);

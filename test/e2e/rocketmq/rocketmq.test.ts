@@ -1,6 +1,8 @@
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
+import { engineImages } from '../../../scripts/engine-images';
+import { load } from '../../../scripts/load';
 import { consumerOptionsOf, Login, optionsOf } from '../../../examples/rocketmq/clients';
 import { check } from '../checker/check';
 import { begin, end } from '../checker/fault';
@@ -9,14 +11,17 @@ import { cutOff } from '../checker/network-cut';
 import { broken } from '../checker/report';
 import type { RocketMqSettings } from '../rocketmq-app';
 import { agentLines } from '../support/agent-lines';
+import { anotherBuild } from '../support/another-build';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { clientsOf, fillDisk } from './checked';
 import { expectSameLog } from './log';
-import { allServe, roleOf, sendTo, untilAllServe, usersOf, whichever } from './servers';
+import { BRIEF_JAVA, remotingJob } from './remoting-clients';
+import { allServe, request, roleOf, sendTo, storedIn, untilAllServe, usersOf, whichever } from './servers';
 import { expectNothingLost, loginOf, RocketMqAccess, RocketMqTraffic, SILENT } from './traffic';
 
 const PREFIX = 'e2e-mq';
+const IMAGE = `${PREFIX}:brief`;
 /** Answer of a master to a message that it has, and no copy: `FLUSH_SLAVE_TIMEOUT`. */
 const NOT_COPIED = 12;
 /** Containers that hold the addresses of the hosts. */
@@ -30,17 +35,33 @@ const OTHERS = [...HOSTS.flatMap((host) => [`${host}-name-server`, `${host}-prox
 const PROXIES = [1, 2, 3].map((host) => `172.30.92.1${host}:8081`);
 const deployment = new Deployment<RocketMqSettings>(
   // One group, since every broker costs a small machine a fifth of a core also when nothing is sent.
-  { prefix: PREFIX, subnet: '172.30.92.0/24', groups: 1, readyTimeoutSeconds: 600 },
+  {
+    prefix: PREFIX,
+    subnet: '172.30.92.0/24',
+    groups: 1,
+    types: ['FIFO', 'TRANSACTION'],
+    readyTimeoutSeconds: 600,
+  },
   'rocketmq-app',
 );
-let outputs: RocketMqAccess & { readonly administrator_password: string; readonly reader_password: string };
+let outputs: RocketMqAccess & {
+  readonly name_servers: string;
+  readonly administrator_password: string;
+  readonly reader_password: string;
+};
 
 beforeAll(async () => {
+  const { ROCKETMQ_IMAGE } = await load<{ ROCKETMQ_IMAGE: string }>('rocketmq-image');
+  await anotherBuild(ROCKETMQ_IMAGE, IMAGE, `ENV ${BRIEF_JAVA}`);
+  deployment.change({ images: { rocketmq: IMAGE, proxy: engineImages().proxy } });
   await deployment.mustApply();
   outputs = await deployment.outputs();
 });
 
-afterAll(() => takeAway(deployment));
+afterAll(async () => {
+  await takeAway(deployment);
+  await must('docker', 'rmi', IMAGE);
+});
 
 /** Whether a producer can connect. The client does not say why it cannot. */
 async function letsIn(login: Login): Promise<boolean> {
@@ -79,6 +100,22 @@ describe('a RocketMQ cluster with controllers', () => {
     const consumer = new SimpleConsumer({ ...consumerOptionsOf(reader, 'orders', 'orders'), logger: SILENT });
     await consumer.startup();
     await consumer.shutdown();
+  });
+
+  it('keeps what a producer of RocketMQ 4 commits by the name servers before it ends', async () => {
+    const login = { ...loginOf(outputs), endpoint: outputs.name_servers };
+    expect(await remotingJob(login, 'commit TRANSACTION 5')).toHaveLength(5);
+    const leader = await master(0);
+    await expect.poll(() => storedIn(leader, 'TRANSACTION', 8), { timeout: 60_000 }).toBe(5);
+  });
+
+  it('lets an ordered consumer of RocketMQ 4 pass a bad message, whose topic for dead letters is there before', async () => {
+    const leader = await master(0);
+    const [settings] = await request(leader, 351, { topic: '%DLQ%FIFO' });
+    expect(settings.code).toBe(0);
+    const login = { ...loginOf(outputs), endpoint: outputs.remoting_endpoint };
+    expect([...new Set(await remotingJob(login, 'order FIFO FIFO'))]).toEqual(['took bad', 'took good']);
+    expect(await storedIn(leader, '%DLQ%FIFO', 1)).toBeGreaterThan(0);
   });
 
   it('lets the other copy take over when the machine of a master dies, waits while its disk is full, and loses nothing confirmed', async () => {

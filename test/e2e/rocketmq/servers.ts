@@ -29,6 +29,7 @@ interface Answer {
   readonly code: number;
   /** Why a request was refused. */
   readonly remark?: string;
+  readonly extFields?: Readonly<Record<string, string>>;
 }
 
 /** Header and body of the answer of the broker in a container to a request of the remoting protocol that is signed by its own user. */
@@ -48,6 +49,14 @@ export async function request(
   const words = [String(code), JSON.stringify(fields)];
   const answer = await must('docker', 'exec', container, 'python3', '-Bc', script, ...words);
   return JSON.parse(answer) as [Answer, string];
+}
+
+/** Counts the messages that the broker in a container has stored in the first `queues` queues of a topic. */
+export async function storedIn(container: string, topic: string, queues: number): Promise<number> {
+  const answers = await Promise.all(
+    Array.from({ length: queues }, (_, queueId) => request(container, 30, { topic, queueId })),
+  );
+  return answers.reduce((sum, [{ extFields }]) => sum + Number(extFields?.['offset']), 0);
 }
 
 /** Names of users with `filter` in them, as the broker in a container has them; those by which servers know each other begin with `inner-`. */

@@ -5,20 +5,29 @@ import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragelyByCircle;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.client.producer.TransactionListener;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.exception.RemotingException;
@@ -32,6 +41,8 @@ import org.apache.rocketmq.remoting.exception.RemotingException;
  * consume NUMBER RUN TOPIC GROUP             tells "delivered NUMBER PUBLISHER SEQUENCE TIMES"
  * finish                                     nothing new is sent
  * load TOPIC THREADS WARM_UP SECONDS         tells "stored N", what was confirmed in those seconds after the others
+ * commit TOPIC COUNT                         tells "committed N" for each of so many transactions
+ * order TOPIC GROUP                          sends "bad" and "good" to one queue; tells "took BODY" for each try of an ordered consumer
  * </pre>
  *
  * They end with standard input.
@@ -40,6 +51,7 @@ public final class Clients {
     /** A vanished broker costs a client as long as its route lasts. */
     private static final int POLL_MILLISECONDS = 2000;
     private static final int SEND_MILLISECONDS = 4000;
+    private static final int PATIENT_MILLISECONDS = 90_000;
     private static final int PAUSE_MILLISECONDS = 50;
     private static final int LOAD_BYTES = 1000;
 
@@ -54,6 +66,8 @@ public final class Clients {
     }
 
     public static void main(String[] arguments) throws Exception {
+        // Threads of the clients would keep the process alive.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, problem) -> fail(problem));
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         String[] login = input.readLine().split(" ");
         Clients clients = new Clients(login[1], login[2], login[3]);
@@ -70,6 +84,8 @@ public final class Clients {
             case "consume" -> start(() -> consume(words[1], words[2], words[3], words[4]));
             case "finish" -> finishing.set(true);
             case "load" -> load(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]), Integer.parseInt(words[4]));
+            case "commit" -> commit(words[1], Integer.parseInt(words[2]));
+            case "order" -> order(words[1], words[2]);
             default -> throw new IllegalArgumentException(words[0]);
         }
     }
@@ -78,13 +94,17 @@ public final class Clients {
         void run() throws Exception;
     }
 
+    private static void fail(Throwable problem) {
+        problem.printStackTrace();
+        Runtime.getRuntime().halt(1);
+    }
+
     private static void start(Work work) {
         Thread thread = new Thread(() -> {
             try {
                 work.run();
             } catch (Exception problem) {
-                problem.printStackTrace();
-                Runtime.getRuntime().halt(1);
+                fail(problem);
             }
         });
         thread.setDaemon(true);
@@ -131,6 +151,57 @@ public final class Clients {
         Thread.sleep(1000L * seconds);
         tell("stored " + (stored.get() - before));
         finishing.set(true);
+    }
+
+    /** Commits transactions and ends, as a job does: nobody is left whom a broker could ask about them. */
+    private void commit(String topic, int count) throws Exception {
+        TransactionMQProducer producer = new TransactionMQProducer("jobs", credentials);
+        producer.setNamesrvAddr(endpoints);
+        producer.setSendMsgTimeout(PATIENT_MILLISECONDS);
+        producer.setTransactionListener(new TransactionListener() {
+            public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
+                return LocalTransactionState.COMMIT_MESSAGE;
+            }
+
+            public LocalTransactionState checkLocalTransaction(MessageExt message) {
+                return LocalTransactionState.COMMIT_MESSAGE;
+            }
+        });
+        producer.start();
+        for (int number = 0; number < count; number += 1) {
+            Message message = new Message(topic, String.valueOf(number).getBytes(StandardCharsets.UTF_8));
+            if (producer.sendMessageInTransaction(message, null).getSendStatus() == SendStatus.SEND_OK) tell("committed " + number);
+        }
+        producer.shutdown();
+    }
+
+    /** Fails with each try of the first message, and waits for the message behind it. */
+    private void order(String topic, String group) throws Exception {
+        DefaultMQProducer producer = new DefaultMQProducer("steps", credentials);
+        producer.setNamesrvAddr(endpoints);
+        producer.start();
+        MessageQueue queue = queueOf(producer, topic, 0);
+        for (String body : List.of("bad", "good")) {
+            Message message = new Message(topic, body.getBytes(StandardCharsets.UTF_8));
+            MessageAccessor.putProperty(message, MessageConst.PROPERTY_SHARDING_KEY, "one");
+            producer.send(message, queue, PATIENT_MILLISECONDS);
+        }
+        CountDownLatch done = new CountDownLatch(1);
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, credentials);
+        consumer.setNamesrvAddr(endpoints);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.setMaxReconsumeTimes(2);
+        consumer.subscribe(topic, "*");
+        consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+            String body = new String(messages.get(0).getBody(), StandardCharsets.UTF_8);
+            tell("took " + body);
+            if (body.equals("bad")) return ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
+            done.countDown();
+            return ConsumeOrderlyStatus.SUCCESS;
+        });
+        consumer.start();
+        consumers.add(consumer);
+        done.await(PATIENT_MILLISECONDS, TimeUnit.MILLISECONDS);
     }
 
     private static boolean isStored(DefaultMQProducer producer, Message message, MessageQueue queue, String number, long sequence) {
