@@ -21,6 +21,8 @@ const SCENARIOS = [
   'test/e2e/roll-out.test.ts',
   'test/e2e/fetched-secrets.test.ts',
   'test/e2e/machines.test.ts',
+  'test/e2e/half-way.test.ts',
+  'test/e2e/earlier-machines.test.ts',
   'test/e2e/services-docker.test.ts',
   'test/e2e/rocketmq/hosts.test.ts',
   'test/e2e/rocketmq/machines.test.ts',
@@ -74,6 +76,8 @@ class LongestFirst extends BaseSequencer {
 /** Against what hangs for ever: waits have limits of their own, and a busy machine needs three times as long for a deploy. */
 const shared = {
   globals: true,
+  // Terraform and the docker command end within seconds: they may collect less garbage.
+  env: { GOGC: '400' },
   testTimeout: 900_000,
   hookTimeout: 900_000,
   // A test that only waits says with a matcher what it waits for.
@@ -111,7 +115,7 @@ export default defineConfig({
           // One engine serves them all: each has names and subnets of its own. Three at a time on two cores keep brokers from booting
           // within any limit, and scenarios hold times against bounds.
           maxWorkers: ['quick', 'rest', 'all'].includes(CHOSEN) ? 2 : 1,
-          sequence: { groupOrder: 0 },
+          sequence: { groupOrder: 1 },
         },
       },
       {
@@ -121,7 +125,7 @@ export default defineConfig({
           include: chosen(TIMED),
           // Both wait more than they work.
           maxWorkers: 2,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -130,7 +134,8 @@ export default defineConfig({
           name: 'rocketmq',
           include: chosen(ROCKETMQ),
           maxWorkers: 2,
-          sequence: { groupOrder: 2 },
+          // Comes first: it waits much, and the background uses that time.
+          sequence: { groupOrder: 0 },
         },
       },
       {
@@ -139,8 +144,9 @@ export default defineConfig({
           name: 'background',
           include: CHOSEN === 'background' ? BACKGROUND : CHOSEN in LEFT_OUT ? [] : chosen(BACKGROUND),
           setupFiles: ['test/low-priority.ts'],
-          maxWorkers: 2,
-          sequence: { groupOrder: 2 },
+          // A low priority does not count against containers, which are in other control groups.
+          maxWorkers: 1,
+          sequence: { groupOrder: 3 },
         },
       },
     ],

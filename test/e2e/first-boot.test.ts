@@ -23,15 +23,6 @@ function takenSince(from: number): string[] {
     .map(({ type }) => type);
 }
 
-/** The address by which Terraform knows the machine of a host. */
-function addressOf(host: string): string {
-  const { resource } = JSON.parse(prod.environments.synthesised('prod')) as {
-    resource: { alicloud_instance: Record<string, { instance_name: string }> };
-  };
-  const found = Object.entries(resource.alicloud_instance).find(([, each]) => each.instance_name === host);
-  return `alicloud_instance.${found?.[0] ?? 'none'}`;
-}
-
 describe('a machine whose first boot has failed', () => {
   it('is what the next deploy goes on with, once the registry is corrected and has its image', async () => {
     const { images } = simulatedSettings(prod.registry, prod.images) as { images: object };
@@ -92,10 +83,7 @@ describe('a machine that another one is to replace', () => {
     const { journal, executions } = prod.provider;
     const [before, asked] = [journal.length, executions.length];
     const [machine] = prod.provider.resources('alicloud_instance');
-    const { code, output } = await prod.environments.apply(
-      'prod',
-      `-replace=${addressOf('prod-rabbitmq-1')}`,
-    );
+    const { code, output } = await prod.replace('prod-rabbitmq-1');
     expect(code, output).toBe(0);
     expect(takenSince(before)).toEqual(['alicloud_ecs_disk_attachment', 'alicloud_instance']);
     const told = executions.slice(asked).filter(({ instanceId }) => instanceId === machine?.id);

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { must } from '../../scripts/command';
 import { containers } from './support/containers';
 import { Deployment, Outputs } from './support/deployment';
 import { connect, drain, open, publish } from './support/traffic';
@@ -35,6 +36,18 @@ afterEach(() => {
 afterAll(async () => {
   await second.remove();
   await first.remove();
+});
+
+it('a stack whose container and network were pruned gets them back from its own checkout, with its messages', async () => {
+  await must('docker', 'stop', BROKER);
+  await must('docker', 'rm', BROKER);
+  await must('docker', 'network', 'rm', `${PREFIX}-brokers`);
+  await first.mustApply();
+  const connection = connect(outputs);
+  expect(await connection.queueDeclare({ queue: 'orders', passive: true })).toMatchObject({
+    messageCount: MESSAGES,
+  });
+  await connection.close();
 });
 
 describe('a stack that runs from another checkout', () => {

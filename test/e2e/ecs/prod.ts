@@ -14,6 +14,8 @@ import {
 } from '../../../simulator/lib';
 import { agentLines } from '../support/agent-lines';
 import { Outputs } from '../support/deployment';
+import { CommandResult } from '../../../scripts/command';
+import { load } from '../../../scripts/load';
 import { EngineImages, engineImages } from '../../../scripts/engine-images';
 import { Environments } from '../support/environments';
 import { BROKERS, prodSettings } from '../support/prod-settings';
@@ -43,10 +45,9 @@ export type Uptimes = Readonly<Record<string, { readonly machine: string; readon
 /** The environment `prod` with three brokers behind a load balancer, on machines that boot here, which its tests share. */
 export class EcsProd {
   /** Starts the cloud and a registry. */
-  public static async start(name: string, cidr: string): Promise<EcsProd> {
+  public static async start(name: string, cidr: string, images = engineImages()): Promise<EcsProd> {
     const network = await MachineNetwork.create(name, cidr);
     const cloud = await startMachineCloud(network);
-    const images = engineImages();
     const registry = await Registry.start(network, {
       address: fifthOfLast(cidr),
       images: [images.rabbitmq],
@@ -170,6 +171,15 @@ export class EcsProd {
     const { code, output } = await this.environments.apply('prod');
     expect(code, output).not.toBe(0);
     return output.replace(/[\s│]+/g, ' ');
+  }
+
+  /** Deploys with Terraform's `-replace` for the machine of each of `hosts`. */
+  public async replace(...hosts: readonly string[]): Promise<CommandResult> {
+    const { addressIn } = await load<{ addressIn: (stack: unknown, host: string) => string }>(
+      'replaced-machine',
+    );
+    const stack: unknown = JSON.parse(this.environments.synthesised('prod'));
+    return this.environments.apply('prod', ...hosts.map((host) => `-replace=${addressIn(stack, host)}`));
   }
 
   /** Clients that publish and consume all the time, through the load balancer. */

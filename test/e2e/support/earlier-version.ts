@@ -16,8 +16,11 @@ const APP_ONLY = {
 export class EarlierVersion {
   private constructor(private readonly directory: string) {}
 
-  /** @throws Error where the history lacks the commit */
-  public static async at(commit: string): Promise<EarlierVersion> {
+  /**
+   * @param onEngine whether its apps take the images of this engine, and not those of a registry
+   * @throws Error where the history lacks the commit
+   */
+  public static async at(commit: string, { onEngine = true } = {}): Promise<EarlierVersion> {
     const known = await run('git', ['-C', ROOT, 'rev-parse', '--verify', '--quiet', `${commit}^{commit}`]);
     if (known.code !== 0) {
       throw new Error(
@@ -30,8 +33,7 @@ export class EarlierVersion {
     await must('tar', '-xf', `${directory}.tar`, '-C', directory);
     rmSync(`${directory}.tar`);
     symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
-    // Its apps find there what images the engine has.
-    symlinkSync(join(ROOT, '.setup'), join(directory, '.setup'));
+    if (onEngine) symlinkSync(join(ROOT, '.setup'), join(directory, '.setup'));
     const project = join(directory, 'tsconfig.json');
     const { compilerOptions } = JSON.parse(readFileSync(project, 'utf8')) as { compilerOptions: object };
     const { include, options } = APP_ONLY;
@@ -43,6 +45,11 @@ export class EarlierVersion {
   /** Its app for end-to-end tests. */
   public get app(): string {
     return join(this.directory, 'dist/test/e2e/app.js');
+  }
+
+  /** Its app with a stack for each environment. */
+  public get stacks(): string {
+    return join(this.directory, 'dist/stacks/main.js');
   }
 
   public remove(): void {

@@ -20,6 +20,7 @@ export class Environments {
   public readonly directory = mkdtempSync(join(tmpdir(), 'environments-e2e-'));
   /** Everything that commands printed here, but for a deploy that was killed. */
   public transcript = '';
+  private app = APP;
 
   /**
    * @param environment process environment of `cdktf`, besides this process's own
@@ -29,17 +30,23 @@ export class Environments {
     private readonly environment: NodeJS.ProcessEnv,
     settings: Readonly<Record<string, object>>,
   ) {
+    this.use();
+    mkdirSync(join(this.directory, 'environments'));
+    for (const [name, values] of Object.entries(settings)) this.write(name, values);
+  }
+
+  /** The next command runs the app in this file, today's by default. */
+  public use(app = APP): void {
+    this.app = app;
     writeFileSync(
       join(this.directory, 'cdktf.json'),
       JSON.stringify({
         language: 'typescript',
-        app: `node ${APP}`,
+        app: `node ${app}`,
         projectId: 'e2e',
         sendCrashReports: 'false',
       }),
     );
-    mkdirSync(join(this.directory, 'environments'));
-    for (const [name, values] of Object.entries(settings)) this.write(name, values);
   }
 
   /** The settings of an environment from now on. */
@@ -71,7 +78,7 @@ export class Environments {
    * @throws Error with its log when it ends before
    */
   public async applyUntil(name: string, when: () => boolean): Promise<readonly string[]> {
-    await this.run(process.execPath, APP);
+    await this.run(process.execPath, this.app);
     const stack = join(this.directory, 'cdktf.out/stacks', name);
     const options = ['apply', '-auto-approve', '-input=false', '-no-color'];
     const child = spawn('terraform', [`-chdir=${stack}`, ...options], {
@@ -147,7 +154,7 @@ export class Environments {
   }
 
   private async terraform(name: string, ...args: readonly string[]): Promise<CommandResult> {
-    const synthesised = await this.run(process.execPath, APP);
+    const synthesised = await this.run(process.execPath, this.app);
     if (synthesised.code !== 0) return synthesised;
     const stack = join(this.directory, 'cdktf.out/stacks', name);
     return this.run('terraform', `-chdir=${stack}`, ...args, '-input=false', '-no-color');
