@@ -150,6 +150,9 @@ it('proxies show the certificate that they are given, on both ports', async () =
 
 it('brokers come back with their messages after all controllers have lost their disks', async () => {
   const controllers = [1, 2, 3].map((host) => `${PREFIX}-rocketmq-${host}-name-server`);
+  // An earlier test leaves a broker killed.
+  await must('docker', 'start', ...BROKERS);
+  await untilAllServe(BROKERS, 300);
   const former = await whichever(BROKERS, 'master of')(0);
   const slave = BROKERS.find((broker) => broker !== former) ?? '';
   expect(await sendTo(former, 'orders')).toMatchObject({ code: 0 });
@@ -164,10 +167,9 @@ it('brokers come back with their messages after all controllers have lost their 
     await must('docker', 'run', '--rm', ...emptied, '/var/lib/rocketmq', '-mindepth', '1', '-delete');
   }
   await must('docker', 'start', ...controllers);
-  await eventually('a controller leads', 120, async () => {
-    const { output } = await ask(slave, 'ready');
-    return output.includes('run rocketmq-node readmit here') ? true : undefined;
-  });
+  await expect
+    .poll(async () => (await ask(slave, 'ready')).output, { timeout: 120_000, interval: 1000 })
+    .toContain('run rocketmq-node readmit here');
   expect(await ask(slave, 'readmit')).toMatchObject({
     code: 1,
     output: expect.stringContaining('begin there') as string,
