@@ -20,3 +20,11 @@ export function exactTexts(pattern: string): readonly string[] | undefined {
   const texts = escaped.map((text) => text.replace(/\\(.)/gs, '$1'));
   return exactPattern(texts) === pattern ? texts : undefined;
 }
+
+/** Returns a text that all matches of `pattern` begin with: `jobs.` for `^jobs\.v\d`. It is empty where none is evident. */
+export function literalPrefix(pattern: string): string {
+  if (pattern.includes('|')) return '';
+  // A character before a quantifier may be missing.
+  const [, escaped = ''] = /^\^((?:[\w:/-]|\\\.)*)(?![?*{])/.exec(pattern) ?? [];
+  return escaped.replaceAll('\\', '');
+}

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { escapePattern, exactPattern, exactTexts } from '../../lib/model/regular-expression';
+import { escapePattern, exactPattern, exactTexts, literalPrefix } from '../../lib/model/regular-expression';
 import { patternMatches, patternProblem } from '../../lib/rabbitmq/declarations/pattern';
 
 describe('a pattern of names', () => {
@@ -27,4 +27,16 @@ describe('a pattern of names', () => {
     expect(exactPattern(['orders-1_a:b/c'])).toBe('^orders-1_a:b/c$');
     expect(escapePattern('a+b.c')).toBe('a\\+b\\.c');
   });
+});
+
+it.each([
+  ['^jobs\\.v\\d', 'jobs.v'],
+  ['^jobs.v', 'jobs'],
+  ['^jobs?', 'job'],
+  ['^jobs\\.*', 'jobs'],
+  ['^jobs{0,1}', 'job'],
+  ['^jobs|mail', ''],
+  ['jobs', ''],
+])('all matches of %s begin with "%s"', (pattern, prefix) => {
+  expect(literalPrefix(pattern)).toBe(prefix);
 });

@@ -1,7 +1,7 @@
 import { PolicyDefinition, QueueDefinition } from '../../config/rabbitmq/definitions';
 import { isKnownNumber, isUnresolved } from '../../config/values';
 import { ErrorSubject, ValidationError } from '../../model/errors';
-import { exactTexts } from '../../model/regular-expression';
+import { exactTexts, literalPrefix } from '../../model/regular-expression';
 import { Declarations } from './declarations';
 import { matcherOf } from './pattern';
 import { policyTargets } from './policy-keys';
@@ -97,40 +97,46 @@ export function assertApplied(
   }
 }
 
-/** Finds the policies for exchanges and queues. Those for names are looked up, so that thousands cost no more than their number. */
+/** A policy, with its place among all. */
+interface Candidate {
+  readonly policy: PolicyDefinition;
+  readonly place: number;
+  readonly matches: (name: string) => boolean;
+}
+
+/** Finds the policies for exchanges and queues. Looks them up by how names begin, so that thousands cost no more than their number. */
 export class Policies {
-  private readonly forNames = new Map<string, PolicyDefinition[]>();
-  private readonly others: {
-    readonly policy: PolicyDefinition;
-    readonly matches: (name: string) => boolean;
-  }[] = [];
-  private readonly order: ReadonlyMap<PolicyDefinition, number>;
+  private readonly byPrefix = new Map<string, Candidate[]>();
 
   public constructor(policies: readonly PolicyDefinition[]) {
-    this.order = new Map(policies.map((policy, index) => [policy, index]));
-    for (const policy of policies.filter(({ pattern }) => !isUnresolved(pattern))) {
-      const names = exactTexts(policy.pattern);
-      if (names === undefined) this.others.push({ policy, matches: matcherOf(policy.pattern) });
-      for (const name of names ?? []) {
-        const found = this.forNames.get(name) ?? [];
-        this.forNames.set(name, found);
-        found.push(policy);
-      }
-    }
+    policies.forEach((policy, place) => {
+      const { pattern } = policy;
+      if (isUnresolved(pattern)) return;
+      const names = exactTexts(pattern);
+      if (names === undefined)
+        this.add(literalPrefix(pattern), { policy, place, matches: matcherOf(pattern) });
+      for (const name of new Set(names))
+        this.add(name, { policy, place, matches: (other) => other === name });
+    });
   }
 
   /** Those for an exchange or a queue: the first one, with the highest priority, counts. None where a priority is known only at apply. */
   public matching({ vhost, name, scopes }: Declared): readonly PolicyDefinition[] {
     if (isUnresolved(name)) return [];
-    const isFor = (policy: PolicyDefinition): boolean =>
-      policy.vhost === vhost && scopes.includes(policy['apply-to']);
-    const found = [
-      ...(this.forNames.get(name) ?? []).filter(isFor),
-      ...this.others.flatMap(({ policy, matches }) => (isFor(policy) && matches(name) ? [policy] : [])),
-    ];
-    if (found.some(({ priority }) => !isKnownNumber(priority))) return [];
-    const place = (policy: PolicyDefinition): number => this.order.get(policy) ?? 0;
-    return found.sort((a, b) => b.priority - a.priority || place(a) - place(b));
+    const isFor = ({ policy, matches }: Candidate): boolean =>
+      policy.vhost === vhost && scopes.includes(policy['apply-to']) && matches(name);
+    const prefixes = Array.from({ length: name.length + 1 }, (_, length) => name.slice(0, length));
+    const found = prefixes.flatMap((prefix) => this.byPrefix.get(prefix)?.filter(isFor) ?? []);
+    if (found.some(({ policy }) => !isKnownNumber(policy.priority))) return [];
+    return found
+      .sort((a, b) => b.policy.priority - a.policy.priority || a.place - b.place)
+      .map(({ policy }) => policy);
+  }
+
+  private add(prefix: string, candidate: Candidate): void {
+    const known = this.byPrefix.get(prefix);
+    if (known === undefined) this.byPrefix.set(prefix, [candidate]);
+    else known.push(candidate);
   }
 }
 

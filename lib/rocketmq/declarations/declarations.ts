@@ -104,9 +104,8 @@ export class RocketMqDeclarations {
 
   private rulesOf(name: string): readonly AclRule[] {
     const rules = this.rules.filter(({ user }) => user === name).flatMap((each) => each.rules);
-    const twice = rules.find(
-      ({ resource }, index) => rules.findIndex((other) => other.resource === resource) !== index,
-    );
+    const last = new Map(rules.map(({ resource }, index) => [resource, index]));
+    const twice = rules.find(({ resource }, index) => last.get(resource) !== index);
     if (twice === undefined) return rules;
     throw new ValidationError(
       this.subject,

@@ -20,12 +20,12 @@ function policy(
 }
 
 describe('policies', () => {
-  it('for thousands of queues by their names take no longer than the queues', () => {
+  it('for thousands of queues by their names, or how these begin, take no longer than the queues', () => {
     const definitions = new DefinitionsBuilder(V4_3, { nodes: 3 });
     for (let queue = 1; queue <= 20_000; queue += 1) {
       definitions.addQueue(`q${queue}`);
       definitions.addPolicy(`p${queue}`, {
-        pattern: { names: [`q${queue}`] },
+        pattern: queue % 2 === 0 ? { names: [`q${queue}`] } : `^q${queue}\\b`,
         definition: { expires: 1000 },
       });
     }
