@@ -26,22 +26,33 @@ export class MachineMemberships extends Construct {
     private readonly props: MachineMembershipsProps,
   ) {
     super(scope, id);
-    const { machines, agentCommand } = props;
+    const { machines } = props;
     const group = Lazy.stringValue({ produce: () => terraformText(JSON.stringify(this.group())) });
-    // Without a dependency, its end comes first when all of the group is destroyed.
-    new TerraformData(this, 'group', {
+    const present = machines.map(({ host }) => host);
+    const names = [...new Set([...present, ...props.possibleHosts])];
+    this.all = names.map((name) => {
+      const membership = this.createOne(name, group);
+      if (present.includes(name)) this.createDissolution(membership, group);
+      return membership;
+    });
+  }
+
+  /**
+   * Notes a destroy of the group before `membership` ends. Runs for a destroy alone: a replacement leaves this resource as it is, and a
+   * former host has no block of it.
+   */
+  private createDissolution(membership: TerraformData, group: string): void {
+    new TerraformData(this, `${membership.node.id}-dissolution`, {
+      dependsOn: [membership],
       provisioners: [
         {
           type: 'local-exec',
           when: 'destroy',
-          command: agentCommand('dissolve'),
+          command: this.props.agentCommand('dissolve'),
           environment: { BROKERS_GROUP: group },
         },
       ],
     });
-    const present = machines.map(({ host }) => host);
-    const names = [...new Set([...present, ...props.possibleHosts])];
-    this.all = names.map((name) => this.createOne(name, group));
   }
 
   private createOne(name: string, group: string): TerraformData {

@@ -58,6 +58,12 @@ describe('the roll-out of a group of machines', () => {
     expect(triggers).toMatch(/alicloud_instance\.\S+\.instance_type != \\"ecs\.g8i\.large\\"/);
   });
 
+  it('notes a destroy before it releases a machine', () => {
+    const note = made['terraform_data.ecs/rabbitmq/roll-out/machines/rabbitmq-2-dissolution'];
+    expect(note?.['depends_on']).toEqual([expect.stringMatching(/machines_rabbitmq-2_\w+$/)]);
+    expect(note).not.toHaveProperty('triggers_replace');
+  });
+
   it('takes hosts out before Terraform deletes their machines', () => {
     const { command, when, environment } = commandOf(made, 'hosts');
     expect(command).toMatch(/main\.js leave$/);

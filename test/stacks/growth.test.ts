@@ -66,7 +66,7 @@ function filesOf(group: string, hosts: readonly number[]): string[] {
 
 /** What runs before a machine goes knows who stays. */
 const ENDS = [
-  'group provisioner',
+  ...[1, 2, 3].map((number) => `prod-rabbitmq-${number}-dissolution provisioner`),
   ...Array.from({ length: 9 }, (_, index) => `prod-rabbitmq-${index + 1} provisioner`),
   ...[4, 5].flatMap((number) =>
     ['count', 'triggers_replace'].map((name) => `prod-rabbitmq-${number} ${name}`),

@@ -65,9 +65,7 @@ export async function release(
       `${host} is protected against deletion: deploy with deletionProtection: false, and replace its machine after that`,
     );
   }
-  await oneAtATime(group.name, async () => {
-    if (!isDissolved(group.name)) await standDown(api, assistant, group, machine, found);
-  });
+  await oneAtATime(group.name, () => standDown(api, assistant, group, machine, found));
 }
 
 /** Takes a host out where that has not been done together with others that leave, as after a deploy that failed while the group grew. */
@@ -106,8 +104,6 @@ async function standDown(
   try {
     await passGates(run, others, machine.name, own, (target) => !broken.includes(target));
   } catch (error) {
-    // All of the group goes, which was not known at first.
-    if (isDissolved(group.name)) return;
     if (!(error instanceof RollOutError)) throw error;
     throw new AgentError(
       `${error.message}\n${machine.name} keeps its machine: deploy until all hosts serve, then replace one machine a deploy`,
