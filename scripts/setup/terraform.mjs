@@ -15,8 +15,18 @@ export async function findTerraform() {
       );
     }
     const version = await must(binary, ['version'], `${binary} does not run: install it again`);
-    return version.split('\n').find((line) => /^(Terraform|OpenTofu) v/.test(line)) ?? binary;
+    const release = version.split('\n').find((line) => /^(Terraform|OpenTofu) v/.test(line)) ?? binary;
+    assertRecent(release);
+    return release;
   });
   const isTofu = (await run(binary, ['version'])).stdout.includes('OpenTofu');
   return { binary, isTofu, env: binary === 'terraform' ? {} : { TERRAFORM_BINARY_NAME: binary } };
+}
+
+/** Refuses OpenTofu before 1.10. The `required_version` of a stack lets it pass, since Terraform 1.7 suffices. */
+export function assertRecent(release) {
+  if (/^OpenTofu v1\.\d\./.test(release))
+    throw new SetupError(
+      `The stacks need OpenTofu 1.10 or newer, got ${release}: install that, or Terraform 1.7 or newer.`,
+    );
 }
