@@ -59,7 +59,12 @@ const labels = [
   { label: 'cdktf-brokers.network', value: 'brokers' },
 ];
 
+const beginning = new Data(stack, 'beginning', {
+  lifecycle: { ignoreChanges: ['triggers_replace'] },
+  provisioners: [local('begin', { BROKERS_BEGINNING: texts.beginning })],
+});
 const preflight = new Data(stack, 'preflight', {
+  dependsOn: [beginning],
   triggersReplace: {
     network: 'brokers',
     subnet: '172.29.0.0/24',

@@ -32,7 +32,8 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import type { LiteralUserData, MachineTexts } from './literal-user-data';
 import { ROOT } from './names';
-import { removeOtherRules } from './hand-written-rules';
+import { releaseMachines } from './hand-written-releases';
+import { noteChange, removeOtherRules } from './hand-written-rules';
 import { Data } from './terraform-data';
 
 /** What it needs of `environments/prod.yaml`. */
@@ -111,6 +112,7 @@ const agent = new TerraformAsset(stack, 'agent', {
   path: join(__dirname, '../lib/alicloud/agent'),
   type: AssetType.DIRECTORY,
 });
+releaseMachines(firewall, brokers, { group: texts.release, agent: agent.path });
 const serving = rollOut(brokers);
 removeOtherRules(firewall, rules, { region: settings.region, agent: agent.path, after: serving });
 
@@ -146,6 +148,7 @@ const allowed = new SlbAcl(stack, 'acl', { name: 'prod-amqp', tags });
 const entries = ['192.0.2.1/32', ...settings.clients].map(
   (entry, index) => new SlbAclEntryAttachment(stack, `acl-entry-${index}`, { aclId: allowed.id, entry }),
 );
+noteChange(stack, 'acl-changed', settings.clients);
 new SlbListener(stack, 'listener', {
   loadBalancerId: balancer.id,
   frontendPort: AMQP,
@@ -167,9 +170,7 @@ new SlbListener(stack, 'listener', {
   dependsOn: [...attached, ...entries, serving],
 });
 
-new Data(stack, 'deletion-protection', {
-  triggersReplace: undefined,
-  dependsOn: [balancer, ...brokers.map(({ instance }) => instance)],
+new Data(stack, 'deletionProtection', {
   lifecycle: { preventDestroy: true },
 }).addOverride(
   'for_each',

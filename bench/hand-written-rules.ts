@@ -4,6 +4,15 @@ import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-r
 import { TerraformLocal, TerraformStack } from 'cdktf';
 import { Data } from './terraform-data';
 
+/** Keeps the time of the last plan that changed what is `declared`. */
+export function noteChange(stack: TerraformStack, id: string, declared: readonly string[]): void {
+  new Data(stack, id, {
+    triggersReplace: declared,
+    input: '${plantimestamp()}',
+    lifecycle: { ignoreChanges: ['input'] },
+  });
+}
+
 /** Rules that are not among ours are told by a plan, and removed by a deploy. */
 export function removeOtherRules(
   firewall: SecurityGroup,
@@ -24,6 +33,7 @@ export function removeOtherRules(
     'other-rules',
     `\${[for each in data.alicloud_security_group_rules.${found.friendlyUniqueId}.rules : ${listed} if !startswith(each.description, "declared elsewhere") && !contains([for each in [${ours}] : ${made}], ${listed})]}`,
   );
+  noteChange(stack, 'rules-changed', ours.split(', '));
   const count = `length(local.${others.friendlyUniqueId})`;
   new Data(stack, 'removal', {
     triggersReplace: `\${${count} > 0 ? (timestamp() == "" ? "" : "none") : "none"}`,

@@ -24,6 +24,7 @@ export interface GroupTexts {
 /** The literal texts of the local stack. */
 export interface LiteralTexts {
   readonly images: { readonly rabbitmq: string; readonly proxy: string };
+  readonly beginning: string;
   readonly preflight: string;
   readonly declaredGroups: string;
   readonly containerRemoval: string;
@@ -38,6 +39,7 @@ export function literalTexts(stack: SynthesisedLocalStack): LiteralTexts {
   const hosts = stack.agentRequests().flatMap(({ group }) => group.hosts);
   return {
     images: { rabbitmq: imageOf(stack, 'rabbitmq-1'), proxy: imageOf(stack, 'proxy-1') },
+    beginning: stack.agentCommands('begin')[0]?.environment['BROKERS_BEGINNING'] ?? '',
     preflight: stack.agentCommands('preflight')[0]?.environment['BROKERS_PREFLIGHT'] ?? '',
     declaredGroups: stack.agentCommands('remove-others')[0]?.environment['BROKERS_GROUPS'] ?? '',
     containerRemoval: stack.agentCommands('remove-platform')[0]?.environment['BROKERS_PLATFORM'] ?? '',

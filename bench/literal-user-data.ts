@@ -14,9 +14,10 @@ export interface MachineTexts {
 export interface LiteralUserData {
   /** By the names of the machines. */
   readonly machines: Readonly<Record<string, MachineTexts>>;
-  /** The group as the agent reads it for a roll-out, and for the end of its hosts. */
+  /** The group as the agent reads it for a roll-out, for the end of its hosts, and for the end of a machine. */
   readonly rollOut: string;
   readonly leave: string;
+  readonly release: string;
   /** Paths of files of a machine itself, as JSON. */
   readonly ownFiles: string;
   /** Terraform's expression of the texts of all scripts. */
@@ -43,6 +44,7 @@ export function literalUserData(stack: SynthesisedStack): LiteralUserData {
     machines,
     rollOut: rollOut.environment['BROKERS_GROUP'] ?? '',
     leave: leave.environment['BROKERS_GROUP'] ?? '',
+    release: stack.agentCommands('release')[0]?.environment['BROKERS_GROUP'] ?? '',
     ownFiles: /for path in (\[.*?\])/.exec(rollOut.environment['BROKERS_OWN_0'] ?? '')?.[1] ?? '[]',
     scripts: rollOut.environment['BROKERS_SCRIPTS'] ?? '',
   };
