@@ -12,6 +12,13 @@ const ASIDE = /^WARNING: |^tail: |No such container|^(?:Run|See) 'docker /;
 const REFUSAL_SECONDS = 10;
 /** States of a unit whose container runs, or is about to. */
 const AT_WORK: readonly string[] = ['active', 'reloading'];
+const PROPERTIES = [
+  'ActiveState',
+  'SubState',
+  'NRestarts',
+  'ExecMainStatus',
+  'ExecMainStartTimestampMonotonic',
+];
 
 /** The Docker engine of an instance, whose containers are made by units of systemd and end with these. */
 export class MachineEngine extends Engine {
@@ -86,13 +93,16 @@ function lastWords(log: string): string {
 function stateOf(container: string): string {
   const unit = `${container}.service`;
   return [
-    `systemctl show --property=ActiveState,SubState,NRestarts,ExecMainStatus ${unit} || exit`,
+    // Asks once: a unit that restarts may be in another state at the next question.
+    `shown=$(systemctl show ${unit} --property=${PROPERTIES.join()}) || exit`,
+    'echo "$shown"',
+    'value() { echo "$shown" | sed -n "s/^$1=//p"; }',
     // By the clock that both count from the boot, since names of time zones such as CST mean several.
-    `started=$(systemctl show --value --property=ExecMainStartTimestampMonotonic ${unit})`,
+    'started=$(value ExecMainStartTimestampMonotonic)',
     'seconds=$(($(cut -d. -f1 /proc/uptime) - started / 1000000))',
     'echo "UpSeconds=$seconds"',
-    `state=$(systemctl show --value --property=ActiveState ${unit})`,
-    `[ "$state $(systemctl show --value --property=NRestarts ${unit})" != 'active 0' ] || exit 0`,
+    'state=$(value ActiveState)',
+    `[ "$state $(value NRestarts)" != 'active 0' ] || exit 0`,
     'set --',
     // What runs now may be alarmed by others, and has not ended.
     'if [ "$state" = active ]; then',

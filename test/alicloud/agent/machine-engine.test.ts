@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { CommandResult } from '../../../lib/agent/engine';
 import { Machine } from '../../../lib/alicloud/agent/machine';
 import { MachineEngine } from '../../../lib/alicloud/agent/machine-engine';
@@ -33,6 +35,32 @@ describe('a service whose container the engine refuses', () => {
     expect(await whyDown({ ...state, UpSeconds: 30 }, REFUSED)).toBeUndefined();
     expect(await whyDown({ ...state, NRestarts: 0, UpSeconds: 2 }, REFUSED)).toBeUndefined();
   });
+
+  it.each([1, 2, 3])(
+    'is told with its reason when the unit starts anew after %i answers of systemd',
+    async (answers) => {
+      const assistant = new LocalAssistant();
+      const programs = {
+        systemctl: `echo >>"$0.asked"
+        state='ActiveState=activating SubState=start-pre'
+        [ "$(wc -l <"$0.asked")" -le ${answers} ] || state='ActiveState=active SubState=running'
+        for line in $state NRestarts=12 ExecMainStatus=0 ExecMainStartTimestampMonotonic=0; do
+          case "$*" in
+            *--value*"\${line%=*}"*) echo "\${line#*=}" ;;
+            *"\${line%=*}"*) echo "$line" ;;
+          esac
+        done`,
+        journalctl: `echo '${REFUSED}'`,
+      };
+      for (const [name, text] of Object.entries(programs))
+        writeFileSync(join(assistant.box, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+      vi.stubEnv('PATH', `${assistant.box}:${process.env['PATH'] ?? ''}`);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      expect(await new MachineEngine(new Machine(assistant, 'app-1', 'i-1')).whyDown('app')).toBe(
+        `app.service does not run (activating, start-pre; exit code 0): ${REFUSED}`,
+      );
+    },
+  );
 
   it('is told whatever empty lines its log has', async () => {
     const state = { ActiveState: 'activating', SubState: 'start-pre', NRestarts: 12, ExecMainStatus: 0 };

@@ -36,7 +36,7 @@ class Machines extends CloudAssistant {
   public override run(instance: string, name: string): Promise<Execution> {
     if (name.includes('make a key')) return Promise.resolve({ status: 'Success', output: KEY, problem: '' });
     const command = name.replace('cdktf-brokers: ', '').replace('docker exec app ', '');
-    if (!command.startsWith('systemctl show')) this.asked.push(`${instance}: ${command}`);
+    if (!command.includes('systemctl show')) this.asked.push(`${instance}: ${command}`);
     const reason = this.refuses[`${instance} ${command.split(' ')[0] ?? ''}`];
     const printed = ['ActiveState=active\nNRestarts=0\n', reason ?? ''];
     const packed = printed.map((text) => gzipSync(text).toString('base64'));
