@@ -31,20 +31,6 @@ async function destroyed(prepared: Deployment): Promise<void> {
   expect(await prepared.leftovers()).toEqual([]);
 }
 
-/**
- * Ends a first deploy in the 2 s in which the engine has the network and Terraform does not know of it. A busy machine may take longer
- * to make a container: then that is tried again.
- */
-async function killedBeforeTheNetworkIsKnown(prepared: Deployment): Promise<void> {
-  for (let tries = 1; ; tries += 1) {
-    const before = prepared.transcript.length;
-    await prepared.deployUntil(new RegExp(`${PREFIX}-rabbitmq-1: create\n`));
-    if (!/docker_network\.\S+: Creation complete/.test(prepared.transcript.slice(before))) return;
-    if (tries === 4) throw new Error('no container was made within 2 s of the network, in four deploys');
-    await destroyed(prepared);
-  }
-}
-
 afterEach(async () => {
   await deployment?.remove();
   expect(await deployment?.leftovers()).toEqual([]);
@@ -53,7 +39,10 @@ afterEach(async () => {
 describe('a first deploy that is killed', () => {
   it('leaves nothing that a destroy does not remove, and else is gone on with by the next one', async () => {
     const prepared = prepare({ nodes: 1 });
-    await killedBeforeTheNetworkIsKnown(prepared);
+    const made = (name: string): RegExp => new RegExp(`${PREFIX}-${name}: create\n`);
+    // The engine has the network, and Terraform does not know of it.
+    await prepared.deployUntil(made('rabbitmq-1'), made('brokers'));
+    expect(prepared.transcript).not.toMatch(/docker_network\.\S+: Creation complete/);
     expect(await prepared.leftovers()).toEqual(
       expect.arrayContaining([`${PREFIX}-rabbitmq-1`, `${PREFIX}-brokers`]),
     );

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ArchitectureName } from '../../../stacks/architectures';
 import { CommandResult, must, run } from '../../../scripts/command';
-import { killTree } from './process-tree';
+import { haltChildren, killTree } from './process-tree';
 
 const ROOT = resolve(__dirname, '../../..');
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
@@ -105,14 +105,16 @@ export class Deployment<S extends CommonSettings = Settings> {
 
   /**
    * Deploys as `apply` does, and ends that with all that it started, by SIGKILL, as soon as `when` matches what it prints or what the
-   * engine tells of containers, e.g. `e2e-rabbitmq-1: destroy` or `e2e-rabbitmq-1: exec_start: /opt/brokers/bin/rabbitmq-drain`.
+   * engine tells of containers and networks, e.g. `e2e-rabbitmq-1: destroy` or `e2e-rabbitmq-1: exec_start: /opt/brokers/bin/rabbitmq-drain`.
+   * @param providerHalts matches the moment from which Docker's provider stands still, and tells Terraform nothing more
    * @returns the commands that were ended
    */
-  public async deployUntil(when: RegExp): Promise<readonly string[]> {
+  public async deployUntil(when: RegExp, providerHalts?: RegExp): Promise<readonly string[]> {
     const failed = await this.prepare();
     if (failed !== undefined) throw new Error(failed.output);
     const format = '{{.Actor.Attributes.name}}: {{.Action}}';
-    const events = spawn('docker', ['events', '--filter=type=container', `--format=${format}`], {
+    const filters = ['container', 'network'].map((type) => `--filter=type=${type}`);
+    const events = spawn('docker', ['events', ...filters, `--format=${format}`], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     const child = spawn('terraform', [`-chdir=${this.stack}`, 'apply', '-auto-approve', ...PLAIN], {
@@ -123,8 +125,9 @@ export class Deployment<S extends CommonSettings = Settings> {
     const state: { ended?: readonly string[] } = {};
     const look = (source: keyof typeof texts) => (text: string) => {
       texts[source] += text;
-      if (state.ended !== undefined || child.pid === undefined || !when.test(texts[source])) return;
-      state.ended = killTree(child.pid);
+      if (state.ended !== undefined || child.pid === undefined) return;
+      if (providerHalts?.test(texts[source]) === true) haltChildren(child.pid, 'terraform-provider-docker');
+      if (when.test(texts[source])) state.ended = killTree(child.pid);
     };
     events.stdout.setEncoding('utf8').on('data', look('events'));
     child.stdout.setEncoding('utf8').on('data', look('output'));

@@ -16,6 +16,12 @@ export function killTree(root: number): readonly string[] {
   return [...found.values()];
 }
 
+/** Has the children of `parent` stand still whose command has `name` in it. */
+export function haltChildren(parent: number, name: string): void {
+  for (const pid of childrenOf(new Map([[parent, '']])))
+    if (commandOf(pid).includes(name)) signal(pid, 'SIGSTOP');
+}
+
 /** Children of `parents` that are none of them. */
 function childrenOf(parents: ReadonlyMap<number, string>): number[] {
   return readdirSync('/proc')
