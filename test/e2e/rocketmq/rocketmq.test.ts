@@ -2,7 +2,6 @@ import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
-import { load } from '../../../scripts/load';
 import { consumerOptionsOf, Login, optionsOf } from '../../../examples/rocketmq/clients';
 import { check } from '../checker/check';
 import { begin, end } from '../checker/fault';
@@ -11,12 +10,12 @@ import { cutOff } from '../checker/network-cut';
 import { broken } from '../checker/report';
 import type { RocketMqSettings } from '../rocketmq-app';
 import { agentLines } from '../support/agent-lines';
-import { anotherBuild } from '../support/another-build';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { clientsOf, fillDisk } from './checked';
+import { buildFrugalImage, RARE_TIMER_FLUSH } from './frugal-servers';
 import { expectSameLog } from './log';
-import { BRIEF_JAVA, remotingJob } from './remoting-clients';
+import { remotingJob } from './remoting-clients';
 import { allServe, request, roleOf, sendTo, storedIn, untilAllServe, usersOf, whichever } from './servers';
 import { expectNothingLost, loginOf, RocketMqAccess, RocketMqTraffic, SILENT } from './traffic';
 
@@ -34,13 +33,14 @@ const master = whichever(BROKERS, 'master of');
 const OTHERS = [...HOSTS.flatMap((host) => [`${host}-name-server`, `${host}-proxy`]), ...BROKERS];
 const PROXIES = [1, 2, 3].map((host) => `172.30.92.1${host}:8081`);
 const deployment = new Deployment<RocketMqSettings>(
-  // One group, since every broker costs a small machine a fifth of a core also when nothing is sent.
+  // One group, since every broker costs processor time also when nothing is sent.
   {
     prefix: PREFIX,
     subnet: '172.30.92.0/24',
     groups: 1,
     types: ['FIFO', 'TRANSACTION'],
     readyTimeoutSeconds: 600,
+    extraBrokerLines: [RARE_TIMER_FLUSH],
   },
   'rocketmq-app',
 );
@@ -51,8 +51,7 @@ let outputs: RocketMqAccess & {
 };
 
 beforeAll(async () => {
-  const { ROCKETMQ_IMAGE } = await load<{ ROCKETMQ_IMAGE: string }>('rocketmq-image');
-  await anotherBuild(ROCKETMQ_IMAGE, IMAGE, `ENV ${BRIEF_JAVA}`);
+  await buildFrugalImage(IMAGE);
   deployment.change({ images: { rocketmq: IMAGE, proxy: engineImages().proxy } });
   await deployment.mustApply();
   outputs = await deployment.outputs();
@@ -163,7 +162,10 @@ describe('a RocketMQ cluster with controllers', () => {
     const traffic = await RocketMqTraffic.start(outputs, 'orders');
     const [former] = await usersOf(BROKER, 'inner-');
     await deployment.renew('inner-password');
-    deployment.change({ topics: ['orders', 'returns'], extraBrokerLines: ['maxMessageSize=2097152'] });
+    deployment.change({
+      topics: ['orders', 'returns'],
+      extraBrokerLines: [RARE_TIMER_FLUSH, 'maxMessageSize=2097152'],
+    });
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
     console.log(agentLines(output).join('\n'));

@@ -1,0 +1,22 @@
+// Keeps idle servers of RocketMQ from taking the processor from other tests. The long scenarios run them unchanged.
+import { registryImages } from '../../../stacks/images';
+import { anotherBuild } from '../support/another-build';
+import { BRIEF_JAVA } from './remoting-clients';
+
+/** Has a broker flush its wheel of delayed messages less often. By default it compares the whole wheel with its file every second. */
+export const RARE_TIMER_FLUSH = 'timerFlushIntervalMs=20000';
+
+/** How late the kernel may wake a sleeping thread. Controllers and brokers have threads that poll every millisecond. */
+const TIMER_SLACK_NANOSECONDS = 10_000_000;
+
+/** Builds the image of RocketMQ as `name`, with a Java that compiles and polls less. */
+export async function buildFrugalImage(name: string): Promise<void> {
+  const java = '/usr/local/bin/java';
+  const script = [
+    '#!/bin/sh',
+    `echo ${TIMER_SLACK_NANOSECONDS} >/proc/self/timerslack_ns`,
+    'exec /usr/bin/java "$@"',
+  ];
+  const write = `RUN printf '${script.join('\\n')}' >${java} && chmod 755 ${java} && java -version`;
+  await anotherBuild(registryImages().rocketmq, name, `ENV ${BRIEF_JAVA}\n${write}`);
+}
