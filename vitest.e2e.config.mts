@@ -5,8 +5,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { expectedSeconds } from './test/progress-reporter.mts';
 
 /**
- * Which files run: `quick`, those of `npm test`; `rest`, what CI runs besides; `all`, both; `background`, what runs beside these two;
- * `long`, the scenarios. Otherwise all may run, e.g. one by its name.
+ * Which files run: `quick`, those of `npm test`; `rest`, what CI runs besides; `all`, both; `long`, the scenarios.
+ * Otherwise all may run, e.g. one by its name.
  */
 const CHOSEN = process.env['BROKERS_TESTS'] ?? '';
 /** What somebody wants to know before a commit: that the programs read our files, and that a cluster serves and changes. */
@@ -44,17 +44,8 @@ const SCENARIOS = [
 ];
 /** They hold times of the order of a second against bounds, which other tests on the same cores would use up. */
 const TIMED = ['test/e2e/cluster.test.ts', 'test/parsers/proxy-scripts.test.ts'];
-/** It takes a core for itself, also when nothing is sent: beside other brokers, these would take their time-outs for failures. */
-const ROCKETMQ = ['test/e2e/rocketmq/rocketmq.test.ts'];
-/** They start no broker and wait for nothing: they work beside the others, with what these leave of the processor. */
-const BACKGROUND = [
-  'test/e2e/alicloud-*.test.ts',
-  'test/e2e/scan.test.ts',
-  'test/node/**/*.test.ts',
-  'test/package/**/*.test.ts',
-];
 
-const missing = [...QUICK, ...SCENARIOS, ...TIMED, ...ROCKETMQ].filter(
+const missing = [...QUICK, ...SCENARIOS, ...TIMED].filter(
   (file) => !existsSync(join(import.meta.dirname, file)),
 );
 if (missing.length > 0) throw new Error(`there is no ${missing.join(', ')}`);
@@ -89,13 +80,11 @@ const shared = {
 const ONE_SELECTION: Readonly<Record<string, readonly string[]>> = {
   quick: QUICK,
   long: SCENARIOS,
-  background: [],
 };
 const LEFT_OUT: Readonly<Record<string, readonly string[]>> = {
   rest: [...SCENARIOS, ...QUICK],
   all: SCENARIOS,
 };
-const chosen = (files: readonly string[]): string[] => (CHOSEN in ONE_SELECTION ? [] : [...files]);
 
 export default defineConfig({
   test: {
@@ -107,14 +96,14 @@ export default defineConfig({
           name: 'together',
           include: [
             ...(ONE_SELECTION[CHOSEN] ?? [
-              ...['parsers', 'e2e'].map((folder) => `test/${folder}/**/*.test.ts`),
+              ...['parsers', 'e2e', 'node', 'package'].map((folder) => `test/${folder}/**/*.test.ts`),
               'simulator/test/e2e/**/*.test.ts',
             ]),
           ],
-          exclude: [...TIMED, ...ROCKETMQ, ...BACKGROUND, ...(LEFT_OUT[CHOSEN] ?? [])],
-          // One engine serves them all: each has names and subnets of its own. Three at a time on two cores keep brokers from booting
-          // within any limit, and scenarios hold times against bounds.
-          maxWorkers: ['quick', 'rest', 'all'].includes(CHOSEN) ? 2 : 1,
+          exclude: [...TIMED, ...(LEFT_OUT[CHOSEN] ?? [])],
+          // One engine serves them all: each has names and subnets of its own. Three at a time keep two cores at work while one
+          // of them waits. Scenarios run alone, since they hold times against bounds.
+          maxWorkers: ['quick', 'rest', 'all'].includes(CHOSEN) ? 3 : 1,
           sequence: { groupOrder: 1 },
         },
       },
@@ -122,31 +111,10 @@ export default defineConfig({
         test: {
           ...shared,
           name: 'timed',
-          include: chosen(TIMED),
+          include: CHOSEN in ONE_SELECTION ? [] : TIMED,
           // Both wait more than they work.
           maxWorkers: 2,
           sequence: { groupOrder: 2 },
-        },
-      },
-      {
-        test: {
-          ...shared,
-          name: 'rocketmq',
-          include: chosen(ROCKETMQ),
-          maxWorkers: 2,
-          // Comes first: it waits much, and the background uses that time.
-          sequence: { groupOrder: 0 },
-        },
-      },
-      {
-        test: {
-          ...shared,
-          name: 'background',
-          include: CHOSEN === 'background' ? BACKGROUND : CHOSEN in LEFT_OUT ? [] : chosen(BACKGROUND),
-          setupFiles: ['test/low-priority.ts'],
-          // A low priority does not count against containers, which are in other control groups.
-          maxWorkers: 1,
-          sequence: { groupOrder: 3 },
         },
       },
     ],

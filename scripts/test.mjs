@@ -21,13 +21,12 @@ const TEST_PREFIX = 'e2e-';
 const TIMES = join(ROOT, 'test/seconds.json');
 /**
  * Selections of the tests against real programs, as `vitest.e2e.config.mts` knows them. `seconds`: all together; a test that hangs must
- * not keep the others' results from being printed. `basic`: they need the images of the demo alone. `beside`: another selection that
- * takes what they leave of the processor.
+ * not keep the others' results from being printed. `basic`: they need the images of the demo alone.
  */
 const SELECTIONS = {
   quick: { name: 'one cluster', seconds: 900, basic: true },
-  rest: { name: 'end-to-end', seconds: 4800, beside: 'background' },
-  all: { name: 'end-to-end', seconds: 4800, beside: 'background' },
+  rest: { name: 'end-to-end', seconds: 4800 },
+  all: { name: 'end-to-end', seconds: 4800 },
   long: { name: 'long end-to-end', seconds: 10_800 },
   some: { name: 'end-to-end', seconds: 10_800 },
 };
@@ -67,7 +66,7 @@ async function test({ unit, all, rest, long, only = [], 'write-times': writeTime
     results.push(check('lint', await run('npm', ['run', '--silent', 'lint'])));
     results.push(await tests('unit', 'vitest.config.mts', { seconds: UNIT_SECONDS, brief: true }));
   }
-  if (!unit) results.push(...(await endToEnd(selection, engine, only)));
+  if (!unit) results.push(await endToEnd(selection, engine, only));
   if (selection === 'quick' && !unit) say('\nAll that CI runs: npm test -- --all.');
   if (selection === 'all') say('\nLong scenarios are left to npm test -- --long.');
   if (writeTimes) writeFileSync(TIMES, withTimes(readFileSync(TIMES, 'utf8'), results));
@@ -91,33 +90,27 @@ async function engineFor({ basic }) {
 }
 
 async function endToEnd(selection, engine, files) {
-  const { name, seconds, basic, beside } = SELECTIONS[selection];
+  const { name, seconds, basic } = SELECTIONS[selection];
   let environment;
   try {
     environment = await engine;
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
     say(`\n${error.message}\n${name} tests could not run without the set-up: counted as one failure`);
-    return [{ name, passed: 0, failed: 1, seconds: {} }];
+    return { name, passed: 0, failed: 1, seconds: {} };
   }
   return aloneOnEngine(async () => {
     await removeAll(); // a run that was killed may have been of another checkout
     writeFileSync(MARKER, '');
     const before = await unnamedVolumes();
-    const choose = (chosen, title, brief) => {
-      const env = { ...environment, BROKERS_TESTS: chosen };
-      return tests(title, 'vitest.e2e.config.mts', { env, seconds, files, brief });
-    };
-    const [result, ...others] = await Promise.all([
-      choose(selection, name, basic),
-      ...(beside === undefined ? [] : [choose(beside, beside, true)]),
-    ]);
+    const env = { ...environment, BROKERS_TESTS: selection };
+    const result = await tests(name, 'vitest.e2e.config.mts', { env, seconds, files, brief: basic });
     await removeAll();
     const left = (await unnamedVolumes()).filter((volume) => !before.includes(volume));
-    if (left.length === 0) return [result, ...others];
+    if (left.length === 0) return result;
     say(`  ${left.length} volumes without a name are left: a test removes its containers without --volumes`);
     // On a machine that people use they may be of others.
-    return [process.env.CI ? { ...result, failed: result.failed + 1 } : result, ...others];
+    return process.env.CI ? { ...result, failed: result.failed + 1 } : result;
   });
 }
 

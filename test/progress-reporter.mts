@@ -8,7 +8,7 @@ const TIMES = join(import.meta.dirname, 'seconds.json');
 const UNKNOWN_SECONDS = 0.5;
 const [OFTEN_SECONDS, SELDOM_SECONDS] = [10, 60];
 const LONG_SECONDS = 600;
-/** Characters of a test's name, of which two stand in a line. */
+/** Characters of a test's name, of which three stand in a line. */
 const NAME_LENGTH = 60;
 
 /** Seconds by file, as they were seen. */
@@ -38,8 +38,6 @@ export default class ProgressReporter implements Reporter {
   public onTestRunStart(specifications: readonly TestSpecification[]): void {
     this.files = specifications.map(({ moduleId }) => this.nameOf(moduleId));
     this.begun = performance.now();
-    // The tests beside which these run tell of theirs.
-    if (process.env['BROKERS_TESTS'] === 'background') return;
     const period = this.seconds(this.files) > LONG_SECONDS ? SELDOM_SECONDS : OFTEN_SECONDS;
     this.timer = setInterval(() => {
       this.tell();
@@ -69,14 +67,20 @@ export default class ProgressReporter implements Reporter {
   private tell(): void {
     const ended = Object.keys(this.took);
     const running = [...this.running].map(([file, test]) => `${file}: ${test.slice(0, NAME_LENGTH)}`);
-    const progress = `${ended.length} of ${this.files.length} files, ${this.left(ended)}`;
+    const progress = `${ended.length} of ${this.files.length} files, ${this.left()}`;
     console.log(`... ${progress}${running.length === 0 ? '' : `; now ${running.join(' | ')}`}`);
   }
 
-  /** By what was expected of the files that have ended, and what they took, since machines differ. */
-  private left(ended: readonly string[]): string {
-    const [done, all] = [this.seconds(ended), this.seconds(this.files)];
-    const passed = (performance.now() - this.begun) / 1000;
+  /** Extrapolates from the work that is done, since machines differ. A file that runs counts with its time so far. */
+  private left(): string {
+    const now = performance.now();
+    const done = [...this.started]
+      .map(([file, since]) =>
+        Math.min(this.seconds([file]), file in this.took ? Infinity : (now - since) / 1000),
+      )
+      .reduce((sum, part) => sum + part, 0);
+    const all = this.seconds(this.files);
+    const passed = (now - this.begun) / 1000;
     const seconds = done === 0 ? all / 2 : Math.max((passed * (all - done)) / done, 1);
     return seconds < 100
       ? `about ${seconds.toFixed(0)} s left`

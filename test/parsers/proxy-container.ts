@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { eventually } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 
 const run = promisify(execFile);
@@ -86,9 +87,5 @@ export class ProxyContainer {
 
 /** Polls until `condition` holds; an error with `what` after `seconds`. */
 export async function until(what: string, seconds: number, condition: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + seconds * 1000;
-  while (!(await condition())) {
-    if (Date.now() > deadline) throw new Error(`not within ${seconds} s: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  await eventually(what, seconds, async () => ((await condition()) ? true : undefined));
 }
