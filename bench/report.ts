@@ -1,4 +1,4 @@
-import { defined } from '../lib/model/options';
+import { defined } from '../lib/core/model/options';
 import { median } from './statistics';
 
 /** Values of one quantity, one a run. */

@@ -1,4 +1,4 @@
-import { Resources } from '../lib/status/agent-environment';
+import { Resources } from '../lib/rollout/status/agent-environment';
 
 /** How two stacks differ in their resources. */
 export interface Difference {

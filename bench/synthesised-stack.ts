@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentRequest } from '../lib/docker/agent/request';
-import { Resources } from '../lib/status/agent-environment';
+import { Resources } from '../lib/rollout/status/agent-environment';
 import { requestOf } from './agent-request';
 
 /** A `terraform_data` of the stack. */

@@ -1,16 +1,16 @@
-export * from './connections/connections';
-export * from './connections/peer';
-export * from './connections/port';
+export * from './core/connections/connections';
+export * from './core/connections/peer';
+export * from './core/connections/port';
 export * from './deprecated';
 export { DockerPlatform, type DockerPlatformProps } from './docker/docker-platform';
-export { type IImageSource, type ImageName, type ImageNames, Images } from './images';
-export * from './model/errors';
-export * from './model/host';
-export * from './model/service';
-export * from './model/services';
-export type { NodePorts } from './model/ports';
-export { escapePattern } from './model/regular-expression';
-export type { ISecret, NamedSecret } from './model/secret';
+export { type IImageSource, type ImageName, type ImageNames, Images } from './core/images';
+export * from './core/model/errors';
+export * from './core/model/host';
+export * from './core/model/service';
+export * from './core/model/services';
+export type { NodePorts } from './core/model/ports';
+export { escapePattern } from './core/model/regular-expression';
+export type { ISecret, NamedSecret } from './core/model/secret';
 export {
   describeReference,
   type KmsSecretOptions,
@@ -19,9 +19,9 @@ export {
   type OosParameterReference,
   type SecretFetchOptions,
   type SecretReference,
-} from './model/secret-reference';
-export * from './model/topology';
-export * from './platform';
+} from './core/model/secret-reference';
+export * from './core/model/topology';
+export * from './core/platform';
 export * from './proxy/haproxy-listener';
 export * from './proxy/listener-target';
 export * from './proxy/haproxy-pair';
@@ -34,11 +34,11 @@ export type {
   HaproxyServer,
   HaproxyStatistics,
   HaproxyTimeouts,
-} from './config/haproxy/haproxy-config';
-export type { VrrpTimers } from './config/keepalived/keepalived';
-export type { DefinitionValue, DefinitionValues } from './config/rabbitmq/definitions';
-export type { ShovelAckMode } from './config/rabbitmq/static-shovels';
-export type { LogLevel, ResourceLimit } from './config/rabbitmq/rabbitmq-conf';
+} from './proxy/config/haproxy-config';
+export type { VrrpTimers } from './proxy/config/keepalived';
+export type { DefinitionValue, DefinitionValues } from './rabbitmq/config/definitions';
+export type { ShovelAckMode } from './rabbitmq/config/static-shovels';
+export type { LogLevel, ResourceLimit } from './rabbitmq/config/rabbitmq-conf';
 export type { BindingOptions } from './rabbitmq/declarations/binding';
 export * from './rabbitmq/brokers';
 export * from './rabbitmq/brokers-props';
@@ -75,4 +75,4 @@ export type { RocketMqUserOptions } from './rocketmq/declarations/declarations';
 export type { TopicOptions, TopicType } from './rocketmq/declarations/topic';
 export type { RocketMqHost } from './rocketmq/hosts';
 export { RocketMqVersion } from './rocketmq/version';
-export { Secret } from './secret';
+export { Secret } from './core/secret';

@@ -33,7 +33,7 @@ async function compile() {
   }
   await bundleAgents();
   await bundleModules();
-  cpSync('lib/node', 'dist/lib/node', { recursive: true, filter: (path) => !path.endsWith('.ts') });
+  cpSync('lib', 'dist/lib', { recursive: true, filter: (path) => !path.endsWith('.ts') });
   // What changed while the compiler ran is compiled the next time.
   writeFileSync(STAMP, '');
   utimesSync(STAMP, started, started);
@@ -43,7 +43,7 @@ async function compile() {
 /** Folders of the agents: of each, a hash of what is in it stands in every stack that has it. */
 const AGENTS = ['lib/docker/agent', 'lib/alicloud/agent'];
 /** Folders that no synth loads: they stay as the compiler makes them. */
-const APART = [...AGENTS, 'lib/agent', 'lib/status'];
+const APART = [...AGENTS, 'lib/rollout/agent', 'lib/rollout/status'];
 
 /** One file of each agent and all that it imports: only its folder is copied beside a synthesised stack. */
 async function bundleAgents() {
@@ -64,14 +64,11 @@ async function bundleAgents() {
  * is in, so that every way to a module leads to the same one (docs/decisions/0012-modules-in-bundles.md).
  */
 const BUNDLES = [
-  {
-    name: 'lib/core',
-    test: /\/lib\/(?!agent\/|alicloud\/|config\/(?:machine|rocketmq)\/|diagram\/|docker\/|index\.ts|rocketmq\/|rollout\/)/,
-  },
+  { name: 'lib/core/shared', test: /\/lib\/(?:(?:core|proxy|rabbitmq|rollout\/delivery)\/|deprecated\.ts)/ },
   { name: 'lib/rocketmq-cluster', test: /\/lib\/rocketmq\// },
   { name: 'lib/docker-engine', test: /\/lib\/docker\// },
   { name: 'lib/alibaba-cloud', test: /\/lib\/alicloud\// },
-  { name: 'lib/more', test: /\/lib\/(?:agent|diagram|rollout)\// },
+  { name: 'lib/more', test: /\/lib\/(?:diagram|rollout)\// },
   { name: 'stacks/both-platforms', test: /\/stacks\/(?:architectures\/|images\.ts$)/ },
   { name: 'stacks/docker', test: /\/stacks\/local\.ts$/ },
   { name: 'stacks/ecs', test: /\/stacks\/(?:prod|environments)\.ts$/ },

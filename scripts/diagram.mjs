@@ -25,7 +25,7 @@ async function draw({ stack, output, docs }) {
   await setUp({ engine: false });
   const load = createRequire(import.meta.url);
   const { PICTURES, documentationPictures, drawPicture } = load('../dist/stacks/pictures.js');
-  const { ValidationError } = load('../dist/lib/model/errors.js');
+  const { ValidationError } = load('../dist/lib/core/model/errors.js');
   try {
     if (docs) {
       for (const picture of documentationPictures(ROOT)) {

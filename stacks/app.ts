@@ -1,5 +1,5 @@
 import { App } from 'cdktf';
-import { ValidationError } from '../lib/model/errors';
+import { ValidationError } from '../lib/core/model/errors';
 import { ArchitectureName } from './architectures';
 import { FederationStack } from './federation';
 import { localImages } from './images';

@@ -8,18 +8,18 @@ import { MachineImage } from '../lib/alicloud/machine-image';
 import { Network } from '../lib/alicloud/network';
 import { NetworkLoadBalancer, NetworkLoadBalancerProps } from '../lib/alicloud/network-load-balancer';
 import { PrivateDns } from '../lib/alicloud/private-dns';
-import { Peer } from '../lib/connections/peer';
-import { Port } from '../lib/connections/port';
-import { Images } from '../lib/images';
-import { ISecret } from '../lib/model/secret';
-import { describeReference } from '../lib/model/secret-reference';
+import { Peer } from '../lib/core/connections/peer';
+import { Port } from '../lib/core/connections/port';
+import { Images } from '../lib/core/images';
+import { ISecret } from '../lib/core/model/secret';
+import { describeReference } from '../lib/core/model/secret-reference';
 import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../lib/proxy/haproxy-pair';
-import { Secret } from '../lib/secret';
+import { Secret } from '../lib/core/secret';
 import { pushedImages } from './images';
 import { fetchedSecret } from './secrets';
 import { EnvironmentSettings } from './settings';
-import { defined } from '../lib/model/options';
+import { defined } from '../lib/core/model/options';
 
 type FrontEnd = { readonly address: string } | { readonly name: string };
 

@@ -1,5 +1,5 @@
-import { ValidationError } from '../lib/model/errors';
-import { nearest } from '../lib/model/nearest';
+import { ValidationError } from '../lib/core/model/errors';
+import { nearest } from '../lib/core/model/nearest';
 import { Overrides, SETTING_NAMES } from './settings';
 import { readYaml } from './yaml-text';
 

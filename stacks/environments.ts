@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { ValidationError } from '../lib/model/errors';
+import { ValidationError } from '../lib/core/model/errors';
 import { ARCHITECTURE_NAMES } from './architectures';
 import { overridesOf, strayVariables } from './environment-variables';
 import { EnvironmentSettings, parseSettings } from './settings';

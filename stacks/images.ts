@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { IImageSource, Images } from '../lib/images';
+import { IImageSource, Images } from '../lib/core/images';
 
 /** The folder of the project, seen from `stacks` or `dist/stacks`. */
 const ROOT = existsSync(join(__dirname, '..', 'package.json'))

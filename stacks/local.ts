@@ -1,12 +1,12 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { DockerPlatform } from '../lib/docker/docker-platform';
-import { IImageSource } from '../lib/images';
+import { IImageSource } from '../lib/core/images';
 import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../lib/proxy/haproxy-pair';
 import { RabbitMqBrokers } from '../lib/rabbitmq/brokers';
 import { RABBITMQ_ARCHITECTURES, ArchitectureName } from './architectures';
-import { defined } from '../lib/model/options';
+import { defined } from '../lib/core/model/options';
 
 /** What can be varied of the local stack. */
 export interface LocalStackProps {

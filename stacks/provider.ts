@@ -2,7 +2,7 @@ import { TerraformStack } from 'cdktf';
 import { keepStateInOss } from '../lib/alicloud/oss-backend';
 import { AlibabaCloudProvider, AssumeRoleOptions } from '../lib/alicloud/provider';
 import { EnvironmentSettings } from './settings';
-import { defined } from '../lib/model/options';
+import { defined } from '../lib/core/model/options';
 
 /** The provider of the region and account that the settings name; with an `alias` where a stack has several. */
 export function createProvider(

@@ -1,7 +1,7 @@
 import { LoadBalancerListener } from '../lib/alicloud/load-balancer-listener';
-import { Peer } from '../lib/connections/peer';
-import { Port } from '../lib/connections/port';
-import { defined } from '../lib/model/options';
+import { Peer } from '../lib/core/connections/peer';
+import { Port } from '../lib/core/connections/port';
+import { defined } from '../lib/core/model/options';
 import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { RabbitMqBrokers } from '../lib/rabbitmq/brokers';
 import { RabbitMqVersion } from '../lib/rabbitmq/version';

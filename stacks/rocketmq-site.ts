@@ -1,9 +1,9 @@
 import { Construct } from 'constructs';
 import { LoadBalancerListener } from '../lib/alicloud/load-balancer-listener';
-import { Port } from '../lib/connections/port';
-import { defined } from '../lib/model/options';
+import { Port } from '../lib/core/connections/port';
+import { defined } from '../lib/core/model/options';
 import { RocketMqCluster } from '../lib/rocketmq/cluster';
-import { Secret } from '../lib/secret';
+import { Secret } from '../lib/core/secret';
 import { EcsSite } from './ecs-site';
 import { APP_NAME, declareTopics, haproxyListenersOf, listenersOf } from './rocketmq-topics';
 

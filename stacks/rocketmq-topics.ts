@@ -1,4 +1,4 @@
-import { ISecret } from '../lib/model/secret';
+import { ISecret } from '../lib/core/model/secret';
 import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { RocketMqCluster } from '../lib/rocketmq/cluster';
 

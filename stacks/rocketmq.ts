@@ -1,12 +1,12 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { DockerPlatform } from '../lib/docker/docker-platform';
-import { IImageSource } from '../lib/images';
-import { defined } from '../lib/model/options';
+import { IImageSource } from '../lib/core/images';
+import { defined } from '../lib/core/model/options';
 import { HaproxyPair } from '../lib/proxy/haproxy-pair';
 import { RocketMqCluster } from '../lib/rocketmq/cluster';
 import { RocketMqClusterProps } from '../lib/rocketmq/cluster-props';
-import { Secret } from '../lib/secret';
+import { Secret } from '../lib/core/secret';
 import { APP_NAME, declareTopics, haproxyListenersOf } from './rocketmq-topics';
 
 /** Settings of the stack. */

@@ -1,4 +1,4 @@
-import { Secret } from '../lib/secret';
+import { Secret } from '../lib/core/secret';
 import { EnvironmentSettings } from './settings';
 
 /** The secret `name` where the settings have nodes fetch theirs; undefined where one is to be generated. */

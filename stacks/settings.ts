@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { ValidationError } from '../lib/model/errors';
-import { nearest } from '../lib/model/nearest';
-import { hasTemplate } from '../lib/terraform/identifiers';
+import { ValidationError } from '../lib/core/model/errors';
+import { nearest } from '../lib/core/model/nearest';
+import { hasTemplate } from '../lib/core/terraform/identifiers';
 import { ARCHITECTURE_NAMES, RABBITMQ_ARCHITECTURES } from './architectures';
 import { Architecture } from './architectures/architecture';
 import { pushedImages } from './images';

@@ -1,4 +1,4 @@
-import { ValidationError } from '../lib/model/errors';
+import { ValidationError } from '../lib/core/model/errors';
 import { EnvironmentSettings, NO_OVERRIDES, Overrides, parseSettings } from './settings';
 
 /** Architectures whose brokers stand at several sites, each with a region and a network of its own. */

@@ -1,10 +1,10 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { DockerPlatform } from '../lib/docker/docker-platform';
-import { IImageSource } from '../lib/images';
+import { IImageSource } from '../lib/core/images';
 import { RabbitMqCluster } from '../lib/rabbitmq/cluster';
 import { SiteProps } from './architectures/site';
-import { defined } from '../lib/model/options';
+import { defined } from '../lib/core/model/options';
 
 /** What can be varied of a stack with several sites. */
 export interface SitesStackProps {

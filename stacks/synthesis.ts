@@ -1,7 +1,7 @@
 import { App } from 'cdktf';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ValidationError } from '../lib/model/errors';
+import { ValidationError } from '../lib/core/model/errors';
 
 const FOLDER = 'CDKTF_OUTDIR';
 const MANIFEST = 'manifest.json';

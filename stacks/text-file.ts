@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { TextDecoder } from 'node:util';
-import { ValidationError } from '../lib/model/errors';
+import { ValidationError } from '../lib/core/model/errors';
 
 /** Some 50,000 names of queues, of which no deploy takes more. */
 const MOST_BYTES = 2_000_000;

@@ -1,5 +1,5 @@
 import { parse, YAMLParseError } from 'yaml';
-import { ValidationError } from '../lib/model/errors';
+import { ValidationError } from '../lib/core/model/errors';
 
 /**
  * Parses a YAML text.

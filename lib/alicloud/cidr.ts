@@ -1,8 +1,8 @@
 import { Token } from 'cdktf';
 import { Address4 } from 'ip-address/dist/ipv4';
-import { overlaps, UNUSABLE_NETWORKS } from '../model/addresses';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { describeText } from '../model/unresolved';
+import { overlaps, UNUSABLE_NETWORKS } from '../core/model/addresses';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { describeText } from '../core/model/unresolved';
 
 /** Prefix lengths that Alibaba Cloud takes, see "CreateVpc" and "CreateVSwitch" in its API reference. */
 export const VPC_PREFIX_LENGTHS = { least: 8, most: 28 } as const;

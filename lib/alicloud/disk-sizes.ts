@@ -1,7 +1,7 @@
 import { DataAlicloudInstances } from '@cdktf/provider-alicloud/lib/data-alicloud-instances';
 import { Precondition, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
-import { HostSpec } from '../model/host';
+import { HostSpec } from '../core/model/host';
 import { dataDiskId } from './former-disks';
 import { Disk } from './machine';
 

@@ -1,4 +1,4 @@
-import { DockerSource } from '../config/machine/docker-install';
+import { DockerSource } from './boot/docker-install';
 
 /** Reachable from inside a VPC only, without the internet; see "Alibaba Cloud image site" of the cloud's mirrors. */
 const VPC_MIRROR = 'http://mirrors.cloud.aliyuncs.com/docker-ce/linux';

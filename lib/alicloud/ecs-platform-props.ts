@@ -1,8 +1,8 @@
-import { EngineSettings } from '../config/machine/engine-settings';
-import { IImageSource } from '../images';
-import { FLAG, IMAGES, LIST } from '../model/option-kinds';
-import { OptionNames } from '../model/options';
-import { ISecret } from '../model/secret';
+import { EngineSettings } from './boot/engine-settings';
+import { IImageSource } from '../core/images';
+import { FLAG, IMAGES, LIST } from '../core/model/option-kinds';
+import { OptionNames } from '../core/model/options';
+import { ISecret } from '../core/model/secret';
 import { DockerInstallation } from './docker-installation';
 import { HttpTokens, MachineOptions } from './machine';
 import { IMachineImage } from './machine-image';

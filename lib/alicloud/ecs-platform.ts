@@ -1,19 +1,30 @@
 import { AssetType, ITerraformDependable, TerraformAsset, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { join } from 'node:path';
-import { ENGINE_SETTINGS } from '../config/machine/engine-settings';
-import { LIBRARY_FOLDER } from '../folder';
-import { AddressPlan } from '../model/addresses';
-import { ValidationError } from '../model/errors';
-import { GroupSpec, hostNamed, HostSpec, volumesOf } from '../model/host';
-import { SoftwareSpec } from '../model/service';
-import { FLOATING_INTERFACE, SingleContainerGroup, withRole, withServices } from '../model/single-container';
-import { assertServices } from '../model/services';
-import { assertOptions, defined } from '../model/options';
-import { assertSecret } from '../model/secret';
-import { ITopologySource, Topology } from '../model/topology';
-import { AddressRequest, FloatingAddress, IPlacedGroup, IPlatform, RoleAddressRequest } from '../platform';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { ENGINE_SETTINGS } from './boot/engine-settings';
+import { LIBRARY_FOLDER } from '../core/folder';
+import { AddressPlan } from '../core/model/addresses';
+import { ValidationError } from '../core/model/errors';
+import { GroupSpec, hostNamed, HostSpec, volumesOf } from '../core/model/host';
+import { SoftwareSpec } from '../core/model/service';
+import {
+  FLOATING_INTERFACE,
+  SingleContainerGroup,
+  withRole,
+  withServices,
+} from '../core/model/single-container';
+import { assertServices } from '../core/model/services';
+import { assertOptions, defined } from '../core/model/options';
+import { assertSecret } from '../core/model/secret';
+import { ITopologySource, Topology } from '../core/model/topology';
+import {
+  AddressRequest,
+  FloatingAddress,
+  IPlacedGroup,
+  IPlatform,
+  RoleAddressRequest,
+} from '../core/platform';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 import { DockerInstallation } from './docker-installation';
 import { EcsGroup, EcsGroupProps, HostMachine } from './ecs-group';
 import { ECS_PLATFORM_PROPS, EcsPlatformProps } from './ecs-platform-props';

@@ -1,5 +1,11 @@
-import { GroupSpec } from '../model/host';
-import { Command, ScriptSpec, SCRIPTS_DIRECTORY, ServiceOperations, ServiceSpec } from '../model/service';
+import { GroupSpec } from '../core/model/host';
+import {
+  Command,
+  ScriptSpec,
+  SCRIPTS_DIRECTORY,
+  ServiceOperations,
+  ServiceSpec,
+} from '../core/model/service';
 
 /** Names in the texts of scripts: there are few, and each is on many hosts. */
 const NAMES = new Map<string, ReadonlySet<string>>();

@@ -1,7 +1,7 @@
 import { Construct } from 'constructs';
-import { MOST_HOSTS } from '../model/addresses';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { ForgottenResource } from '../terraform/forgotten-resource';
+import { MOST_HOSTS } from '../core/model/addresses';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { ForgottenResource } from '../core/terraform/forgotten-resource';
 
 /** Id of the construct of a host's data disk. */
 export function dataDiskId(host: string): string {

@@ -2,11 +2,11 @@
 import { havipAttachment, vpcHaVip } from '@cdktf/provider-alicloud';
 import { ITerraformDependable, TerraformStack, Token } from 'cdktf';
 import { Construct } from 'constructs';
-import { ValidationError } from '../model/errors';
-import { FLAG } from '../model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../model/options';
-import { assertIdentifiers } from '../terraform/identifiers';
-import { keptWhen } from '../terraform/removal-guard';
+import { ValidationError } from '../core/model/errors';
+import { FLAG } from '../core/model/option-kinds';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertIdentifiers } from '../core/terraform/identifiers';
+import { keptWhen } from '../core/terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
 import { IVswitch } from './network';
 import { resourceName } from './resource-name';

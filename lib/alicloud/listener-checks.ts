@@ -1,5 +1,5 @@
-import { Peer } from '../connections/peer';
-import { ErrorSubject, ValidationError } from '../model/errors';
+import { Peer } from '../core/connections/peer';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { LoadBalancerListener } from './load-balancer-listener';
 
 /** Longest name of access lists and server groups, see "CreateAccessControlList". */

@@ -1,6 +1,6 @@
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
-import { TerraformData } from '../terraform/terraform-data';
+import { TerraformData } from '../core/terraform/terraform-data';
 
 /**
  * Marker that a load balancer comes after. Where one of the other kind takes its place, under the same construct id and mostly with the

@@ -1,10 +1,10 @@
-import { Peer } from '../connections/peer';
-import { Port } from '../connections/port';
-import { ValidationError } from '../model/errors';
-import { assertHostName } from '../model/names';
-import { FLAG, LIST } from '../model/option-kinds';
-import { assertOptions, OptionNames, withDefaults } from '../model/options';
-import { TopologyEnd, TopologyLink } from '../model/topology';
+import { Peer } from '../core/connections/peer';
+import { Port } from '../core/connections/port';
+import { ValidationError } from '../core/model/errors';
+import { assertHostName } from '../core/model/names';
+import { FLAG, LIST } from '../core/model/option-kinds';
+import { assertOptions, OptionNames, withDefaults } from '../core/model/options';
+import { TopologyEnd, TopologyLink } from '../core/model/topology';
 import { heartbeatOf } from '../proxy/haproxy-listener';
 import { IListenerTarget, IRabbitMqTarget } from '../proxy/listener-target';
 

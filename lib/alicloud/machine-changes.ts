@@ -2,8 +2,8 @@ import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { TerraformResourceLifecycle } from 'cdktf';
 import { Construct } from 'constructs';
 import { UNFINISHED_TAG } from './agent/unfinished';
-import { Assertion, TerraformCheck } from '../terraform/terraform-check';
-import { terraformText } from '../terraform/text';
+import { Assertion, TerraformCheck } from '../core/terraform/terraform-check';
+import { terraformText } from '../core/terraform/text';
 
 /** Arguments that only a first boot brings: a change in place stops the machine, and a new image wipes its system disk. */
 const OF_FIRST_BOOT = ['image_id', 'user_data'];

@@ -1,8 +1,8 @@
 import { Annotations } from 'cdktf';
 import { IConstruct } from 'constructs';
-import { ValidationError } from '../model/errors';
-import { nearest } from '../model/nearest';
-import { assertOptions } from '../model/options';
+import { ValidationError } from '../core/model/errors';
+import { nearest } from '../core/model/nearest';
+import { assertOptions } from '../core/model/options';
 import { assertInstanceType, MACHINE_OPTIONS, MachineOptions } from './machine';
 
 /** Machines by the name of a group or by a kind of software, and which of them are those of a host. */

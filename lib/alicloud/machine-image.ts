@@ -1,10 +1,10 @@
 // From the root, which loads it when it is used: an image that is named needs no search.
 import { dataAlicloudImages } from '@cdktf/provider-alicloud';
 import { Construct } from 'constructs';
-import { MachineOs } from '../config/machine/docker-install';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { exactPattern } from '../model/regular-expression';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { MachineOs } from './boot/docker-install';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { exactPattern } from '../core/model/regular-expression';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 
 /** The image of a machine, and the system that it holds. */
 export interface IMachineImage {

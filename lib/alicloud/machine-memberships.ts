@@ -1,8 +1,8 @@
 import { ITerraformDependable, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
-import { defined } from '../model/options';
-import { TerraformData } from '../terraform/terraform-data';
-import { terraformText } from '../terraform/text';
+import { defined } from '../core/model/options';
+import { TerraformData } from '../core/terraform/terraform-data';
+import { terraformText } from '../core/terraform/text';
 import { ReleasingGroup } from './agent/release';
 import { ProviderIdentity } from './agent/credentials';
 import { MachineRollOutProps } from './machine-roll-out';

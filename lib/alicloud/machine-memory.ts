@@ -1,5 +1,5 @@
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { HostSpec } from '../model/host';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { HostSpec } from '../core/model/host';
 
 /** GiB for each virtual core of the families that are named after them; see "Classification and naming of instance types". */
 const GIB_A_CORE: Readonly<Record<string, number>> = { c: 2, g: 4, r: 8 };

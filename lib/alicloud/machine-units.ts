@@ -1,5 +1,5 @@
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { HostSpec } from '../model/host';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { HostSpec } from '../core/model/host';
 
 /**
  * Units that a machine needs, of the images of Debian, Ubuntu and Alibaba Cloud Linux and of ours. One of the same name in

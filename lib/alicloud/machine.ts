@@ -1,8 +1,8 @@
 import { Token } from 'cdktf';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { FLAG } from '../model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../model/options';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { FLAG } from '../core/model/option-kinds';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 
 /** A disk of a machine. */
 export interface DiskOptions {

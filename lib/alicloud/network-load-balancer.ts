@@ -8,14 +8,14 @@ import {
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
 import { ITerraformDependable, TerraformStack, Token } from 'cdktf';
 import { Construct } from 'constructs';
-import { Connections, IConnectable } from '../connections/connections';
-import { Peer } from '../connections/peer';
-import { Port } from '../connections/port';
-import { ValidationError } from '../model/errors';
-import { FLAG, LIST, REQUIRED_LIST } from '../model/option-kinds';
-import { assertOptions, OptionNames } from '../model/options';
-import { ITopologySource, Topology } from '../model/topology';
-import { keptWhen, RemovalGuard } from '../terraform/removal-guard';
+import { Connections, IConnectable } from '../core/connections/connections';
+import { Peer } from '../core/connections/peer';
+import { Port } from '../core/connections/port';
+import { ValidationError } from '../core/model/errors';
+import { FLAG, LIST, REQUIRED_LIST } from '../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../core/model/options';
+import { ITopologySource, Topology } from '../core/model/topology';
+import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
 import {
   AllowedNetwork,

@@ -7,11 +7,11 @@ import {
 } from '@cdktf/provider-alicloud';
 import { ITerraformDependable, TerraformProvider, TerraformStack, Token } from 'cdktf';
 import { Construct } from 'constructs';
-import { overlaps } from '../model/addresses';
-import { ValidationError } from '../model/errors';
-import { assertOptions, defined, OptionNames } from '../model/options';
-import { ITopologySource, Topology } from '../model/topology';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { overlaps } from '../core/model/addresses';
+import { ValidationError } from '../core/model/errors';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { ITopologySource, Topology } from '../core/model/topology';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
 import { INetwork } from './network';
 import { regionOfZone } from './region';

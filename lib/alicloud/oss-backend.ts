@@ -1,8 +1,8 @@
 import { OssBackend, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { ValidationError } from '../model/errors';
-import { FLAG } from '../model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../model/options';
+import { ValidationError } from '../core/model/errors';
+import { FLAG } from '../core/model/option-kinds';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
 import { AssumeRoleOptions, assertRole } from './provider';
 import { assertRegion } from './region';
 

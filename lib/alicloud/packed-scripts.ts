@@ -1,5 +1,5 @@
 import { Construct } from 'constructs';
-import { terraformText } from '../terraform/text';
+import { terraformText } from '../core/terraform/text';
 import { packedEstimate, packedExpression } from './packed-text';
 
 /** A script as it stands in user data. */

@@ -3,11 +3,11 @@ import { pvtzZone, pvtzZoneAttachment, pvtzZoneRecord } from '@cdktf/provider-al
 import { Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { Address4 } from 'ip-address/dist/ipv4';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { REQUIRED_LIST } from '../model/option-kinds';
-import { assertOptions, OptionNames } from '../model/options';
-import { ITopologySource, Topology, TopologyName } from '../model/topology';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { REQUIRED_LIST } from '../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../core/model/options';
+import { ITopologySource, Topology, TopologyName } from '../core/model/topology';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 import { INetwork } from './network';
 import { regionOfZone } from './region';
 import { tagsOf } from './tags';

@@ -3,7 +3,7 @@ import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
 import { TerraformProvider, TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
-import { defined } from '../model/options';
+import { defined } from '../core/model/options';
 import { ProviderIdentity } from './agent/credentials';
 
 /**

@@ -1,9 +1,9 @@
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
 import { Token } from 'cdktf';
 import { Construct } from 'constructs';
-import { ValidationError } from '../model/errors';
-import { assertOptions, defined, OptionNames } from '../model/options';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { ValidationError } from '../core/model/errors';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 import { ALICLOUD_PROVIDER_VERSION, constrainAlicloudProvider } from './provider-version';
 import { assertRegion } from './region';
 

@@ -1,5 +1,5 @@
 import { Token } from 'cdktf';
-import { ErrorSubject, ValidationError } from '../model/errors';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { IMachineImage } from './machine-image';
 
 /** The id of a public image says what it holds, e.g. `debian_12_6_x64_20G_alibase_20240819.vhd`. */

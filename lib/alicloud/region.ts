@@ -1,5 +1,5 @@
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { describeText } from '../model/unresolved';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { describeText } from '../core/model/unresolved';
 
 /** e.g. `cn-hangzhou`, `ap-southeast-1`, `cn-shanghai-finance-1`, see "Regions and zones" of Alibaba Cloud. */
 const REGION = '[a-z]{2}(?:-[a-z]{2,}|-\\d+)+';

@@ -1,6 +1,6 @@
 import { Token } from 'cdktf';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 
 /** Form of the names of what belongs to a VPC, see "CreateVpc", "CreateHaVip" and "CreateVpcPeerConnection" in its API reference. */
 const FORM = /^(?!https?:\/\/).{1,128}$/su;

@@ -2,17 +2,17 @@ import { SecurityGroup as SecurityGroupResource } from '@cdktf/provider-alicloud
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
 import { DefaultTokenResolver, StringConcat, TerraformStack, Token, Tokenization } from 'cdktf';
 import { Construct } from 'constructs';
-import { Connections, IConnectable, ISecurityGroup } from '../connections/connections';
-import { Peer } from '../connections/peer';
-import { Port } from '../connections/port';
-import { ValidationError } from '../model/errors';
-import { assertOptions, defined, OptionNames } from '../model/options';
-import { ITopologySource, Topology, TopologyRule } from '../model/topology';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { Connections, IConnectable, ISecurityGroup } from '../core/connections/connections';
+import { Peer } from '../core/connections/peer';
+import { Port } from '../core/connections/port';
+import { ValidationError } from '../core/model/errors';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { ITopologySource, Topology, TopologyRule } from '../core/model/topology';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
 import { idPart } from './id-part';
 import { INetwork } from './network';
-import { terraformText } from '../terraform/text';
+import { terraformText } from '../core/terraform/text';
 import { tagsOf } from './tags';
 
 /** See "CreateSecurityGroup" in the ECS API reference. */

@@ -1,8 +1,8 @@
-import { renderContainerUnit } from '../config/machine/systemd';
-import { HostSpec } from '../model/host';
-import { ServiceSpec } from '../model/service';
-import { UNPACK_PATH } from '../node/bundle';
-import { DATA_DIRECTORY, HOST_DIRECTORY, serviceFolder } from '../node/machine-folders';
+import { renderContainerUnit } from './boot/systemd';
+import { HostSpec } from '../core/model/host';
+import { ServiceSpec } from '../core/model/service';
+import { UNPACK_PATH } from '../core/node/bundle';
+import { DATA_DIRECTORY, HOST_DIRECTORY, serviceFolder } from '../core/node/machine-folders';
 
 /** Folders of what belongs to containers: in them and, where a machine has one container, on the machine. */
 const CONFIGURATION = '/etc/brokers';

@@ -1,6 +1,6 @@
 import { Token } from 'cdktf';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { terraformText } from '../terraform/text';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { terraformText } from '../core/terraform/text';
 
 /** Most declared tags of a machine: a roll-out gives it one more while it goes on. */
 export const MOST_OF_MACHINE = 19;

@@ -2,9 +2,9 @@ import { DataAlicloudSecurityGroupRules } from '@cdktf/provider-alicloud/lib/dat
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
 import { ITerraformDependable, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
-import { TerraformData } from '../terraform/terraform-data';
-import { terraformText } from '../terraform/text';
-import { Undeclared } from '../terraform/undeclared';
+import { TerraformData } from '../core/terraform/terraform-data';
+import { terraformText } from '../core/terraform/text';
+import { Undeclared } from '../core/terraform/undeclared';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
 import { providerIdentity } from './provider-identity';
 import { MachineRollOutProps } from './machine-roll-out';

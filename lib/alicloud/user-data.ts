@@ -6,23 +6,30 @@ import {
   renderCloudInit,
   USER_DATA_LIMIT_BYTES,
   UserDataPart,
-} from '../config/machine/cloud-init';
-import { DockerSource, MachineOs, renderDockerInstall } from '../config/machine/docker-install';
-import { EngineSettings, renderEngineSettings } from '../config/machine/engine-settings';
-import { ValidationError } from '../model/errors';
-import { HostSpec, volumesOf } from '../model/host';
-import { keepingLast } from '../model/last-answer';
-import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceSpec } from '../model/service';
-import { ISecret, NamedSecret } from '../model/secret';
-import { NOT_EMPTY } from '../model/secret-form';
-import { describeReference } from '../model/secret-reference';
-import { BUNDLE_PATH, bundleOf, hostNames, HOSTS_PATH, machineBundle, UNPACK_PATH } from '../node/bundle';
-import { nodeScript, pythonScript } from '../node/script';
-import { fetchedSecrets, renderSecretReferences } from '../node/secret-references';
-import { terraformText } from '../terraform/text';
+} from './boot/cloud-init';
+import { DockerSource, MachineOs, renderDockerInstall } from './boot/docker-install';
+import { EngineSettings, renderEngineSettings } from './boot/engine-settings';
+import { ValidationError } from '../core/model/errors';
+import { HostSpec, volumesOf } from '../core/model/host';
+import { keepingLast } from '../core/model/last-answer';
+import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { ISecret, NamedSecret } from '../core/model/secret';
+import { NOT_EMPTY } from '../core/model/secret-form';
+import { describeReference } from '../core/model/secret-reference';
+import {
+  BUNDLE_PATH,
+  bundleOf,
+  hostNames,
+  HOSTS_PATH,
+  machineBundle,
+  UNPACK_PATH,
+} from '../core/node/bundle';
+import { nodeScript, pythonScript } from '../core/node/script';
+import { fetchedSecrets, renderSecretReferences } from '../core/node/secret-references';
+import { terraformText } from '../core/terraform/text';
 import { PackedScript, PackedScripts } from './packed-scripts';
 import { packedEstimate, packedExpression } from './packed-text';
-import { HOST_DIRECTORY, UPDATES } from '../node/machine-folders';
+import { HOST_DIRECTORY, UPDATES } from '../core/node/machine-folders';
 import { ServicePlace } from './service-place';
 
 /** The program by which a machine fetches secrets. */

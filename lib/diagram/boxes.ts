@@ -1,5 +1,5 @@
-import { PortSpec } from '../model/service';
-import { TopologyFrontEnd, TopologyHost, TopologyService } from '../model/topology';
+import { PortSpec } from '../core/model/service';
+import { TopologyFrontEnd, TopologyHost, TopologyService } from '../core/model/topology';
 import { Outside, PictureNode } from './ends';
 import { Junction, portText } from './picture';
 

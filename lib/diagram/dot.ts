@@ -1,4 +1,4 @@
-import { TopologyArea } from '../model/topology';
+import { TopologyArea } from '../core/model/topology';
 import { Box, boxOf } from './boxes';
 import { boxHeight, DISK_WIDTH, HEADING_SIZE, PADDING, SPARE_WIDTH, TEXT_SIZE } from './measures';
 import { Picture, PictureEdge } from './picture';

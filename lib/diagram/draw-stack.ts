@@ -1,6 +1,6 @@
 import { IConstruct } from 'constructs';
-import { ValidationError } from '../model/errors';
-import { isTopologySource, mergeTopology, Topology } from '../model/topology';
+import { ValidationError } from '../core/model/errors';
+import { isTopologySource, mergeTopology, Topology } from '../core/model/topology';
 import { describe } from './description';
 import { renderDot } from './dot';
 import { layOut } from './layout';

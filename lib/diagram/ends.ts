@@ -1,5 +1,5 @@
-import { Topology, TopologyEnd, TopologyFrontEnd, TopologyHost } from '../model/topology';
-import { defined } from '../model/options';
+import { Topology, TopologyEnd, TopologyFrontEnd, TopologyHost } from '../core/model/topology';
+import { defined } from '../core/model/options';
 
 /** Something outside of the stack: who connects to it, or what it connects to. */
 export interface Outside {

@@ -1,5 +1,5 @@
 import type { Viz } from '@viz-js/viz' with { 'resolution-mode': 'import' };
-import { ValidationError } from '../model/errors';
+import { ValidationError } from '../core/model/errors';
 import { areaId, boxId, edgeId } from './dot';
 import { Picture } from './picture';
 

@@ -1,9 +1,9 @@
-import { distinctPorts } from '../model/ports';
-import { PortSpec, SoftwareSpec } from '../model/service';
-import { Topology, TopologyArea, TopologyHost, TopologyLink, topologyPorts } from '../model/topology';
+import { distinctPorts } from '../core/model/ports';
+import { PortSpec, SoftwareSpec } from '../core/model/service';
+import { Topology, TopologyArea, TopologyHost, TopologyLink, topologyPorts } from '../core/model/topology';
 import { Ends, Outside, pathOf, PictureNode } from './ends';
 import { Use, Users } from './users';
-import { defined } from '../model/options';
+import { defined } from '../core/model/options';
 
 /** Meaning of a line of a picture; `pair` is of the two hosts of a group. */
 export type EdgeKind =

@@ -1,7 +1,13 @@
-import { PortSpec } from '../model/service';
-import { Topology, TopologyFirewall, TopologyLink, topologyPorts, TopologyRule } from '../model/topology';
+import { PortSpec } from '../core/model/service';
+import {
+  Topology,
+  TopologyFirewall,
+  TopologyLink,
+  topologyPorts,
+  TopologyRule,
+} from '../core/model/topology';
 import { Ends, PictureNode } from './ends';
-import { defined } from '../model/options';
+import { defined } from '../core/model/options';
 
 /** Who may use which ports of what. */
 export interface Use {

@@ -1,9 +1,9 @@
-import { declaredService } from '../delivery/declared-service';
-import { GroupSpec, HostSpec } from '../model/host';
-import { ServiceSpec, SoftwareSpec, VolumeSpec } from '../model/service';
+import { declaredService } from '../rollout/delivery/declared-service';
+import { GroupSpec, HostSpec } from '../core/model/host';
+import { ServiceSpec, SoftwareSpec, VolumeSpec } from '../core/model/service';
 import { containerName } from './agent/container-name';
 import { AgentGroup, AgentHost, AgentService, ContainerSettings } from './agent/request';
-import { defined } from '../model/options';
+import { defined } from '../core/model/options';
 
 /** Place of a group on one engine. */
 export interface Placing {

@@ -1,15 +1,15 @@
 import { Lazy, Token } from 'cdktf';
-import { GroupSpec, HostSpec } from '../model/host';
-import { ValidationError } from '../model/errors';
-import { keepingLast } from '../model/last-answer';
-import { ServiceSpec } from '../model/service';
-import { scriptTexts } from '../delivery/declared-service';
-import { assertBundled, deliveredFiles } from '../node/bundle';
-import { nodeScript } from '../node/script';
-import { terraformLiteral, terraformText } from '../terraform/text';
+import { GroupSpec, HostSpec } from '../core/model/host';
+import { ValidationError } from '../core/model/errors';
+import { keepingLast } from '../core/model/last-answer';
+import { ServiceSpec } from '../core/model/service';
+import { scriptTexts } from '../rollout/delivery/declared-service';
+import { assertBundled, deliveredFiles } from '../core/node/bundle';
+import { nodeScript } from '../core/node/script';
+import { terraformLiteral, terraformText } from '../core/terraform/text';
 import { AgentGroup } from './agent/request';
-import { packedFiles } from '../delivery/packed-files';
-import { SecretExpressions } from '../delivery/secret-expressions';
+import { packedFiles } from '../rollout/delivery/packed-files';
+import { SecretExpressions } from '../rollout/delivery/secret-expressions';
 
 /**
  * Linux takes 131,072 bytes for one variable of a process, with its name, an equals sign and a zero at the end; base64 makes four of three.

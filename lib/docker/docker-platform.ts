@@ -11,20 +11,31 @@ import {
 } from 'cdktf';
 import { Construct } from 'constructs';
 import { join } from 'node:path';
-import { LIBRARY_FOLDER } from '../folder';
-import { AddressPlan } from '../model/addresses';
-import { ValidationError } from '../model/errors';
-import { GroupSpec } from '../model/host';
-import { FLOATING_INTERFACE, SingleContainerGroup, withRole, withServices } from '../model/single-container';
-import { SoftwareSpec } from '../model/service';
-import { assertServices } from '../model/services';
-import { having, IMAGES, TEXT } from '../model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../model/options';
-import { describeText } from '../model/unresolved';
-import { ITopologySource, Topology } from '../model/topology';
-import { AddressRequest, FloatingAddress, IPlacedGroup, IPlatform, RoleAddressRequest } from '../platform';
-import { terraformText } from '../terraform/text';
-import { TerraformData } from '../terraform/terraform-data';
+import { LIBRARY_FOLDER } from '../core/folder';
+import { AddressPlan } from '../core/model/addresses';
+import { ValidationError } from '../core/model/errors';
+import { GroupSpec } from '../core/model/host';
+import {
+  FLOATING_INTERFACE,
+  SingleContainerGroup,
+  withRole,
+  withServices,
+} from '../core/model/single-container';
+import { SoftwareSpec } from '../core/model/service';
+import { assertServices } from '../core/model/services';
+import { having, IMAGES, TEXT } from '../core/model/option-kinds';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { describeText } from '../core/model/unresolved';
+import { ITopologySource, Topology } from '../core/model/topology';
+import {
+  AddressRequest,
+  FloatingAddress,
+  IPlacedGroup,
+  IPlatform,
+  RoleAddressRequest,
+} from '../core/platform';
+import { terraformText } from '../core/terraform/text';
+import { TerraformData } from '../core/terraform/terraform-data';
 import { Beginning } from './agent/ownership';
 import { NETWORK_LABEL, STACK_LABEL, STATE_LABEL } from './agent/labels';
 import { Preflight } from './agent/preflight';
@@ -32,8 +43,8 @@ import { AgentGroups, AgentPlatform } from './agent/request';
 import { agentMembers } from './agent-request';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { EngineContainers } from './engine-containers';
-import { IImageSource } from '../images';
-import { assertIdentifiers } from '../terraform/identifiers';
+import { IImageSource } from '../core/images';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 
 /** The first release with the data source `docker_containers`, and the end of that major line. */
 const PROVIDER_VERSION = '>= 4.1.0, < 5.0.0';

@@ -5,15 +5,15 @@ import {
   HaproxyListenerConfig,
   HaproxyProbe,
   HaproxyTimeouts,
-} from '../config/haproxy/haproxy-config';
-import { RABBITMQ_HEARTBEAT_SECONDS } from '../config/rabbitmq/rabbitmq-conf';
-import { Connections } from '../connections/connections';
-import { Port } from '../connections/port';
-import { ValidationError } from '../model/errors';
-import { PortSpec } from '../model/service';
-import { FLAG, having, LIST, OBJECT, REQUIRED_TEXT, TEXT } from '../model/option-kinds';
-import { assertKind, assertOptions, defined, OptionNames, withDefaults } from '../model/options';
-import { TopologyEnd, TopologyLink } from '../model/topology';
+} from './config/haproxy-config';
+import { RABBITMQ_HEARTBEAT_SECONDS } from '../rabbitmq/config/rabbitmq-conf';
+import { Connections } from '../core/connections/connections';
+import { Port } from '../core/connections/port';
+import { ValidationError } from '../core/model/errors';
+import { PortSpec } from '../core/model/service';
+import { FLAG, having, LIST, OBJECT, REQUIRED_TEXT, TEXT } from '../core/model/option-kinds';
+import { assertKind, assertOptions, defined, OptionNames, withDefaults } from '../core/model/options';
+import { TopologyEnd, TopologyLink } from '../core/model/topology';
 import { IListenerTarget, IRabbitMqTarget } from './listener-target';
 
 /** Servers that a proxy reaches behind a listener. */

@@ -1,5 +1,5 @@
-import { has, LIST, OptionKind, PLATFORM } from '../model/option-kinds';
-import { OptionNames } from '../model/options';
+import { has, LIST, OptionKind, PLATFORM } from '../core/model/option-kinds';
+import { OptionNames } from '../core/model/options';
 import type { HaproxyPairProps, StatisticsOptions, VrrpOptions } from './haproxy-pair';
 
 const LISTENERS: OptionKind = {

@@ -1,7 +1,7 @@
 import { ITerraformDependable } from 'cdktf';
-import { HaproxyCheck } from '../config/haproxy/haproxy-config';
-import { Connections } from '../connections/connections';
-import { NodePorts } from '../model/ports';
+import { HaproxyCheck } from './config/haproxy-config';
+import { Connections } from '../core/connections/connections';
+import { NodePorts } from '../core/model/ports';
 
 /** Servers that a listener can stand in front of, whatever they serve. */
 export interface IListenerTarget {

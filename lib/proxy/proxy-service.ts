@@ -1,8 +1,8 @@
-import { HaproxyConfig, probeLogin, totalConnections } from '../config/haproxy/haproxy-config';
-import { ISecret } from '../model/secret';
-import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../model/service';
-import { nodeScript } from '../node/script';
-import { defined } from '../model/options';
+import { HaproxyConfig, probeLogin, totalConnections } from './config/haproxy-config';
+import { ISecret } from '../core/model/secret';
+import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/service';
+import { nodeScript } from '../core/node/script';
+import { defined } from '../core/model/options';
 
 /** Names the software, the one service of a host, its unit and its container. */
 export const PROXY_KIND = 'proxy';

@@ -1,9 +1,9 @@
-import { keepingLast } from '../model/last-answer';
-import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../model/service';
-import { nodeScript } from '../node/script';
+import { keepingLast } from '../core/model/last-answer';
+import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/service';
+import { nodeScript } from '../core/node/script';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
 import { RabbitMqVersion } from './version';
-import { defined } from '../model/options';
+import { defined } from '../core/model/options';
 
 /** Names the software, the one service of a host, its unit and its container. */
 export const RABBITMQ_KIND = 'rabbitmq';

@@ -1,8 +1,8 @@
 import { ITerraformDependable } from 'cdktf';
-import { having, LIST, PLATFORM, TEXT } from '../model/option-kinds';
-import { OptionNames } from '../model/options';
-import { ISecret } from '../model/secret';
-import { IPlatform } from '../platform';
+import { having, LIST, PLATFORM, TEXT } from '../core/model/option-kinds';
+import { OptionNames } from '../core/model/options';
+import { ISecret } from '../core/model/secret';
+import { IPlatform } from '../core/platform';
 import { NODE_SETTINGS, NodeSettings } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
 import { RabbitMqVersion } from './version';

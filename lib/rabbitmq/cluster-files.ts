@@ -3,11 +3,11 @@ import {
   definitionsByName,
   DefinitionsDocument,
   renderDefinitions,
-} from '../config/rabbitmq/definitions';
-import { FileSpec } from '../model/service';
-import { secretPlaceholder } from '../model/secret';
-import { SecretForm } from '../model/secret-form';
-import { jsonWithTokens } from '../terraform/json';
+} from './config/definitions';
+import { FileSpec } from '../core/model/service';
+import { secretPlaceholder } from '../core/model/secret';
+import { SecretForm } from '../core/model/secret-form';
+import { jsonWithTokens } from '../core/terraform/json';
 import { DEFINITIONS_PATH } from './node-configuration';
 import { MetadataStore } from './version';
 

@@ -1,5 +1,5 @@
-import { LIST } from '../model/option-kinds';
-import { OptionNames } from '../model/options';
+import { LIST } from '../core/model/option-kinds';
+import { OptionNames } from '../core/model/options';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
 import { MetadataStore } from './version';
 

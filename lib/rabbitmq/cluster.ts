@@ -1,11 +1,11 @@
 import { Construct } from 'constructs';
-import { describeNumber, isKnownNumber } from '../config/values';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { GroupSpec } from '../model/host';
-import { SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
-import { assertOptions, defined } from '../model/options';
-import { nodeScript } from '../node/script';
-import { ITopologySource, Topology } from '../model/topology';
+import { describeNumber, isKnownNumber } from '../core/config/values';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { GroupSpec } from '../core/model/host';
+import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { assertOptions, defined } from '../core/model/options';
+import { nodeScript } from '../core/node/script';
+import { ITopologySource, Topology } from '../core/model/topology';
 import { RabbitMqBrokers } from './brokers';
 import { CLUSTER_PROPS, RabbitMqClusterProps } from './cluster-props';
 import { UpstreamOptions } from './links/federation';

@@ -1,5 +1,5 @@
-import { settingsOf } from '../config/rabbitmq/extra-conf';
-import { ErrorSubject, ValidationError } from '../model/errors';
+import { settingsOf } from './config/extra-conf';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 
 /** The user that a standby makes on the active broker for the time of a move; its script relies on the name. */
 export const HAND_BACK_USER = 'hand-back';

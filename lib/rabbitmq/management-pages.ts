@@ -1,5 +1,5 @@
-import { settingsOf } from '../config/rabbitmq/extra-conf';
-import { ErrorSubject, ValidationError } from '../model/errors';
+import { settingsOf } from './config/extra-conf';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 
 /** Where others find the management pages of brokers. */
 export interface ManagementPages {

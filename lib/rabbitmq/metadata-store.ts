@@ -1,4 +1,4 @@
-import { ErrorSubject, ValidationError } from '../model/errors';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { MetadataStore, RabbitMqVersion } from './version';
 
 /**

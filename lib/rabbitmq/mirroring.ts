@@ -1,7 +1,7 @@
-import { DefinitionValues, PolicyDefinition, QueueDefinition } from '../config/rabbitmq/definitions';
-import { isUnresolved } from '../config/values';
-import { assertOptions, defined, OptionNames } from '../model/options';
-import { escapePattern } from '../model/regular-expression';
+import { DefinitionValues, PolicyDefinition, QueueDefinition } from './config/definitions';
+import { isUnresolved } from '../core/config/values';
+import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { escapePattern } from '../core/model/regular-expression';
 import { matcherOf } from './declarations/pattern';
 
 /** Whether a mirror without all messages may take over. */

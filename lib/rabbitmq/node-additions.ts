@@ -1,7 +1,7 @@
-import { ParameterDefinition } from '../config/rabbitmq/definitions';
-import { StaticShovelConfig } from '../config/rabbitmq/static-shovels';
-import { FileSpec } from '../model/service';
-import { NamedSecret } from '../model/secret';
+import { ParameterDefinition } from './config/definitions';
+import { StaticShovelConfig } from './config/static-shovels';
+import { FileSpec } from '../core/model/service';
+import { NamedSecret } from '../core/model/secret';
 
 /** Additions to the nodes of a group, besides what is declared in it. */
 export interface NodeAdditions {

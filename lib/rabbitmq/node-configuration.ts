@@ -1,4 +1,4 @@
-import { renderAdvancedConfig } from '../config/rabbitmq/advanced-config';
+import { renderAdvancedConfig } from './config/advanced-config';
 import {
   RABBITMQ_HEARTBEAT_SECONDS,
   LogLevel,
@@ -10,13 +10,13 @@ import {
   renderRabbitMqConf,
   ResourceLimit,
   STATISTICS_KEY,
-} from '../config/rabbitmq/rabbitmq-conf';
-import { parseSetting, renderExtraConf } from '../config/rabbitmq/extra-conf';
-import { StaticShovelConfig } from '../config/rabbitmq/static-shovels';
-import { ErrorSubject } from '../model/errors';
-import { ChangeEffect, FileSpec } from '../model/service';
-import { LIST } from '../model/option-kinds';
-import { defined, OptionNames } from '../model/options';
+} from './config/rabbitmq-conf';
+import { parseSetting, renderExtraConf } from './config/extra-conf';
+import { StaticShovelConfig } from './config/static-shovels';
+import { ErrorSubject } from '../core/model/errors';
+import { ChangeEffect, FileSpec } from '../core/model/service';
+import { LIST } from '../core/model/option-kinds';
+import { defined, OptionNames } from '../core/model/options';
 import { RabbitMqPlugin, renderEnabledPlugins, withRequired } from './plugins';
 import { RABBITMQ_PORTS } from './ports';
 import { RabbitMqVersion } from './version';

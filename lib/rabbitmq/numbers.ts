@@ -1,5 +1,5 @@
-import { assertInteger, isKnownNumber } from '../config/values';
-import { ErrorSubject } from '../model/errors';
+import { assertInteger, isKnownNumber } from '../core/config/values';
+import { ErrorSubject } from '../core/model/errors';
 
 /** The broker's limit of times, ten years: 4.0.5 says `value_too_large` from here on. */
 export const MAX_MILLISECONDS = 315_360_000_000;

@@ -1,8 +1,8 @@
-import { parseSetting, RabbitMqSetting } from '../config/rabbitmq/extra-conf';
-import { NODE_PORTS } from '../config/rabbitmq/node-ports';
-import { Port } from '../connections/port';
-import { PortSpec } from '../model/service';
-import { tcpPort } from '../model/ports';
+import { parseSetting, RabbitMqSetting } from './config/extra-conf';
+import { NODE_PORTS } from './config/node-ports';
+import { Port } from '../core/connections/port';
+import { PortSpec } from '../core/model/service';
+import { tcpPort } from '../core/model/ports';
 import { RabbitMqPlugin } from './plugins';
 
 /** Ports of a RabbitMQ node; see "Port Access" in RabbitMQ's networking guide. */

@@ -1,6 +1,6 @@
 import { Annotations } from 'cdktf';
 import { IConstruct } from 'constructs';
-import { ValidationError } from '../model/errors';
+import { ValidationError } from '../core/model/errors';
 import { MetadataStore, RabbitMqVersion } from './version';
 
 /** The cluster that has RAM nodes. */

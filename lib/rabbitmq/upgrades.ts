@@ -1,4 +1,4 @@
-import { compareSeries } from '../model/series';
+import { compareSeries } from '../core/model/series';
 
 /**
  * A state in which a cluster must be before a hop, by its name in `rabbitmq-upgrade-check`, which asks the running node.

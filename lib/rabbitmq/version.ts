@@ -1,5 +1,5 @@
-import { ValidationError } from '../model/errors';
-import { newerSeriesWarning } from '../model/series';
+import { ValidationError } from '../core/model/errors';
+import { newerSeriesWarning } from '../core/model/series';
 
 /** Where a broker keeps vhosts, users, queues and so on. */
 export type MetadataStore = 'mnesia' | 'khepri';

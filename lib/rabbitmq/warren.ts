@@ -1,11 +1,11 @@
 import { Construct } from 'constructs';
-import { ErrorSubject, ValidationError } from '../model/errors';
-import { GroupSpec, HostSpec } from '../model/host';
-import { Command, PortSpec, SCRIPTS_DIRECTORY } from '../model/service';
-import { assertOptions, OptionNames } from '../model/options';
-import { tcpPort } from '../model/ports';
-import { ITopologySource, Topology } from '../model/topology';
-import { nodeScript } from '../node/script';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { GroupSpec, HostSpec } from '../core/model/host';
+import { Command, PortSpec, SCRIPTS_DIRECTORY } from '../core/model/service';
+import { assertOptions, OptionNames } from '../core/model/options';
+import { tcpPort } from '../core/model/ports';
+import { ITopologySource, Topology } from '../core/model/topology';
+import { nodeScript } from '../core/node/script';
 import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from './brokers';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
 import { assertHandBack, HAND_BACK_USER, PLUGINS_OF_HAND_BACK } from './hand-back';

@@ -1,8 +1,8 @@
 import { ITerraformDependable } from 'cdktf';
-import { FLAG, having, LIST, OBJECT, PLATFORM } from '../model/option-kinds';
-import { OptionNames } from '../model/options';
-import { ISecret } from '../model/secret';
-import { IPlatform } from '../platform';
+import { FLAG, having, LIST, OBJECT, PLATFORM } from '../core/model/option-kinds';
+import { OptionNames } from '../core/model/options';
+import { ISecret } from '../core/model/secret';
+import { IPlatform } from '../core/platform';
 import { RocketMqVersion } from './version';
 
 /**

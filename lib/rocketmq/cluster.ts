@@ -1,23 +1,23 @@
 import { Annotations, Aspects, ITerraformDependable, Token } from 'cdktf';
 import { Construct } from 'constructs';
-import { assertLimits } from '../config/limits';
-import { assertInteger } from '../config/values';
-import { Connections, IConnectable } from '../connections/connections';
-import { Peer } from '../connections/peer';
-import { Port } from '../connections/port';
-import { MOST_HOSTS } from '../model/addresses';
-import { ValidationError } from '../model/errors';
-import { GroupSpec } from '../model/host';
-import { assertHostName } from '../model/names';
-import { kindOf } from '../model/option-kinds';
-import { assertOptions, defined, withDefaults } from '../model/options';
-import { problemsIn } from '../model/problems';
-import { assertSecret, ISecret } from '../model/secret';
-import { SCRIPTS_DIRECTORY } from '../model/service';
-import { ITopologySource, Topology } from '../model/topology';
-import { IPlacedGroup } from '../platform';
+import { assertLimits } from '../core/config/limits';
+import { assertInteger } from '../core/config/values';
+import { Connections, IConnectable } from '../core/connections/connections';
+import { Peer } from '../core/connections/peer';
+import { Port } from '../core/connections/port';
+import { MOST_HOSTS } from '../core/model/addresses';
+import { ValidationError } from '../core/model/errors';
+import { GroupSpec } from '../core/model/host';
+import { assertHostName } from '../core/model/names';
+import { kindOf } from '../core/model/option-kinds';
+import { assertOptions, defined, withDefaults } from '../core/model/options';
+import { problemsIn } from '../core/model/problems';
+import { assertSecret, ISecret } from '../core/model/secret';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { ITopologySource, Topology } from '../core/model/topology';
+import { IPlacedGroup } from '../core/platform';
 import { IListenerTarget } from '../proxy/listener-target';
-import { Secret } from '../secret';
+import { Secret } from '../core/secret';
 import {
   ROCKETMQ_CLUSTER_PROPS,
   ROCKETMQ_MEMORY,

@@ -1,5 +1,5 @@
-import { assertInteger } from '../config/values';
-import { ErrorSubject, ValidationError } from '../model/errors';
+import { assertInteger } from '../core/config/values';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 
 /** A group of brokers that have the same messages. */
 export interface BrokerGroup {

@@ -1,5 +1,5 @@
-import { tcpPort } from '../model/ports';
-import { PortSpec } from '../model/service';
+import { tcpPort } from '../core/model/ports';
+import { PortSpec } from '../core/model/service';
 
 /** Ports that all hosts have in common. */
 export const ROCKETMQ_PORTS = {

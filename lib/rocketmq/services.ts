@@ -1,5 +1,5 @@
-import { INNER_PASSWORD, INNER_PASSWORD_FORM } from '../config/rocketmq/broker-conf';
-import { ISecret } from '../model/secret';
+import { INNER_PASSWORD, INNER_PASSWORD_FORM } from './config/broker-conf';
+import { ISecret } from '../core/model/secret';
 import {
   FileSpec,
   PortSpec,
@@ -7,9 +7,9 @@ import {
   ScriptSpec,
   ServiceSecret,
   ServiceSpec,
-} from '../model/service';
-import { defined } from '../model/options';
-import { nodeScript, pythonScript } from '../node/script';
+} from '../core/model/service';
+import { defined } from '../core/model/options';
+import { nodeScript, pythonScript } from '../core/node/script';
 import { javaMemory } from './java-memory';
 import { RocketMqVersion } from './version';
 

@@ -1,5 +1,5 @@
-import { ValidationError } from '../model/errors';
-import { compareSeries, newerSeriesWarning } from '../model/series';
+import { ValidationError } from '../core/model/errors';
+import { compareSeries, newerSeriesWarning } from '../core/model/series';
 
 const NEWEST = '5.5';
 

@@ -1,5 +1,5 @@
 import { Construct } from 'constructs';
-import { ErrorSubject, ValidationError } from '../../lib/model/errors';
+import { ErrorSubject, ValidationError } from '../../lib/core/model/errors';
 import { RabbitMqBrokers } from '../../lib/rabbitmq/brokers';
 import { RabbitMqBrokersProps } from '../../lib/rabbitmq/brokers-props';
 import { QueueOptions } from '../../lib/rabbitmq/declarations/queue';

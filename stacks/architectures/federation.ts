@@ -1,9 +1,9 @@
 import { Construct } from 'constructs';
-import { ErrorSubject, ValidationError } from '../../lib/model/errors';
-import { escapePattern } from '../../lib/model/regular-expression';
+import { ErrorSubject, ValidationError } from '../../lib/core/model/errors';
+import { escapePattern } from '../../lib/core/model/regular-expression';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { LINK_USER, SITE_VERSION, SiteProps } from './site';
 
 /** Settings of sites that federate with each other. */

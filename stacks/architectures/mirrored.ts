@@ -1,4 +1,4 @@
-import { escapePattern } from '../../lib/model/regular-expression';
+import { escapePattern } from '../../lib/core/model/regular-expression';
 import { RabbitMqCluster, sizeProblem } from '../../lib/rabbitmq/cluster';
 import { mirroredQueues } from '../../lib/rabbitmq/mirroring';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';

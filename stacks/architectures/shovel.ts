@@ -2,7 +2,7 @@ import { Construct } from 'constructs';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { ShovelOptions } from '../../lib/rabbitmq/links/shovel';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { LINK_USER, SITE_VERSION, SiteProps } from './site';
 
 /** Settings of two sites with shovels between them. */

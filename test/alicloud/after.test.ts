@@ -7,7 +7,7 @@ import {
   Network,
   NetworkLoadBalancer,
 } from '../../lib/alicloud';
-import { Peer } from '../../lib/connections/peer';
+import { Peer } from '../../lib/core/connections/peer';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { preparedApp } from '../prepared-app';

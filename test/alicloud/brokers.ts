@@ -8,9 +8,9 @@ import {
   Network,
   SecurityGroup,
 } from '../../lib/alicloud';
-import { Peer } from '../../lib/connections/peer';
+import { Peer } from '../../lib/core/connections/peer';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
-import { TerraformData } from '../../lib/terraform/terraform-data';
+import { TerraformData } from '../../lib/core/terraform/terraform-data';
 
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 

@@ -5,7 +5,7 @@ import { EcsPlatformProps } from '../../lib/alicloud/ecs-platform-props';
 import { MachineOptions } from '../../lib/alicloud/machine';
 import { MachineImage } from '../../lib/alicloud/machine-image';
 import { Network } from '../../lib/alicloud/network';
-import { Images } from '../../lib/images';
+import { Images } from '../../lib/core/images';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';

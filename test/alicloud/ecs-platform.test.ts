@@ -5,8 +5,8 @@ import { MachineImage } from '../../lib/alicloud/machine-image';
 import { Network } from '../../lib/alicloud/network';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
-import { TerraformData } from '../../lib/terraform/terraform-data';
+import { Secret } from '../../lib/core/secret';
+import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { Arguments, ofType, Resources, resourcesOf, stackOf } from './synthesis';
 

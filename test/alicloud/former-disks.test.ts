@@ -1,5 +1,5 @@
 import { Testing } from 'cdktf';
-import { defined } from '../../lib/model/options';
+import { defined } from '../../lib/core/model/options';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { platformIn } from './ecs-fixture';

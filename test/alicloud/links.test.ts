@@ -9,7 +9,7 @@ import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { createFederatedSites } from '../../stacks/architectures/federation';
 import { createShovelSites } from '../../stacks/architectures/shovel';
 import { SITE_VERSION } from '../../stacks/architectures/site';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { preparedApp } from '../prepared-app';
 import { BROKER, platformIn, PROXY, topology } from './ecs-fixture';
 import { ofType, resourcesOf } from './synthesis';

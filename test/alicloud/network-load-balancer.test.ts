@@ -6,10 +6,10 @@ import {
   NetworkLoadBalancer,
   NetworkLoadBalancerProps,
 } from '../../lib/alicloud';
-import { Connections } from '../../lib/connections/connections';
-import { Peer } from '../../lib/connections/peer';
-import { Port } from '../../lib/connections/port';
-import { defined } from '../../lib/model/options';
+import { Connections } from '../../lib/core/connections/connections';
+import { Peer } from '../../lib/core/connections/peer';
+import { Port } from '../../lib/core/connections/port';
+import { defined } from '../../lib/core/model/options';
 import { FrontOptions, frontOf, networkOf } from './brokers';
 import { changed, ofType, Resources, resourcesOf } from './synthesis';
 

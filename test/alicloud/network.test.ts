@@ -1,8 +1,8 @@
 import { TerraformStack, TerraformVariable } from 'cdktf';
 import { Construct } from 'constructs';
 import { INetwork, IVswitch, Network, NetworkProps } from '../../lib/alicloud';
-import { Peer } from '../../lib/connections/peer';
-import { TerraformData } from '../../lib/terraform/terraform-data';
+import { Peer } from '../../lib/core/connections/peer';
+import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { changed, ofType, Resources, resourcesOf, stackOf } from './synthesis';
 

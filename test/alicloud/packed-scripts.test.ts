@@ -1,5 +1,5 @@
 import { PackedScripts } from '../../lib/alicloud/packed-scripts';
-import { nodeScript } from '../../lib/node/script';
+import { nodeScript } from '../../lib/core/node/script';
 import { platformIn, topology } from './ecs-fixture';
 import { stackOf } from './synthesis';
 

@@ -4,7 +4,7 @@ import { EcsPlatformProps } from '../../lib/alicloud/ecs-platform-props';
 import { MachineAgentGroup } from '../../lib/alicloud/agent/request';
 import { AlibabaCloudProvider } from '../../lib/alicloud/provider';
 import { useProvider } from '../../lib/alicloud/provider-scope';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { BROKER, platformIn, PROXY, topology } from './ecs-fixture';
 import { ofType, Resources, resourcesOf } from './synthesis';
 

@@ -1,12 +1,12 @@
 import { TerraformStack } from 'cdktf';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
-import { IPlatform } from '../../lib/platform';
+import { Images } from '../../lib/core/images';
+import { IPlatform } from '../../lib/core/platform';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { agentService, madeContainer } from '../docker/agent-view';
 import * as docker from '../docker/fixture';
 import { broker, platformIn } from './ecs-fixture';

@@ -1,9 +1,9 @@
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
 import { App, TerraformStack, TerraformVariable } from 'cdktf';
 import { Network, SecurityGroup, SecurityGroupProps } from '../../lib/alicloud';
-import { Connections } from '../../lib/connections/connections';
-import { Peer } from '../../lib/connections/peer';
-import { Port } from '../../lib/connections/port';
+import { Connections } from '../../lib/core/connections/connections';
+import { Peer } from '../../lib/core/connections/peer';
+import { Port } from '../../lib/core/connections/port';
 import { preparedApp } from '../prepared-app';
 import { changed, ofType, Resources, resourcesOf } from './synthesis';
 

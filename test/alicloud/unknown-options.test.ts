@@ -13,7 +13,7 @@ import {
   PrivateDns,
   SecurityGroup,
 } from '../../lib/alicloud';
-import { Extra, Misspelt, refusesMisspelt } from '../model/misspelt';
+import { Extra, Misspelt, refusesMisspelt } from '../core/model/misspelt';
 import { brokers } from '../proxy/fake-platform';
 import { frontOf, networkOf } from './brokers';
 import { broker, platformIn } from './ecs-fixture';

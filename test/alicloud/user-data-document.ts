@@ -1,7 +1,7 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { parse } from 'yaml';
 import { UserData } from '../../lib/alicloud/user-data';
-import { plain } from '../../lib/status/plain-text';
+import { plain } from '../../lib/rollout/status/plain-text';
 
 /** A file that cloud-init writes on a machine. */
 export interface WrittenFile {

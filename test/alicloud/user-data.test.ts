@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { DockerInstallation } from '../../lib/alicloud/docker-installation';
 import { EcsPlatformProps } from '../../lib/alicloud/ecs-platform-props';
 import { MachineImage } from '../../lib/alicloud/machine-image';
-import { MachineOs, renderDockerInstall } from '../../lib/config/machine/docker-install';
-import { renderEngineSettings } from '../../lib/config/machine/engine-settings';
-import { defined } from '../../lib/model/options';
-import { nodeScript } from '../../lib/node/script';
+import { MachineOs, renderDockerInstall } from '../../lib/alicloud/boot/docker-install';
+import { renderEngineSettings } from '../../lib/alicloud/boot/engine-settings';
+import { defined } from '../../lib/core/model/options';
+import { nodeScript } from '../../lib/core/node/script';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { ROOT } from '../docs/repository';
 import { platformIn, topology } from './ecs-fixture';
 import { resourcesOf, stackOf } from './synthesis';
@@ -241,7 +241,7 @@ describe('user data that is too large', () => {
 it('has scripts without comments, which would be a sixth of it', () => {
   const { text } = nodeScript('rabbitmq-leave');
   expect(text.split('\n').filter((line) => line.trim().startsWith('#'))).toEqual(['#!/bin/bash']);
-  const source = readFileSync(join(ROOT, 'lib/node/rabbitmq/rabbitmq-leave.sh'), 'utf8');
+  const source = readFileSync(join(ROOT, 'lib/rabbitmq/node/rabbitmq-leave.sh'), 'utf8');
   const code = (whole: string): string[] => whole.split('\n').filter((line) => !/^\s*#/.test(line));
   expect(code(text)).toEqual(code(source));
 });

@@ -4,7 +4,7 @@ import { renderDot } from '../../lib/diagram/dot';
 import { layOut, Rectangle } from '../../lib/diagram/layout';
 import { Picture, pictureOf } from '../../lib/diagram/picture';
 import { paint } from '../../lib/diagram/svg';
-import { Topology, TopologyService } from '../../lib/model/topology';
+import { Topology, TopologyService } from '../../lib/core/model/topology';
 import { createApp } from '../../stacks/app';
 import { thirtyHosts } from './topologies';
 

@@ -1,11 +1,11 @@
 import { TerraformStack } from 'cdktf';
-import { evaluatedEnvironment } from '../../lib/status/agent-environment';
+import { evaluatedEnvironment } from '../../lib/rollout/status/agent-environment';
 import { takeRequest } from '../../lib/docker/agent/request';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { provisionersOf } from './agent-view';
 import { platformIn, resourcesOf, stack } from './fixture';
 

@@ -1,9 +1,9 @@
 import { text } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
 import { requestOf } from '../../bench/agent-request';
-import { Turns } from '../../lib/agent/turns';
+import { Turns } from '../../lib/rollout/agent/turns';
 import { DockerService } from '../../lib/docker/agent/docker-service';
-import { CommandResult, Engine } from '../../lib/agent/engine';
+import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 import { AgentHost, AgentRequest, AgentService } from '../../lib/docker/agent/request';
 import { one, Resources } from './fixture';
 

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { unpack } from '../../lib/agent/environment';
+import { unpack } from '../../lib/rollout/agent/environment';
 import { overlaps } from '../../lib/docker/agent/preflight';
 
 describe('agent', () => {

@@ -1,4 +1,4 @@
-import { GroupSpec } from '../../lib/model/host';
+import { GroupSpec } from '../../lib/core/model/host';
 import { provisionersOf } from './agent-view';
 import { addressOf, group, host, platformIn, Resources, resourcesOf, stack } from './fixture';
 

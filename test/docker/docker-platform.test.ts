@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
-import { ValidationError } from '../../lib/model/errors';
-import { NamedSecret } from '../../lib/model/secret';
-import { Secret } from '../../lib/secret';
-import { nodeScript } from '../../lib/node/script';
-import { unpack } from '../../lib/agent/environment';
-import { applied } from '../terraform/applied';
+import { Images } from '../../lib/core/images';
+import { ValidationError } from '../../lib/core/model/errors';
+import { NamedSecret } from '../../lib/core/model/secret';
+import { Secret } from '../../lib/core/secret';
+import { nodeScript } from '../../lib/core/node/script';
+import { unpack } from '../../lib/rollout/agent/environment';
+import { applied } from '../core/terraform/applied';
 import { agentRequests, agentService, agentServices, madeContainer, provisionersOf } from './agent-view';
 import { IMAGES, addressOf, group, host, one, platformIn, resourcesOf, service, stack } from './fixture';
 

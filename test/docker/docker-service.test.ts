@@ -1,6 +1,6 @@
 import { groupControl } from '../../lib/docker/agent/docker-hosts';
-import { CommandResult, Engine } from '../../lib/agent/engine';
-import { IServiceControl } from '../../lib/rollout/control';
+import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
+import { IServiceControl } from '../../lib/rollout/rules/control';
 import { AgentHost } from '../../lib/docker/agent/request';
 import { AGENT_GROUP, AGENT_SETTINGS, FakeEngine } from './fake-engine';
 

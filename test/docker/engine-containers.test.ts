@@ -1,5 +1,5 @@
 import { Testing } from 'cdktf';
-import { TerraformFolder } from '../terraform/folder';
+import { TerraformFolder } from '../core/terraform/folder';
 import { group, host, one, platformIn, Resources, stack } from './fixture';
 
 /** A container as the data source tells of it. */

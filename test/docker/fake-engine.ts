@@ -1,4 +1,4 @@
-import { CommandResult, Engine } from '../../lib/agent/engine';
+import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 import { AgentGroup, ContainerSettings } from '../../lib/docker/agent/request';
 import { service } from './fixture';
 

@@ -1,8 +1,8 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
-import { GroupSpec, HostSpec } from '../../lib/model/host';
-import { ServiceSpec } from '../../lib/model/service';
+import { Images } from '../../lib/core/images';
+import { GroupSpec, HostSpec } from '../../lib/core/model/host';
+import { ServiceSpec } from '../../lib/core/model/service';
 
 /** Synthesised resources by type and logical id. */
 export type Resources = Record<string, Record<string, Record<string, unknown>>>;

@@ -1,4 +1,4 @@
-import { CommandResult } from '../../lib/agent/engine';
+import { CommandResult } from '../../lib/rollout/agent/engine';
 import { leave } from '../../lib/docker/agent/leave';
 import { AgentGroup } from '../../lib/docker/agent/request';
 import { AGENT_GROUP, FakeEngine } from './fake-engine';

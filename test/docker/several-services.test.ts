@@ -1,5 +1,5 @@
-import { HostSpec } from '../../lib/model/host';
-import { Secret } from '../../lib/secret';
+import { HostSpec } from '../../lib/core/model/host';
+import { Secret } from '../../lib/core/secret';
 import { agentService, madeContainer } from './agent-view';
 import { group, host, one, platformIn, Resources, resourcesOf, service, stack } from './fixture';
 

@@ -1,7 +1,7 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
-import { defined } from '../../lib/model/options';
+import { Images } from '../../lib/core/images';
+import { defined } from '../../lib/core/model/options';
 import { preparedApp } from '../prepared-app';
 import {
   IMAGES,

@@ -1,10 +1,10 @@
 import { TerraformStack } from 'cdktf';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
+import { Images } from '../../lib/core/images';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { refusalOf } from '../refusal';
 import { resourcesOf, stack } from './fixture';
 

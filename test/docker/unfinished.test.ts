@@ -1,4 +1,4 @@
-import { AgentError } from '../../lib/agent/engine';
+import { AgentError } from '../../lib/rollout/agent/engine';
 import { markedUntilDone } from '../../lib/docker/agent/unfinished';
 import { AGENT_GROUP, FakeEngine } from './fake-engine';
 

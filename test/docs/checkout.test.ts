@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installedText, nodeScript } from '../../lib/node/script';
+import { installedText, nodeScript } from '../../lib/core/node/script';
 import { ROOT, textFiles } from './repository';
 
 describe('a checkout', () => {
@@ -14,7 +14,7 @@ describe('a checkout', () => {
         'check-attr',
         'eol',
         '--',
-        'lib/node/unpack.sh',
+        'lib/core/node/unpack.sh',
         'images/proxy/Dockerfile',
         '.ci/run',
       ],
@@ -34,7 +34,7 @@ describe('a checkout', () => {
   });
 
   it('whose scripts have other line ends installs the same ones', () => {
-    const text = readFileSync(join(ROOT, 'lib/node/unpack.sh'), 'utf8');
+    const text = readFileSync(join(ROOT, 'lib/core/node/unpack.sh'), 'utf8');
     expect(installedText(text.replaceAll('\n', '\r\n'))).toBe(nodeScript('unpack').text);
   });
 });

@@ -12,8 +12,8 @@ import {
   PrivateDns,
   SecurityGroup,
 } from '../../lib/alicloud';
-import { Peer } from '../../lib/connections/peer';
-import { Port } from '../../lib/connections/port';
+import { Peer } from '../../lib/core/connections/peer';
+import { Port } from '../../lib/core/connections/port';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { TerraformFolder } from './support/terraform';

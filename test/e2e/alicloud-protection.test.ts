@@ -1,7 +1,7 @@
 import { App, TerraformStack } from 'cdktf';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AlibabaCloudProvider } from '../../lib/alicloud';
-import { defined } from '../../lib/model/options';
+import { defined } from '../../lib/core/model/options';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { ProdStack } from '../../stacks/prod';

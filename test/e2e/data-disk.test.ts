@@ -1,5 +1,5 @@
-import { renderCloudInit } from '../../lib/config/machine/cloud-init';
-import { nodeScript } from '../../lib/node/script';
+import { renderCloudInit } from '../../lib/alicloud/boot/cloud-init';
+import { nodeScript } from '../../lib/core/node/script';
 import { CommandResult, eventually } from '../../scripts/command';
 import { DataDisk, Machine, MachineNetwork } from '../../simulator/lib';
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { CommandResult, Engine } from '../../lib/agent/engine';
+import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 import { GROUP_LABEL, HOST_LABEL, NETWORK_LABEL } from '../../lib/docker/agent/labels';
 import { createNetworkHolder } from '../../lib/docker/agent/container';
 import { provideStarter } from '../../lib/docker/agent/service-starter';

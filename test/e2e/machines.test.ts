@@ -1,5 +1,5 @@
 import { readFileSync, readdirSync } from 'node:fs';
-import { nodeScript } from '../../lib/node/script';
+import { nodeScript } from '../../lib/core/node/script';
 import { eventually } from '../../scripts/command';
 import { BootReport, DataDisk, describeBoot, Machine, MachineNetwork, Registry } from '../../simulator/lib';
 import { engineImages } from '../../scripts/engine-images';

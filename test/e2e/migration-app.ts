@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { localImages } from '../../stacks/images';
 import { LocalStack } from '../../stacks/local';
 import { MigrationSettings, SUCCESSOR } from './support/migration';

@@ -1,10 +1,10 @@
 import { App, Fn, TerraformOutput } from 'cdktf';
 import { readFileSync } from 'node:fs';
-import { ImageNames, Images } from '../../lib/images';
-import { defined } from '../../lib/model/options';
+import { ImageNames, Images } from '../../lib/core/images';
+import { defined } from '../../lib/core/model/options';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
 import { TopicType } from '../../lib/rocketmq/declarations/topic';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { localImages } from '../../stacks/images';
 import { RocketMqStack, RocketMqStackProps } from '../../stacks/rocketmq';
 

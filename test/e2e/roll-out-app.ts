@@ -1,14 +1,14 @@
 import { App, TerraformOutput, TerraformStack } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
-import { GroupSpec } from '../../lib/model/host';
+import { Images } from '../../lib/core/images';
+import { GroupSpec } from '../../lib/core/model/host';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
-import { TerraformData } from '../../lib/terraform/terraform-data';
+import { Secret } from '../../lib/core/secret';
+import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { RollOutSettings } from './support/roll-out-deployment';
 
 const settings = JSON.parse(readFileSync('settings.json', 'utf8')) as RollOutSettings;

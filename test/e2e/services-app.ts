@@ -1,7 +1,7 @@
 import { App, TerraformOutput, TerraformStack } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
+import { Images } from '../../lib/core/images';
 import { TWO_IMAGES, TwoServices } from './support/two-services';
 
 /** What a test varies of it. */

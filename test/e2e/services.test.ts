@@ -6,11 +6,11 @@ import { EcsPlatform } from '../../lib/alicloud/ecs-platform';
 import { MachineImage } from '../../lib/alicloud/machine-image';
 import { Network } from '../../lib/alicloud/network';
 import { AlibabaCloudProvider } from '../../lib/alicloud/provider';
-import { Peer } from '../../lib/connections/peer';
-import { Port } from '../../lib/connections/port';
-import { Images } from '../../lib/images';
-import { nodeScript } from '../../lib/node/script';
-import { Secret } from '../../lib/secret';
+import { Peer } from '../../lib/core/connections/peer';
+import { Port } from '../../lib/core/connections/port';
+import { Images } from '../../lib/core/images';
+import { nodeScript } from '../../lib/core/node/script';
+import { Secret } from '../../lib/core/secret';
 import {
   AlicloudProvider,
   InstanceMachines,

@@ -1,5 +1,5 @@
 import { declareShop } from '../../examples/clients/topology';
-import { DefinitionsDocument } from '../../lib/config/rabbitmq/definitions';
+import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
 import { DefinitionsBuilder } from '../../lib/rabbitmq/declarations/definitions-builder';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { ADMINISTRATOR } from '../rabbitmq/declarations/topologies';

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
-import { pythonScript } from '../../lib/node/script';
+import { pythonScript } from '../../lib/core/node/script';
 import { run } from '../../scripts/command';
 
-const FOLDER = join(__dirname, '../../lib/node');
+const FOLDER = join(__dirname, '../../lib');
 const scripts = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
   .filter((path) => path.endsWith('.py'))
   .map((path) => basename(path, '.py'));

@@ -13,7 +13,7 @@ const execute = promisify(execFile);
 const TOP_FILES = ['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'];
 
 /** Files of `dist/lib` with the code of several modules. */
-const BUNDLES = ['alibaba-cloud.js', 'core.js', 'docker-engine.js', 'more.js', 'rocketmq-cluster.js'];
+const BUNDLES = ['alibaba-cloud.js', 'core/shared.js', 'docker-engine.js', 'more.js', 'rocketmq-cluster.js'];
 
 const project = new EmptyProject();
 const installed = project.installed('cdktf-brokers');
@@ -106,7 +106,7 @@ describe('an application in another project', () => {
   it('loads the modules of the main entry from three files', () => {
     const program = `const { ValidationError } = require('cdktf-brokers');
       const loaded = Object.keys(require.cache).flatMap((path) => /cdktf-brokers.dist.lib.(.+)$/.exec(path)?.[1] ?? []);
-      const own = require('./node_modules/cdktf-brokers/dist/lib/model/errors.js');
+      const own = require('./node_modules/cdktf-brokers/dist/lib/core/model/errors.js');
       console.log(JSON.stringify([loaded, own.ValidationError === ValidationError]));`;
     writeFileSync(join(project.directory, 'loaded.cjs'), program);
     const output = execFileSync(process.execPath, ['loaded.cjs'], {
@@ -114,7 +114,7 @@ describe('an application in another project', () => {
       encoding: 'utf8',
     });
     expect(JSON.parse(output)).toEqual([
-      ['index.js', 'core.js', 'docker-engine.js', 'rocketmq-cluster.js'],
+      ['index.js', 'core/shared.js', 'docker-engine.js', 'rocketmq-cluster.js'],
       true,
     ]);
   });

@@ -1,5 +1,5 @@
-import { renderDefinitions } from '../../lib/config/rabbitmq/definitions';
-import { nodeScript } from '../../lib/node/script';
+import { renderDefinitions } from '../../lib/rabbitmq/config/definitions';
+import { nodeScript } from '../../lib/core/node/script';
 import { membershipFile } from '../../lib/rabbitmq/cluster-files';
 import { DefinitionsBuilder } from '../../lib/rabbitmq/declarations/definitions-builder';
 import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';

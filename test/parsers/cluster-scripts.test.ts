@@ -1,11 +1,11 @@
 import { groupControl } from '../../lib/docker/agent/docker-hosts';
-import { CommandResult, Engine, pause } from '../../lib/agent/engine';
+import { CommandResult, Engine, pause } from '../../lib/rollout/agent/engine';
 import { DockerCommand } from '../../lib/docker/agent/docker-command';
 import { leave } from '../../lib/docker/agent/leave';
 import { AgentRequest } from '../../lib/docker/agent/request';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { rollOut } from '../../lib/rollout/roll-out';
+import { rollOut } from '../../lib/rollout/rules/roll-out';
 import { agentRequests } from '../docker/agent-view';
 import { platformIn, resourcesOf, stack } from '../docker/fixture';
 import { endpointOf, evaluate } from '../e2e/support/broker';

@@ -1,10 +1,10 @@
-import { Turns } from '../../lib/agent/turns';
+import { Turns } from '../../lib/rollout/agent/turns';
 import { createMissing } from '../../lib/docker/agent/docker-hosts';
 import { DockerService } from '../../lib/docker/agent/docker-service';
-import { CommandResult } from '../../lib/agent/engine';
+import { CommandResult } from '../../lib/rollout/agent/engine';
 import { DockerCommand } from '../../lib/docker/agent/docker-command';
 import { AgentGroup, AgentRequest, AgentService, ContainerSettings } from '../../lib/docker/agent/request';
-import { nodeScript } from '../../lib/node/script';
+import { nodeScript } from '../../lib/core/node/script';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 

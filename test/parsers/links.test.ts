@@ -6,7 +6,7 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { DEFINITIONS_PATH } from '../../lib/rabbitmq/node-configuration';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { delivered } from '../rabbitmq/links/linked-clusters';
 import { platformIn, stack } from '../docker/fixture';
 import { until } from './proxy-container';

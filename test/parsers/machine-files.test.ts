@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { CloudInitDocument, renderCloudInit } from '../../lib/config/machine/cloud-init';
-import { ContainerUnit, renderContainerUnit } from '../../lib/config/machine/systemd';
-import { anyCloudInit, parsed, TYPICAL } from '../config/machine/cloud-inits';
-import { FULL, SMALL } from '../config/machine/container-units';
+import { CloudInitDocument, renderCloudInit } from '../../lib/alicloud/boot/cloud-init';
+import { ContainerUnit, renderContainerUnit } from '../../lib/alicloud/boot/systemd';
+import { anyCloudInit, parsed, TYPICAL } from '../alicloud/boot/cloud-inits';
+import { FULL, SMALL } from '../alicloud/boot/container-units';
 import { eventually } from '../../scripts/command';
 import { Machine, MachineNetwork } from '../../simulator/lib';
 

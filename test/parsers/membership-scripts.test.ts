@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { nodeScript } from '../../lib/node/script';
+import { nodeScript } from '../../lib/core/node/script';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { until } from './proxy-container';

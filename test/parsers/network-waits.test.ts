@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { DockerCommand } from '../../lib/docker/agent/docker-command';
-import { nodeScript } from '../../lib/node/script';
+import { nodeScript } from '../../lib/core/node/script';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { provideImages } from '../e2e/support/test-images';

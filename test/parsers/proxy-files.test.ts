@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { renderHaproxy } from '../../lib/config/haproxy/haproxy';
-import { renderKeepalived } from '../../lib/config/keepalived/keepalived';
-import { anyHaproxyConfig, TYPICAL } from '../config/haproxy/haproxy-configs';
-import { anyKeepalivedConfig } from '../config/keepalived/keepalived-configs';
+import { renderHaproxy } from '../../lib/proxy/config/haproxy';
+import { renderKeepalived } from '../../lib/proxy/config/keepalived';
+import { anyHaproxyConfig, TYPICAL } from '../proxy/config/haproxy-configs';
+import { anyKeepalivedConfig } from '../proxy/config/keepalived-configs';
 import { ProxyContainer } from './proxy-container';
 
 const GOLDEN = join(__dirname, '../golden');
@@ -21,7 +21,7 @@ describe('the real parsers', () => {
     container = await ProxyContainer.start([], ['sleep', '3600'], {
       '/run/brokers/interface.conf': '$INTERFACE=eth0\n',
       '/opt/brokers/bin/proxy-check': readFileSync(
-        join(__dirname, '../../lib/node/proxy/proxy-check.sh'),
+        join(__dirname, '../../lib/proxy/node/proxy-check.sh'),
         'utf8',
       ),
     });

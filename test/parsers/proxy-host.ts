@@ -1,5 +1,5 @@
-import { renderKeepalived } from '../../lib/config/keepalived/keepalived';
-import { nodeScript } from '../../lib/node/script';
+import { renderKeepalived } from '../../lib/proxy/config/keepalived';
+import { nodeScript } from '../../lib/core/node/script';
 import { ProxyContainer } from './proxy-container';
 
 export const HAPROXY = '/etc/haproxy/haproxy.cfg';

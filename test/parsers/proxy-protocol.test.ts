@@ -1,5 +1,5 @@
 import { Connection } from 'rabbitmq-client';
-import { renderHaproxy } from '../../lib/config/haproxy/haproxy';
+import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
 import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';

@@ -1,6 +1,6 @@
-import { renderHaproxy } from '../../lib/config/haproxy/haproxy';
-import { HaproxyConfig } from '../../lib/config/haproxy/haproxy-config';
-import { defined } from '../../lib/model/options';
+import { renderHaproxy } from '../../lib/proxy/config/haproxy';
+import { HaproxyConfig } from '../../lib/proxy/config/haproxy-config';
+import { defined } from '../../lib/core/model/options';
 import { docker, ProxyContainer, until } from './proxy-container';
 import { HAPROXY, KEEPALIVED, keepalivedText, ProxyPlace, startProxy } from './proxy-host';
 

@@ -1,4 +1,4 @@
-import { nodeScript } from '../../lib/node/script';
+import { nodeScript } from '../../lib/core/node/script';
 import { UpgradeCondition } from '../../lib/rabbitmq/upgrades';
 import { engineImages } from '../../scripts/engine-images';
 import { provideSeries } from '../e2e/support/test-images';

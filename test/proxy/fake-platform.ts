@@ -1,8 +1,8 @@
 import { ITerraformDependable, TerraformStack, Testing } from 'cdktf';
-import { Connections } from '../../lib/connections/connections';
-import { GroupSpec } from '../../lib/model/host';
-import { ServiceSpec } from '../../lib/model/service';
-import { AddressRequest, FloatingAddress, IPlacedGroup, IPlatform } from '../../lib/platform';
+import { Connections } from '../../lib/core/connections/connections';
+import { GroupSpec } from '../../lib/core/model/host';
+import { ServiceSpec } from '../../lib/core/model/service';
+import { AddressRequest, FloatingAddress, IPlacedGroup, IPlatform } from '../../lib/core/platform';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair, HaproxyPairProps } from '../../lib/proxy/haproxy-pair';
 

@@ -1,5 +1,5 @@
 import { TerraformStack, Testing } from 'cdktf';
-import { renderHaproxy } from '../../lib/config/haproxy/haproxy';
+import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { AmqpListenerOptions, HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';

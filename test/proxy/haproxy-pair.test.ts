@@ -1,13 +1,13 @@
-import { Connections } from '../../lib/connections/connections';
-import { Peer } from '../../lib/connections/peer';
-import { Port } from '../../lib/connections/port';
+import { Connections } from '../../lib/core/connections/connections';
+import { Peer } from '../../lib/core/connections/peer';
+import { Port } from '../../lib/core/connections/port';
 import { Testing, TerraformStack } from 'cdktf';
-import { ValidationError } from '../../lib/model/errors';
-import { defined } from '../../lib/model/options';
+import { ValidationError } from '../../lib/core/model/errors';
+import { defined } from '../../lib/core/model/options';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair, HaproxyPairProps } from '../../lib/proxy/haproxy-pair';
 import { HaproxyVersion } from '../../lib/proxy/haproxy-version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { brokers, FakePlatform, placePair } from './fake-platform';
 
 const HAPROXY = '/etc/haproxy/haproxy.cfg';

@@ -1,9 +1,9 @@
 import { TerraformStack, Testing } from 'cdktf';
-import { Command, SCRIPTS_DIRECTORY } from '../../lib/model/service';
-import { deliveredFiles } from '../../lib/node/bundle';
+import { Command, SCRIPTS_DIRECTORY } from '../../lib/core/model/service';
+import { deliveredFiles } from '../../lib/core/node/bundle';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { FakePlatform } from '../proxy/fake-platform';
 
 const platform = new FakePlatform();

@@ -5,7 +5,7 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqClusterProps } from '../../lib/rabbitmq/cluster-props';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { agentService, agentServices, AgentView } from '../docker/agent-view';
 import { one, platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
 

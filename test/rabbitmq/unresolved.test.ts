@@ -2,7 +2,7 @@ import { Lazy, TerraformStack, TerraformVariable } from 'cdktf';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { one, platformIn, resourcesOf, stack } from '../docker/fixture';
 
 const PATTERN = '${trimsuffix(trimprefix(jsonencode("${var.pattern}"), "\\""), "\\"")}';

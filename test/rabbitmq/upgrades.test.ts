@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodeScript } from '../../lib/node/script';
+import { nodeScript } from '../../lib/core/node/script';
 import { brokerService, upgradeArguments } from '../../lib/rabbitmq/broker-service';
 import { requiredFlag } from '../../lib/rabbitmq/upgrades';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';

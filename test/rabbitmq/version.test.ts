@@ -1,4 +1,4 @@
-import { ValidationError } from '../../lib/model/errors';
+import { ValidationError } from '../../lib/core/model/errors';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 
 /** What a cluster is made from: all getters of `version` but its name and what depends on that alone. */

@@ -1,12 +1,12 @@
 import { TerraformStack } from 'cdktf';
-import { defined } from '../../lib/model/options';
+import { defined } from '../../lib/core/model/options';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { HandBack, Warren, WarrenProps, WarrenStore } from '../../lib/rabbitmq/warren';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 import { agentRequests, agentService } from '../docker/agent-view';
 import { one, platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
 

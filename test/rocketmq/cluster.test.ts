@@ -1,12 +1,12 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
-import { Images } from '../../lib/images';
-import { GroupSpec, hostNamed, serviceNamed } from '../../lib/model/host';
-import { defined } from '../../lib/model/options';
-import { IPlacedGroup } from '../../lib/platform';
+import { Images } from '../../lib/core/images';
+import { GroupSpec, hostNamed, serviceNamed } from '../../lib/core/model/host';
+import { defined } from '../../lib/core/model/options';
+import { IPlacedGroup } from '../../lib/core/platform';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { RocketMqClusterProps } from '../../lib/rocketmq/cluster-props';
-import { Secret } from '../../lib/secret';
+import { Secret } from '../../lib/core/secret';
 
 /** Keeps what a construct asks to be placed. */
 class KeepingPlatform extends DockerPlatform {

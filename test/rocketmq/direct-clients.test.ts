@@ -1,7 +1,7 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { AlibabaCloudProvider } from '../../lib/alicloud';
-import { Peer } from '../../lib/connections/peer';
-import { Images } from '../../lib/images';
+import { Peer } from '../../lib/core/connections/peer';
+import { Images } from '../../lib/core/images';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { TopicType } from '../../lib/rocketmq/declarations/topic';
 import { BROKER, platformIn } from '../alicloud/ecs-fixture';

@@ -103,7 +103,7 @@ describe('numbers of a test run', () => {
 
 describe('seconds of a test run', () => {
   const results = [
-    { seconds: { 'test/docs/texts.test.ts': 0.3, 'test/secret.test.ts': 2.6 } },
+    { seconds: { 'test/docs/texts.test.ts': 0.3, 'test/core/secret.test.ts': 2.6 } },
     { seconds: { 'test/gone.test.ts': 5, 'test/e2e/ecs.test.ts': 386.2 } },
   ];
   const times = () =>
@@ -117,7 +117,7 @@ describe('seconds of a test run', () => {
     expect(slowest(results)).toEqual([
       '    386  test/e2e/ecs.test.ts',
       '      5  test/gone.test.ts',
-      '      3  test/secret.test.ts',
+      '      3  test/core/secret.test.ts',
     ]);
     expect(slowest(results, 1)).toEqual(['    386  test/e2e/ecs.test.ts']);
   });
@@ -132,7 +132,7 @@ describe('seconds of a test run', () => {
     expect(JSON.parse(withTimes(before, results))).toEqual({
       'test/e2e/ecs.test.ts': 386,
       'test/e2e/scan.test.ts': 7,
-      'test/secret.test.ts': 3,
+      'test/core/secret.test.ts': 3,
     });
   });
 });

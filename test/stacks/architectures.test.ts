@@ -1,5 +1,5 @@
 import { App, Testing } from 'cdktf';
-import { Images } from '../../lib/images';
+import { Images } from '../../lib/core/images';
 import { createApp } from '../../stacks/app';
 import { ARCHITECTURE_NAMES, RABBITMQ_ARCHITECTURES, ArchitectureName } from '../../stacks/architectures';
 import { LocalStack, LocalStackProps } from '../../stacks/local';

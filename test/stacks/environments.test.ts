@@ -2,7 +2,7 @@ import { App, Testing } from 'cdktf';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ValidationError } from '../../lib/model/errors';
+import { ValidationError } from '../../lib/core/model/errors';
 import { Environment, readEnvironments } from '../../stacks/environments';
 import { ProdStack } from '../../stacks/prod';
 import { EnvironmentSettings } from '../../stacks/settings';

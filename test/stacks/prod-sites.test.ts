@@ -2,7 +2,7 @@ import { App, Testing } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { ValidationError } from '../../lib/model/errors';
+import { ValidationError } from '../../lib/core/model/errors';
 import { ProdSitesStack } from '../../stacks/prod-sites';
 import { parseSitesSettings } from '../../stacks/site-settings';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';

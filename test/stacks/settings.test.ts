@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { ValidationError } from '../../lib/model/errors';
+import { ValidationError } from '../../lib/core/model/errors';
 import { parseSettings } from '../../stacks/settings';
 import { ROOT } from '../docs/repository';
 import { FEWEST } from './fewest-settings';

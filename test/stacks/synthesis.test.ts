@@ -12,8 +12,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ValidationError } from '../../lib/model/errors';
-import { TerraformData } from '../../lib/terraform/terraform-data';
+import { ValidationError } from '../../lib/core/model/errors';
+import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { sentenceOf, synthesise } from '../../stacks/synthesis';
 
 let folder: string;

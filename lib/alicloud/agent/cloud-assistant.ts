@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { AgentError, pause } from '../../agent/engine';
+import { AgentError, pause } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
 
 /** States of an execution that is still to end. */

@@ -10,7 +10,7 @@ import Credential, {
   StaticSTSCredentialsProvider,
   URICredentialsProvider,
 } from '@alicloud/credentials';
-import { AgentError, pause } from '../../agent/engine';
+import { AgentError, pause } from '../../rollout/agent/engine';
 
 /** Settings of the Terraform provider that say as whom it goes. Keys are not among them: those come from the environment. */
 export interface ProviderIdentity {

@@ -1,7 +1,7 @@
 import Credential from '@alicloud/credentials';
 import OpenApi, { $OpenApiUtil, OpenApiUtil } from '@alicloud/openapi-core';
 import { RuntimeOptions } from '@darabonba/typescript';
-import { AgentError, pause } from '../../agent/engine';
+import { AgentError, pause } from '../../rollout/agent/engine';
 
 const VERSION = '2014-05-26';
 /** Trouble of the network. */

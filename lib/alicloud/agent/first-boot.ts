@@ -1,5 +1,5 @@
-import { AgentError } from '../../agent/engine';
-import { RollOutIo } from '../../rollout/control';
+import { AgentError } from '../../rollout/agent/engine';
+import { RollOutIo } from '../../rollout/rules/control';
 import { isPassing } from './cloud-assistant';
 import { Machine } from './machine';
 

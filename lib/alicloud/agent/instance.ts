@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { AgentError, pause } from '../../agent/engine';
+import { AgentError, pause } from '../../rollout/agent/engine';
 import { IEcsApi, Parameters } from './ecs-api';
 
 /** How long an instance may take to stop, to start, or to be changed. */

@@ -1,6 +1,6 @@
-import { Member, takeOut } from '../../agent/leave';
-import { defined } from '../../model/options';
-import { DATA_DIRECTORY } from '../../node/machine-folders';
+import { Member, takeOut } from '../../rollout/agent/leave';
+import { defined } from '../../core/model/options';
+import { DATA_DIRECTORY } from '../../core/node/machine-folders';
 import { CloudAssistant } from './cloud-assistant';
 import { Machine } from './machine';
 import { MachineEngine } from './machine-engine';

@@ -1,5 +1,5 @@
-import { AgentError, CommandResult, Engine } from '../../agent/engine';
-import { bootFailure, exceptionIn } from '../../agent/reason';
+import { AgentError, CommandResult, Engine } from '../../rollout/agent/engine';
+import { bootFailure, exceptionIn } from '../../rollout/agent/reason';
 import { Machine, quoted } from './machine';
 
 /** Most lines of a journal that are looked through. */

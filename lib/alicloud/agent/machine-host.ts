@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { archiveOf } from '../../agent/archive';
-import { Copy } from '../../agent/copies';
-import { AgentError, lastLine } from '../../agent/engine';
-import { Turns } from '../../agent/turns';
-import { HOST_DIRECTORY, UPDATES } from '../../node/machine-folders';
+import { archiveOf } from '../../rollout/agent/archive';
+import { Copy } from '../../rollout/agent/copies';
+import { AgentError, lastLine } from '../../rollout/agent/engine';
+import { Turns } from '../../rollout/agent/turns';
+import { HOST_DIRECTORY, UPDATES } from '../../core/node/machine-folders';
 import { Instance } from './instance';
 import { Machine, quoted } from './machine';
 import { Deliveries, MachineAgentHost } from './request';

@@ -1,6 +1,6 @@
-import { ContainerService } from '../../agent/container-service';
-import { ServiceState } from '../../rollout/control';
-import { serviceFolder } from '../../node/machine-folders';
+import { ContainerService } from '../../rollout/agent/container-service';
+import { ServiceState } from '../../rollout/rules/control';
+import { serviceFolder } from '../../core/node/machine-folders';
 import { MachineEngine } from './machine-engine';
 import { MachineHost } from './machine-host';
 import { NEW_UNIT } from './unit-options';

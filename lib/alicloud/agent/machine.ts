@@ -1,6 +1,6 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
-import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../agent/engine';
+import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../rollout/agent/engine';
 import { CloudAssistant, Execution, MOST_CONTENT } from './cloud-assistant';
 import { PRINT_KEY, seal, Sealed, UNSEAL } from './sealing';
 

@@ -3,13 +3,13 @@
  * the provider finds them. The build makes one file of it and all that it imports, since only this folder is copied beside the
  * synthesised stack.
  */
-import { AgentError } from '../../agent/engine';
-import { variable } from '../../agent/environment';
-import { fail } from '../../agent/failure';
-import { groupControlOf } from '../../agent/group-control';
-import { RollOutError } from '../../rollout/control';
-import { rollOut } from '../../rollout/roll-out';
-import { labelled, sideBySide } from '../../rollout/targets';
+import { AgentError } from '../../rollout/agent/engine';
+import { variable } from '../../rollout/agent/environment';
+import { fail } from '../../rollout/agent/failure';
+import { groupControlOf } from '../../rollout/agent/group-control';
+import { RollOutError } from '../../rollout/rules/control';
+import { rollOut } from '../../rollout/rules/roll-out';
+import { labelled, sideBySide } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { provenCredentials } from './credentials';
 import { EcsApi } from './ecs-api';

@@ -1,6 +1,6 @@
-import { RollOutIo } from '../../rollout/control';
-import { pause } from '../../agent/engine';
-import { ContainerHost } from '../../agent/group-control';
+import { RollOutIo } from '../../rollout/rules/control';
+import { pause } from '../../rollout/agent/engine';
+import { ContainerHost } from '../../rollout/agent/group-control';
 import { IEcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { Instance } from './instance';

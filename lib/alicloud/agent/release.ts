@@ -1,10 +1,10 @@
-import { groupControlOf } from '../../agent/group-control';
-import { AgentError } from '../../agent/engine';
-import { ServiceOperations } from '../../model/service';
-import { RollOutError } from '../../rollout/control';
-import { passGates } from '../../rollout/gates';
-import { brokenOf } from '../../rollout/order';
-import { targetsOf } from '../../rollout/targets';
+import { groupControlOf } from '../../rollout/agent/group-control';
+import { AgentError } from '../../rollout/agent/engine';
+import { ServiceOperations } from '../../core/model/service';
+import { RollOutError } from '../../rollout/rules/control';
+import { passGates } from '../../rollout/rules/gates';
+import { brokenOf } from '../../rollout/rules/order';
+import { targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { IEcsApi } from './ecs-api';
 import { findInstances, FoundInstance } from './instance';

@@ -1,6 +1,6 @@
-import { DeclaredService, ServiceTexts } from '../../agent/container-service';
-import { decode, take, unpack, variable } from '../../agent/environment';
-import { Command } from '../../model/service';
+import { DeclaredService, ServiceTexts } from '../../rollout/agent/container-service';
+import { decode, take, unpack, variable } from '../../rollout/agent/environment';
+import { Command } from '../../core/model/service';
 import { ProviderIdentity } from './credentials';
 import { DeclaredInstance } from './instance';
 

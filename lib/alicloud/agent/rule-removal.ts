@@ -1,4 +1,4 @@
-import { AgentError } from '../../agent/engine';
+import { AgentError } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
 
 /** First words of the description of a rule that stays although no construct of its group's stack declares it. */

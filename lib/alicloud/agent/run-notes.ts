@@ -1,6 +1,6 @@
 import { existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pause } from '../../agent/engine';
+import { pause } from '../../rollout/agent/engine';
 
 /** Longest that a run of Terraform goes on after it has begun to destroy a group. */
 const LONGEST_HOURS = 6;

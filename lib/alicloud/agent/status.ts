@@ -1,4 +1,4 @@
-import { hostStatuses, HostStatus } from '../../agent/host-status';
+import { hostStatuses, HostStatus } from '../../rollout/agent/host-status';
 import { CloudAssistant } from './cloud-assistant';
 import { IEcsApi } from './ecs-api';
 import { findInstances } from './instance';

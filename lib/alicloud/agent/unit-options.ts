@@ -1,4 +1,4 @@
-import { DATA_DIRECTORY } from '../../node/machine-folders';
+import { DATA_DIRECTORY } from '../../core/node/machine-folders';
 
 /** Differs, beside the image, where there is no unit yet. */
 export const NEW_UNIT = 'new';

@@ -1,7 +1,7 @@
-import { healthCommand } from '../../model/health-check';
-import { UNPACK_PATH } from '../../node/bundle';
-import { Copy, copyInto } from '../../agent/copies';
-import { AgentError, Engine, lastLine } from '../../agent/engine';
+import { healthCommand } from '../../core/model/health-check';
+import { UNPACK_PATH } from '../../core/node/bundle';
+import { Copy, copyInto } from '../../rollout/agent/copies';
+import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { GROUP_LABEL, HOST_LABEL, SETTINGS_LABEL } from './labels';
 import { AgentGroup, AgentHost, ContainerSettings } from './request';
 

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from '../../agent/engine';
+import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from '../../rollout/agent/engine';
 
 /** The `docker` command of this machine against one engine. */
 export class DockerCommand extends Engine {

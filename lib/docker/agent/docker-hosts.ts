@@ -1,10 +1,10 @@
-import { groupControlOf } from '../../agent/group-control';
+import { groupControlOf } from '../../rollout/agent/group-control';
 import { removeContainer } from './container';
 import { GROUP_LABEL, HOST_LABEL } from './labels';
 import { containerName } from './container-name';
 import { DockerService } from './docker-service';
-import { AgentError, Engine, lastLine } from '../../agent/engine';
-import { Turns } from '../../agent/turns';
+import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
+import { Turns } from '../../rollout/agent/turns';
 import { AgentGroup, AgentGroups, AgentPlatform, AgentRequest } from './request';
 
 /** Time that a container which is removed gets to stop, where the stack does not say it any more. */

@@ -1,9 +1,9 @@
-import { BUNDLE_PATH, bundleOf, UNPACK_PATH } from '../../node/bundle';
-import { ContainerService } from '../../agent/container-service';
-import { Copy } from '../../agent/copies';
-import { Engine } from '../../agent/engine';
-import { Turns } from '../../agent/turns';
-import { ServiceState } from '../../rollout/control';
+import { BUNDLE_PATH, bundleOf, UNPACK_PATH } from '../../core/node/bundle';
+import { ContainerService } from '../../rollout/agent/container-service';
+import { Copy } from '../../rollout/agent/copies';
+import { Engine } from '../../rollout/agent/engine';
+import { Turns } from '../../rollout/agent/turns';
+import { ServiceState } from '../../rollout/rules/control';
 import { createContainer, differingSettings, removeContainer, stopContainer, valueOf } from './container';
 import { GROUP_LABEL, SETTINGS_LABEL } from './labels';
 import { containerName } from './container-name';

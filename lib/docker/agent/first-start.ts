@@ -1,6 +1,6 @@
-import { RollOutError } from '../../rollout/control';
+import { RollOutError } from '../../rollout/rules/control';
 import { createMissing, labelFilters, labelled } from './docker-hosts';
-import { Engine, pause } from '../../agent/engine';
+import { Engine, pause } from '../../rollout/agent/engine';
 import { STATE_LABEL } from './labels';
 import { AgentGroup, AgentRequest } from './request';
 

@@ -1,6 +1,6 @@
 import { createNetworkHolder, removeContainer, valueOf } from './container';
 import { SETTINGS_LABEL } from './labels';
-import { AgentError, Engine } from '../../agent/engine';
+import { AgentError, Engine } from '../../rollout/agent/engine';
 import { AgentGroup, AgentHost } from './request';
 
 const ADDRESSES = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}';

@@ -1,6 +1,6 @@
-import { Engine } from '../../agent/engine';
-import { Member, takeOut } from '../../agent/leave';
-import { defined } from '../../model/options';
+import { Engine } from '../../rollout/agent/engine';
+import { Member, takeOut } from '../../rollout/agent/leave';
+import { defined } from '../../core/model/options';
 import { containerName } from './container-name';
 import { formerServices, removeContainers, removeHosts } from './docker-hosts';
 import { AgentGroup } from './request';

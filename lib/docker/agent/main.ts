@@ -2,13 +2,13 @@
  * Runs on the machine that applies the stack, started by Terraform's `local-exec`. It needs Node.js and the `docker` command.
  * The build makes one file of it and all that it imports, since only this folder is copied beside the synthesised stack.
  */
-import { RollOutIo } from '../../rollout/control';
-import { rollOut } from '../../rollout/roll-out';
+import { RollOutIo } from '../../rollout/rules/control';
+import { rollOut } from '../../rollout/rules/roll-out';
 import { groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
-import { AgentError, Engine, pause } from '../../agent/engine';
-import { variable } from '../../agent/environment';
-import { fail } from '../../agent/failure';
-import { hostStatuses } from '../../agent/host-status';
+import { AgentError, Engine, pause } from '../../rollout/agent/engine';
+import { variable } from '../../rollout/agent/environment';
+import { fail } from '../../rollout/agent/failure';
+import { hostStatuses } from '../../rollout/agent/host-status';
 import { STACK_LABEL } from './labels';
 import { DockerCommand } from './docker-command';
 import { startFirst } from './first-start';

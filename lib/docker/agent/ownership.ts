@@ -1,4 +1,4 @@
-import { AgentError, Engine } from '../../agent/engine';
+import { AgentError, Engine } from '../../rollout/agent/engine';
 import { labelFilters, labelled, removeContainers } from './docker-hosts';
 import { STATE_LABEL } from './labels';
 import { AgentPlatform } from './request';

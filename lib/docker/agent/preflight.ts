@@ -1,5 +1,5 @@
 import { BlockList } from 'node:net';
-import { AgentError, Engine } from '../../agent/engine';
+import { AgentError, Engine } from '../../rollout/agent/engine';
 import { STACK_LABEL } from './labels';
 
 /** Contents of `BROKERS_PREFLIGHT`. */

@@ -1,6 +1,6 @@
-import { DeclaredService } from '../../agent/container-service';
-import { decode, take, unpack, variable } from '../../agent/environment';
-import { Command, ServiceSpec } from '../../model/service';
+import { DeclaredService } from '../../rollout/agent/container-service';
+import { decode, take, unpack, variable } from '../../rollout/agent/environment';
+import { Command, ServiceSpec } from '../../core/model/service';
 
 /** The settings with which a container is made: a change of one makes it anew. */
 export interface ContainerSettings extends Pick<

@@ -1,6 +1,6 @@
 import { helperOptions } from './container';
 import { starterName } from './container-name';
-import { Engine } from '../../agent/engine';
+import { Engine } from '../../rollout/agent/engine';
 import { GROUP_LABEL, HOST_LABEL } from './labels';
 import { AgentGroup } from './request';
 

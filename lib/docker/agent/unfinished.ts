@@ -1,6 +1,6 @@
 import { unfinishedName } from './container-name';
 import { GROUP_LABEL } from './labels';
-import { AgentError, Engine, engineReason } from '../../agent/engine';
+import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
 import { AgentGroup } from './request';
 
 /**

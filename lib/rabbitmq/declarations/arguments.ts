@@ -1,5 +1,5 @@
-import { DefinitionValues } from '../../config/rabbitmq/definitions';
-import { ErrorSubject, ValidationError } from '../../model/errors';
+import { DefinitionValues } from '../config/definitions';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertEntityName, assertText } from './entity-name';
 
 /**

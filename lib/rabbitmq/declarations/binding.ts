@@ -1,8 +1,8 @@
-import { BindingDefinition, DefinitionValues } from '../../config/rabbitmq/definitions';
-import { isUnresolved } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { OBJECT, REQUIRED_TEXT, TEXT } from '../../model/option-kinds';
-import { assertOptions, OptionNames } from '../../model/options';
+import { BindingDefinition, DefinitionValues } from '../config/definitions';
+import { isUnresolved } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { OBJECT, REQUIRED_TEXT, TEXT } from '../../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertArguments } from './arguments';
 import { assertText } from './entity-name';
 import { DEFAULT_VHOST, QueueType } from './vhost';

@@ -1,5 +1,5 @@
-import { parseSetting } from '../../config/rabbitmq/extra-conf';
-import { isUnresolved } from '../../config/values';
+import { parseSetting } from '../config/extra-conf';
+import { isUnresolved } from '../../core/config/values';
 import { RabbitMqPlugin } from '../plugins';
 import { DEFAULT_VHOST } from './vhost';
 import type { ExchangeType } from './exchange';

@@ -1,5 +1,5 @@
-import { ExchangeDefinition, PolicyDefinition, QueueDefinition } from '../../config/rabbitmq/definitions';
-import { ISecret } from '../../model/secret';
+import { ExchangeDefinition, PolicyDefinition, QueueDefinition } from '../config/definitions';
+import { ISecret } from '../../core/model/secret';
 
 /** Declarations of a cluster, for those who link to it. */
 export interface Declarations {

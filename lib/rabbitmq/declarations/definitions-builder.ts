@@ -8,12 +8,12 @@ import {
   QueueDefinition,
   UserDefinition,
   VhostDefinition,
-} from '../../config/rabbitmq/definitions';
-import { isUnresolved } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { REQUIRED_OBJECT } from '../../model/option-kinds';
-import { assertKind } from '../../model/options';
-import { ISecret, NamedSecret, secretPlaceholder } from '../../model/secret';
+} from '../config/definitions';
+import { isUnresolved } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
+import { assertKind } from '../../core/model/options';
+import { ISecret, NamedSecret, secretPlaceholder } from '../../core/model/secret';
 import { assertBindable, bindingDefinition, BindingOptions } from './binding';
 import { Declarations } from './declarations';
 import { BrokerExchanges } from './broker-exchanges';

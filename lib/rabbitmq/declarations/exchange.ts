@@ -1,7 +1,7 @@
-import { DefinitionValues, ExchangeDefinition } from '../../config/rabbitmq/definitions';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { FLAG, OBJECT, TEXT } from '../../model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../../model/options';
+import { DefinitionValues, ExchangeDefinition } from '../config/definitions';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { FLAG, OBJECT, TEXT } from '../../core/model/option-kinds';
+import { assertOptions, defined, OptionNames } from '../../core/model/options';
 import { assertArguments } from './arguments';
 import { assertDeclarableName } from './entity-name';
 import { pluginOfExchangeType, RabbitMqPlugin } from '../plugins';

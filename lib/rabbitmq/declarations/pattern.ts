@@ -1,8 +1,8 @@
-import { isUnresolved } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { assertOptions } from '../../model/options';
-import { exactPattern } from '../../model/regular-expression';
-import { assertNoPlaceholder } from '../../model/secret';
+import { isUnresolved } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { assertOptions } from '../../core/model/options';
+import { exactPattern } from '../../core/model/regular-expression';
+import { assertNoPlaceholder } from '../../core/model/secret';
 import { assertEntityName, assertKnownText } from './entity-name';
 
 /**

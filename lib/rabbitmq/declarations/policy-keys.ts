@@ -1,5 +1,5 @@
-import { DefinitionValue } from '../../config/rabbitmq/definitions';
-import { ErrorSubject, ValidationError } from '../../model/errors';
+import { DefinitionValue } from '../config/definitions';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertText } from './entity-name';
 import { assertCount, MAX_COUNT, MAX_MILLISECONDS } from '../numbers';
 import { assertPattern } from './pattern';

@@ -1,7 +1,7 @@
-import { PolicyDefinition, QueueDefinition } from '../../config/rabbitmq/definitions';
-import { isKnownNumber, isUnresolved } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { exactTexts, literalPrefix } from '../../model/regular-expression';
+import { PolicyDefinition, QueueDefinition } from '../config/definitions';
+import { isKnownNumber, isUnresolved } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { exactTexts, literalPrefix } from '../../core/model/regular-expression';
 import { Declarations } from './declarations';
 import { matcherOf } from './pattern';
 import { policyTargets } from './policy-keys';

@@ -1,7 +1,7 @@
-import { DefinitionValue, DefinitionValues, PolicyDefinition } from '../../config/rabbitmq/definitions';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { REQUIRED_OBJECT, TEXT } from '../../model/option-kinds';
-import { assertOptions, OptionNames } from '../../model/options';
+import { DefinitionValue, DefinitionValues, PolicyDefinition } from '../config/definitions';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { REQUIRED_OBJECT, TEXT } from '../../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertEntityName } from './entity-name';
 import { assertCount } from '../numbers';
 import { NamePattern, patternText } from './pattern';

@@ -1,7 +1,7 @@
-import { DefinitionValue, DefinitionValues, QueueDefinition } from '../../config/rabbitmq/definitions';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { FLAG, OBJECT, TEXT } from '../../model/option-kinds';
-import { assertOptions, OptionNames } from '../../model/options';
+import { DefinitionValue, DefinitionValues, QueueDefinition } from '../config/definitions';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { FLAG, OBJECT, TEXT } from '../../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertArguments } from './arguments';
 import { assertDeclarableName, assertText } from './entity-name';
 import { assertCount, MAX_COUNT, MAX_MILLISECONDS } from '../numbers';

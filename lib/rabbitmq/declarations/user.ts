@@ -1,11 +1,11 @@
-import { PermissionDefinition, UserDefinition } from '../../config/rabbitmq/definitions';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { LIST, TEXT } from '../../model/option-kinds';
-import { assertOptions, OptionNames } from '../../model/options';
-import { assertSecret, ISecret, secretPlaceholder } from '../../model/secret';
+import { PermissionDefinition, UserDefinition } from '../config/definitions';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { LIST, TEXT } from '../../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertSecret, ISecret, secretPlaceholder } from '../../core/model/secret';
 import { assertEntityName, assertKnownName } from './entity-name';
 import { NamePattern, patternText } from './pattern';
-import { secretNameOf } from '../../model/secret-name';
+import { secretNameOf } from '../../core/model/secret-name';
 import { DEFAULT_VHOST } from './vhost';
 
 /** Tags that RabbitMQ's management plugin knows; others may serve own authorisation back ends. */

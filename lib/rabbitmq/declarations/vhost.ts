@@ -1,8 +1,8 @@
-import { VhostDefinition } from '../../config/rabbitmq/definitions';
-import { settingsOf } from '../../config/rabbitmq/extra-conf';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { LIST } from '../../model/option-kinds';
-import { assertOptions, defined } from '../../model/options';
+import { VhostDefinition } from '../config/definitions';
+import { settingsOf } from '../config/extra-conf';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { LIST } from '../../core/model/option-kinds';
+import { assertOptions, defined } from '../../core/model/options';
 import { assertEntityName, assertText } from './entity-name';
 
 /** Types of queues. */

@@ -1,6 +1,6 @@
-import { PolicyDefinition } from '../../config/rabbitmq/definitions';
-import { isUnresolved } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
+import { PolicyDefinition } from '../config/definitions';
+import { isUnresolved } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { Upstream, UpstreamSet, upstreamsOf } from './federation';
 import { ILinkedCluster } from './link-endpoint';
 import { assertComesOnce, Source } from './link-graph';

@@ -1,9 +1,9 @@
-import { ParameterDefinition, ParameterSettings, PolicyDefinition } from '../../config/rabbitmq/definitions';
-import { ShovelAckMode } from '../../config/rabbitmq/static-shovels';
-import { isUnresolved } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { FLAG, REQUIRED_LIST, REQUIRED_OBJECT, TEXT } from '../../model/option-kinds';
-import { assertKind, assertOptions, defined, OptionNames } from '../../model/options';
+import { ParameterDefinition, ParameterSettings, PolicyDefinition } from '../config/definitions';
+import { ShovelAckMode } from '../config/static-shovels';
+import { isUnresolved } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { FLAG, REQUIRED_LIST, REQUIRED_OBJECT, TEXT } from '../../core/model/option-kinds';
+import { assertKind, assertOptions, defined, OptionNames } from '../../core/model/options';
 import { assertEntityName, assertKnownName, assertKnownText } from '../declarations/entity-name';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
 import { sameBrokers } from './link-graph';

@@ -1,4 +1,4 @@
-import { ErrorSubject, ValidationError } from '../../model/errors';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
 
 /** Brokers at one end of a link. */
 export interface LinkedBrokers {

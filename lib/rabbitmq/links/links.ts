@@ -1,8 +1,8 @@
-import { PolicyDefinition } from '../../config/rabbitmq/definitions';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { FileSpec } from '../../model/service';
-import { assertOptions } from '../../model/options';
-import { TopologyEnd, TopologyLink } from '../../model/topology';
+import { PolicyDefinition } from '../config/definitions';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { FileSpec } from '../../core/model/service';
+import { assertOptions } from '../../core/model/options';
+import { TopologyEnd, TopologyLink } from '../../core/model/topology';
 import { NodeAdditions } from '../node-additions';
 import {
   assertFederated,
@@ -18,7 +18,7 @@ import { assertFetched, Federation, federatedSources } from './federated';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
 import { LinkGraph, Route, Source } from './link-graph';
 import { RabbitMqPlugin } from '../plugins';
-import { secretNameOf } from '../../model/secret-name';
+import { secretNameOf } from '../../core/model/secret-name';
 import {
   assertShovelDeclared,
   resolveShovel,

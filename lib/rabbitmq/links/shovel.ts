@@ -1,8 +1,8 @@
-import { ParameterDefinition, QueueDefinition } from '../../config/rabbitmq/definitions';
-import { ShovelAckMode } from '../../config/rabbitmq/static-shovels';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { FLAG, REQUIRED_OBJECT, TEXT } from '../../model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../../model/options';
+import { ParameterDefinition, QueueDefinition } from '../config/definitions';
+import { ShovelAckMode } from '../config/static-shovels';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { FLAG, REQUIRED_OBJECT, TEXT } from '../../core/model/option-kinds';
+import { assertOptions, defined, OptionNames } from '../../core/model/options';
 import { Declarations } from '../declarations/declarations';
 import { assertEntityName, assertKnownName, assertText } from '../declarations/entity-name';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';

@@ -1,6 +1,6 @@
-import { StaticShovelConfig } from '../../config/rabbitmq/static-shovels';
-import { isUnresolved } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
+import { StaticShovelConfig } from '../config/static-shovels';
+import { isUnresolved } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { resolveShovel, Shovel, ShovelHost, ShovelUris, StaticShovelOptions } from './shovel';
 
 /** The broker writes the name into headers as it is, and other characters not at all. */

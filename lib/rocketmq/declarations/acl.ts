@@ -1,6 +1,6 @@
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { LIST, REQUIRED_LIST } from '../../model/option-kinds';
-import { assertOptions, OptionNames } from '../../model/options';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { LIST, REQUIRED_LIST } from '../../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertRocketMqName } from './names';
 
 /** Action that a rule allows: `Pub` sends, `Sub` receives, `Get` asks for offsets, which a consumer that pulls needs. */

@@ -1,7 +1,7 @@
-import { assertInteger } from '../../config/values';
-import { ErrorSubject } from '../../model/errors';
-import { FLAG } from '../../model/option-kinds';
-import { assertOptions, OptionNames } from '../../model/options';
+import { assertInteger } from '../../core/config/values';
+import { ErrorSubject } from '../../core/model/errors';
+import { FLAG } from '../../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertConsumerGroupName } from './names';
 
 /** Settings of consumers that share the messages of topics. */

@@ -1,7 +1,7 @@
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { assertOptions, OptionNames } from '../../model/options';
-import { assertSecret, ISecret, NamedSecret } from '../../model/secret';
-import { secretNameOf } from '../../model/secret-name';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertSecret, ISecret, NamedSecret } from '../../core/model/secret';
+import { secretNameOf } from '../../core/model/secret-name';
 import { AclOptions, AclRule, aclRules } from './acl';
 import { ConsumerGroupDeclaration, consumerGroupDeclaration, ConsumerGroupOptions } from './consumer-group';
 import { assertNew, assertRocketMqName } from './names';

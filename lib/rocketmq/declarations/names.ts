@@ -1,4 +1,4 @@
-import { ErrorSubject, ValidationError } from '../../model/errors';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
 
 /** Longest name of a topic; see `TopicValidator` of RocketMQ. */
 const MOST_CHARACTERS = 127;

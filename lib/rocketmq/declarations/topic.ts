@@ -1,6 +1,6 @@
-import { assertInteger } from '../../config/values';
-import { ErrorSubject, ValidationError } from '../../model/errors';
-import { assertOptions, OptionNames } from '../../model/options';
+import { assertInteger } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertTopicName } from './names';
 
 /**

@@ -1,4 +1,4 @@
-import { AgentError } from '../../../lib/agent/engine';
+import { AgentError } from '../../../lib/rollout/agent/engine';
 import { CloudAssistant } from '../../../lib/alicloud/agent/cloud-assistant';
 import { awaitFirstBoot } from '../../../lib/alicloud/agent/first-boot';
 import { Instance } from '../../../lib/alicloud/agent/instance';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CommandResult } from '../../../lib/agent/engine';
+import { CommandResult } from '../../../lib/rollout/agent/engine';
 import { Machine } from '../../../lib/alicloud/agent/machine';
 import { MachineEngine } from '../../../lib/alicloud/agent/machine-engine';
 import { LocalAssistant } from './local-assistant';

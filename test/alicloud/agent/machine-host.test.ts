@@ -1,4 +1,4 @@
-import { CommandResult } from '../../../lib/agent/engine';
+import { CommandResult } from '../../../lib/rollout/agent/engine';
 import { Instance } from '../../../lib/alicloud/agent/instance';
 import { Machine } from '../../../lib/alicloud/agent/machine';
 import { MachineHost } from '../../../lib/alicloud/agent/machine-host';

@@ -1,4 +1,4 @@
-import { AgentError } from '../../../lib/agent/engine';
+import { AgentError } from '../../../lib/rollout/agent/engine';
 import { removeUndeclaredRules } from '../../../lib/alicloud/agent/rule-removal';
 import { FakeApi } from './fake-api';
 

@@ -1,5 +1,5 @@
 import { differingOptions, movedData } from '../../../lib/alicloud/agent/unit-options';
-import { renderContainerUnit } from '../../../lib/config/machine/systemd';
+import { renderContainerUnit } from '../../../lib/alicloud/boot/systemd';
 import { service } from '../../docker/fixture';
 
 type Unit = Parameters<typeof renderContainerUnit>[0];

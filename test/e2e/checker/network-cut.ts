@@ -1,4 +1,4 @@
-import { defined } from '../../../lib/model/options';
+import { defined } from '../../../lib/core/model/options';
 import { must } from '../../../scripts/command';
 import { Fault, Step } from './fault';
 import { Target } from './host-faults';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { defined } from '../../../lib/model/options';
+import { defined } from '../../../lib/core/model/options';
 import { eventually } from '../../../scripts/command';
 import { ConsumerGroup, IClientMaker, IConsumer, IPublisher, Observer, PublisherGroup } from './clients';
 import { Consumer } from './consumer';

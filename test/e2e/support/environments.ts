@@ -9,7 +9,7 @@ import { killTree } from './process-tree';
 
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
 const APP = join(ROOT, 'dist/stacks/main.js');
-const STATUS = join(ROOT, 'dist/lib/status/command.js');
+const STATUS = join(ROOT, 'dist/lib/rollout/status/command.js');
 const LOOK_MILLISECONDS = 20;
 
 /**

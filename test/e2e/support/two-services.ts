@@ -1,10 +1,10 @@
 import { Construct } from 'constructs';
-import { FileSpec, HealthCheck, SCRIPTS_DIRECTORY, ServiceSpec } from '../../../lib/model/service';
-import { tcpPort } from '../../../lib/model/ports';
-import { secretPlaceholder } from '../../../lib/model/secret';
-import { nodeScript } from '../../../lib/node/script';
-import { IPlacedGroup, IPlatform } from '../../../lib/platform';
-import { Secret } from '../../../lib/secret';
+import { FileSpec, HealthCheck, SCRIPTS_DIRECTORY, ServiceSpec } from '../../../lib/core/model/service';
+import { tcpPort } from '../../../lib/core/model/ports';
+import { secretPlaceholder } from '../../../lib/core/model/secret';
+import { nodeScript } from '../../../lib/core/node/script';
+import { IPlacedGroup, IPlatform } from '../../../lib/core/platform';
+import { Secret } from '../../../lib/core/secret';
 
 /** Images of both kinds of software, which the tests build themselves. */
 export const TWO_IMAGES = {

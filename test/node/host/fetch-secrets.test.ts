@@ -10,19 +10,19 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { INNER_PASSWORD_FORM } from '../../../lib/config/rocketmq/broker-conf';
-import { defined } from '../../../lib/model/options';
-import { SecretForm } from '../../../lib/model/secret-form';
-import { SecretReference } from '../../../lib/model/secret-reference';
-import { renderSecretReferences } from '../../../lib/node/secret-references';
-import { pythonScript } from '../../../lib/node/script';
+import { INNER_PASSWORD_FORM } from '../../../lib/rocketmq/config/broker-conf';
+import { defined } from '../../../lib/core/model/options';
+import { SecretForm } from '../../../lib/core/model/secret-form';
+import { SecretReference } from '../../../lib/core/model/secret-reference';
+import { renderSecretReferences } from '../../../lib/core/node/secret-references';
+import { pythonScript } from '../../../lib/core/node/script';
 import { COOKIE_FORM } from '../../../lib/rabbitmq/cluster-files';
 import { CommandResult, run } from '../../../scripts/command';
 import { acs3Signature } from './acs3';
 import { refusal, SecretServices } from './secret-services';
 
 const services = new SecretServices();
-const SCRIPT = join(__dirname, '../../../lib/node/host/fetch-secrets.py');
+const SCRIPT = join(__dirname, '../../../lib/alicloud/boot/fetch-secrets.py');
 /** What a broken proxy of the environment would make unreachable. */
 const PROXIES = { http_proxy: 'http://127.0.0.1:9', https_proxy: 'http://127.0.0.1:9' };
 const TRICKY = 'a"b\\c$d&e\'f`g ü表🐇 ${x} %{y} @@secret:cookie@@\nsecond line\t\r';

@@ -1,5 +1,5 @@
-import { renderDefinitions } from '../../../lib/config/rabbitmq/definitions';
-import { ValidationError } from '../../../lib/model/errors';
+import { renderDefinitions } from '../../../lib/rabbitmq/config/definitions';
+import { ValidationError } from '../../../lib/core/model/errors';
 import { BindingOptions } from '../../../lib/rabbitmq/declarations/binding';
 import { DefinitionsBuilder } from '../../../lib/rabbitmq/declarations/definitions-builder';
 import { ExchangeOptions } from '../../../lib/rabbitmq/declarations/exchange';

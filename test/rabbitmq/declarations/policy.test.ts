@@ -1,4 +1,4 @@
-import { PolicyDefinition } from '../../../lib/config/rabbitmq/definitions';
+import { PolicyDefinition } from '../../../lib/rabbitmq/config/definitions';
 import { DefinitionsBuilder } from '../../../lib/rabbitmq/declarations/definitions-builder';
 import { RabbitMqPlugin } from '../../../lib/rabbitmq/plugins';
 import { PolicyOptions } from '../../../lib/rabbitmq/declarations/policy';

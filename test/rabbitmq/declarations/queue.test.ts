@@ -1,4 +1,4 @@
-import { QueueDefinition } from '../../../lib/config/rabbitmq/definitions';
+import { QueueDefinition } from '../../../lib/rabbitmq/config/definitions';
 import { QueueOptions } from '../../../lib/rabbitmq/declarations/queue';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
 import { ADMINISTRATOR, builder } from './topologies';

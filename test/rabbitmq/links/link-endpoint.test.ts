@@ -1,11 +1,11 @@
-import { Connections, ISecurityGroup } from '../../../lib/connections/connections';
-import { Port } from '../../../lib/connections/port';
+import { Connections, ISecurityGroup } from '../../../lib/core/connections/connections';
+import { Port } from '../../../lib/core/connections/port';
 import {
   AddressLinkOptions,
   ClusterLinkOptions,
   LinkEndpoint,
 } from '../../../lib/rabbitmq/links/link-endpoint';
-import { Secret } from '../../../lib/secret';
+import { Secret } from '../../../lib/core/secret';
 import { delivered, parameters, sites } from './linked-clusters';
 
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n';

@@ -1,11 +1,11 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
-import { Images } from '../../../lib/images';
+import { Images } from '../../../lib/core/images';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
 import { RabbitMqClusterProps } from '../../../lib/rabbitmq/cluster-props';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
-import { Secret } from '../../../lib/secret';
+import { Secret } from '../../../lib/core/secret';
 import { IMAGES, one, platformIn, resourcesOf, stack } from '../../docker/fixture';
 
 /** Two clusters on one engine: `north` with three nodes, and `south` with one, each with a user `link` and a queue. */

@@ -3,7 +3,7 @@ import { LinkEndpoint } from '../../../lib/rabbitmq/links/link-endpoint';
 import { QueueOptions } from '../../../lib/rabbitmq/declarations/queue';
 import { ShovelOptions } from '../../../lib/rabbitmq/links/shovel';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
-import { Secret } from '../../../lib/secret';
+import { Secret } from '../../../lib/core/secret';
 import { one, resourcesOf } from '../../docker/fixture';
 import { another, delivered, parameters, settings, Sites, sites } from './linked-clusters';
 

@@ -1,0 +1,43 @@
+import { ErrorSubject } from '../../core/model/errors';
+import { Properties, renderProperties } from './properties';
+
+/** A controller inside of a name server; a majority of all elects the masters of the groups. */
+export interface ControllerConfig {
+  /** Names of all controllers with their `address:port`, this one among them. */
+  readonly peers: Readonly<Record<string, string>>;
+  readonly self: string;
+  /** Absolute path of its data. */
+  readonly directory: string;
+}
+
+/** Settings of a name server. */
+export interface NameServerConfig {
+  readonly port: number;
+  /** @default none: masters are those that are declared, and a slave stands in for one that is gone */
+  readonly controller?: ControllerConfig;
+}
+
+/** Configuration of a name server. Pure: equal input gives equal bytes. */
+export function renderNameServerConf(subject: ErrorSubject, { port, controller }: NameServerConfig): string {
+  return renderProperties(subject, {
+    listenPort: port,
+    ...(controller === undefined ? { supportActingMaster: true } : elected(controller)),
+  });
+}
+
+function elected({ peers, self, directory }: ControllerConfig): Properties {
+  // A name of a peer must not have the hyphen that parts it from its address.
+  const nameOf = (host: string): string => host.replaceAll('-', '_');
+  return {
+    enableControllerInNamesrv: true,
+    controllerDLegerGroup: 'controllers',
+    controllerDLegerPeers: Object.entries(peers)
+      .map(([host, address]) => `${nameOf(host)}-${address}`)
+      .join(';'),
+    controllerDLegerSelfId: nameOf(self),
+    controllerStorePath: directory,
+    // A broker that lacks messages never becomes a master.
+    enableElectUncleanMaster: false,
+    notifyBrokerRoleChanged: true,
+  };
+}

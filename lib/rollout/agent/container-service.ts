@@ -1,0 +1,394 @@
+import { createHash } from 'node:crypto';
+import { defined } from '../../core/model/options';
+import {
+  SCRIPTS_DIRECTORY,
+  SECRETS_DIRECTORY,
+  ServiceOperations,
+  ServiceSecret,
+} from '../../core/model/service';
+import { Effect, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
+import { Copy, copyInto } from './copies';
+import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from './engine';
+
+/** How long a new container may take until its entry point has put the first files in place. */
+const START_TIMEOUT_SECONDS = 60;
+/** Somewhat more than the limit of `rabbitmq-reload`, an import of many queues. */
+const RELOAD_SECONDS = 960;
+/** Somewhat more than the limit of each script that a service is asked with. */
+const ASK_SECONDS = 180;
+/** Somewhat more than the limit of `rabbitmq-drain`. */
+const DRAIN_SECONDS = 600;
+/** Answers of `mayStop` by its exit code: 124 is that of `timeout`, and of the engine's own limit. */
+const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
+  75: 'not-yet',
+  69: 'unknown',
+  124: 'unknown',
+};
+
+/** Lists what `install-files` has put in place and the software has not read. Exists during a delivery. */
+export const UNAPPLIED = '/run/brokers/unapplied';
+/** Folders of a container with files whose check is to come: as they are delivered, and with secrets as they would be installed. */
+const STAGED = '/etc/brokers/staged';
+const RENDERED = '/run/brokers/staged';
+const MARKER = '@@secret';
+/** Exists once the entry point has put the first files in place. */
+const STARTED = '/run/brokers/started';
+/** Waits 2 s for that, in the container: the engine works longer for each command than this does. */
+const AWAIT_STARTED = `for i in $(seq 40); do [ ! -e ${STARTED} ] || break; sleep 0.05; done; [ -e ${STARTED} ] || exit 1`;
+
+/**
+ * Prints the paths of files that are not as the sums on standard input say. A check that was killed has left its files, and secrets among
+ * them.
+ */
+const COMPARE = `rm -rf ${STAGED} ${RENDERED}; [ ! -e ${UNAPPLIED} ] || echo unapplied; sha256sum -c - 2>/dev/null | sed -n 's/: FAILED.*//p'`;
+
+/** Paths of what differs in a container, and whether an earlier delivery was not acted on. */
+interface Difference {
+  readonly paths: readonly string[];
+  readonly unapplied: boolean;
+}
+
+/** A service as a roll-out delivers and asks it. */
+export interface DeclaredService {
+  readonly name: string;
+  /** Each file of it, where it is delivered to, and what a change of it asks for; that of a file of the delivery itself is `none`. */
+  readonly files: readonly { readonly path: string; readonly deliveredTo: string; readonly effect: string }[];
+  /** Digests of its scripts by name. */
+  readonly scripts: Readonly<Record<string, string>>;
+  readonly secrets: Readonly<Record<string, NonNullable<ServiceSecret['onChange']>>>;
+  readonly operations: ServiceOperations;
+}
+
+/** How a service stands, for people. */
+export interface ServiceStatus {
+  /** Why it does not serve; absent while it does. */
+  readonly problem?: string;
+  /** When its container was started, as ISO 8601; absent where there is none. */
+  readonly since?: string;
+  /** Software, release and role, as it tells. */
+  readonly description?: string;
+  /** Digest of the files and scripts that are there; absent where nobody can look. */
+  readonly configuration?: string;
+  /** Paths of those that are not as declared. */
+  readonly differing: readonly string[];
+}
+
+/** Texts that a service is delivered. */
+export interface ServiceTexts {
+  /** By path. */
+  readonly files: Readonly<Record<string, string>>;
+  /** By digest. */
+  readonly scripts: Readonly<Record<string, string>>;
+  /** Values by name. Never to be printed. */
+  readonly secrets: Readonly<Record<string, string>>;
+}
+
+/**
+ * One service on one host, as its container: what is delivered to it and asked of it is the same wherever that runs. How it is made,
+ * started and stopped is the platform's.
+ */
+export abstract class ContainerService implements IServiceControl {
+  public readonly name: string;
+  protected readonly delivered: readonly Copy[];
+  protected readonly scripts: readonly Copy[];
+  protected readonly secrets: readonly (Copy & { readonly name: string })[];
+  /** Whether another image comes, of which the software that runs knows nothing. */
+  protected imageDiffers = false;
+
+  protected constructor(
+    protected readonly engine: Engine,
+    protected readonly container: string,
+    private readonly declared: DeclaredService,
+    texts: ServiceTexts,
+  ) {
+    this.name = declared.name;
+    this.delivered = declared.files.map(({ path, deliveredTo }) => ({
+      to: deliveredTo,
+      text: texts.files[path] ?? '',
+      mode: 0o644,
+    }));
+    this.scripts = Object.entries(declared.scripts).map(([name, digest]) => ({
+      to: `${SCRIPTS_DIRECTORY}/${name}`,
+      text: texts.scripts[digest] ?? '',
+      mode: 0o755,
+    }));
+    this.secrets = Object.keys(declared.secrets).map((name) => ({
+      name,
+      to: `${SECRETS_DIRECTORY}/${name}`,
+      text: texts.secrets[name] ?? '',
+      mode: 0o400,
+    }));
+  }
+
+  public abstract inspect(): Promise<ServiceState>;
+  public abstract restart(): Promise<void>;
+  public abstract replace(): Promise<void>;
+  public abstract stop(): Promise<void>;
+
+  public async check(): Promise<string> {
+    const { upgrade, check } = this.declared.operations;
+    if (this.imageDiffers) return upgrade === undefined ? '' : this.requireAnswer(upgrade, ASK_SECONDS);
+    if (check === undefined) return '';
+    const staged = [...this.delivered, ...this.scripts, ...this.secrets].map((copy) => ({
+      ...copy,
+      to: STAGED + copy.to,
+    }));
+    const script = `trap 'rm -rf ${STAGED} ${RENDERED}' EXIT
+      rm -rf ${RENDERED}
+      ${STAGED}${SCRIPTS_DIRECTORY}/install-files --into ${RENDERED} ${STAGED} || exit
+      ${STAGED}"$@" ${RENDERED}`;
+    await copyInto(this.engine, this.container, staged);
+    await this.requireAnswer(['sh', '-c', script, 'check', ...check], ASK_SECONDS);
+    return '';
+  }
+
+  public async put(): Promise<readonly PutChange[]> {
+    const { paths } = await this.differing();
+    const notes = this.secrets
+      .filter(({ to }) => paths.includes(to))
+      .map(({ name, to }) => `${effectOf(this.declared.secrets[name])} ${to}\n`);
+    // Noted first, so that one that ends half-way is repeated.
+    await this.note(notes.join(''));
+    const changed = [...this.delivered, ...this.scripts, ...this.secrets].filter(({ to }) =>
+      paths.includes(to),
+    );
+    await copyInto(this.engine, this.container, changed);
+    const installed = await this.exec([`${SCRIPTS_DIRECTORY}/install-files`]);
+    if (installed.code !== 0)
+      throw new AgentError(`files cannot be put in place: ${lastLine(installed.stderr)}`);
+    return installed.stdout
+      .split('\n')
+      .filter((line) => line !== '')
+      .map(changeIn);
+  }
+
+  public async reload(): Promise<void> {
+    const { reload } = this.declared.operations;
+    if (reload === undefined) return;
+    const answer = await this.exec(reload, { limitSeconds: RELOAD_SECONDS });
+    if (answer.code !== 0) throw new AgentError(`reload failed: ${lastLine(answer.stderr)}`);
+  }
+
+  public async settled(): Promise<void> {
+    await this.engine.require(
+      ['exec', this.container, 'rm', '-f', UNAPPLIED],
+      'what was delivered cannot be noted',
+    );
+  }
+
+  public async ready(query: ReadyQuery): Promise<string | undefined> {
+    try {
+      return await this.askReady(query);
+    } catch (error) {
+      // An engine that is busy, or starts again, is waited for as a service is.
+      if (error instanceof AgentError) return error.message;
+      throw error;
+    }
+  }
+
+  private async askReady({ without, waitSeconds, explain = false }: ReadyQuery): Promise<string | undefined> {
+    const answer = await this.exec(
+      [
+        ...this.declared.operations.ready,
+        ...(waitSeconds === undefined ? [] : ['--wait', String(waitSeconds)]),
+        ...(explain ? ['--explain'] : []),
+        ...without.flatMap((host) => ['--without', host]),
+      ],
+      { limitSeconds: ASK_SECONDS },
+    );
+    if (answer.code === 0) return undefined;
+    const down = await this.engine.whyDown(this.container);
+    if (down !== undefined) return down;
+    // Its scripts may be there before what they read.
+    return (await this.isStarted()) ? lastLine(answer.stderr) : 'is starting';
+  }
+
+  public async mayStop(): Promise<MayStop> {
+    const { mayStop } = this.declared.operations;
+    if (mayStop === undefined) return { answer: 'yes' };
+    const { code, stderr } = await this.exec(mayStop, { limitSeconds: ASK_SECONDS });
+    if (code === 0) return { answer: 'yes' };
+    // The engine's word on a container that has ended meanwhile, or on itself, is not the script's.
+    if ((await this.engine.whyDown(this.container)) !== undefined) return { answer: 'yes' };
+    return { answer: MAY_STOP_ANSWERS[code] ?? 'no', reason: lastLine(stderr) };
+  }
+
+  public async beforeStop(): Promise<void> {
+    const { beforeStop } = this.declared.operations;
+    if (beforeStop === undefined) return;
+    await this.note(`restart ${this.name}\n`);
+    await this.requireAnswer(beforeStop, DRAIN_SECONDS);
+  }
+
+  public async leads(): Promise<boolean> {
+    const { leads } = this.declared.operations;
+    return leads !== undefined && (await this.exec(leads, { limitSeconds: ASK_SECONDS })).code === 0;
+  }
+
+  public async whyDown(): Promise<string | undefined> {
+    try {
+      return await this.engine.whyDown(this.container);
+    } catch (error) {
+      // Nobody knows then, and `ready` says so.
+      if (error instanceof AgentError) return undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * How it stands, with all reasons. Changes nothing.
+   * @param without hosts that are down, which is told of them and not of this one
+   */
+  public async status(without: readonly string[]): Promise<ServiceStatus> {
+    const [problem, since] = await Promise.all([
+      this.ready({ without, explain: true }),
+      this.engine.inspect(this.container, '{{.State.StartedAt}}').catch(() => undefined),
+    ]);
+    const { describe } = this.declared.operations;
+    const described = describe === undefined ? undefined : await this.told(describe);
+    // What is not known here, such as the address of something that Terraform makes, cannot be compared.
+    const copies = [...this.delivered, ...this.scripts].filter(({ text }) => text !== '');
+    const listed = await this.told(['sha256sum', ...copies.map(({ to }) => to)]);
+    const sums = listed?.split('\n') ?? [];
+    const differing = copies.filter(({ to, text }) => !sums.includes(sumOf(to, text))).map(({ to }) => to);
+    return {
+      ...defined({ problem, since, description: described }),
+      ...(listed === undefined ? {} : { configuration: digestOfText(listed).slice(0, 8) }),
+      differing: listed === undefined ? [] : differing,
+    };
+  }
+
+  /** What `command` prints; undefined when it fails. */
+  private async told(command: readonly string[]): Promise<string | undefined> {
+    const { code, stdout } = await this.exec(command, { limitSeconds: ASK_SECONDS });
+    return code === 0 ? stdout.trim() : undefined;
+  }
+
+  /** Runs `command`, which its own limits end. @throws AgentError with its last line when it fails */
+  public async requireAnswer(command: readonly string[], limitSeconds: number): Promise<string> {
+    const answer = await this.exec(command, { limitSeconds });
+    if (answer.code !== 0) throw new AgentError(lastLine(answer.stderr) || lastLine(answer.stdout));
+    return answer.stdout.trim();
+  }
+
+  private exec(
+    command: readonly string[],
+    options: { readonly input?: string; readonly limitSeconds?: number } = {},
+  ): Promise<CommandResult> {
+    return this.engine.exec(this.container, command, options);
+  }
+
+  /**
+   * How a container that runs stands, once it has what asks for nothing.
+   * @param settings names of those that differ
+   */
+  protected async inspectRunning(settings: readonly string[]): Promise<ServiceState> {
+    const found = await this.differingOnceStarted();
+    if (found === undefined) return { presence: 'down', settings, current: false, fullStop: [] };
+    const differing = await this.putQuietly(found);
+    const fullStop = this.secrets
+      .filter(({ name, to }) => this.declared.secrets[name] === 'full-stop' && differing.paths.includes(to))
+      .map(({ name }) => name);
+    return {
+      presence: 'running',
+      settings,
+      current: differing.paths.length === 0 && !differing.unapplied,
+      fullStop,
+    };
+  }
+
+  /**
+   * Output of `script`, as soon as the entry point has put the files in place; undefined for a container that ends again and again.
+   * @throws AgentError when nothing can be run in it in time: what it does for others may go on all the same
+   */
+  private async onceStarted(script = 'true', input?: string): Promise<string | undefined> {
+    const deadline = Date.now() + START_TIMEOUT_SECONDS * 1000;
+    for (;;) {
+      const command = ['sh', '-c', `${AWAIT_STARTED}; ${script}`];
+      const { code, stdout, stderr } = await this.exec(command, defined({ input }));
+      if (code === TIMED_OUT) throw new AgentError(`its container does not answer: ${lastLine(stderr)}`);
+      if ((await this.engine.whyDown(this.container)) !== undefined) return undefined;
+      if (code === 0) return stdout;
+      if (Date.now() > deadline) return undefined;
+      await pause(100);
+    }
+  }
+
+  private async isStarted(): Promise<boolean> {
+    return (await this.exec(['test', '-e', STARTED])).code === 0;
+  }
+
+  protected async awaitStart(): Promise<void> {
+    if ((await this.onceStarted()) !== undefined) return;
+    const why = await this.engine.whyDown(this.container);
+    throw new AgentError(why ?? `its files are not in place after ${START_TIMEOUT_SECONDS} s`);
+  }
+
+  /**
+   * Brings what asks for nothing: scripts, and files that only they read, such as the list of members. Those that are to be
+   * asked about a change know of it before it comes. Resolves to what differs after it.
+   */
+  private async putQuietly({ paths, unapplied }: Difference): Promise<Difference> {
+    const quiet = this.declared.files.flatMap(({ path, deliveredTo, effect }, index) => {
+      const text = this.delivered[index]?.text ?? '';
+      const rendered = path === deliveredTo || path === '/etc/hosts' || text.includes(MARKER);
+      if (effect !== 'none' || rendered || !paths.includes(deliveredTo)) return [];
+      return [path, deliveredTo].map((to) => ({ to, text, mode: 0o644 }));
+    });
+    const scripts = this.scripts.filter(({ to }) => paths.includes(to));
+    const copies = [...scripts, ...quiet];
+    await copyInto(this.engine, this.container, copies);
+    return { paths: paths.filter((path) => !copies.some(({ to }) => to === path)), unapplied };
+  }
+
+  private async note(lines: string): Promise<void> {
+    const noted = await this.exec(['sh', '-c', `mkdir -p /run/brokers && cat >>${UNAPPLIED}`], {
+      input: lines,
+    });
+    if (noted.code !== 0)
+      throw new AgentError(`what is delivered cannot be noted: ${lastLine(noted.stderr)}`);
+  }
+
+  private async differing(): Promise<Difference> {
+    const answer = await this.exec(['sh', '-c', COMPARE], { input: this.sums() });
+    if (answer.code !== 0) throw new AgentError(`its files cannot be compared: ${lastLine(answer.stderr)}`);
+    return differenceIn(answer.stdout);
+  }
+
+  private async differingOnceStarted(): Promise<Difference | undefined> {
+    const printed = await this.onceStarted(COMPARE, this.sums());
+    return printed === undefined ? undefined : differenceIn(printed);
+  }
+
+  /** Lines of `sha256sum` for all that is declared. */
+  private sums(): string {
+    const copies = [...this.delivered, ...this.scripts, ...this.secrets];
+    return copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join('');
+  }
+}
+
+/** The answer of `COMPARE`. */
+function differenceIn(printed: string): Difference {
+  const lines = printed.split('\n').filter((line) => line !== '');
+  return { paths: lines.filter((line) => line !== 'unapplied'), unapplied: lines.includes('unapplied') };
+}
+
+/** The line of `sha256sum` for a file with `text`. */
+function sumOf(path: string, text: string): string {
+  return `${digestOfText(text)}  ${path}`;
+}
+
+function digestOfText(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}
+
+/** A line of `install-files`, e.g. `reload /etc/app.conf`. */
+function changeIn(line: string): PutChange {
+  const [, effect = 'restart', path = line] = /^(none|reload|restart) (.*)$/.exec(line) ?? [];
+  return { effect: effect as Effect, path };
+}
+
+function effectOf(effect: string | undefined): Effect {
+  if (effect === 'reload' || effect === 'none') return effect;
+  return 'restart';
+}

@@ -1,0 +1,86 @@
+import { GroupSpec } from '../../../lib/core/model/host';
+import { tcpPort } from '../../../lib/core/model/ports';
+import { PortSpec, ServiceSpec } from '../../../lib/core/model/service';
+import { assertServices } from '../../../lib/core/model/services';
+import { group, host, service } from '../../docker/fixture';
+
+function check(...services: readonly Partial<ServiceSpec>[]): () => void {
+  return checkGroup(group({ ...host('app-1'), services: services.map((each) => service(each)) }));
+}
+
+function checkGroup(spec: GroupSpec): () => void {
+  return () => {
+    assertServices('group', spec);
+  };
+}
+
+const main: PortSpec = tcpPort('main', 5672, 'clients');
+const range: PortSpec = { name: 'range', protocol: 'tcp', from: 5000, to: 6000, audience: 'group' };
+
+describe('the services of a host', () => {
+  it.each<[string, readonly Partial<ServiceSpec>[]]>([
+    ['one', [{ ports: [main, { ...main, audience: 'group' }] }]],
+    [
+      'several on different ports',
+      [
+        { name: 'a', ports: [main] },
+        { name: 'b', ports: [tcpPort('main', 5673, 'clients')] },
+      ],
+    ],
+    [
+      'one port of TCP and of UDP',
+      [
+        { name: 'a', ports: [main] },
+        { name: 'b', ports: [{ ...main, protocol: 'udp' }] },
+      ],
+    ],
+    [
+      'two that speak VRRP',
+      ['a', 'b'].map((name) => ({
+        name,
+        ports: [{ name: 'vrrp', protocol: 'vrrp', from: 0, to: 0, audience: 'group' }],
+      })),
+    ],
+  ])('may be %s', (_, services) => {
+    expect(check(...services)).not.toThrow();
+  });
+
+  it('may listen on what services of other hosts listen on', () => {
+    const services = [service({ ports: [main] })];
+    expect(checkGroup(group({ ...host('app-1'), services }, { ...host('app-2'), services }))).not.toThrow();
+  });
+
+  it.each<[string, readonly Partial<ServiceSpec>[], string]>([
+    ['none', [], 'group: a host must have at least one service, got none on app-1'],
+    [
+      'two of one name',
+      [{ name: 'a' }, { name: 'b' }, { name: 'a' }],
+      'group: services of one host must have different names, got a twice on app-1: rename one',
+    ],
+    [
+      'one whose name no host could have',
+      [{ name: 'Broker_a' }],
+      'group: name of a service must be a host name of at most 63 characters (a-z, 0-9, inner hyphens, a letter first), ' +
+        'got "Broker_a"',
+    ],
+    [
+      'two on one port',
+      [
+        { name: 'a', ports: [main] },
+        { name: 'b', ports: [tcpPort('other', 5672, 'group')] },
+      ],
+      'group: services of one host must listen on different ports, got 5672 (main) of a and 5672 (other) of b on app-1: ' +
+        'give one of them another port, or a host of its own',
+    ],
+    [
+      'one within the range of another',
+      [
+        { name: 'a', ports: [range] },
+        { name: 'b', ports: [main] },
+      ],
+      'got 5000-6000 (range) of a and 5672 (main) of b on app-1',
+    ],
+  ])('are not %s', (_, services, message) => {
+    expect(check(...services)).toThrow(message);
+  });
+});

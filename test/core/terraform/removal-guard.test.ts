@@ -1,0 +1,60 @@
+import { App, TerraformStack, Testing } from 'cdktf';
+import { Construct } from 'constructs';
+import { keptWhen, RemovalGuard } from '../../../lib/core/terraform/removal-guard';
+import { TerraformData } from '../../../lib/core/terraform/terraform-data';
+
+interface Synthesised {
+  readonly resource: { readonly terraform_data: Readonly<Record<string, Readonly<Record<string, unknown>>>> };
+  readonly moved?: readonly object[];
+}
+
+/** The block of earlier releases goes on as this one. */
+const FORMER = { from: 'terraform_data.deletion-protection', to: 'terraform_data.deletionProtection' };
+
+/** A stack of things with their protection, by construct id. */
+function guarded(things: Readonly<Record<string, boolean>>): Synthesised {
+  const stack = new TerraformStack(new App(), 'stack');
+  const scope = new Construct(stack, 'place');
+  for (const [id, isProtected] of Object.entries(things)) {
+    const made = new TerraformData(scope, id, keptWhen(isProtected));
+    RemovalGuard.of(scope).add(made, 'thing', isProtected);
+  }
+  return JSON.parse(Testing.synth(stack, true)) as Synthesised;
+}
+
+describe('a removal guard', () => {
+  it('is one block for a stack, with an instance for what is protected, which waits for nothing', () => {
+    const { resource, moved } = guarded({ one: true, two: true });
+    expect(resource.terraform_data['deletionProtection']).toEqual({
+      for_each: '${toset(["place/one (thing)","place/two (thing)"])}',
+      lifecycle: { prevent_destroy: true },
+    });
+    expect(moved).toEqual([FORMER]);
+  });
+
+  it('stays when nothing is protected any more, and lets go what is there', () => {
+    const { resource, moved } = guarded({ one: false });
+    expect(resource.terraform_data['deletionProtection']).toMatchObject({
+      for_each: '${toset([])}',
+      lifecycle: { prevent_destroy: true },
+    });
+    expect(moved).toEqual([
+      FORMER,
+      {
+        from: 'terraform_data.deletionProtection["place/one (thing)"]',
+        to: 'terraform_data.deletionProtection-released["place/one (thing)"]',
+      },
+    ]);
+  });
+
+  it('goes with prevent_destroy of the resource itself, against a replacement', () => {
+    const { resource } = guarded({ one: true, two: false });
+    const lifecycles = Object.entries(resource.terraform_data).map(([id, { lifecycle }]) => [id, lifecycle]);
+    expect(lifecycles).toEqual(
+      expect.arrayContaining([
+        [expect.stringMatching(/^place_one_/), { prevent_destroy: true }],
+        [expect.stringMatching(/^place_two_/), undefined],
+      ]),
+    );
+  });
+});

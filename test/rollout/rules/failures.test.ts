@@ -1,0 +1,204 @@
+import { RollOutError } from '../../../lib/rollout/rules/control';
+import { FakeGroup } from './fake-group';
+
+const GOOD = { files: { '/x.conf': 'good' } };
+const HOSTS = [['a', 'b', 'c'], ['a']];
+
+const serving = (hosts: readonly string[]): Promise<FakeGroup> =>
+  new FakeGroup(hosts).declare(GOOD).deployed();
+
+describe('failure of a roll-out', () => {
+  it('finds bad files of all hosts before anything is touched', async () => {
+    const group = await serving(['a', 'b', 'c']);
+    group.declare({ files: { '/a/y.json': 'fine', '/b/y.txt': 'refused', '/c/y.conf': 'refused' } });
+    expect(await group.failure()).toBe('b: /b/y.txt has a bad line\nc: /c/y.conf has a bad line');
+    expect(group.actions).toEqual([]);
+  });
+
+  it('is told of before it comes: what another image does in another way, once for all hosts', async () => {
+    const group = await serving(['a', 'b', 'c']);
+    group.forget();
+    await group.declare({ settings: { image: 'other' } }).run();
+    expect(group.printed.filter((line) => line.includes('another way'))).toEqual([
+      'group: does it in another way',
+    ]);
+  });
+
+  it('finds a bad file before new hosts are made and before a container is made anew', async () => {
+    const group = await serving(['a', 'b', 'c']);
+    group.grow(['d']).declare({ settings: { image: '2' }, files: { '/x.conf': 'refused' } });
+    expect(await group.failure()).toContain('a: /x.conf has a bad line');
+    expect(group.actions).toEqual([]);
+  });
+
+  it.each(HOSTS.flatMap((hosts) => ['alarm', 'hang', 'crash'].map((word) => [word, hosts] as const)))(
+    'ends at the first host that does not serve (%s on %s), and the setting taken back heals it',
+    async (word, hosts) => {
+      const group = await serving(hosts);
+      const failure = await group.declare({ files: { '/x.conf': word } }).failure();
+      expect(failure).toBe(
+        {
+          alarm: 'group does not serve after 60 s:\n  a has an alarm, explained',
+          hang: 'group does not serve after 60 s:\n  a: it is not up, explained',
+          crash: 'group does not serve after 60 s:\n  container a is exited',
+        }[word],
+      );
+      expect(group.stopped).toEqual(['a']);
+      expect(group.actions.filter((call) => /^[bc]/.test(call))).toEqual([]);
+      group.forget();
+      await group.declare(GOOD).run();
+      expect(group.stopped).toEqual(['a']);
+      expect(group.violations).toEqual([]);
+      expect(group.remains).toEqual([]);
+    },
+  );
+
+  it('tells a reason once, also when an amount in it changes while one waits', async () => {
+    const group = new FakeGroup(['a']).declare(GOOD);
+    let free = 100;
+    group.service('a').instead['ready'] = () => {
+      free -= 1;
+      return free > 90 ? `has an alarm: ${free} MiB are free` : undefined;
+    };
+    await group.run();
+    expect(group.printed.filter((line) => line.includes('MiB'))).toHaveLength(1);
+  });
+
+  it.each(['alarm', 'hang', 'crash'])(
+    'heals all hosts of a first deploy with a bad setting (%s)',
+    async (word) => {
+      const group = new FakeGroup(['a', 'b', 'c']).declare({ files: { '/x.conf': word } });
+      const failure = await group.failure();
+      expect(failure.split('\n')).toHaveLength(4);
+      const started = group.clock.now();
+      await group.forget().declare(GOOD).run();
+      expect(group.stopped).toEqual(['a', 'b', 'c']);
+      expect(group.remains).toEqual([]);
+      expect(group.violations).toEqual([]);
+      // A first one that needs a majority is waited for once.
+      expect(group.clock.now() - started).toBeLessThan(90_000);
+    },
+  );
+
+  it('ends when broken hosts do not serve with the change, before those that serve', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c', 'd', 'e'])
+      .declare({ files: { '/c/x.conf': 'hang', '/d/x.conf': 'alarm' } })
+      .deployed();
+    const failure = await group
+      .declare({ files: { '/c/x.conf': '', '/d/x.conf': '', '/x.conf': 'hang' } })
+      .failure();
+    expect(failure.split('\n')).toEqual([
+      'group does not serve after 60 s:',
+      '  c: it is not up, explained',
+      '  d: it is not up, explained',
+    ]);
+    expect(group.stopped).toEqual(['c', 'd']);
+  });
+
+  it('counts on none that is broken while the others are healed', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c', 'd', 'e'])
+      .declare({ files: { '/a/x.conf': 'hang', '/b/x.conf': 'alarm' } })
+      .deployed();
+    const failure = await group.declare({ files: { '/a/x.conf': 'hang on', '/b/x.conf': '' } }).failure();
+    expect(failure).toBe('group does not serve after 60 s:\n  a: it is not up, explained');
+    expect(group.printed).toContainEqual(expect.stringMatching(/^b: serves after [56]\.\d s$/));
+    expect(group.stopped).toEqual(['a', 'b']);
+  });
+
+  it('tells of a broken host that does not serve when the next one must not stop', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'])
+      .declare({ files: { '/a/x.conf': 'hang', '/b/x.conf': 'alarm' } })
+      .deployed();
+    const failure = await group.declare({ files: { '/a/x.conf': 'hang on', '/b/x.conf': '' } }).failure();
+    expect(failure.split('\n')).toEqual([
+      'group does not serve after 60 s:',
+      '  a: it is not up, explained',
+      'b: must not stop after 300 s: the majority needs it',
+    ]);
+    expect(group.stopped).toEqual(['a']);
+  });
+
+  it('gives each host the time of the group, and no more', async () => {
+    const group = await serving(['a', 'b', 'c']);
+    const started = group.clock.now();
+    await group.declare({ files: { '/x.conf': 'hang' } }).failure();
+    const seconds = (group.clock.now() - started) / 1000;
+    expect(seconds).toBeGreaterThanOrEqual(60);
+    expect(seconds).toBeLessThan(65);
+  });
+
+  it('heals two broken hosts, one after the other, and then changes the others', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c', 'd', 'e'])
+      .declare({ files: { '/b/x.conf': 'alarm', '/d/x.conf': 'crash' } })
+      .deployed();
+    await group.declare({ files: { '/b/x.conf': '', '/d/x.conf': '', '/x.conf': '2' } }).run();
+    expect(group.stopped).toEqual(['d', 'b', 'a', 'c', 'e']);
+    const { calls } = group;
+    expect(calls.slice(calls.indexOf('a restart')).find((call) => call.includes('ready'))).toBe('a ready');
+    expect(group.violations).toEqual([]);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('heals a host that hangs where the one that is down needs it for a majority', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'])
+      .declare({ files: { '/a/x.conf': 'crash', '/b/x.conf': 'hang', '/c/x.conf': 'hang' } })
+      .deployed();
+    group.declare({ files: { '/a/x.conf': '', '/b/x.conf': '', '/c/x.conf': '' } });
+    await group.run();
+    expect(group.stopped).toEqual(['a', 'b', 'c']);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('is told with the host where containers have the same name on each', async () => {
+    const group = await serving(['a', 'b', 'c']);
+    group.service('a').instead['ready'] = () => 'is not up';
+    group.service('a').instead['whyDown'] = () => 'app.service does not run';
+    expect(await group.declare({ files: { '/x.conf': '2' } }).failure()).toBe(
+      'group does not serve after 60 s:\n  a: app.service does not run',
+    );
+  });
+
+  it('is told with host and service where a host has several', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'], { exporters: true }).deployed();
+    group.declare({ files: { '/exporter/x.conf': 'hang' } });
+    expect(await group.failure()).toBe(
+      'group does not serve after 60 s:\n  a, exporter: it is not up, explained',
+    );
+  });
+
+  it.each(['inspect', 'put', 'reload', 'restart', 'replace', 'settled', 'ready', 'whyDown'])(
+    'of %s is told with the host, and what comes after is untouched',
+    async (call) => {
+      const group = await serving(['a', 'b', 'c']);
+      group.declare({
+        files: { '/x.json': '2', ...(call === 'restart' ? { '/x.conf': '2' } : {}) },
+        settings: call === 'replace' ? { image: '2' } : {},
+      });
+      if (call === 'whyDown') group.service('a').instead['ready'] = () => 'it is not up';
+      group.service('a').instead[call] = () => {
+        throw new RollOutError(`${call} failed`);
+      };
+      expect(await group.failure()).toBe(`a: ${call} failed`);
+      expect(group.actions.filter((action) => /^[bc]/.test(action))).toEqual([]);
+    },
+  );
+
+  it.each(['joined', 'settle'])('of %s is told with the group', async (call) => {
+    const group = await serving(['a']);
+    group.instead[call] = () => {
+      throw new RollOutError('no answer');
+    };
+    expect(await group.declare({ files: { '/x.conf': '2' } }).failure()).toBe('group: no answer');
+  });
+
+  it('passes on an error of the program as it is', async () => {
+    const group = await serving(['a', 'b', 'c']);
+    group.service('b').instead['inspect'] = () => {
+      throw new TypeError('a defect');
+    };
+    group.service('a').instead['inspect'] = () => {
+      throw new RollOutError('no answer');
+    };
+    await expect(group.run()).rejects.toThrow(new TypeError('a defect'));
+  });
+});

@@ -1,0 +1,253 @@
+import { isDeepStrictEqual } from 'node:util';
+import { IGroupControl, IHostControl, RollOutError } from '../../../lib/rollout/rules/control';
+import { rollOut } from '../../../lib/rollout/rules/roll-out';
+import { FakeClock } from './fake-clock';
+import { BOOT_MILLISECONDS, Declared, FakeService } from './fake-service';
+
+/** End of a run by a kill. */
+export class Killed extends Error {}
+
+/** Calls that ask and change nothing. */
+const QUESTIONS = /^\S+ (inspect|check|ready.*|whyDown|mayStop|leads)$/;
+
+/** What a test says of a group. */
+export interface FakeOptions {
+  readonly waves?: readonly (readonly string[])[];
+  /** Whether each host has, beside a member of the group, an exporter that stands alone. */
+  readonly exporters?: boolean;
+}
+
+/** A group of hosts in memory that needs a majority to serve, and a clock that costs no time. */
+export class FakeGroup {
+  public readonly clock = new FakeClock();
+  public readonly calls: string[] = [];
+  public readonly printed: string[] = [];
+  /** Stops that cost somebody something. */
+  public readonly violations: string[] = [];
+  /** Hosts that take no commands. */
+  public unreachable: readonly string[] = [];
+  public leader: string | undefined;
+  /** Whether the last run did not come to its end. */
+  private unfinished = false;
+  /** Whether a member was stopped since the group was balanced. */
+  private uneven = false;
+  /** What `joined` says at its first call. */
+  public news = '';
+  /** What a call of the group shall do in place of its work, by the call's name. */
+  public readonly instead: Record<string, (() => string) | undefined> = {};
+  private readonly readyTimeoutSeconds = 60;
+  private services: FakeService[] = [];
+  private declared: Declared = { settings: {}, files: {}, cookie: '' };
+  private points = 0;
+  private killAt = Infinity;
+
+  public constructor(
+    hosts: readonly string[],
+    private readonly options: FakeOptions = {},
+  ) {
+    this.grow(hosts);
+  }
+
+  /** Adds hosts, which have no containers yet. */
+  public grow(hosts: readonly string[]): this {
+    for (const host of hosts) {
+      this.services.push(new FakeService(this, host, 'member', true));
+      if (this.options.exporters === true) this.services.push(new FakeService(this, host, 'exporter', false));
+    }
+    return this;
+  }
+
+  public declare(change: Partial<Declared>): this {
+    this.declared = {
+      ...this.declared,
+      ...change,
+      settings: { ...this.declared.settings, ...change.settings },
+      files: { ...this.declared.files, ...change.files },
+    };
+    return this;
+  }
+
+  /** Deploys what is declared now, serving or not, and forgets how. */
+  public async deployed(): Promise<this> {
+    for (const service of this.services) await service.replace();
+    await this.clock.pause(BOOT_MILLISECONDS);
+    return this.forget();
+  }
+
+  /** Forgets calls and lines of the past. */
+  public forget(): this {
+    for (const list of [this.calls, this.printed, this.violations]) list.length = 0;
+    return this;
+  }
+
+  /**
+   * Runs the rules, until it is killed at a point.
+   * @param killAt the number of the point, from 1
+   * @returns false when it was killed
+   */
+  public async run(killAt = Infinity): Promise<boolean> {
+    this.points = 0;
+    this.killAt = killAt;
+    const resumed = this.unfinished;
+    this.unfinished = true;
+    try {
+      await rollOut(
+        { ...this.control(), resumed },
+        {
+          print: (line) => this.printed.push(line),
+          now: () => this.clock.now(),
+          pause: (milliseconds) => this.clock.pause(milliseconds),
+        },
+      );
+      this.unfinished = false;
+      return true;
+    } catch (error) {
+      if (error instanceof Killed) return false;
+      throw error;
+    } finally {
+      this.killAt = Infinity;
+      this.points = 0;
+    }
+  }
+
+  /** What a run fails with. */
+  public async failure(): Promise<string> {
+    try {
+      await this.run();
+    } catch (error) {
+      if (error instanceof RollOutError) return error.message;
+      throw error;
+    }
+    return 'nothing failed';
+  }
+
+  /** A moment at which the run can end. */
+  public point(): Promise<void> {
+    this.points += 1;
+    if (this.points >= this.killAt) return Promise.reject(new Killed());
+    return Promise.resolve();
+  }
+
+  /** Calls that did something, in their order. */
+  public get actions(): readonly string[] {
+    return this.calls.filter((call) => !QUESTIONS.test(call));
+  }
+
+  /** Hosts whose member was stopped by a restart or made anew, in their order. */
+  public get stopped(): readonly string[] {
+    return this.calls.flatMap((call) => /^(\w+) (?:restart|replace)$/.exec(call)?.[1] ?? []);
+  }
+
+  public service(host: string, name = 'member'): FakeService {
+    const found = this.services.find((service) => service.host === host && service.name === name);
+    if (found === undefined) throw new Error(`no ${name} on ${host}`);
+    return found;
+  }
+
+  /** All that is not as declared, does not serve, or is not balanced. */
+  public get remains(): readonly string[] {
+    const uneven = this.uneven ? ['the group is not balanced'] : [];
+    return [...uneven, ...this.services.flatMap((service) => this.remainsOf(service))];
+  }
+
+  private remainsOf(service: FakeService): readonly string[] {
+    const { host, name, container, declared } = service;
+    const trouble = this.troubleOf(service, []);
+    if (container === undefined || trouble !== undefined) return [`${host} ${name}: ${trouble ?? 'absent'}`];
+    const { settings, files, read, cookie, due } = container;
+    const is = { settings, files, read, cookie, due: [...due] };
+    const shall = { ...declared, read: declared.files, due: [] };
+    return Object.entries(shall)
+      .filter(([key, value]) => !isDeepStrictEqual(is[key as keyof typeof is], value))
+      .map(([key]) => `${host} ${name}: ${key}`);
+  }
+
+  /** What is declared for `service`. Files of `/HOST/` and `/SERVICE/` are of those alone. */
+  public declaredOf({ host, name }: FakeService): Declared {
+    const own = Object.entries(this.declared.files).filter(([path]) => {
+      const [, first = '', rest] = path.split('/');
+      return rest === undefined || first === host || first === name;
+    });
+    const cookie = name === 'member' ? this.declared.cookie : '';
+    return { ...this.declared, cookie, files: Object.fromEntries(own) };
+  }
+
+  /** Why `service` does not serve, when trouble of hosts in `without` does not count. */
+  public troubleOf(service: FakeService, without: readonly string[]): string | undefined {
+    if (service.container?.running !== true) return 'its container is down';
+    if (!service.isUp()) return 'it is not up';
+    if (!service.member) return undefined;
+    if (service.container.drained) return 'it is drained';
+    const members = this.members;
+    if (2 * this.together(service).length <= members.length) return 'it has no majority';
+    const counted = members.filter(({ host }) => !without.includes(host));
+    const missing = counted.find((member) => !this.together(service).includes(member));
+    if (missing !== undefined) return `it does not see ${missing.host}`;
+    const alarmed = counted.find((member) => member.has('alarm'));
+    return alarmed === undefined ? undefined : `${alarmed.host} has an alarm`;
+  }
+
+  /** Whether the majority is lost when `service` stops. */
+  public needs(service: FakeService): boolean {
+    if (!service.member || !service.isUp() || this.members.length === 1) return false;
+    const together = this.together(service).length;
+    return 2 * together > this.members.length && 2 * (together - 1) <= this.members.length;
+  }
+
+  /** Notes that `service` stops, and whether somebody needed it. */
+  public stops(service: FakeService): void {
+    if (service.member) this.uneven = true;
+    if (this.needs(service)) this.violations.push(`${service.host} stops, and the majority is lost`);
+    const others = this.members.filter(({ host }) => host !== service.host);
+    const served =
+      this.troubleOf(
+        service,
+        this.hosts.filter((host) => host !== service.host),
+      ) === undefined;
+    const down = others.find((other) => this.troubleOf(other, [service.host]) !== undefined);
+    if (service.member && served && down !== undefined)
+      this.violations.push(`${service.host} stops while ${down.host} does not serve`);
+    if (this.leader === service.host) this.leader = others.find((other) => other.isUp())?.host;
+  }
+
+  private get members(): readonly FakeService[] {
+    return this.services.filter(({ member }) => member);
+  }
+
+  private get hosts(): readonly string[] {
+    return this.members.map(({ host }) => host);
+  }
+
+  /** Members that are up and have the cookie of `service`. */
+  private together({ container }: FakeService): readonly FakeService[] {
+    return this.members.filter((other) => other.isUp() && other.container?.cookie === container?.cookie);
+  }
+
+  private control(): IGroupControl {
+    const { waves } = this.options;
+    return {
+      name: 'group',
+      hosts: this.hosts.map((name): IHostControl => ({
+        name,
+        services: this.services.filter(({ host }) => host === name),
+        ...(this.unreachable.includes(name) ? { unreachable: `${name} does not boot` } : {}),
+      })),
+      readyTimeoutSeconds: this.readyTimeoutSeconds,
+      ...(waves === undefined ? {} : { waves }),
+      joined: async () => {
+        await this.point();
+        this.calls.push('group joined');
+        if (this.instead['joined']) return this.instead['joined']();
+        const { news } = this;
+        this.news = '';
+        return news;
+      },
+      settle: async () => {
+        await this.point();
+        this.calls.push('group settle');
+        this.uneven = false;
+        return this.instead['settle']?.() ?? 'leaders moved';
+      },
+    };
+  }
+}

@@ -1,0 +1,214 @@
+import { RollOutError } from '../../../lib/rollout/rules/control';
+import { FakeGroup } from './fake-group';
+
+/** Three hosts that serve, and a change that restarts the first. */
+async function changed(): Promise<FakeGroup> {
+  const group = await new FakeGroup(['a', 'b', 'c']).deployed();
+  return group.declare({ files: { '/a/x.conf': '2' } });
+}
+
+describe('gate before a stop', () => {
+  it('is not left open by one late answer', async () => {
+    const group = await changed();
+    const answers = ['the engine does not answer', 'the engine does not answer'];
+    group.service('a').instead['ready'] = () => answers.pop();
+    group.service('b').instead['ready'] = () => (group.calls.includes('a put') ? 'b hangs' : undefined);
+    expect(await group.failure()).toContain('a: not stopped, since others do not serve after 60 s:');
+    expect(group.stopped).toEqual([]);
+  });
+
+  it('is not left open by a complaint that took long', async () => {
+    const group = await changed();
+    const answers = ['it has waited for another host'];
+    group.service('a').instead['ready'] = async () => {
+      if (answers.length > 0) await group.clock.pause(10_000);
+      return answers.pop();
+    };
+    group.service('b').instead['ready'] = () => (group.calls.includes('a put') ? 'b hangs' : undefined);
+    expect(await group.failure()).toContain('a: not stopped, since others do not serve after 60 s:');
+    expect(group.stopped).toEqual([]);
+  });
+
+  it('is one for a service that serves, whatever another one of its host does', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'], { exporters: true })
+      .declare({ files: { '/exporter/x.conf': 'hang' } })
+      .deployed();
+    group.declare({ files: { '/exporter/x.conf': '', '/member/x.conf': '2' } });
+    group.service('b').instead['ready'] = () => (group.calls.includes('a put') ? 'b hangs' : undefined);
+    expect(await group.failure()).toContain('  b, member: b hangs');
+    expect(group.stopped).toEqual([]);
+  });
+
+  it('waits until the others serve', async () => {
+    const group = await changed();
+    const late = group.service('c');
+    await late.restart();
+    if (late.container !== undefined) late.container.startedAt += 10_000;
+    group.forget();
+    await group.run();
+    expect(group.printed.filter((line) => line.startsWith('a: waits'))).toEqual([
+      'a: waits: b: it does not see c',
+      'a: waits: c: it is not up',
+    ]);
+    expect(group.violations).toEqual([]);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('stays shut when another has trouble that this roll-out cannot cure', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'])
+      .declare({ files: { '/c/x.conf': 'alarm' } })
+      .deployed();
+    group.declare({ files: { '/a/x.conf': '2' } });
+    expect(await group.failure()).toBe(
+      [
+        'a: not stopped, since others do not serve after 60 s:',
+        '  b: c has an alarm, explained',
+        '  c has an alarm, explained',
+      ].join('\n'),
+    );
+    expect(group.actions).toEqual(['a put']);
+  });
+
+  it('asks the others for their own trouble only', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'])
+      .declare({ files: { '/a/x.conf': 'alarm' } })
+      .deployed();
+    const other = group.service('b');
+    expect(await other.ready({ without: [] })).toBe('a has an alarm');
+    expect(await other.ready({ without: ['a'] })).toBeUndefined();
+    await group.declare({ files: { '/a/x.conf': '' } }).run();
+    expect(group.stopped).toEqual(['a']);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('asks a service again while it must not stop yet', async () => {
+    const group = await changed();
+    let asked = 0;
+    group.service('a').instead['mayStop'] = () => {
+      asked += 1;
+      if (asked > 3) return { answer: 'yes' };
+      return { answer: 'not-yet', reason: asked === 1 ? 'q1 catches up' : 'q2 catches up' };
+    };
+    await group.run();
+    expect(asked).toBe(4);
+    expect(group.printed.filter((line) => line.includes('catches up'))).toEqual([
+      'a: waits: q1 catches up',
+      'a: waits: q2 catches up',
+    ]);
+    expect(group.stopped).toEqual(['a']);
+  });
+
+  it.each([
+    ['at once when it says no', 'no', 'a: must not stop: q1 has one replica', 0],
+    ['after a time when it says not yet', 'not-yet', 'a: must not stop after 300 s: q1 has one replica', 300],
+  ])('fails %s, before anything is handed over', async (_, answer, message, seconds) => {
+    const group = await changed();
+    group.service('a').instead['mayStop'] = () => ({ answer, reason: 'q1 has one replica' });
+    const started = group.clock.now();
+    expect(await group.failure()).toBe(message);
+    expect(Math.round((group.clock.now() - started) / 1000)).toBe(seconds);
+    expect(group.actions).toEqual(['a put']);
+  });
+
+  it.each(['mayStop', 'beforeStop'])('fails when %s fails on a host that serves', async (call) => {
+    const group = await changed();
+    group.service('a').instead[call] = () => {
+      throw new RollOutError('no answer');
+    };
+    expect(await group.failure()).toBe('a: no answer');
+    expect(group.stopped).toEqual([]);
+  });
+
+  it('fails after a time when nobody can tell, on a host that serves', async () => {
+    const group = await changed();
+    group.service('a').instead['mayStop'] = () => ({ answer: 'unknown', reason: 'the broker hangs' });
+    expect(await group.failure()).toBe('a: must not stop after 300 s: the broker hangs');
+    expect(group.stopped).toEqual([]);
+  });
+
+  it('lets a later run go on with what was put in place', async () => {
+    const group = await changed();
+    group.service('a').instead['mayStop'] = () => ({ answer: 'no', reason: 'for now' });
+    await group.failure();
+    group.service('a').instead['mayStop'] = undefined;
+    await group.run();
+    expect(group.stopped).toEqual(['a']);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('asks all services of a host that stop, until all say yes at the same time', async () => {
+    const group = await new FakeGroup(['a'], { exporters: true }).deployed();
+    group.declare({ settings: { image: '2' } });
+    const answers: string[] = [];
+    group.service('a', 'exporter').instead['mayStop'] = () => {
+      answers.push('asked');
+      return answers.length < 3 ? { answer: 'not-yet', reason: 'a scrape runs' } : { answer: 'yes' };
+    };
+    await group.run();
+    expect(group.printed).toContain('a, exporter: waits: a scrape runs');
+    expect(group.calls.filter((call) => call === 'a mayStop')).toHaveLength(3);
+    const { actions } = group;
+    expect(actions).toEqual([
+      'a beforeStop',
+      'a/exporter beforeStop',
+      'a replace',
+      'a/exporter replace',
+      'group joined',
+      'group settle',
+    ]);
+  });
+
+  describe('of a host that does not serve', () => {
+    /** The first of three hosts hangs; what made it hang is taken back. */
+    async function hanging(): Promise<FakeGroup> {
+      const group = await new FakeGroup(['a', 'b', 'c'])
+        .declare({ files: { '/a/x.conf': 'hang' } })
+        .deployed();
+      return group.declare({ files: { '/a/x.conf': '' } });
+    }
+
+    it('is not shut by the others', async () => {
+      const group = await new FakeGroup(['a', 'b', 'c'])
+        .declare({ files: { '/a/x.conf': 'hang', '/c/x.conf': 'hang' } })
+        .deployed();
+      expect(await group.declare({ files: { '/a/x.conf': '' } }).failure()).toContain(
+        'c: it is not up, explained',
+      );
+      expect(group.stopped).toEqual(['a']);
+    });
+
+    it('asks whether it may stop', async () => {
+      const group = await hanging();
+      group.service('a').instead['mayStop'] = () => ({ answer: 'no', reason: 'q1 has one replica' });
+      expect(await group.failure()).toBe('a: must not stop: q1 has one replica');
+      expect(group.stopped).toEqual([]);
+    });
+
+    it('opens after a time when the software does not answer', async () => {
+      const group = await hanging();
+      group.service('a').instead['mayStop'] = () => ({ answer: 'unknown', reason: 'the broker hangs' });
+      await group.run();
+      expect(group.printed).toContain('a: the broker hangs (it does not serve and is stopped all the same)');
+      expect(group.remains).toEqual([]);
+    });
+
+    it('gives it time when it cannot tell, and does not insist that it hands over', async () => {
+      const group = await hanging();
+      for (const call of ['mayStop', 'beforeStop'])
+        group.service('a').instead[call] = () => {
+          throw new RollOutError(`${call} has no answer`);
+        };
+      const started = group.clock.now();
+      await group.run();
+      expect((group.clock.now() - started) / 1000).toBeGreaterThanOrEqual(300);
+      expect(group.printed).toEqual(
+        expect.arrayContaining([
+          'a: waits: mayStop has no answer',
+          'a: mayStop has no answer (it does not serve and is stopped all the same)',
+          'a: beforeStop has no answer (it does not serve and is stopped all the same)',
+        ]),
+      );
+      expect(group.remains).toEqual([]);
+    });
+  });
+});

@@ -1,0 +1,94 @@
+import { RollOutError } from '../../../lib/rollout/rules/control';
+import { FakeGroup, FakeOptions } from './fake-group';
+
+const HOSTS = ['a', 'b', 'c', 'd', 'e'];
+
+/** A group that serves, and a change that restarts all of it. */
+async function changed(options: FakeOptions = {}): Promise<FakeGroup> {
+  const group = await new FakeGroup(HOSTS, options).declare({ files: { '/x.conf': '1' } }).deployed();
+  return group.declare({ files: { '/x.conf': '2' } });
+}
+
+describe('order of a roll-out', () => {
+  it('is the declared one, one host after the other', async () => {
+    const group = await changed();
+    await group.run();
+    expect(group.stopped).toEqual(HOSTS);
+    expect(group.violations).toEqual([]);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('leaves out hosts that have nothing to do', async () => {
+    const group = await new FakeGroup(HOSTS).deployed();
+    group.declare({ files: { '/b/x.conf': '2', '/d/x.conf': '2' } });
+    await group.run();
+    expect(group.stopped).toEqual(['b', 'd']);
+    expect(group.calls.filter((call) => /^[ace] (?!inspect|ready)/.test(call))).toEqual([]);
+  });
+
+  it('has the one that leads last', async () => {
+    const group = await changed();
+    group.leader = 'b';
+    await group.run();
+    expect(group.stopped).toEqual(['a', 'c', 'd', 'e', 'b']);
+  });
+
+  it('asks again who leads, since a lead moves', async () => {
+    const group = await changed();
+    group.leader = 'b';
+    group.service('c').instead['settled'] = () => {
+      group.leader = 'd';
+      group.service('c').container?.due.clear();
+    };
+    await group.run();
+    expect(group.stopped).toEqual(['a', 'c', 'b', 'e', 'd']);
+  });
+
+  it('goes on when all say that they lead', async () => {
+    const group = await changed();
+    for (const host of HOSTS) group.service(host).instead['leads'] = () => true;
+    await group.run();
+    expect(group.stopped).toEqual(HOSTS);
+  });
+
+  it('goes on when one cannot tell whether it leads', async () => {
+    const group = await changed();
+    group.leader = 'a';
+    group.service('b').instead['leads'] = () => {
+      throw new RollOutError('no answer');
+    };
+    await group.run();
+    expect(group.stopped).toEqual(['b', 'c', 'd', 'e', 'a']);
+    expect(group.printed).toContain('b: does not tell whether it leads: no answer');
+  });
+
+  it('is that of the waves, then of those in none; one that leads is last in its wave', async () => {
+    const group = await changed({ waves: [['d', 'b'], ['e']] });
+    group.leader = 'b';
+    await group.run();
+    // The lead of `b` goes to `a`.
+    expect(group.stopped).toEqual(['d', 'b', 'e', 'c', 'a']);
+  });
+
+  it('begins with those that do not serve, whatever their wave', async () => {
+    const group = await new FakeGroup(HOSTS, { waves: [['b']] })
+      .declare({ files: { '/c/x.conf': 'hang', '/e/x.conf': 'alarm' } })
+      .deployed();
+    group.declare({ files: { '/c/x.conf': '', '/e/x.conf': '', '/x.conf': '2' } });
+    await group.run();
+    expect(group.stopped).toEqual(['c', 'e', 'b', 'a', 'd']);
+    expect(group.printed.slice(0, 2)).toEqual([
+      'c: does not serve: it is not up',
+      'e: does not serve: e has an alarm',
+    ]);
+    expect(group.violations).toEqual([]);
+    expect(group.remains).toEqual([]);
+  });
+
+  it('asks nobody whether it leads when one host is to be changed', async () => {
+    const group = await new FakeGroup(HOSTS).deployed();
+    await group.declare({ files: { '/b/x.conf': '2' } }).run();
+    expect(group.calls.filter((call) => call.endsWith('leads'))).toEqual([]);
+    expect(group.stopped).toEqual(['b']);
+  });
+});
