@@ -1,7 +1,5 @@
-import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
-import { isDeepStrictEqual } from 'node:util';
-import { Connections } from '../core/connections/connections';
+import { HostGroup, HostGroupProps } from '../core/host-group';
 import { renderHaproxy } from './config/haproxy';
 import { HaproxyConfig, HaproxyStatistics } from './config/haproxy-config';
 import { assertLimits } from '../core/config/limits';
@@ -9,15 +7,12 @@ import { KeepalivedConfig, renderKeepalived, VrrpTimers } from './config/keepali
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostAlias, HostSpec } from '../core/model/host';
 import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
-import { keepingLast } from '../core/model/last-answer';
-import { assertHostName } from '../core/model/names';
-import { ofKind, readableAsSingleContainers } from '../core/model/single-container';
+import { ofKind } from '../core/model/single-container';
 import { assertOptions, defined, withDefaults } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
-import { assertSecret, ISecret } from '../core/model/secret';
+import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
-import { FloatingAddress, IPlacedGroup, IPlatform } from '../core/platform';
-import { Secret } from '../core/secret';
+import { FloatingAddress } from '../core/platform';
 import { HaproxyListener } from './haproxy-listener';
 import { HAPROXY_PAIR_PROPS, STATISTICS_OPTIONS, VRRP_OPTIONS } from './haproxy-pair-options';
 import {
@@ -53,13 +48,8 @@ export interface VrrpOptions extends VrrpTimers {
 }
 
 /** Settings of a `HaproxyPair`. */
-export interface HaproxyPairProps {
-  readonly platform: IPlatform;
-  /**
-   * Name of the pair; its hosts are `<name>-1` and `<name>-2`.
-   * @default the construct id
-   */
-  readonly name?: string;
+export interface HaproxyPairProps extends HostGroupProps {
+  /** The pair is made after the targets of these. */
   readonly listeners: readonly HaproxyListener[];
   /** @default port 1080, uri /haproxy_stats, refresh every 30 s, user admin */
   readonly statistics?: StatisticsOptions;
@@ -68,11 +58,6 @@ export interface HaproxyPairProps {
    * @default chosen by the platform
    */
   readonly floatingAddress?: string;
-  /**
-   * Own addresses of the two hosts.
-   * @default chosen by the platform
-   */
-  readonly addresses?: readonly string[];
   /** @default the address moves in 0.56 s at most when its holder dies */
   readonly vrrp?: VrrpOptions;
   /** Series of HAProxy in the image. A later one than 3.2 is taken with a warning. @default '3.2', or '3.0' where only that has an image */
@@ -93,10 +78,8 @@ export interface HaproxyPairProps {
    * @default none
    */
   readonly memoryMiB?: number;
-  /** How long a deploy on Docker waits for both hosts, 1 to 86,400; one on ECS ends when the machines run. @default 60 */
+  /** How long a deploy waits for both hosts, 1 to 86,400. @default 60 */
   readonly readyTimeoutSeconds?: number;
-  /** Resources that must exist before the pair, besides the targets of its listeners. @default none */
-  readonly after?: readonly ITerraformDependable[];
 }
 
 /** A host of a pair. */
@@ -110,22 +93,14 @@ export interface ProxyHost {
  * is stopped, or has no living server for an essential listener, and does not come back by itself. (A holder that was
  * frozen and wakes up takes it back if it is the first host: for VRRP both are holders then, and the higher priority wins.)
  */
-export class HaproxyPair extends Construct implements IPlacedGroup, ITopologySource {
-  public readonly ready: ITerraformDependable;
-  public readonly connections: Connections;
+export class HaproxyPair extends HostGroup implements ITopologySource {
   /** The address that clients use. */
   public readonly floatingAddress: string;
   public readonly statisticsPassword: ISecret;
-  private readonly name: string;
   private readonly version: HaproxyVersion;
   private readonly floating: FloatingAddress;
   private readonly statistics: HaproxyStatistics;
   private readonly pair: readonly [ProxyHost, ProxyHost];
-  /** The group for a configuration of HAProxy: only that may change, with what is behind the listeners. */
-  private readonly specOf = keepingLast(
-    (haproxy: HaproxyConfig): GroupSpec => this.groupSpec(haproxy),
-    isDeepStrictEqual,
-  );
 
   /** @throws ValidationError for bad input, e.g. two listeners on one port */
   public constructor(
@@ -133,31 +108,22 @@ export class HaproxyPair extends Construct implements IPlacedGroup, ITopologySou
     id: string,
     private readonly props: HaproxyPairProps,
   ) {
-    super(scope, id);
-    if (new.target === HaproxyPair) assertOptions(this, props, HAPROXY_PAIR_PROPS);
+    super(scope, id, props, new.target === HaproxyPair ? HAPROXY_PAIR_PROPS : undefined);
     assertOptions(this, props.statistics, STATISTICS_OPTIONS, 'statistics');
     assertOptions(this, props.vrrp, VRRP_OPTIONS, 'vrrp');
-    this.name = props.name ?? id;
-    assertHostName(this, this.name);
     assertLimits(this, props);
     this.version = props.version ?? DEFAULT_HAPROXY_VERSION;
     checkHaproxyVersion(this, this.version);
     const { password, ...statistics } = props.statistics ?? {};
     const defaults = { port: PORTS.statistics, uri: '/haproxy_stats', refreshSeconds: 30, user: 'admin' };
     this.statistics = withDefaults(defaults, statistics);
-    if (password !== undefined) assertSecret(this, 'statistics.password', password);
-    this.statisticsPassword = password ?? Secret.generate(this, STATISTICS_PASSWORD);
-    this.pair = this.reserveHosts();
-    this.floating = props.platform.reserveFloatingAddress(this.name, props.floatingAddress);
+    this.statisticsPassword = this.secretOrGenerated('statistics.password', STATISTICS_PASSWORD, password);
+    this.pair = this.reservePair();
+    this.floating = props.platform.reserveFloatingAddress(this.hostGroupName, props.floatingAddress);
     this.floatingAddress = this.floating.address;
     for (const listener of props.listeners) listener.prepareTarget();
     const targets = props.listeners.flatMap(({ after }) => (after === undefined ? [] : [after]));
-    const placed = props.platform.place(
-      () => readableAsSingleContainers(this.spec()),
-      [...new Set([...targets, ...(props.after ?? [])])],
-    );
-    this.ready = placed.ready;
-    this.connections = placed.connections;
+    this.place([...new Set([...targets, ...(props.after ?? [])])]);
     for (const { servers } of props.listeners) {
       for (const port of servers?.ports ?? []) servers?.connections.allowFrom(this, port, 'proxies');
     }
@@ -197,7 +163,7 @@ export class HaproxyPair extends Construct implements IPlacedGroup, ITopologySou
   }
 
   public describeTopology(): Partial<Topology> {
-    const { name, pair, floatingAddress: address } = this;
+    const { hostGroupName: name, pair, floatingAddress: address } = this;
     const ports = this.ports.filter(({ audience }) => audience !== 'group');
     return {
       frontEnds: [
@@ -216,34 +182,24 @@ export class HaproxyPair extends Construct implements IPlacedGroup, ITopologySou
     };
   }
 
-  private reserveHosts(): readonly [ProxyHost, ProxyHost] {
-    const { platform, addresses } = this.props;
+  private reservePair(): readonly [ProxyHost, ProxyHost] {
+    const { addresses } = this.props;
     if (addresses !== undefined && addresses.length !== 2) {
       throw new ValidationError(
         this,
         `addresses must name two hosts, got ${addresses.length}: a pair has two`,
       );
     }
-    const [first, second] = platform.reserveAddresses({
-      group: this.name,
-      count: 2,
-      ...ofKind(PROXY_KIND),
-      ...defined({ addresses }),
-    });
-    if (first === undefined || second === undefined) {
-      throw new ValidationError(this, 'the platform must reserve two addresses: use another platform');
-    }
-    return [
-      { name: `${this.name}-1`, address: first },
-      { name: `${this.name}-2`, address: second },
-    ];
+    return this.reserveHosts({ count: 2, ...ofKind(PROXY_KIND) }) as [ProxyHost, ProxyHost];
   }
 
-  private spec(): GroupSpec {
-    return this.specOf(this.haproxy());
+  /** Returns the configuration of HAProxy, which changes with the targets of the listeners. */
+  protected override specInputs(): unknown {
+    return this.haproxy();
   }
 
-  private groupSpec(haproxy: HaproxyConfig): GroupSpec {
+  protected groupSpec(): GroupSpec {
+    const haproxy = this.haproxy();
     const [first, second] = this.pair;
     const text = renderHaproxy(haproxy);
     const hosts = [
@@ -251,8 +207,10 @@ export class HaproxyPair extends Construct implements IPlacedGroup, ITopologySou
       this.host(second, first, PRIORITIES[1], haproxy, text),
     ];
     return {
-      name: this.name,
-      ...(this.props.name === undefined && this.name !== FORMER_NAME ? { formerName: FORMER_NAME } : {}),
+      name: this.hostGroupName,
+      ...(this.props.name === undefined && this.hostGroupName !== FORMER_NAME
+        ? { formerName: FORMER_NAME }
+        : {}),
       hosts,
       readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? 60,
     };
@@ -276,12 +234,12 @@ export class HaproxyPair extends Construct implements IPlacedGroup, ITopologySou
     return {
       ...options,
       host: host.name,
-      group: this.name,
+      group: this.hostGroupName,
       address: host.address,
       peers: [other.address],
       floatingAddress: this.floatingAddress,
       prefixLength: this.floating.prefixLength,
-      virtualRouterId: virtualRouterId ?? routerId(this.name),
+      virtualRouterId: virtualRouterId ?? routerId(this.hostGroupName),
       priority,
       check: {
         path: `${SCRIPTS_DIRECTORY}/proxy-check`,

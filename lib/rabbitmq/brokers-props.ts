@@ -1,8 +1,7 @@
-import { ITerraformDependable } from 'cdktf';
+import { HostGroupProps } from '../core/host-group';
 import { having, LIST, PLATFORM, TEXT } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
-import { IPlatform } from '../core/platform';
 import { NODE_SETTINGS, NodeSettings } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
 import { RabbitMqVersion } from './version';
@@ -21,8 +20,7 @@ export interface AdministratorProps {
 export const ADMINISTRATOR_PROPS: OptionNames<AdministratorProps> = { name: true, password: true };
 
 /** Settings that every group of brokers has. */
-export interface RabbitMqBrokersProps extends NodeSettings {
-  readonly platform: IPlatform;
+export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
   readonly version: RabbitMqVersion;
   /**
    * Name of the setting that would choose `version`, where nobody has: a deploy over brokers of another series is refused then, with the
@@ -30,11 +28,6 @@ export interface RabbitMqBrokersProps extends NodeSettings {
    * @default they are upgraded where RabbitMQ knows a way
    */
   readonly versionSetting?: string;
-  /**
-   * Host names are `<name>-1`, `<name>-2` and so on.
-   * @default the construct id
-   */
-  readonly name?: string;
   /** Besides the default ones. @default none */
   readonly plugins?: readonly RabbitMqPlugin[];
   /** @default `rabbitmq_management` and `rabbitmq_prometheus` */
@@ -43,19 +36,12 @@ export interface RabbitMqBrokersProps extends NodeSettings {
   readonly administrator?: AdministratorProps;
   /** @default a generated one */
   readonly erlangCookie?: ISecret;
-  /**
-   * One fixed address a node.
-   * @default chosen by the platform
-   */
-  readonly addresses?: readonly string[];
   /** Hard memory limit of each container, from 64. @default none */
   readonly memoryMiB?: number;
   /** Limit of open files, from 1024: RabbitMQ wants at least 50,000 in production. @default the engine's own */
   readonly openFiles?: number;
-  /** How long a deploy on Docker waits for all brokers, 1 to 86,400; one on ECS ends when the machines run. @default 180 */
+  /** How long a deploy waits for all brokers, 1 to 86,400. @default 180 */
   readonly readyTimeoutSeconds?: number;
-  /** Resources that must exist before the brokers. @default none */
-  readonly after?: readonly ITerraformDependable[];
 }
 
 export const RABBITMQ_BROKERS_PROPS: OptionNames<RabbitMqBrokersProps> = {

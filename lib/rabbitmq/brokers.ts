@@ -1,21 +1,17 @@
-import { Annotations, ITerraformDependable } from 'cdktf';
+import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
+import { HostGroup } from '../core/host-group';
 import { assertLimits } from '../core/config/limits';
 import { RABBITMQ_HEARTBEAT_SECONDS, NodeType } from './config/rabbitmq-conf';
 import { settingsOf } from './config/extra-conf';
 import { NODE_PORTS } from './config/node-ports';
-import { Connections } from '../core/connections/connections';
 import { ErrorSubject } from '../core/model/errors';
-import { GroupSpec, HostSpec } from '../core/model/host';
+import { HostSpec } from '../core/model/host';
 import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
-import { assertHostName } from '../core/model/names';
-import { ofKind, readableAsSingleContainers } from '../core/model/single-container';
-import { assertOptions, defined } from '../core/model/options';
+import { ofKind } from '../core/model/single-container';
+import { assertOptions } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
-import { problemsIn } from '../core/model/problems';
-import { assertSecret, ISecret } from '../core/model/secret';
-import { IPlacedGroup } from '../core/platform';
-import { Secret } from '../core/secret';
+import { ISecret } from '../core/model/secret';
 import { BindingOptions } from './declarations/binding';
 import { brokerService, RABBITMQ_KIND } from './broker-service';
 import { ADMINISTRATOR_PROPS, RabbitMqBrokersProps } from './brokers-props';
@@ -64,7 +60,7 @@ export interface RabbitMqBrokersShape {
  * Brokers with one Erlang cookie, one administrator, and the vhosts, users, policies, exchanges, queues and bindings that
  * are added to them. How they work together is what a subclass is about.
  */
-export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup, ILinkedCluster {
+export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluster {
   public readonly version: RabbitMqVersion;
   /** Name of the administrator. */
   public readonly administratorName: string;
@@ -86,8 +82,6 @@ export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup,
   private plugins: readonly RabbitMqPlugin[];
   protected readonly metadataStore: MetadataStore;
   private readonly noLinks: LinkGraph;
-  private placed: IPlacedGroup | undefined;
-  private cached: GroupSpec | undefined;
   private expectsProxyProtocol = false;
 
   protected constructor(
@@ -96,9 +90,8 @@ export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup,
     private readonly settings: RabbitMqBrokersProps,
     shapeOf: (subject: ErrorSubject) => RabbitMqBrokersShape,
   ) {
-    super(scope, id);
-    this.name = settings.name ?? id;
-    assertHostName(this, this.name);
+    super(scope, id, settings);
+    this.name = this.hostGroupName;
     assertLimits(this, settings);
     this.noLinks = withoutLinks(this.name);
     const shape = shapeOf(this);
@@ -109,20 +102,13 @@ export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup,
     this.metadataStore = chooseMetadataStore(this, this.version, shape.metadataStore);
     this.heartbeatSeconds = settings.heartbeatSeconds ?? RABBITMQ_HEARTBEAT_SECONDS;
     this.administratorName = settings.administrator?.name ?? 'administrator';
-    this.administratorPassword = this.secret(
+    this.administratorPassword = this.secretOrGenerated(
       'administrator.password',
       'administrator-password',
       settings.administrator?.password,
     );
-    this.erlangCookie = this.secret('erlangCookie', 'erlang-cookie', settings.erlangCookie);
-    this.brokers = settings.platform
-      .reserveAddresses({
-        group: this.name,
-        count: shape.hosts,
-        ...ofKind(RABBITMQ_KIND),
-        ...defined({ addresses: settings.addresses }),
-      })
-      .map((address, index) => ({ name: `${this.name}-${index + 1}`, address }));
+    this.erlangCookie = this.secretOrGenerated('erlangCookie', 'erlang-cookie', settings.erlangCookie);
+    this.brokers = this.reserveHosts({ count: shape.hosts, ...ofKind(RABBITMQ_KIND) });
     const addresses = this.brokers.map(({ address }) => address);
     const pages = managementPages(this, settings.extraConfiguration ?? [], addresses);
     this.managementPath = pages.path;
@@ -133,16 +119,6 @@ export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup,
       extraConfiguration: settings.extraConfiguration ?? [],
       subject: this,
     });
-  }
-
-  /** Depend on this to come after the brokers serve. */
-  public get ready(): ITerraformDependable {
-    return this.placement.ready;
-  }
-
-  /** Who may reach the brokers, e.g. `cluster.connections.allowFrom(app, Port.amqp)`. */
-  public get connections(): Connections {
-    return this.placement.connections;
   }
 
   /** The brokers in the order of their numbers. */
@@ -261,7 +237,7 @@ export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup,
   /** Makes a change that the nodes' files depend on. */
   protected declare(change: (definitions: DefinitionsBuilder) => void): void {
     change(this.definitions);
-    this.cached = undefined;
+    this.specChanged();
   }
 
   /** Whether `plugin` is enabled, by itself or with another one. */
@@ -272,19 +248,6 @@ export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup,
   /** How long a deploy waits for the brokers. */
   protected get readyTimeoutSeconds(): number {
     return this.settings.readyTimeoutSeconds ?? 180;
-  }
-
-  /** Group that the platform is asked to place; asked again whenever something was declared. */
-  protected abstract groupSpec(): GroupSpec;
-
-  /** To be called once, when everything that `groupSpec` needs is there. */
-  protected place(): void {
-    this.placed = this.settings.platform.place(
-      () => readableAsSingleContainers(this.spec()),
-      this.settings.after,
-    );
-    // Dead letter and alternate exchanges may be declared in any order, so they are checked at the end.
-    this.node.addValidation({ validate: () => problemsIn(() => this.spec()) });
   }
 
   /**
@@ -348,21 +311,5 @@ export abstract class RabbitMqBrokers extends Construct implements IPlacedGroup,
       ],
       ports: this.ports,
     });
-  }
-
-  private get placement(): IPlacedGroup {
-    if (this.placed === undefined) throw new Error(`${this.node.path} was not placed by its constructor`);
-    return this.placed;
-  }
-
-  private spec(): GroupSpec {
-    this.cached ??= this.groupSpec();
-    return this.cached;
-  }
-
-  private secret(prop: string, id: string, given: ISecret | undefined): ISecret {
-    if (given === undefined) return Secret.generate(this, id);
-    assertSecret(this, prop, given);
-    return given;
   }
 }

@@ -1,8 +1,7 @@
-import { ITerraformDependable } from 'cdktf';
+import { HostGroupProps } from '../core/host-group';
 import { FLAG, having, LIST, OBJECT, PLATFORM } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
-import { IPlatform } from '../core/platform';
 import { RocketMqVersion } from './version';
 
 /**
@@ -37,15 +36,9 @@ export const ROCKETMQ_TLS: OptionNames<RocketMqTls> = { certificate: true, key: 
 export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = { nameServer: true, broker: true, proxy: true };
 
 /** Settings of a `RocketMqCluster`. */
-export interface RocketMqClusterProps {
-  readonly platform: IPlatform;
+export interface RocketMqClusterProps extends HostGroupProps {
   /** @default RocketMqVersion.V5_5 */
   readonly version?: RocketMqVersion;
-  /**
-   * Host names are `<name>-1`, `<name>-2` and so on.
-   * @default the construct id
-   */
-  readonly name?: string;
   /** Hosts, 1 to 9, at least 3 with controllers. Each has a name server, its share of the brokers, and a proxy. @default 3 */
   readonly hosts?: number;
   /**
@@ -87,12 +80,8 @@ export interface RocketMqClusterProps {
    * proxies take one. For messages of more than 4 MiB set `maxMessageSize` here and in `extraBrokerLines`. @default none
    */
   readonly extraProxyLines?: readonly string[];
-  /** One fixed address a host. @default chosen by the platform */
-  readonly addresses?: readonly string[];
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
-  /** Resources that must exist before the cluster. @default none */
-  readonly after?: readonly ITerraformDependable[];
 }
 
 export const ROCKETMQ_CLUSTER_PROPS: OptionNames<RocketMqClusterProps> = {

@@ -1,23 +1,20 @@
-import { Annotations, Aspects, ITerraformDependable, Token } from 'cdktf';
+import { Annotations, Aspects, Token } from 'cdktf';
 import { Construct } from 'constructs';
+import { HostGroup } from '../core/host-group';
 import { assertLimits } from '../core/config/limits';
 import { assertInteger } from '../core/config/values';
-import { Connections, IConnectable } from '../core/connections/connections';
+import { IConnectable } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { MOST_HOSTS } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
-import { assertHostName } from '../core/model/names';
 import { kindOf } from '../core/model/option-kinds';
 import { assertOptions, defined, withDefaults } from '../core/model/options';
-import { problemsIn } from '../core/model/problems';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
-import { IPlacedGroup } from '../core/platform';
 import { IListenerTarget } from '../proxy/listener-target';
-import { Secret } from '../core/secret';
 import {
   ROCKETMQ_CLUSTER_PROPS,
   ROCKETMQ_MEMORY,
@@ -51,8 +48,10 @@ const RETRY_HOURS = 3;
 /**
  * A RocketMQ cluster: a name server, a share of the brokers and a proxy on each host, users, topics and consumer groups. Clients connect
  * to the proxies, best through a `HaproxyPair` or a load balancer in front of them.
+ *
+ * Neither name servers nor controllers ask who comes. Open 9878 to nobody else, and 9876 by `allowDirectClientsFrom` alone.
  */
-export class RocketMqCluster extends Construct implements IPlacedGroup, IListenerTarget, ITopologySource {
+export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopologySource {
   public readonly version: RocketMqVersion;
   /** Name of the user who may do everything. */
   public readonly administratorName: string = ADMINISTRATOR;
@@ -67,10 +66,8 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
   public readonly remotingPort: number = ROCKETMQ_PORTS.remotingProxy;
   private readonly hosts: ClusterHosts;
   private readonly declared: RocketMqDeclarations;
-  private readonly placed: IPlacedGroup;
   private readonly groupCount: number;
   private hasDirectClients = false;
-  private cached: GroupSpec | undefined;
   private remotingAddress: string | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
@@ -79,10 +76,8 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
     id: string,
     private readonly props: RocketMqClusterProps,
   ) {
-    super(scope, id);
-    if (new.target === RocketMqCluster) assertOptions(this, props, ROCKETMQ_CLUSTER_PROPS);
-    const name = props.name ?? id;
-    assertHostName(this, name);
+    super(scope, id, props, new.target === RocketMqCluster ? ROCKETMQ_CLUSTER_PROPS : undefined);
+    const name = this.hostGroupName;
     const { openFiles, readyTimeoutSeconds, retentionHours = 48 } = props;
     assertLimits(this, { openFiles, readyTimeoutSeconds });
     assertInteger(this, 'retentionHours', retentionHours, 1, 100_000);
@@ -109,20 +104,18 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
     if (replication === 'sync' && copies === 1) {
       throw new ValidationError(this, "replication 'sync' needs copies 2 or more, got 1: use 'async'");
     }
-    this.administratorPassword = this.password('administratorPassword', 'administrator-password');
+    this.administratorPassword = this.secretOrGenerated(
+      'administratorPassword',
+      'administrator-password',
+      props.administratorPassword,
+    );
     const brokerGroups = placement.map((group) => group.name);
     this.declared = new RocketMqDeclarations(this, [name, `${name}_REPLY_TOPIC`, ...brokerGroups]);
     this.declared.addUser(ADMINISTRATOR, { password: this.administratorPassword }, 'Super');
-    const addresses = props.platform.reserveAddresses({
-      group: name,
-      count,
-      kinds: [ROCKETMQ_KIND],
-      ...defined({ addresses: props.addresses }),
-    });
     this.hosts = new ClusterHosts(this, {
       name,
       version: this.version,
-      hosts: addresses.map((address, index) => ({ name: `${name}-${index + 1}`, address })),
+      hosts: this.reserveHosts({ count, kinds: [ROCKETMQ_KIND] }),
       groups: placement,
       replication,
       slaveActingMaster: props.slaveActingMaster ?? true,
@@ -130,7 +123,7 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
       retentionHours,
       metrics: props.metrics ?? false,
       memoryMiB: this.memory(),
-      innerPassword: this.password('innerPassword', 'inner-password'),
+      innerPassword: this.secretOrGenerated('innerPassword', 'inner-password', props.innerPassword),
       ...defined({
         openFiles,
         extraBrokerLines: props.extraBrokerLines,
@@ -138,26 +131,12 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
         tls: this.tls(),
       }),
     });
-    this.placed = props.platform.place(() => this.spec(), props.after);
-    this.node.addValidation({ validate: () => problemsIn(() => this.spec()) });
+    this.place();
     Aspects.of(this).add({
       visit: (construct) => {
         if (construct === this) this.warnOfLostCommits();
       },
     });
-  }
-
-  /** Depend on this to come after the cluster serves. */
-  public get ready(): ITerraformDependable {
-    return this.placed.ready;
-  }
-
-  /**
-   * Who may reach the cluster, e.g. `cluster.connections.allowFrom(app, Port.tcp(8081))`. Neither name servers nor controllers ask who
-   * comes: open 9878 to nobody else, and 9876 by `allowDirectClientsFrom` alone.
-   */
-  public get connections(): Connections {
-    return this.placed.connections;
   }
 
   /** The hosts in the order of their numbers. */
@@ -214,7 +193,7 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
       throw new ValidationError(this, `address must be an address or a name, got ${kindOf(address)}`);
     }
     this.remotingAddress = address;
-    this.cached = undefined;
+    this.specChanged();
   }
 
   /**
@@ -243,18 +222,17 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
 
   private declare(change: (declared: RocketMqDeclarations) => void): void {
     change(this.declared);
-    this.cached = undefined;
+    this.specChanged();
   }
 
-  private spec(): GroupSpec {
-    this.cached ??= {
-      name: this.props.name ?? this.node.id,
+  protected groupSpec(): GroupSpec {
+    return {
+      name: this.hostGroupName,
       hosts: this.hosts.specs(this.declared, this.remotingAddress),
       readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? 300,
       joinedCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-joined`],
       leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
     };
-    return this.cached;
   }
 
   private assertHosts(count: number, groups: number, replication: RocketMqReplication): void {
@@ -275,13 +253,6 @@ export class RocketMqCluster extends Construct implements IPlacedGroup, IListene
       `hosts must be ${CONTROLLERS} or more, since a majority of the controllers has to live when one is gone, got ${count}: ` +
         "use 3, or replication 'sync' or 'async'",
     );
-  }
-
-  /** The password that the props give; a generated one under `id` where they do not. */
-  private password(prop: 'administratorPassword' | 'innerPassword', id: string): ISecret {
-    const given = this.props[prop];
-    if (given !== undefined) assertSecret(this, prop, given);
-    return given ?? Secret.generate(this, id);
   }
 
   private tls(): RocketMqTls | undefined {

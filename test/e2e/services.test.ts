@@ -76,7 +76,7 @@ function synthesised(registry: Registry): object {
     },
     deletionProtection: false,
   });
-  const { placed } = new TwoServices(stack, 'two', { platform, name: 'two' });
+  const placed = new TwoServices(stack, 'two', { platform, name: 'two' });
   placed.connections.allowFrom(Peer.ipv4(CIDR), Port.tcp(PAGE_PORT));
   return resourcesAlone(stack);
 }

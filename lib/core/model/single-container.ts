@@ -126,8 +126,8 @@ export function describedByImage(host: TopologyHost): TopologyHost {
  */
 export function readableAsSingleContainers(group: GroupSpec): GroupSpec {
   for (const host of group.hosts) {
-    const [service] = host.services;
-    if (service === undefined || 'container' in host) continue;
+    const [service, ...others] = host.services;
+    if (service === undefined || others.length > 0 || 'container' in host) continue;
     const { software, files, scripts, secrets, ports, operations, ...settings } = service;
     const image = { role: software.kind, kind: software.kind, version: software.version };
     hide(host, {

@@ -1,9 +1,10 @@
 import { Construct } from 'constructs';
+import { HostGroup, HostGroupProps } from '../../../lib/core/host-group';
+import { GroupSpec, HostAlias } from '../../../lib/core/model/host';
 import { FileSpec, HealthCheck, SCRIPTS_DIRECTORY, ServiceSpec } from '../../../lib/core/model/service';
 import { tcpPort } from '../../../lib/core/model/ports';
 import { secretPlaceholder } from '../../../lib/core/model/secret';
 import { nodeScript } from '../../../lib/core/node/script';
-import { IPlacedGroup, IPlatform } from '../../../lib/core/platform';
 import { Secret } from '../../../lib/core/secret';
 
 /** Images of both kinds of software, which the tests build themselves. */
@@ -25,10 +26,7 @@ done
 `;
 
 /** Settings of `TwoServices`. */
-export interface TwoServicesProps {
-  readonly platform: IPlatform;
-  /** Name of the group; its hosts are `<name>-1` and so on. */
-  readonly name: string;
+export interface TwoServicesProps extends HostGroupProps {
   /** @default 1 */
   readonly hosts?: number;
   /** What the page says before its password. @default 'hello' */
@@ -40,25 +38,25 @@ export interface TwoServicesProps {
  * secret `password` and a volume `data`. `page` says its text to whoever connects, `store` is a Redis. Each notes its starts
  * on its volume, in `starts`.
  */
-export class TwoServices extends Construct {
-  public readonly placed: IPlacedGroup;
-  public readonly hosts: readonly { readonly name: string; readonly address: string }[];
+export class TwoServices extends HostGroup {
+  public readonly hosts: readonly HostAlias[];
+  private readonly services: readonly ServiceSpec[];
 
   public constructor(scope: Construct, id: string, props: TwoServicesProps) {
-    super(scope, id);
-    const { platform, name, hosts: count = 1, greeting = 'hello' } = props;
-    const addresses = platform.reserveAddresses({ group: name, count, kinds: ['page', 'store'] });
-    const passwords = { page: Secret.generate(this, 'page'), store: Secret.generate(this, 'store') };
-    this.hosts = addresses.map((address, index) => ({ name: `${name}-${index + 1}`, address }));
-    this.placed = platform.place(() => ({
-      name,
+    super(scope, id, props);
+    const { hosts: count = 1, greeting = 'hello' } = props;
+    this.hosts = this.reserveHosts({ count, kinds: ['page', 'store'] });
+    this.services = [page(greeting, Secret.generate(this, 'page')), store(Secret.generate(this, 'store'))];
+    this.place();
+  }
+
+  protected groupSpec(): GroupSpec {
+    const { hosts, services } = this;
+    return {
+      name: this.hostGroupName,
       readyTimeoutSeconds: 60,
-      hosts: this.hosts.map((host) => ({
-        ...host,
-        aliases: [...this.hosts, NEIGHBOUR],
-        services: [page(greeting, passwords.page), store(passwords.store)],
-      })),
-    }));
+      hosts: hosts.map((host) => ({ ...host, aliases: [...hosts, NEIGHBOUR], services })),
+    };
   }
 }
 

@@ -1,0 +1,130 @@
+import { ITerraformDependable } from 'cdktf';
+import { Construct } from 'constructs';
+import { isDeepStrictEqual } from 'node:util';
+import { Connections } from './connections/connections';
+import { ValidationError } from './model/errors';
+import { GroupSpec, HostAlias } from './model/host';
+import { keepingLast } from './model/last-answer';
+import { assertHostName } from './model/names';
+import { assertOptions, defined, OptionNames } from './model/options';
+import { problemsIn } from './model/problems';
+import { assertSecret, ISecret } from './model/secret';
+import { readableAsSingleContainers } from './model/single-container';
+import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
+import { Secret } from './secret';
+
+/** Settings that every group of hosts has. */
+export interface HostGroupProps {
+  /** Where the hosts run. */
+  readonly platform: IPlatform;
+  /**
+   * Name of the group. Its hosts are `<name>-1`, `<name>-2` and so on.
+   * @default the construct id
+   */
+  readonly name?: string;
+  /**
+   * One fixed address a host.
+   * @default chosen by the platform
+   */
+  readonly addresses?: readonly string[];
+  /** Resources that must exist before the hosts. @default none */
+  readonly after?: readonly ITerraformDependable[];
+}
+
+/**
+ * Hosts that are deployed and changed together: the base of every cluster and of the pair of proxies.
+ *
+ * A subclass describes its hosts in `groupSpec`. Its constructor calls `reserveHosts`, then `place`.
+ */
+export abstract class HostGroup extends Construct implements IPlacedGroup {
+  /** Name that the names of the hosts begin with. */
+  protected readonly hostGroupName: string;
+  // Private to JavaScript, so that subclasses may have members of the same names.
+  readonly #props: HostGroupProps;
+  readonly #specOf = keepingLast(() => readableAsSingleContainers(this.groupSpec()), isDeepStrictEqual);
+  #changes = 0;
+  #placed: IPlacedGroup | undefined;
+
+  /**
+   * @param options names of all props that the subclass takes, to refuse misspelt ones
+   * @throws ValidationError for a name that is no host name, and for a prop that is not in `options`
+   */
+  protected constructor(
+    scope: Construct,
+    id: string,
+    props: HostGroupProps,
+    options?: OptionNames<HostGroupProps>,
+  ) {
+    super(scope, id);
+    if (options !== undefined) assertOptions(this, props, options);
+    this.#props = props;
+    this.hostGroupName = props.name ?? id;
+    assertHostName(this, this.hostGroupName);
+  }
+
+  /** Depend on this to come after the hosts serve. */
+  public get ready(): ITerraformDependable {
+    return this.#placement().ready;
+  }
+
+  /** Who may reach the hosts, e.g. `group.connections.allowFrom(app, Port.tcp(5672))`. */
+  public get connections(): Connections {
+    return this.#placement().connections;
+  }
+
+  /** Describes the hosts and their services as plain data. Is asked again after each `specChanged`. */
+  protected abstract groupSpec(): GroupSpec;
+
+  /** Notes that `groupSpec` would answer differently now. */
+  protected specChanged(): void {
+    this.#changes += 1;
+  }
+
+  /** Returns data of other constructs that `groupSpec` reads. A change of that data counts as `specChanged`. */
+  protected specInputs(): unknown {
+    return undefined;
+  }
+
+  /**
+   * Names the hosts and reserves their addresses.
+   * @throws ValidationError for an address that the platform refuses, and when it reserves too few
+   */
+  protected reserveHosts(request: Omit<AddressRequest, 'group' | 'addresses'>): readonly HostAlias[] {
+    const { platform, addresses } = this.#props;
+    const group = this.hostGroupName;
+    const reserved = platform.reserveAddresses({ group, ...request, ...defined({ addresses }) });
+    if (reserved.length < request.count) {
+      throw new ValidationError(
+        this,
+        `the platform must reserve ${request.count} addresses, got ${reserved.length}: use another platform`,
+      );
+    }
+    return reserved.map((address, index) => ({ name: `${group}-${index + 1}`, address }));
+  }
+
+  /**
+   * Hands the group to its platform. Call it once, when `groupSpec` can answer.
+   * @param after resources that must exist before the hosts; by default those of the props
+   */
+  protected place(after = this.#props.after): void {
+    const spec = (): GroupSpec => this.#specOf([this.#changes, this.specInputs()]);
+    this.#placed = this.#props.platform.place(spec, after);
+    // Declarations may refer to later ones, so they are checked at synth.
+    this.node.addValidation({ validate: () => problemsIn(spec) });
+  }
+
+  /**
+   * Returns the secret `given` for `prop`, or generates one with the construct id `id`.
+   * @throws ValidationError for a value that is no secret
+   */
+  protected secretOrGenerated(prop: string, id: string, given: ISecret | undefined): ISecret {
+    if (given === undefined) return Secret.generate(this, id);
+    assertSecret(this, prop, given);
+    return given;
+  }
+
+  #placement(): IPlacedGroup {
+    if (this.#placed === undefined) throw new Error(`${this.node.path} was not placed by its constructor`);
+    return this.#placed;
+  }
+}
