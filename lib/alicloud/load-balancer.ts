@@ -4,36 +4,33 @@ import { SlbListener } from '@cdktf/provider-alicloud/lib/slb-listener';
 import { SlbLoadBalancer } from '@cdktf/provider-alicloud/lib/slb-load-balancer';
 import { SlbServerGroup } from '@cdktf/provider-alicloud/lib/slb-server-group';
 import { SlbServerGroupServerAttachment } from '@cdktf/provider-alicloud/lib/slb-server-group-server-attachment';
-import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
-import { FLAG, REQUIRED_LIST } from '../core/model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { defined, OptionNames } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { RemovalGuard } from '../core/terraform/removal-guard';
 import { Undeclared } from '../core/terraform/undeclared';
+import {
+  BASE_LOAD_BALANCER_PROPS,
+  BaseLoadBalancer,
+  BaseLoadBalancerProps,
+  ListenerResources,
+  ServerAttachment,
+} from './base-load-balancer';
 import { assertVswitchAddress } from './cidr';
 import { idPart } from './id-part';
-import {
-  AllowedNetwork,
-  allowedNetworks,
-  assertListeners,
-  portOfListener,
-  targetProblems,
-} from './listener-checks';
-import { IServers, linkOf, LoadBalancerListener } from './load-balancer-listener';
-import { kindOfLoadBalancer } from './load-balancer-kind';
-import { INetwork, IVswitch } from './network';
+import { AllowedNetwork, allowedNetworks, portOfListener } from './listener-checks';
+import { linkOf, LoadBalancerListener } from './load-balancer-listener';
+import { IVswitch } from './network';
 import { regionOfZone } from './region';
 import { tagsOf } from './tags';
 
 /** Where the cloud probes and forwards from, see "CLB health checks" in the documentation of Server Load Balancer. */
 const BALANCERS_NETWORK = '100.64.0.0/10';
 const BALANCERS = Peer.ipv4(BALANCERS_NETWORK);
-/** One for all: it is a reason to replace an attachment, and members are removed before they come back. */
-const WEIGHT = 100;
 
 /**
  * An address that no host has (RFC 5737). It stays in each access list while networks come and go: an empty list lets everyone
@@ -42,13 +39,7 @@ const WEIGHT = 100;
 const NOBODY = '192.0.2.1/32';
 
 /** Settings of a `LoadBalancer`. */
-export interface LoadBalancerProps {
-  readonly network: INetwork;
-  /** The machines that the targets' nodes run on. */
-  readonly servers: IServers;
-  readonly listeners: readonly LoadBalancerListener[];
-  /** Networks that may use the listeners, unless a listener names its own; nobody else may. */
-  readonly allowFrom: readonly Peer[];
+export interface LoadBalancerProps extends BaseLoadBalancerProps {
   /**
    * Zone that serves, and has the address.
    * @default the first zone of the network
@@ -69,69 +60,34 @@ export interface LoadBalancerProps {
    * @default none, paid by use
    */
   readonly specification?: string;
-  /** @default true */
-  readonly deletionProtection?: boolean;
-  /** @default `<stack>-<construct id>` */
-  readonly name?: string;
-  /** @default none */
-  readonly tags?: Readonly<Record<string, string>>;
 }
 
 const LOAD_BALANCER_PROPS: OptionNames<LoadBalancerProps> = {
-  network: true,
-  servers: true,
-  listeners: REQUIRED_LIST,
-  allowFrom: REQUIRED_LIST,
+  ...BASE_LOAD_BALANCER_PROPS,
   masterZone: true,
   slaveZone: true,
   address: true,
   specification: true,
-  deletionProtection: FLAG,
-  name: true,
-  tags: true,
 };
 
 /**
  * A private address in front of brokers: a Classic Load Balancer in two zones that passes TCP through. Brokers see the
  * addresses of their clients, and can't be clients of it themselves: shovels and federation use the nodes' addresses.
  */
-export class LoadBalancer extends Construct implements ITopologySource {
+export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements ITopologySource {
   public readonly loadBalancerId: string;
   /** The private address. */
   public readonly address: string;
   /** Depend on this to come after all listeners. Brokers join them by themselves, as soon as each has its machine. */
   public readonly ready: ITerraformDependable;
-  private readonly name: string;
 
   /** @throws ValidationError for bad input, e.g. two listeners on one port, or nobody who may use one */
-  public constructor(
-    scope: Construct,
-    id: string,
-    private readonly props: LoadBalancerProps,
-  ) {
-    super(scope, id);
-    if (new.target === LoadBalancer) assertOptions(this, props, LOAD_BALANCER_PROPS);
-    this.name = props.name ?? `${TerraformStack.of(this).node.id}-${id}`;
-    assertListeners(this, this.name, props.listeners);
-    this.node.addValidation({ validate: () => targetProblems(props.listeners) });
-    const networks = new Map(
-      props.listeners.map((listener) => [listener, allowedNetworks(this, listener, props.allowFrom)]),
-    );
+  public constructor(scope: Construct, id: string, props: LoadBalancerProps) {
+    super(scope, id, props, new.target === LoadBalancer ? LOAD_BALANCER_PROPS : undefined);
     const balancer = this.createLoadBalancer();
     this.loadBalancerId = balancer.id;
     this.address = props.address ?? balancer.address;
-    let last: ITerraformDependable = balancer;
-    const groups = props.listeners.map((listener) => {
-      const group = this.createServerGroup(listener);
-      const allowed = networks.get(listener) ?? [];
-      last = this.createListener(listener, group, this.createAcl(listener, allowed), last);
-      this.openTarget(listener, allowed);
-      return { listener, group };
-    });
-    this.ready = last;
-    // The load balancer is busy while members join, and a listener that is made then fails for good. So they come after all of them,
-    // and one whose machine cannot be had keeps the others from nothing.
-    for (const { listener, group } of groups) this.attachServers(listener, group, last);
+    this.ready = this.createListeners(balancer);
   }
 
   /**
@@ -165,6 +121,21 @@ export class LoadBalancer extends Construct implements ITopologySource {
     };
   }
 
+  protected listen(
+    listener: LoadBalancerListener,
+    allowed: readonly AllowedNetwork[],
+    after: ITerraformDependable,
+  ): ListenerResources {
+    const group = this.createServerGroup(listener);
+    const made = this.createListener(listener, group, this.createAcl(listener, allowed), after);
+    this.openTarget(listener, allowed);
+    return { listener: made, serverGroupId: group.id };
+  }
+
+  protected attachServer(id: string, attachment: ServerAttachment): void {
+    new SlbServerGroupServerAttachment(this, id, { ...attachment, type: 'ecs' });
+  }
+
   private createLoadBalancer(): SlbLoadBalancer {
     const { address, specification, deletionProtection = true } = this.props;
     assertIdentifiers(this, { specification });
@@ -181,7 +152,7 @@ export class LoadBalancer extends Construct implements ITopologySource {
         ? { instanceChargeType: 'PayByCLCU' }
         : { instanceChargeType: 'PayBySpec', loadBalancerSpec: specification }),
       deleteProtection: deletionProtection ? 'on' : 'off',
-      dependsOn: [kindOfLoadBalancer(this, 'classic')],
+      dependsOn: [this.markKind('classic')],
       ...tagsOf(this, this.props.tags),
       lifecycle: {
         preventDestroy: deletionProtection,
@@ -223,23 +194,6 @@ export class LoadBalancer extends Construct implements ITopologySource {
       name: `${this.name}-${name}`,
       ...tagsOf(this, this.props.tags),
     });
-  }
-
-  private attachServers(
-    { name: listener, target, targetPort }: LoadBalancerListener,
-    group: SlbServerGroup,
-    after: ITerraformDependable,
-  ): void {
-    for (const { name } of target.nodes) {
-      new SlbServerGroupServerAttachment(this, `server-${listener}-${name}`, {
-        serverGroupId: group.id,
-        serverId: this.props.servers.instanceId(name),
-        port: targetPort,
-        weight: WEIGHT,
-        type: 'ecs',
-        dependsOn: [after],
-      });
-    }
   }
 
   private createAcl(

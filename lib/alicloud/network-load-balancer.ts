@@ -6,27 +6,27 @@ import {
   nlbServerGroupServerAttachment,
 } from '@cdktf/provider-alicloud';
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { ITerraformDependable, TerraformStack, Token } from 'cdktf';
+import { ITerraformDependable, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections, IConnectable } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { ValidationError } from '../core/model/errors';
-import { FLAG, LIST, REQUIRED_LIST } from '../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../core/model/options';
+import { FLAG, LIST } from '../core/model/option-kinds';
+import { OptionNames } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
-import { assertVswitchAddress } from './cidr';
 import {
-  AllowedNetwork,
-  allowedNetworks,
-  assertListeners,
-  portOfListener,
-  targetProblems,
-} from './listener-checks';
-import { IServers, linkOf, LoadBalancerListener } from './load-balancer-listener';
-import { kindOfLoadBalancer } from './load-balancer-kind';
-import { INetwork, IVswitch } from './network';
+  BASE_LOAD_BALANCER_PROPS,
+  BaseLoadBalancer,
+  BaseLoadBalancerProps,
+  ListenerResources,
+  ServerAttachment,
+} from './base-load-balancer';
+import { assertVswitchAddress } from './cidr';
+import { AllowedNetwork, portOfListener } from './listener-checks';
+import { linkOf, LoadBalancerListener } from './load-balancer-listener';
+import { IVswitch } from './network';
 import { SecurityGroup } from './security-group';
 import { tagsOf } from './tags';
 import { warnOfRules } from './undeclared-rules';
@@ -36,13 +36,7 @@ const LEAST_ZONES = 2;
 const DENY_PRIORITY = 99;
 
 /** Settings of a `NetworkLoadBalancer`. */
-export interface NetworkLoadBalancerProps {
-  readonly network: INetwork;
-  /** The machines that the targets' nodes run on. */
-  readonly servers: IServers;
-  readonly listeners: readonly LoadBalancerListener[];
-  /** Networks that may use the listeners, unless a listener names its own; nobody else may. */
-  readonly allowFrom: readonly Peer[];
+export interface NetworkLoadBalancerProps extends BaseLoadBalancerProps {
   /**
    * Zones with an address each, at least two of the network.
    * @default all zones of the network
@@ -59,29 +53,20 @@ export interface NetworkLoadBalancerProps {
    * @default false, brokers see the addresses of the load balancer
    */
   readonly preserveClientIp?: boolean;
-  /** @default true */
-  readonly deletionProtection?: boolean;
-  /** @default `<stack>-<construct id>` */
-  readonly name?: string;
-  /** @default none */
-  readonly tags?: Readonly<Record<string, string>>;
 }
 
 const NETWORK_LOAD_BALANCER_PROPS: OptionNames<NetworkLoadBalancerProps> = {
-  network: true,
-  servers: true,
-  listeners: REQUIRED_LIST,
-  allowFrom: REQUIRED_LIST,
+  ...BASE_LOAD_BALANCER_PROPS,
   zones: LIST,
   addresses: true,
   preserveClientIp: FLAG,
-  deletionProtection: FLAG,
-  name: true,
-  tags: true,
 };
 
 /** A private name in front of brokers: a Network Load Balancer with an address in each of its zones that passes TCP through. */
-export class NetworkLoadBalancer extends Construct implements IConnectable, ITopologySource {
+export class NetworkLoadBalancer
+  extends BaseLoadBalancer<NetworkLoadBalancerProps>
+  implements IConnectable, ITopologySource
+{
   public readonly loadBalancerId: string;
   /** Name that stands for the addresses in all zones that work. */
   public readonly dnsName: string;
@@ -89,23 +74,11 @@ export class NetworkLoadBalancer extends Construct implements IConnectable, ITop
   public readonly connections: Connections;
   /** Depend on this to come after all listeners. Brokers join them by themselves, as soon as each has its machine. */
   public readonly ready: ITerraformDependable;
-  private readonly name: string;
 
   /** @throws ValidationError for bad input, e.g. a network of one zone, or nobody who may use a listener */
-  public constructor(
-    scope: Construct,
-    id: string,
-    private readonly props: NetworkLoadBalancerProps,
-  ) {
-    super(scope, id);
-    if (new.target === NetworkLoadBalancer) assertOptions(this, props, NETWORK_LOAD_BALANCER_PROPS);
-    this.name = props.name ?? `${TerraformStack.of(this).node.id}-${id}`;
-    assertListeners(this, this.name, props.listeners);
-    this.node.addValidation({ validate: () => targetProblems(props.listeners) });
+  public constructor(scope: Construct, id: string, props: NetworkLoadBalancerProps) {
+    super(scope, id, props, new.target === NetworkLoadBalancer ? NETWORK_LOAD_BALANCER_PROPS : undefined);
     const vswitches = this.vswitches();
-    const networks = new Map(
-      props.listeners.map((listener) => [listener, allowedNetworks(this, listener, props.allowFrom)]),
-    );
     const firewall = new SecurityGroup(this, 'firewall', {
       network: props.network,
       name: this.name,
@@ -115,19 +88,7 @@ export class NetworkLoadBalancer extends Construct implements IConnectable, ITop
     const balancer = this.createLoadBalancer(vswitches, firewall);
     this.loadBalancerId = balancer.id;
     this.dnsName = balancer.dnsName;
-    let last: ITerraformDependable = balancer;
-    const groups = props.listeners.map((listener) => {
-      const group = this.createServerGroup(listener);
-      last = this.createListener(listener, group, last);
-      const allowed = networks.get(listener) ?? [];
-      for (const { peer } of allowed) this.connections.allowFrom(peer, Port.tcp(listener.port), 'clients');
-      this.openTarget(listener, allowed, vswitches);
-      return { listener, group };
-    });
-    this.ready = last;
-    // A listener is not made while its group changes, and the provider does not try again. So members come after all of them, and one
-    // whose machine cannot be had keeps the others from nothing.
-    for (const { listener, group } of groups) this.attachServers(listener, group, last);
+    this.ready = this.createListeners(balancer);
   }
 
   /**
@@ -159,6 +120,25 @@ export class NetworkLoadBalancer extends Construct implements IConnectable, ITop
         members: [{ name, address }],
       })),
     };
+  }
+
+  protected listen(
+    listener: LoadBalancerListener,
+    allowed: readonly AllowedNetwork[],
+    after: ITerraformDependable,
+  ): ListenerResources {
+    const group = this.createServerGroup(listener);
+    const made = this.createListener(listener, group, after);
+    for (const { peer } of allowed) this.connections.allowFrom(peer, Port.tcp(listener.port), 'clients');
+    this.openTarget(listener, allowed, this.vswitches());
+    return { listener: made, serverGroupId: group.id };
+  }
+
+  protected attachServer(id: string, attachment: ServerAttachment): void {
+    new nlbServerGroupServerAttachment.NlbServerGroupServerAttachment(this, id, {
+      ...attachment,
+      serverType: 'Ecs',
+    });
   }
 
   private vswitches(): readonly IVswitch[] {
@@ -209,7 +189,7 @@ export class NetworkLoadBalancer extends Construct implements IConnectable, ITop
       securityGroupIds: [firewall.securityGroupId],
       zoneMappings: vswitches.map((vswitch) => this.mappingOf(vswitch)),
       deletionProtectionEnabled: deletionProtection,
-      dependsOn: [deny, kindOfLoadBalancer(this, 'network')],
+      dependsOn: [deny, this.markKind('network')],
       ...tagsOf(this, this.props.tags),
       ...keptWhen(deletionProtection),
     });
@@ -248,23 +228,6 @@ export class NetworkLoadBalancer extends Construct implements IConnectable, ITop
       },
       ...tagsOf(this, this.props.tags),
     });
-  }
-
-  private attachServers(
-    { name: listener, target, targetPort }: LoadBalancerListener,
-    group: nlbServerGroup.NlbServerGroup,
-    after: ITerraformDependable,
-  ): void {
-    for (const { name } of target.nodes) {
-      new nlbServerGroupServerAttachment.NlbServerGroupServerAttachment(this, `server-${listener}-${name}`, {
-        serverGroupId: group.id,
-        serverId: this.props.servers.instanceId(name),
-        serverType: 'Ecs',
-        port: targetPort,
-        weight: 100,
-        dependsOn: [after],
-      });
-    }
   }
 
   private createListener(

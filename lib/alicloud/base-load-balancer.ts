@@ -1,0 +1,115 @@
+import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { Peer } from '../core/connections/peer';
+import { FLAG, REQUIRED_LIST } from '../core/model/option-kinds';
+import { assertOptions, OptionNames } from '../core/model/options';
+import { TerraformData } from '../core/terraform/terraform-data';
+import { AllowedNetwork, allowedNetworks, assertListeners, targetProblems } from './listener-checks';
+import { IServers, LoadBalancerListener } from './load-balancer-listener';
+import { INetwork } from './network';
+
+/** Weight of every server. Another weight would replace its attachment, which takes the server out meanwhile. */
+const WEIGHT = 100;
+
+/** Settings that both kinds of load balancer have. */
+export interface BaseLoadBalancerProps {
+  readonly network: INetwork;
+  /** The machines that the targets' nodes run on. */
+  readonly servers: IServers;
+  readonly listeners: readonly LoadBalancerListener[];
+  /** Networks that may use the listeners, unless a listener names its own; nobody else may. */
+  readonly allowFrom: readonly Peer[];
+  /** @default true */
+  readonly deletionProtection?: boolean;
+  /** @default `<stack>-<construct id>` */
+  readonly name?: string;
+  /** @default none */
+  readonly tags?: Readonly<Record<string, string>>;
+}
+
+export const BASE_LOAD_BALANCER_PROPS: OptionNames<BaseLoadBalancerProps> = {
+  network: true,
+  servers: true,
+  listeners: REQUIRED_LIST,
+  allowFrom: REQUIRED_LIST,
+  deletionProtection: FLAG,
+  name: true,
+  tags: true,
+};
+
+/** Resources of one listener. */
+export interface ListenerResources {
+  readonly listener: ITerraformDependable;
+  readonly serverGroupId: string;
+}
+
+/** Arguments that put a machine into a server group of either kind. */
+export interface ServerAttachment {
+  readonly serverGroupId: string;
+  readonly serverId: string;
+  readonly port: number;
+  readonly weight: number;
+  readonly dependsOn: ITerraformDependable[];
+}
+
+/** Checks the listeners of a load balancer of either kind, and orders its resources. */
+export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> extends Construct {
+  protected readonly name: string;
+
+  /** @param options names of all props that the subclass takes, to refuse misspelt ones */
+  protected constructor(
+    scope: Construct,
+    id: string,
+    protected readonly props: Props,
+    options: OptionNames<Props> | undefined,
+  ) {
+    super(scope, id);
+    if (options !== undefined) assertOptions(this, props, options);
+    this.name = props.name ?? `${TerraformStack.of(this).node.id}-${id}`;
+    assertListeners(this, this.name, props.listeners);
+    this.node.addValidation({ validate: () => targetProblems(props.listeners) });
+  }
+
+  /** Makes a listener and its server group, and opens the way from `allowed` to its target. */
+  protected abstract listen(
+    listener: LoadBalancerListener,
+    allowed: readonly AllowedNetwork[],
+    after: ITerraformDependable,
+  ): ListenerResources;
+
+  /** Puts a machine into a server group, by a resource with the construct id `id`. */
+  protected abstract attachServer(id: string, attachment: ServerAttachment): void;
+
+  /** Makes the listeners of `balancer` one after the other, then attaches the servers. Returns the last listener. */
+  protected createListeners(balancer: ITerraformDependable): ITerraformDependable {
+    const { listeners, allowFrom, servers } = this.props;
+    let last = balancer;
+    const groups = listeners.map((listener) => {
+      const made = this.listen(listener, allowedNetworks(this, listener, allowFrom), last);
+      last = made.listener;
+      return { listener, serverGroupId: made.serverGroupId };
+    });
+    // The cloud refuses a listener while servers join, and the provider does not try again. Servers wait for no other server, whose
+    // machine may be out of stock.
+    for (const { listener, serverGroupId } of groups) {
+      for (const { name } of listener.target.nodes) {
+        this.attachServer(`server-${listener.name}-${name}`, {
+          serverGroupId,
+          serverId: servers.instanceId(name),
+          port: listener.targetPort,
+          weight: WEIGHT,
+          dependsOn: [last],
+        });
+      }
+    }
+    return last;
+  }
+
+  /**
+   * Makes a marker for the load balancer to depend on. A load balancer of the other kind under the same construct id replaces the marker.
+   * Terraform then removes the old load balancer first, whose address the new one may need.
+   */
+  protected markKind(kind: 'classic' | 'network'): ITerraformDependable {
+    return new TerraformData(this, 'kind', { triggersReplace: kind });
+  }
+}
