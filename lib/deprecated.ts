@@ -2,6 +2,9 @@ import * as earlier from './core/model/single-container';
 import { IRabbitMqTarget } from './proxy/listener-target';
 import { RabbitMqBrokers, RabbitMqBrokersShape } from './rabbitmq/brokers';
 import { RabbitMqBrokersProps } from './rabbitmq/brokers-props';
+import type { RocketMqAclAction, RocketMqAclOptions } from './rocketmq/declarations/acl';
+import type { RocketMqConsumerGroupOptions } from './rocketmq/declarations/consumer-group';
+import type { RocketMqTopicOptions, RocketMqTopicType } from './rocketmq/declarations/topic';
 
 // Names that programs written against earlier versions use.
 
@@ -21,3 +24,13 @@ export type HostRole = earlier.HostRole;
 export type IBrokerTarget = IRabbitMqTarget;
 /** @deprecated Use `SoftwareSpec`. */
 export type ImageSpec = earlier.ImageSpec;
+/** @deprecated Use `RocketMqAclAction`. */
+export type AclAction = RocketMqAclAction;
+/** @deprecated Use `RocketMqAclOptions`. */
+export type AclOptions = RocketMqAclOptions;
+/** @deprecated Use `RocketMqConsumerGroupOptions`. */
+export type ConsumerGroupOptions = RocketMqConsumerGroupOptions;
+/** @deprecated Use `RocketMqTopicOptions`. */
+export type TopicOptions = RocketMqTopicOptions;
+/** @deprecated Use `RocketMqTopicType`. */
+export type TopicType = RocketMqTopicType;

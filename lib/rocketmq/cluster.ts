@@ -24,10 +24,10 @@ import {
   RocketMqReplication,
   RocketMqTls,
 } from './cluster-props';
-import { AclOptions } from './declarations/acl';
-import { ConsumerGroupOptions } from './declarations/consumer-group';
+import { RocketMqAclOptions } from './declarations/acl';
+import { RocketMqConsumerGroupOptions } from './declarations/consumer-group';
 import { RocketMqDeclarations, RocketMqUserOptions } from './declarations/declarations';
-import { TopicOptions } from './declarations/topic';
+import { RocketMqTopicOptions } from './declarations/topic';
 import { ClusterHosts, RocketMqHost } from './hosts';
 import { placeGroups } from './placement';
 import { directPorts, ROCKETMQ_PORTS } from './ports';
@@ -155,14 +155,14 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   }
 
   /** @throws ValidationError for a bad name or option, or a repeated name */
-  public addTopic(name: string, options: TopicOptions = {}): void {
+  public addTopic(name: string, options: RocketMqTopicOptions = {}): void {
     this.declare((declared) => {
       declared.addTopic(name, options);
     });
   }
 
   /** Consumers need one that is declared. @throws ValidationError for a bad name or option, or a repeated name */
-  public addConsumerGroup(name: string, options: ConsumerGroupOptions = {}): void {
+  public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions = {}): void {
     this.declare((declared) => {
       declared.addConsumerGroup(name, options);
     });
@@ -176,7 +176,7 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   }
 
   /** @throws ValidationError for a bad option; at synth for a user who is not declared, and for two rules on one topic or group */
-  public addAcl(user: string, options: AclOptions): void {
+  public addAcl(user: string, options: RocketMqAclOptions): void {
     this.declare((declared) => {
       declared.addAcl(user, options);
     });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { ImageNames, Images } from '../../lib/core/images';
 import { defined } from '../../lib/core/model/options';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
-import { TopicType } from '../../lib/rocketmq/declarations/topic';
+import { RocketMqTopicType } from '../../lib/rocketmq/declarations/topic';
 import { Secret } from '../../lib/core/secret';
 import { localImages } from '../../stacks/images';
 import { RocketMqStack, RocketMqStackProps } from '../../stacks/rocketmq';
@@ -12,7 +12,7 @@ import { RocketMqStack, RocketMqStackProps } from '../../stacks/rocketmq';
 export type RocketMqSettings = Omit<RocketMqStackProps, 'images' | 'tls'> & {
   readonly prefix: string;
   /** Types of more topics, each of which is called like its type and has a consumer group of its name. @default none */
-  readonly types?: readonly TopicType[];
+  readonly types?: readonly RocketMqTopicType[];
   /** On this engine. @default those that set-up has made */
   readonly images?: ImageNames;
   /** Folder with `tls.crt` and `tls.key` for the proxies. @default none */

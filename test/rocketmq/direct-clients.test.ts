@@ -3,13 +3,13 @@ import { AlibabaCloudProvider } from '../../lib/alicloud';
 import { Peer } from '../../lib/core/connections/peer';
 import { Images } from '../../lib/core/images';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
-import { TopicType } from '../../lib/rocketmq/declarations/topic';
+import { RocketMqTopicType } from '../../lib/rocketmq/declarations/topic';
 import { BROKER, platformIn } from '../alicloud/ecs-fixture';
 
 const JOBS = '10.9.0.0/24';
 
 /** Synthesises a cluster with a topic of `type`. Returns its warnings, and the ports that are open to the jobs. */
-function synthesised(type: TopicType, clients: { remoting?: true; direct?: true }): object {
+function synthesised(type: RocketMqTopicType, clients: { remoting?: true; direct?: true }): object {
   const stack = new TerraformStack(new App(), 'stack');
   new AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
   const images = Images.fromRegistry({ rocketmq: 'registry.example.com/brokers/rocketmq:5.5' });

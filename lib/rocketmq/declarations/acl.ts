@@ -4,30 +4,38 @@ import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertRocketMqName } from './names';
 
 /** Action that a rule allows: `Pub` sends, `Sub` receives, `Get` asks for offsets, which a consumer that pulls needs. */
-export type AclAction = 'Pub' | 'Sub' | 'Get' | 'List' | 'Create' | 'Update' | 'Delete';
+export type RocketMqAclAction = 'Pub' | 'Sub' | 'Get' | 'List' | 'Create' | 'Update' | 'Delete';
 
-const ACTIONS: readonly AclAction[] = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete'];
+const ACTIONS: readonly RocketMqAclAction[] = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete'];
 
 /** Rights of a user. Names may end with `*`, which stands for any end. */
-export interface AclOptions {
+export interface RocketMqAclOptions {
   /** @default none */
   readonly topics?: readonly string[];
   /** @default none */
   readonly consumerGroups?: readonly string[];
-  readonly actions: readonly AclAction[];
+  readonly actions: readonly RocketMqAclAction[];
 }
 
-const ACL_OPTIONS: OptionNames<AclOptions> = { topics: LIST, consumerGroups: LIST, actions: REQUIRED_LIST };
+const ACL_OPTIONS: OptionNames<RocketMqAclOptions> = {
+  topics: LIST,
+  consumerGroups: LIST,
+  actions: REQUIRED_LIST,
+};
 
 /** A rule as the nodes make it. */
 export interface AclRule {
   /** e.g. `Topic:orders`. */
   readonly resource: string;
-  readonly actions: readonly AclAction[];
+  readonly actions: readonly RocketMqAclAction[];
 }
 
 /** @throws ValidationError for a bad name, an unknown action, or rights on nothing */
-export function aclRules(subject: ErrorSubject, user: string, options: AclOptions): readonly AclRule[] {
+export function aclRules(
+  subject: ErrorSubject,
+  user: string,
+  options: RocketMqAclOptions,
+): readonly AclRule[] {
   assertOptions(subject, options, ACL_OPTIONS);
   const { topics = [], consumerGroups = [], actions } = options;
   const unknown = actions.find((action) => !ACTIONS.includes(action));

@@ -5,14 +5,14 @@ import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertConsumerGroupName } from './names';
 
 /** Settings of consumers that share the messages of topics. */
-export interface ConsumerGroupOptions {
+export interface RocketMqConsumerGroupOptions {
   /** How often a message is delivered again, 0 to 10,000, before it goes to the group's dead letters. @default 16 */
   readonly retries?: number;
   /** Whether a message waits for the one before it; for topics of type FIFO. @default false */
   readonly ordered?: boolean;
 }
 
-const CONSUMER_GROUP_OPTIONS: OptionNames<ConsumerGroupOptions> = { retries: true, ordered: FLAG };
+const CONSUMER_GROUP_OPTIONS: OptionNames<RocketMqConsumerGroupOptions> = { retries: true, ordered: FLAG };
 
 /** A consumer group as the nodes make it. */
 export interface ConsumerGroupDeclaration {
@@ -25,7 +25,7 @@ export interface ConsumerGroupDeclaration {
 export function consumerGroupDeclaration(
   subject: ErrorSubject,
   name: string,
-  options: ConsumerGroupOptions,
+  options: RocketMqConsumerGroupOptions,
 ): ConsumerGroupDeclaration {
   assertOptions(subject, options, CONSUMER_GROUP_OPTIONS);
   assertConsumerGroupName(subject, name);

@@ -2,10 +2,14 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, OptionNames } from '../../core/model/options';
 import { assertSecret, ISecret, NamedSecret } from '../../core/model/secret';
 import { secretNameOf } from '../../core/model/secret-name';
-import { AclOptions, AclRule, aclRules } from './acl';
-import { ConsumerGroupDeclaration, consumerGroupDeclaration, ConsumerGroupOptions } from './consumer-group';
+import { RocketMqAclOptions, AclRule, aclRules } from './acl';
+import {
+  ConsumerGroupDeclaration,
+  consumerGroupDeclaration,
+  RocketMqConsumerGroupOptions,
+} from './consumer-group';
 import { assertNew, assertRocketMqName } from './names';
-import { TopicDeclaration, topicDeclaration, TopicOptions } from './topic';
+import { TopicDeclaration, topicDeclaration, RocketMqTopicOptions } from './topic';
 
 /** Settings of a user. */
 export interface RocketMqUserOptions {
@@ -34,12 +38,12 @@ export class RocketMqDeclarations {
     private readonly serversTopics: readonly string[],
   ) {}
 
-  public addTopic(name: string, options: TopicOptions): void {
+  public addTopic(name: string, options: RocketMqTopicOptions): void {
     assertNew(this.subject, 'topic', name, this.topics);
     this.topics.set(name, topicDeclaration(this.subject, name, options, this.serversTopics));
   }
 
-  public addConsumerGroup(name: string, options: ConsumerGroupOptions): void {
+  public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions): void {
     assertNew(this.subject, 'consumer group', name, this.consumerGroups);
     this.consumerGroups.set(name, consumerGroupDeclaration(this.subject, name, options));
   }
@@ -59,7 +63,7 @@ export class RocketMqDeclarations {
     this.users.set(name, { name, kind, password: options.password });
   }
 
-  public addAcl(user: string, options: AclOptions): void {
+  public addAcl(user: string, options: RocketMqAclOptions): void {
     this.rules.push({ user, rules: aclRules(this.subject, user, options) });
   }
 

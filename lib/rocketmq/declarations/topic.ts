@@ -7,17 +7,17 @@ import { assertTopicName } from './names';
  * Messages that a topic takes: plain ones, those in order within a group of messages, delayed ones, those of transactions, or all of these,
  * as applications of RocketMQ 4 send them to one topic.
  */
-export type TopicType = 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'MIXED';
+export type RocketMqTopicType = 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'MIXED';
 
-const TYPES: readonly TopicType[] = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED'];
+const TYPES: readonly RocketMqTopicType[] = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED'];
 /** Bits of a permission; see `PermName` of RocketMQ. */
 const PERMISSIONS = { 'read-write': 6, 'read-only': 4, 'write-only': 2 } as const;
 const MOST_QUEUES = 1024;
 
 /** Settings of a topic. */
-export interface TopicOptions {
+export interface RocketMqTopicOptions {
   /** Cannot be changed while there are messages of another type. @default 'NORMAL' */
-  readonly type?: TopicType;
+  readonly type?: RocketMqTopicType;
   /**
    * Queues in each group of brokers, 1 to 1024: so many consumers of a group can share the work. When they become fewer, the others take no
    * new messages, and hand out those they have.
@@ -28,12 +28,12 @@ export interface TopicOptions {
   readonly permission?: keyof typeof PERMISSIONS;
 }
 
-const TOPIC_OPTIONS: OptionNames<TopicOptions> = { type: true, queues: true, permission: true };
+const TOPIC_OPTIONS: OptionNames<RocketMqTopicOptions> = { type: true, queues: true, permission: true };
 
 /** A topic as the nodes make it. */
 export interface TopicDeclaration {
   readonly name: string;
-  readonly type: TopicType;
+  readonly type: RocketMqTopicType;
   readonly readQueues: number;
   readonly writeQueues: number;
   readonly permission: number;
@@ -46,7 +46,7 @@ export interface TopicDeclaration {
 export function topicDeclaration(
   subject: ErrorSubject,
   name: string,
-  options: TopicOptions,
+  options: RocketMqTopicOptions,
   own: readonly string[],
 ): TopicDeclaration {
   assertOptions(subject, options, TOPIC_OPTIONS);
