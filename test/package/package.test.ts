@@ -119,6 +119,21 @@ describe('an application in another project', () => {
     ]);
   });
 
+  it.each([
+    ['proxy', 'HaproxyPair'],
+    ['rabbitmq', 'RabbitMqCluster'],
+    ['rocketmq', 'RocketMqCluster'],
+  ])('gets from the entry %s the %s of the main entry', (entry, name) => {
+    const program = `import { ${name} } from 'cdktf-brokers/${entry}';
+      import * as all from 'cdktf-brokers';
+      console.log(JSON.stringify([${name} === all.${name}, ${name}.prototype instanceof all.HostGroup]));`;
+    const output = execFileSync(process.execPath, ['--input-type=module', '--eval', program], {
+      cwd: project.directory,
+      encoding: 'utf8',
+    });
+    expect(JSON.parse(output)).toEqual([true, true]);
+  });
+
   it('compiles for a bundler as well', async () => {
     const options = { module: 'esnext', moduleResolution: 'bundler', noEmit: true };
     await expect(project.compile(options, ['app.mts'], 'tsconfig.json')).resolves.toBeUndefined();
