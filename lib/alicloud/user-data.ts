@@ -9,6 +9,7 @@ import {
 } from './boot/cloud-init';
 import { DockerSource, MachineOs, renderDockerInstall } from './boot/docker-install';
 import { EngineSettings, renderEngineSettings } from './boot/engine-settings';
+import { SYSCTL } from './boot/sysctl';
 import { ValidationError } from '../core/model/errors';
 import { HostSpec, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
@@ -38,18 +39,6 @@ const FETCH_PATH = `${HOST_DIRECTORY}/fetch-secrets`;
 const HOST_BUNDLE_PATH = `${HOST_DIRECTORY}/bundle`;
 const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
 const DISK_TIMEOUT_SECONDS = 600;
-
-/** Kernel settings of a node; the rest of the kernel's defaults suit brokers. */
-const SYSCTL = [
-  // Longer queues of connections that wait to be accepted, as all clients come back at once.
-  'net.core.somaxconn = 4096',
-  'net.ipv4.tcp_max_syn_backlog = 4096',
-  // A broker that is swapped out is a broker that does not answer.
-  'vm.swappiness = 1',
-  // RocketMQ maps files of each queue into memory, and ends where it may map no more: systems before 2024 allow 65,530.
-  'vm.max_map_count = 1048576',
-  '',
-].join('\n');
 
 /** A registry that asks for a login. */
 export interface RegistryLogin {

@@ -1,0 +1,11 @@
+/** Kernel settings of a node; the rest of the kernel's defaults suit brokers. */
+export const SYSCTL = [
+  // Longer queues of connections that wait to be accepted, as all clients come back at once.
+  'net.core.somaxconn = 4096',
+  'net.ipv4.tcp_max_syn_backlog = 4096',
+  // A broker that is swapped out is a broker that does not answer.
+  'vm.swappiness = 1',
+  // RocketMQ maps files of each queue into memory, and ends where it may map no more: systems before 2024 allow 65,530.
+  'vm.max_map_count = 1048576',
+  '',
+].join('\n');
