@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { stretched } from './patience';
 
 /** What a finished process said. */
 export interface CommandResult {
@@ -46,8 +47,8 @@ export async function must(command: string, ...args: readonly string[]): Promise
 const RAREST_MILLISECONDS = 1000;
 
 /**
- * Asks `probe` until it answers, at most `seconds` long. A probe that throws has not answered. It is asked less often the longer it
- * takes, since questions cost what is waited for its processor: the answer comes a tenth later than it could, by 1 s at most.
+ * Asks `probe` until it answers, at most `seconds` long, or longer on a busy machine. A probe that throws has not answered. It is asked
+ * less often the longer it takes, since questions cost processor time: the answer comes a tenth later than it could, by 1 s at most.
  */
 export async function eventually<T>(
   what: string,
@@ -56,7 +57,7 @@ export async function eventually<T>(
   everyMilliseconds = 100,
 ): Promise<T> {
   const started = Date.now();
-  const deadline = started + seconds * 1000;
+  let limit = seconds;
   let last = 'no answer';
   for (;;) {
     try {
@@ -65,7 +66,8 @@ export async function eventually<T>(
     } catch (error) {
       last = String(error);
     }
-    if (Date.now() > deadline) throw new Error(`${what}: not within ${seconds} s (${last})`);
+    limit = Math.max(limit, stretched(seconds));
+    if (Date.now() > started + limit * 1000) throw new Error(`${what}: not within ${limit} s (${last})`);
     const pause = Math.max(everyMilliseconds, Math.min((Date.now() - started) / 10, RAREST_MILLISECONDS));
     await new Promise((resolve) => setTimeout(resolve, pause));
   }

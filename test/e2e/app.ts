@@ -81,6 +81,7 @@ if (rabbitmqVersion !== undefined) {
 
 const images = localImages();
 const stack = new LocalStack(app, 'local', {
+  readyTimeoutSeconds: 600,
   ...settings,
   prefix: `${prefix}-`,
   images:

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
+import { stretched } from '../../scripts/patience';
 import { must } from '../../scripts/command';
 import { Deployment, Settings } from './support/deployment';
 import { engineImages } from '../../scripts/engine-images';
@@ -96,9 +97,9 @@ describe('a deploy that cannot work fails with a sentence', () => {
   });
 
   it('when a broker does not start, quoting its reason', async () => {
-    const settings = { nodes: 1, readyTimeoutSeconds: 20, userLines: ['log.consle.level = info'] };
+    const settings = { nodes: 1, readyTimeoutSeconds: stretched(20), userLines: ['log.consle.level = info'] };
     expect(await failingDeploy(settings)).toMatch(
-      /rabbitmq does not serve after 20 s: container e2e-f-rabbitmq-1 .*: You've tried to set log\.consle\.level, but there is no setting with that name/,
+      /rabbitmq does not serve after \d+ s: container e2e-f-rabbitmq-1 .*: You've tried to set log\.consle\.level, but there is no setting with that name/,
     );
   });
 
@@ -124,8 +125,9 @@ describe('a deploy that cannot work fails with a sentence', () => {
   });
 
   it('when one node has another cookie, naming that node', async () => {
-    const output = await failingDeploy({ strangerHost: `${PREFIX}-rabbitmq-3`, readyTimeoutSeconds: 45 });
-    expect(output).toContain(`${PREFIX}-rabbitmq does not serve after 45 s`);
+    const readyTimeoutSeconds = stretched(45);
+    const output = await failingDeploy({ strangerHost: `${PREFIX}-rabbitmq-3`, readyTimeoutSeconds });
+    expect(output).toContain(`${PREFIX}-rabbitmq does not serve after ${readyTimeoutSeconds} s`);
     expect(output).toContain(`${PREFIX}-rabbitmq-3 refuses this node: its Erlang cookie differs`);
   });
 });

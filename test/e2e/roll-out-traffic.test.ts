@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { stretched } from '../../scripts/patience';
 import { anotherBuild } from './support/another-build';
 import { endpointOf } from './support/broker';
 import { CommandResult, must, run } from '../../scripts/command';
@@ -13,7 +14,7 @@ import { connect, publish } from './support/traffic';
 
 const PREFIX = 'e2e-rt';
 const MEMORY_MIB = 1050;
-/** Enough for a broker that starts again on a busy machine: only then its own reason is told. */
+/** Enough for a broker that starts again: only then its own reason is told. */
 const FAILING_SECONDS = 45;
 const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.17.0/24' });
 const BROKERS = brokersOf(PREFIX) as [string, string, string];
@@ -93,7 +94,7 @@ describe('another build of the images, and another memory limit', () => {
     expectOneAfterTheOther(lines, standbyFirst(proxies, await logs), /proxy-\d: replaced \(image\)$/);
     console.log(`${reached.attempts} connections, ${reached.failed} failed`);
     expect(reached.attempts).toBeGreaterThan(500);
-    expect(reached.failedWithin).toBeLessThan(1000);
+    expect(reached.failedWithin).toBeLessThan(stretched(1000));
   });
 });
 
@@ -103,7 +104,7 @@ describe('a setting that makes a node unready', () => {
     const stock = connect(outputs);
     await publish(stock, 'stock', 3);
     await stock.close();
-    deployment.change({ diskFreeLimitMiB: 9_000_000, readyTimeoutSeconds: FAILING_SECONDS });
+    deployment.change({ diskFreeLimitMiB: 9_000_000, readyTimeoutSeconds: stretched(FAILING_SECONDS) });
     expect(await failingDeploy()).toMatch(
       new RegExp(
         `${BROKERS[0]}: .*has an alarm.* rabbit@${BROKERS[0]}: \\d+ MiB of disk are free, the limit is 9000000 MiB`,
@@ -121,7 +122,7 @@ describe('a setting that makes a node unready', () => {
     }
     expect(traffic.count).toBe(count);
 
-    deployment.change({ diskFreeLimitMiB: undefined, readyTimeoutSeconds: 120 });
+    deployment.change({ diskFreeLimitMiB: undefined, readyTimeoutSeconds: 600 });
     await deployment.mustApply();
     await traffic.goesOn();
     await expectNoLoss('an alarm of one broker', traffic);

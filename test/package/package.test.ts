@@ -139,32 +139,28 @@ describe('an application in another project', () => {
     await expect(project.compile(options, ['app.mts'], 'tsconfig.json')).resolves.toBeUndefined();
   });
 
-  it.each(['app.cjs', 'app.mjs'])(
-    'synthesises as %s',
-    async (script) => {
-      const stack = await project.synthesise(script, 'messaging');
-      const { resource } = JSON.parse(readFileSync(join(stack, 'cdk.tf.json'), 'utf8')) as {
-        resource: Resources;
-      };
-      const services = agentServices(resource);
-      expect(services.map(({ host }) => host.name).sort()).toEqual([
-        'front-1',
-        'front-2',
-        'orders-1',
-        'orders-2',
-        'orders-3',
-      ]);
-      expect(Object.keys(resource['docker_network'] ?? {})).toHaveLength(1);
-      for (const { scriptTexts } of services) {
-        expect(scriptTexts['install-files']).toMatch(/^#!\/bin\/sh\n/);
-      }
-      expect(agentRequests(resource).map(({ scripts }) => scripts['unpack']?.split('\n')[0])).toEqual([
-        '#!/bin/sh',
-        '#!/bin/sh',
-      ]);
-    },
-    60_000,
-  );
+  it.each(['app.cjs', 'app.mjs'])('synthesises as %s', async (script) => {
+    const stack = await project.synthesise(script, 'messaging');
+    const { resource } = JSON.parse(readFileSync(join(stack, 'cdk.tf.json'), 'utf8')) as {
+      resource: Resources;
+    };
+    const services = agentServices(resource);
+    expect(services.map(({ host }) => host.name).sort()).toEqual([
+      'front-1',
+      'front-2',
+      'orders-1',
+      'orders-2',
+      'orders-3',
+    ]);
+    expect(Object.keys(resource['docker_network'] ?? {})).toHaveLength(1);
+    for (const { scriptTexts } of services) {
+      expect(scriptTexts['install-files']).toMatch(/^#!\/bin\/sh\n/);
+    }
+    expect(agentRequests(resource).map(({ scripts }) => scripts['unpack']?.split('\n')[0])).toEqual([
+      '#!/bin/sh',
+      '#!/bin/sh',
+    ]);
+  });
 
   it('synthesises machines of Alibaba Cloud', async () => {
     const stack = await project.synthesise('cloud.cjs', 'messaging');

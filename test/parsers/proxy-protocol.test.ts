@@ -1,4 +1,5 @@
 import { Connection } from 'rabbitmq-client';
+import { stretched } from '../../scripts/patience';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
@@ -75,7 +76,7 @@ async function connected(host: string, port: number, use: () => Promise<void>): 
     port,
     username: ADMINISTRATOR.name,
     password: ADMINISTRATOR.password,
-    acquireTimeout: 5000,
+    acquireTimeout: stretched(5000),
   });
   let problem: unknown;
   connection.on('error', (error) => {
@@ -128,7 +129,7 @@ describe('a pair in front of a broker that expects the PROXY protocol', () => {
     const said = async (): Promise<string> => (await proxy.exec('/opt/brokers/bin/proxy-ready')).stderr;
     // An answer without a status, as the first one was once, has the number 0.
     await expect
-      .poll(said, { timeout: 30_000 })
+      .poll(said, { timeout: stretched(30_000) })
       .toBe('listener unknown has no living server: broker-1 L7STS 401\n');
   });
 

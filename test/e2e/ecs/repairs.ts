@@ -79,7 +79,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       await prod().instances.loseDisk(FIRST, 'lost');
       expect((await prod().environments.plan('prod')).output).toMatch(/alicloud_ecs_disk\S+ will be created/);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
-      await prod().deploy({ openFiles: 16_384, readyTimeoutSeconds: 180 });
+      await prod().deploy({ openFiles: 16_384, readyTimeoutSeconds: 600 });
       await expectServed('a setting taken back', traffic);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
       expect(await prod().membersOf('orders')).toEqual(BROKERS);

@@ -58,7 +58,7 @@ export function describeTrouble(prod: () => EcsProd): void {
       const { output } = await prod().environments.status('prod');
       expect(output).toMatch(new RegExp(`${LAST} +does not serve: its machine is stopped: deploy`));
       // The rules that drop packets are gone with the next boot.
-      await prod().deploy({ heartbeatSeconds: 60, readyTimeoutSeconds: 180 });
+      await prod().deploy({ heartbeatSeconds: 60, readyTimeoutSeconds: 600 });
       await prod().expectNoChanges();
     });
   });

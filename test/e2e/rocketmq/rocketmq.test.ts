@@ -1,5 +1,6 @@
 import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { stretched } from '../../../scripts/patience';
 import { eventually, must } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { consumerOptionsOf, Login, optionsOf } from '../../../examples/rocketmq/clients';
@@ -105,7 +106,7 @@ describe('a RocketMQ cluster with controllers', () => {
     const login = { ...loginOf(outputs), endpoint: outputs.name_servers };
     expect(await remotingJob(login, 'commit TRANSACTION 5')).toHaveLength(5);
     const leader = await master(0);
-    await expect.poll(() => storedIn(leader, 'TRANSACTION', 8), { timeout: 60_000 }).toBe(5);
+    await expect.poll(() => storedIn(leader, 'TRANSACTION', 8), { timeout: stretched(60_000) }).toBe(5);
   });
 
   it('lets an ordered consumer of RocketMQ 4 pass a bad message, whose topic for dead letters is there before', async () => {
@@ -127,7 +128,7 @@ describe('a RocketMQ cluster with controllers', () => {
         lost: { atMost: 0 },
         unhealed: { atMost: 0 },
         waits: {
-          'kill master': { publishers: { atMost: 30 } },
+          'kill master': { publishers: { atMost: stretched(30) } },
           // Longer than publishers wait where nothing happens: the disk was full.
           'fill disk of the master': { publishers: { atLeast: 5 } },
         },

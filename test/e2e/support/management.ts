@@ -1,3 +1,4 @@
+import { stretched } from '../../../scripts/patience';
 import { Outputs } from './deployment';
 
 /** The parts of `/api/nodes` that the tests look at. */
@@ -70,6 +71,6 @@ function request(
   return fetch(`${url}${path}`, {
     ...what,
     headers: { authorization: `Basic ${login}`, 'content-type': 'application/json' },
-    signal: AbortSignal.timeout(5000),
+    signal: AbortSignal.timeout(stretched(5000)),
   });
 }

@@ -16,6 +16,7 @@ export function prodSettings(registry: Registry, images: EngineImages, cidr: str
     frontEnd: 'haproxy-keepalived',
     clients: ['10.0.0.0/8'],
     queues: ['orders'],
+    readyTimeoutSeconds: 600,
     memoryMiB: 1024,
     deletionProtection: false,
   };

@@ -40,7 +40,7 @@ export function rollOutDeployment(
       nodes: 3,
       proxies: true,
       memoryMiB: 1024,
-      readyTimeoutSeconds: 120,
+      readyTimeoutSeconds: 600,
       administrator: 1,
       cookie: 1,
       users: {},

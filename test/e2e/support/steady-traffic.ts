@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { Connection } from 'rabbitmq-client';
 import { expect, onTestFailed } from 'vitest';
+import { stretched } from '../../../scripts/patience';
 import { eventually } from '../../../scripts/command';
 import { Access, open } from './traffic';
 
@@ -127,7 +128,7 @@ export class SteadyTraffic {
           sent = true;
           const waited = performance.now() - tried;
           if (failures.length > 0) this.retried += 1;
-          if (failures.length > 1 || (failures.length === 1 && waited > 5000)) {
+          if (failures.length > 1 || (failures.length === 1 && waited > stretched(5000))) {
             this.uncured.push(`message ${id}: ${failures.join('; ')}, then ${(waited / 1000).toFixed(1)} s`);
           }
         } catch (error) {

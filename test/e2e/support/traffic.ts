@@ -1,5 +1,6 @@
 import { Connection } from 'rabbitmq-client';
 import { onTestFailed } from 'vitest';
+import { stretched } from '../../../scripts/patience';
 import { Outputs } from './deployment';
 
 /** How many unconfirmed messages a publisher keeps under way. */
@@ -27,10 +28,10 @@ export function open(outputs: Access): Connection {
     hosts: outputs.amqp_endpoint.split(','),
     username: outputs.administrator_name,
     password: outputs.administrator_password,
-    connectionTimeout: 500,
+    connectionTimeout: stretched(500),
     retryLow: 50,
     retryHigh: 200,
-    acquireTimeout: 30_000,
+    acquireTimeout: stretched(30_000),
   });
   connection.on('error', () => undefined);
   return connection;
@@ -139,7 +140,7 @@ export async function drain(
   seconds = 60,
 ): Promise<ReadonlyMap<number, number>> {
   const seen = new Map<number, number>();
-  const deadline = performance.now() + seconds * 1000;
+  const deadline = performance.now() + stretched(seconds) * 1000;
   let last = performance.now();
   const consumer = connection.createConsumer(
     { queue, queueOptions: { passive: true, durable: true }, qos: { prefetchCount: 500 } },
