@@ -44,21 +44,30 @@ const SCENARIOS = [
 ];
 /** They hold times of the order of a second against bounds, which other tests on the same cores would use up. */
 const TIMED = ['test/e2e/cluster.test.ts', 'test/parsers/proxy-scripts.test.ts'];
+/** Comes first. Its servers take both cores while they boot. */
+const ROCKETMQ = 'test/e2e/rocketmq/rocketmq.test.ts';
+/** Come next, since they start no broker that would wait for the processor meanwhile. */
+const WITHOUT_BROKERS = /^test\/(?:e2e\/(?:alicloud-|scan\.)|package\/)/;
 
-const missing = [...QUICK, ...SCENARIOS, ...TIMED].filter(
+const missing = [...QUICK, ...SCENARIOS, ...TIMED, ROCKETMQ].filter(
   (file) => !existsSync(join(import.meta.dirname, file)),
 );
 if (missing.length > 0) throw new Error(`there is no ${missing.join(', ')}`);
 
-/** In the order of what is written down, whatever this machine remembers: a long one begun late would run alone in the end. */
+/** Orders the other files by the times that are written down: a long one begun late would run alone in the end. */
 class LongestFirst extends BaseSequencer {
   public override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const expected = expectedSeconds();
-    const seconds = ({ moduleId }: TestSpecification): number =>
-      expected[relative(this.ctx.config.root, moduleId)] ?? 0;
+    const path = ({ moduleId }: TestSpecification): string => relative(this.ctx.config.root, moduleId);
+    const seconds = (file: TestSpecification): number => expected[path(file)] ?? 0;
+    const turn = (file: TestSpecification): number =>
+      path(file) === ROCKETMQ ? 0 : WITHOUT_BROKERS.test(path(file)) ? 1 : 2;
     return Promise.resolve(
       [...files].sort(
-        (one, other) => seconds(other) - seconds(one) || (one.moduleId < other.moduleId ? -1 : 1),
+        (one, other) =>
+          turn(one) - turn(other) ||
+          seconds(other) - seconds(one) ||
+          (one.moduleId < other.moduleId ? -1 : 1),
       ),
     );
   }
