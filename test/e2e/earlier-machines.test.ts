@@ -21,7 +21,8 @@ it.each([
       earlier.remove();
     });
     prod.environments.use(earlier.stacks);
-    prod.change({ deletionProtection: true });
+    // Environments of f50f43c have no time limit.
+    prod.change({ deletionProtection: true, readyTimeoutSeconds: undefined });
     const { code, output } = await prod.environments.deploy('prod');
     expect(code, output).toBe(0);
     // A deploy of f50f43c ends before its brokers serve.

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { stretched } from '../../scripts/patience';
 import { DockerCommand } from '../../lib/docker/agent/docker-command';
 import { nodeScript } from '../../lib/core/node/script';
 import { must, run } from '../../scripts/command';
@@ -51,7 +52,7 @@ async function within(seconds: number, ...command: string[]): ReturnType<typeof 
     'timeout',
     '--signal',
     'KILL',
-    String(seconds),
+    String(stretched(seconds)),
     ...command,
   ]);
   expect(answer.code).not.toBe(137);

@@ -73,6 +73,7 @@ export function deployedAt(
     earlier = await EarlierVersion.at(commit);
     await prepare();
     deployment.use(earlier.app);
+    deployment.change({ readyTimeoutSeconds: 600 });
     await deployment.mustApply();
     outputs = await deployment.outputs();
   });
