@@ -1,20 +1,11 @@
 import { GroupSpec } from '../core/model/host';
-import {
-  Command,
-  ScriptSpec,
-  SCRIPTS_DIRECTORY,
-  ServiceOperations,
-  ServiceSpec,
-} from '../core/model/service';
-
-/** Names in the texts of scripts: there are few, and each is on many hosts. */
-const NAMES = new Map<string, ReadonlySet<string>>();
+import { commandsOf, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../core/model/service';
 
 /** `group` with the scripts that its containers start with alone: user data has a limit, and a roll-out brings the others. */
 export function forFirstBoot(group: GroupSpec): GroupSpec {
   return withScripts(group, ({ command, healthCheck, operations, scripts }) => {
     const first = reached(scripts, [...command, ...healthCheck.command]);
-    const later = reached(scripts, [...wordsOf(operations), ...commandsOf(group)]);
+    const later = reached(scripts, [...commandsOf(operations).flat(), ...groupCommands(group)]);
     return scripts.filter((script) => first.has(script) || !later.has(script));
   });
 }
@@ -24,16 +15,12 @@ export function withoutUnused(group: GroupSpec): GroupSpec {
   const { leaveCommand = [] } = group;
   return withScripts(group, ({ command, healthCheck, operations, scripts }) => {
     const used = reached(scripts, [...command, ...healthCheck.command, ...operations.ready, ...leaveCommand]);
-    const unused = reached(scripts, [...wordsOf(operations), ...commandsOf(group)]);
+    const unused = reached(scripts, [...commandsOf(operations).flat(), ...groupCommands(group)]);
     return scripts.filter((script) => used.has(script) || !unused.has(script));
   });
 }
 
-function wordsOf(operations: ServiceOperations): readonly string[] {
-  return Object.values<Command>({ ...operations }).flat();
-}
-
-function commandsOf({
+function groupCommands({
   joinedCommand = [],
   leaveCommand = [],
   settleCommand = [],
@@ -62,7 +49,5 @@ function reached(scripts: readonly ScriptSpec[], words: readonly string[]): Read
 
 /** Parts of the paths in `text`, the first of a relative one left out. */
 function namesIn(text: string): ReadonlySet<string> {
-  const names = NAMES.get(text) ?? new Set(text.match(/(?<=\/)[\w-]+/g));
-  NAMES.set(text, names);
-  return names;
+  return new Set(text.match(/(?<=\/)[\w-]+/g));
 }

@@ -1,6 +1,13 @@
 import { HaproxyConfig, probeLogin, totalConnections } from './config/haproxy-config';
 import { ISecret } from '../core/model/secret';
-import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/service';
+import {
+  FailurePattern,
+  FileSpec,
+  PortSpec,
+  SCRIPTS_DIRECTORY,
+  ServiceSecret,
+  ServiceSpec,
+} from '../core/model/service';
 import { nodeScript } from '../core/node/script';
 import { defined } from '../core/model/options';
 
@@ -10,6 +17,12 @@ export const PROXY_KIND = 'proxy';
 export const STATISTICS_PASSWORD = 'statistics-password';
 /** The same of the password of a listener's probe, before the name of the listener. */
 const PROBE_PASSWORD = 'probe-';
+
+/** HAProxy's first alert names the cause. Later alerts follow from the first one. */
+export const FIRST_ALERT: FailurePattern = {
+  pattern: String.raw`^(?<reason>.*\[ALERT\].*)[^]*`,
+  fatal: true,
+};
 
 const SCRIPTS = [
   'install-files',
@@ -87,6 +100,8 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       check: [`${SCRIPTS_DIRECTORY}/proxy-reload`, '--check'],
       reload: [`${SCRIPTS_DIRECTORY}/proxy-reload`],
       describe: [`${SCRIPTS_DIRECTORY}/proxy-describe`],
+      limitSeconds: { reload: 180 },
+      failures: [FIRST_ALERT],
     },
   };
 }

@@ -4,6 +4,7 @@ import { nodeScript } from '../core/node/script';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
 import { RabbitMqVersion } from './version';
 import { defined } from '../core/model/options';
+import { BOOT_FAILURES } from './boot-failures';
 
 /** Names the software, the one service of a host, its unit and its container. */
 export const RABBITMQ_KIND = 'rabbitmq';
@@ -92,6 +93,9 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       ],
       reload: [`${SCRIPTS_DIRECTORY}/rabbitmq-reload`],
       describe: [`${SCRIPTS_DIRECTORY}/rabbitmq-describe`],
+      // Somewhat more than the limits within the commands. An import of many queues takes long.
+      limitSeconds: { reload: 960, beforeStop: 600 },
+      failures: BOOT_FAILURES,
     },
   };
 }

@@ -1,6 +1,7 @@
 import { INNER_PASSWORD, INNER_PASSWORD_FORM } from './config/broker-conf';
 import { ISecret } from '../core/model/secret';
 import {
+  FailurePattern,
   FileSpec,
   PortSpec,
   SCRIPTS_DIRECTORY,
@@ -20,6 +21,16 @@ export const DATA_DIRECTORY = '/var/lib/rocketmq';
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
 const CONFIGURATION = '/run/rocketmq';
+
+/** Begins a line of a Java stack trace. */
+const FRAME = String.raw`[ \t]+(?:at \S+\(|\.\.\. \d+ more)`;
+/** Matches before the line above a stack trace. */
+const EXCEPTION = String.raw`^(?!${FRAME})(?=.*\n${FRAME})`;
+/** The root cause of the last Java exception. A server logs exceptions that it survives, too. */
+export const ROOT_CAUSE: FailurePattern = {
+  pattern: `${EXCEPTION}(?:Caused by: |Exception in thread "[^"]*" )?(?<reason>.+)$(?![^]*${EXCEPTION})`,
+  fatal: false,
+};
 
 /** Parts of the cluster; each server is one. */
 export type RocketMqRole = 'name-server' | 'broker' | 'proxy';
@@ -135,6 +146,8 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       describe: [NODE, 'describe'],
       ...(role === 'proxy' ? {} : { mayStop: [NODE, 'may-stop'] }),
       ...(role === 'broker' ? { beforeStop: [NODE, 'hand-over'], leads: [NODE, 'leads'] } : {}),
+      limitSeconds: { beforeStop: 600 },
+      failures: [ROOT_CAUSE],
     },
   };
 }

@@ -9,6 +9,7 @@ import { HaproxyPair, HaproxyPairProps } from '../../lib/proxy/haproxy-pair';
 import { HaproxyVersion } from '../../lib/proxy/haproxy-version';
 import { Secret } from '../../lib/core/secret';
 import { brokers, FakePlatform, placePair } from './fake-platform';
+import { commandsOf } from '../../lib/core/model/service';
 
 const HAPROXY = '/etc/haproxy/haproxy.cfg';
 const KEEPALIVED = '/etc/keepalived/keepalived.conf';
@@ -286,7 +287,7 @@ describe('HaproxyPair', () => {
     const used = [
       command[0],
       healthCheck.command[0],
-      ...Object.values<readonly string[]>({ ...operations }).map((words) => words[0]),
+      ...commandsOf(operations).map((words) => words[0]),
       /script "(\S+)/.exec(platform.file(0, KEEPALIVED))?.[1],
     ];
     for (const path of [...used, '/opt/brokers/bin/install-files']) expect(shipped).toContain(path);

@@ -1,5 +1,5 @@
 import { TerraformStack, Testing } from 'cdktf';
-import { Command, SCRIPTS_DIRECTORY } from '../../lib/core/model/service';
+import { commandsOf, SCRIPTS_DIRECTORY } from '../../lib/core/model/service';
 import { deliveredFiles } from '../../lib/core/node/bundle';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
@@ -18,7 +18,7 @@ describe('a broker as a service', () => {
   it('ships the scripts that its commands name, and those that they call', () => {
     const shipped = scripts.map(({ name }) => `${SCRIPTS_DIRECTORY}/${name}`);
     const used = [
-      ...[command, healthCheck.command, ...Object.values<Command>({ ...operations })],
+      ...[command, healthCheck.command, ...commandsOf(operations)],
       ...[joinedCommand, leaveCommand, settleCommand],
     ].map((words) => words?.[0]);
     const called = scripts.flatMap(({ text }) => text.match(/\/opt\/brokers\/bin\/[a-z-]+/g) ?? []);

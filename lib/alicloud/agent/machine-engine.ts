@@ -1,6 +1,7 @@
 import { AgentError, CommandResult, Engine } from '../../rollout/agent/engine';
-import { bootFailure, exceptionIn } from '../../rollout/agent/reason';
+import { failedStartIn, reasonIn } from '../../rollout/agent/reason';
 import { Machine, quoted } from './machine';
+import { FailurePattern } from '../../core/model/service';
 
 /** Most lines of a journal that are looked through. */
 const MOST_LINES = 500;
@@ -41,7 +42,10 @@ export class MachineEngine extends Engine {
    * Why the unit of `container` does not run, or ends again and again, by its journal; undefined while it runs.
    * @throws AgentError when the machine does not tell
    */
-  public override async whyDown(container: string): Promise<string | undefined> {
+  public override async whyDown(
+    container: string,
+    failures: readonly FailurePattern[] = [],
+  ): Promise<string | undefined> {
     const unit = `${container}.service`;
     const answer = await this.ask(stateOf(container));
     if (answer === undefined) return `machine ${this.machine.name} does not run`;
@@ -51,10 +55,12 @@ export class MachineEngine extends Engine {
     const restarts = state.get('NRestarts') ?? '0';
     if (AT_WORK.includes(state.get('ActiveState') ?? '')) {
       const reason =
-        restarts === '0' ? undefined : (bootFailure(log) ?? refusal(log, Number(state.get('UpSeconds'))));
+        restarts === '0'
+          ? undefined
+          : (failedStartIn(log, failures) ?? refusal(log, Number(state.get('UpSeconds'))));
       return reason === undefined ? undefined : `${unit} ends again and again: ${reason}`;
     }
-    const words = bootFailure(log) ?? exceptionIn(log) ?? lastWords(log);
+    const words = reasonIn(log, failures) ?? lastWords(log);
     const status = `${state.get('ActiveState') ?? 'gone'}, ${state.get('SubState') ?? ''}`;
     return `${unit} does not run (${status}; exit code ${state.get('ExecMainStatus') ?? 'unknown'})${words === '' ? '' : `: ${words}`}`;
   }

@@ -35,16 +35,23 @@ export interface GroupSpec {
   readonly readyCommand?: Command;
   /** How long a deploy waits until all services of all hosts serve, in seconds. */
   readonly readyTimeoutSeconds: number;
-  /** Run in the first service of the first host once all serve and the membership is new. Idempotent. */
+  /**
+   * Name of the service that runs the commands of the group, on the first host that has this service.
+   * @default the first service of the first host
+   */
+  readonly commandService?: string;
+  /** Runs once all hosts serve and the membership is new. Must be idempotent. */
   readonly joinedCommand?: Command;
   /**
-   * Run in the first service of a remaining host, with the leaving host's name appended, and the names of others that leave,
-   * before that host goes away. Exits 3 where that one stays as it was, any other code but 0 where it may be half-way out. Run as well
-   * with `HOST/SERVICE` of each service that hosts lose which stay.
+   * Runs on a remaining host before another host goes away. Gets the leaving host's name, then the names of
+   * all other leaving hosts. Gets `HOST/SERVICE` for each service that a remaining host loses.
+   * Exit code 3 means that the leaving host is unchanged. After any other failure it may be half-way out.
    */
   readonly leaveCommand?: Command;
-  /** Run in the first service of the first host after hosts were restarted, replaced or added. Idempotent. */
+  /** Runs after hosts were restarted, replaced or added. Must be idempotent. */
   readonly settleCommand?: Command;
+  /** Time limit of each command of the group, in seconds. @default 3600 */
+  readonly limitSeconds?: Readonly<Partial<Record<'joined' | 'leave' | 'settle', number>>>;
   readonly rollOut?: RollOutSpec;
 }
 

@@ -120,6 +120,33 @@ export interface ServiceOperations {
    * @default nothing is told
    */
   readonly describe?: Command;
+  /**
+   * Time limit of each command, in seconds.
+   * @default 3600 for `beforeStop` and `reload`, 180 for the others
+   */
+  readonly limitSeconds?: Readonly<Partial<Record<ServiceCommand, number>>>;
+  /**
+   * Finds in the container's log why the software ended. The first pattern that matches gives the reason.
+   * @default the last lines of the log
+   */
+  readonly failures?: readonly FailurePattern[];
+}
+
+/** Names a command of `ServiceOperations`. */
+export type ServiceCommand = Exclude<keyof ServiceOperations, 'limitSeconds' | 'failures'>;
+
+/** Lists the commands among `operations`. */
+export function commandsOf(operations: ServiceOperations): readonly Command[] {
+  const { limitSeconds: _limits, failures: _failures, ...commands } = operations;
+  return Object.values(commands);
+}
+
+/** Recognises why software ended. It is no command, since a container that has ended runs none. */
+export interface FailurePattern {
+  /** JavaScript regular expression with the flags `gm`. Each match adds its group `reason`. */
+  readonly pattern: string;
+  /** Whether a match proves a failed start, even in a container that runs again. */
+  readonly fatal: boolean;
 }
 
 /** One container of a host, with all that belongs to it: pure data, the same on every platform. */

@@ -3,6 +3,7 @@ import { defined } from '../../core/model/options';
 import {
   SCRIPTS_DIRECTORY,
   SECRETS_DIRECTORY,
+  ServiceCommand,
   ServiceOperations,
   ServiceSecret,
 } from '../../core/model/service';
@@ -12,12 +13,10 @@ import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from '.
 
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
-/** Somewhat more than the limit of `rabbitmq-reload`, an import of many queues. */
-const RELOAD_SECONDS = 960;
-/** Somewhat more than the limit of each script that a service is asked with. */
+/** Default time limit of a command that only asks. */
 const ASK_SECONDS = 180;
-/** Somewhat more than the limit of `rabbitmq-drain`. */
-const DRAIN_SECONDS = 600;
+/** Default time limit of a command that moves or imports data. */
+export const WORK_SECONDS = 3600;
 /** Answers of `mayStop` by its exit code: 124 is that of `timeout`, and of the engine's own limit. */
 const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
   75: 'not-yet',
@@ -127,7 +126,8 @@ export abstract class ContainerService implements IServiceControl {
 
   public async check(): Promise<string> {
     const { upgrade, check } = this.declared.operations;
-    if (this.imageDiffers) return upgrade === undefined ? '' : this.requireAnswer(upgrade, ASK_SECONDS);
+    if (this.imageDiffers)
+      return upgrade === undefined ? '' : this.requireAnswer(upgrade, this.limit('upgrade'));
     if (check === undefined) return '';
     const staged = [...this.delivered, ...this.scripts, ...this.secrets].map((copy) => ({
       ...copy,
@@ -138,7 +138,7 @@ export abstract class ContainerService implements IServiceControl {
       ${STAGED}${SCRIPTS_DIRECTORY}/install-files --into ${RENDERED} ${STAGED} || exit
       ${STAGED}"$@" ${RENDERED}`;
     await copyInto(this.engine, this.container, staged);
-    await this.requireAnswer(['sh', '-c', script, 'check', ...check], ASK_SECONDS);
+    await this.requireAnswer(['sh', '-c', script, 'check', ...check], this.limit('check'));
     return '';
   }
 
@@ -165,7 +165,7 @@ export abstract class ContainerService implements IServiceControl {
   public async reload(): Promise<void> {
     const { reload } = this.declared.operations;
     if (reload === undefined) return;
-    const answer = await this.exec(reload, { limitSeconds: RELOAD_SECONDS });
+    const answer = await this.exec(reload, { limitSeconds: this.limit('reload', WORK_SECONDS) });
     if (answer.code !== 0) throw new AgentError(`reload failed: ${lastLine(answer.stderr)}`);
   }
 
@@ -194,10 +194,10 @@ export abstract class ContainerService implements IServiceControl {
         ...(explain ? ['--explain'] : []),
         ...without.flatMap((host) => ['--without', host]),
       ],
-      { limitSeconds: ASK_SECONDS },
+      { limitSeconds: this.limit('ready') },
     );
     if (answer.code === 0) return undefined;
-    const down = await this.engine.whyDown(this.container);
+    const down = await this.downReason();
     if (down !== undefined) return down;
     // Its scripts may be there before what they read.
     return (await this.isStarted()) ? lastLine(answer.stderr) : 'is starting';
@@ -206,10 +206,10 @@ export abstract class ContainerService implements IServiceControl {
   public async mayStop(): Promise<MayStop> {
     const { mayStop } = this.declared.operations;
     if (mayStop === undefined) return { answer: 'yes' };
-    const { code, stderr } = await this.exec(mayStop, { limitSeconds: ASK_SECONDS });
+    const { code, stderr } = await this.exec(mayStop, { limitSeconds: this.limit('mayStop') });
     if (code === 0) return { answer: 'yes' };
     // The engine's word on a container that has ended meanwhile, or on itself, is not the script's.
-    if ((await this.engine.whyDown(this.container)) !== undefined) return { answer: 'yes' };
+    if ((await this.downReason()) !== undefined) return { answer: 'yes' };
     return { answer: MAY_STOP_ANSWERS[code] ?? 'no', reason: lastLine(stderr) };
   }
 
@@ -217,17 +217,17 @@ export abstract class ContainerService implements IServiceControl {
     const { beforeStop } = this.declared.operations;
     if (beforeStop === undefined) return;
     await this.note(`restart ${this.name}\n`);
-    await this.requireAnswer(beforeStop, DRAIN_SECONDS);
+    await this.requireAnswer(beforeStop, this.limit('beforeStop', WORK_SECONDS));
   }
 
   public async leads(): Promise<boolean> {
     const { leads } = this.declared.operations;
-    return leads !== undefined && (await this.exec(leads, { limitSeconds: ASK_SECONDS })).code === 0;
+    return leads !== undefined && (await this.exec(leads, { limitSeconds: this.limit('leads') })).code === 0;
   }
 
   public async whyDown(): Promise<string | undefined> {
     try {
-      return await this.engine.whyDown(this.container);
+      return await this.downReason();
     } catch (error) {
       // Nobody knows then, and `ready` says so.
       if (error instanceof AgentError) return undefined;
@@ -260,7 +260,7 @@ export abstract class ContainerService implements IServiceControl {
 
   /** What `command` prints; undefined when it fails. */
   private async told(command: readonly string[]): Promise<string | undefined> {
-    const { code, stdout } = await this.exec(command, { limitSeconds: ASK_SECONDS });
+    const { code, stdout } = await this.exec(command, { limitSeconds: this.limit('describe') });
     return code === 0 ? stdout.trim() : undefined;
   }
 
@@ -269,6 +269,14 @@ export abstract class ContainerService implements IServiceControl {
     const answer = await this.exec(command, { limitSeconds });
     if (answer.code !== 0) throw new AgentError(lastLine(answer.stderr) || lastLine(answer.stdout));
     return answer.stdout.trim();
+  }
+
+  private limit(command: ServiceCommand, seconds = ASK_SECONDS): number {
+    return this.declared.operations.limitSeconds?.[command] ?? seconds;
+  }
+
+  private downReason(): Promise<string | undefined> {
+    return this.engine.whyDown(this.container, this.declared.operations.failures);
   }
 
   private exec(
@@ -307,7 +315,7 @@ export abstract class ContainerService implements IServiceControl {
       const command = ['sh', '-c', `${AWAIT_STARTED}; ${script}`];
       const { code, stdout, stderr } = await this.exec(command, defined({ input }));
       if (code === TIMED_OUT) throw new AgentError(`its container does not answer: ${lastLine(stderr)}`);
-      if ((await this.engine.whyDown(this.container)) !== undefined) return undefined;
+      if ((await this.downReason()) !== undefined) return undefined;
       if (code === 0) return stdout;
       if (Date.now() > deadline) return undefined;
       await pause(100);
@@ -320,7 +328,7 @@ export abstract class ContainerService implements IServiceControl {
 
   protected async awaitStart(): Promise<void> {
     if ((await this.onceStarted()) !== undefined) return;
-    const why = await this.engine.whyDown(this.container);
+    const why = await this.downReason();
     throw new AgentError(why ?? `its files are not in place after ${START_TIMEOUT_SECONDS} s`);
   }
 

@@ -1,5 +1,6 @@
 import { RollOutError } from '../rules/control';
-import { bootFailure, exceptionIn } from './reason';
+import { failedStartIn, reasonIn } from './reason';
+import { FailurePattern } from '../../core/model/service';
 
 /** Most lines of a log that are looked through. */
 const MOST_LINES = 500;
@@ -81,7 +82,7 @@ export abstract class Engine {
    * Why the container of `host` does not run, or ends again and again, by its log; undefined while it runs.
    * @throws AgentError when the engine does not tell
    */
-  public async whyDown(host: string): Promise<string | undefined> {
+  public async whyDown(host: string, failures: readonly FailurePattern[] = []): Promise<string | undefined> {
     const format = '{{.State.Status}} {{.State.ExitCode}} {{.RestartCount}} {{.State.StartedAt}}';
     const state = await this.inspect(host, format);
     if (state === undefined) return `there is no container ${host}`;
@@ -89,11 +90,11 @@ export abstract class Engine {
     if (status === 'running') {
       if (restarts === '0') return undefined;
       // What runs now may be alarmed by others, and has not ended.
-      const reason = bootFailure(await this.logs(host, `${RECENT_SECONDS}s`, started));
+      const reason = failedStartIn(await this.logs(host, `${RECENT_SECONDS}s`, started), failures);
       return reason === undefined ? undefined : `container ${host} ends again and again: ${reason}`;
     }
     const log = await this.logs(host, started);
-    const words = bootFailure(log) ?? exceptionIn(log) ?? log.split('\n').slice(-3).join(' | ');
+    const words = reasonIn(log, failures) ?? log.split('\n').slice(-3).join(' | ');
     return `container ${host} is ${status} (exit code ${exitCode})${words === '' ? '' : `: ${words}`}`;
   }
 

@@ -1,4 +1,10 @@
-import { bootFailure, exceptionIn } from '../../../lib/rollout/agent/reason';
+import { FIRST_ALERT } from '../../../lib/proxy/proxy-service';
+import { BOOT_FAILURES } from '../../../lib/rabbitmq/boot-failures';
+import { ROOT_CAUSE } from '../../../lib/rocketmq/services';
+import { failedStartIn, reasonIn } from '../../../lib/rollout/agent/reason';
+
+const bootFailure = (text: string) => failedStartIn(text, BOOT_FAILURES);
+const exceptionIn = (text: string) => reasonIn(text, [ROOT_CAUSE]);
 
 /** Lines as RabbitMQ 4.0.5 logs them. */
 const errors = (...texts: readonly string[]): string[] =>
@@ -61,7 +67,7 @@ it("the reason why a proxy does not start is HAProxy's first alarm", () => {
     '[ALERT]    (8) : config : Fatal errors found in configuration.',
     'proxy: haproxy does not start',
   ];
-  expect(bootFailure(log('proxy: started', alarm, ...rest))).toBe(alarm);
+  expect(failedStartIn(log('proxy: started', alarm, ...rest), [FIRST_ALERT])).toBe(alarm);
 });
 
 describe('the reason why a server of RocketMQ does not start', () => {
@@ -85,6 +91,10 @@ describe('the reason why a server of RocketMQ does not start', () => {
     expect(exceptionIn(log('Exception in thread "main" java.lang.Error: no disk', ...calls))).toBe(
       'java.lang.Error: no disk',
     );
+  });
+
+  it('proves no failed start of a server that runs again', () => {
+    expect(failedStartIn(log('java.io.IOException: reset', ...calls), [ROOT_CAUSE])).toBeUndefined();
   });
 
   it('is none where the log has no exception, or its begin is cut off', () => {

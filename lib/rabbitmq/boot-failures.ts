@@ -1,0 +1,29 @@
+import { FailurePattern } from '../core/model/service';
+
+/** Matches the beginning of a log line: date, time, level and Erlang process. */
+function logged(level: string, process: string): string {
+  return String.raw`^\S+ \S+ \[${level}\] <${process}>`;
+}
+
+const PROCESS = String.raw`(?<process>[\d.]+)`;
+const SAME_PROCESS = String.raw`\k<process>`;
+const ANY_LEVEL = String.raw`\w+`;
+/** Lines that announce a reason without giving one. */
+const HEADING = '(?:=+|BOOT FAILED|Error preparing configuration .*|Are these files .*)$';
+const REASON = String.raw`[ -]*(?!${HEADING})(?<reason>[^\s-].*)$`;
+/** No later boot has failed or succeeded. */
+const LAST_BOOT = '(?![^]*(?:> BOOT FAILED$|startup complete))';
+const GIVES_UP = `${logged(ANY_LEVEL, SAME_PROCESS)} BOOT FAILED$${LAST_BOOT}`;
+const CONSOLE_GIVES_UP = '^BOOT FAILED$(?![^]*(?:BOOT FAILED$|startup complete))';
+/** Further lines of the same boot, in which the process logs nothing but errors. */
+const ONLY_ERRORS = String.raw`(?:\n(?!Crash dump |${logged(`(?!error)${ANY_LEVEL}`, SAME_PROCESS)}).*)*?\n`;
+
+/** Tells from RabbitMQ's log why a broker did not start. */
+export const BOOT_FAILURES: readonly FailurePattern[] = [
+  // The errors of a process just before it gave up.
+  `${logged('error', PROCESS)}${REASON}(?=${ONLY_ERRORS}${GIVES_UP})`,
+  // The lines of that process after it gave up.
+  `${logged(ANY_LEVEL, PROCESS)}(?<=(?=${GIVES_UP})[^]*)${REASON}`,
+  // The console, where the boot failed before logging began.
+  `^(?!${logged(ANY_LEVEL, PROCESS)})(?<=(?=${CONSOLE_GIVES_UP})[^]*)${REASON}`,
+].map((pattern) => ({ pattern, fatal: true }));
