@@ -1,11 +1,11 @@
 # The production cluster: `npm run cdktf -- deploy prod`. Every setting is explained in stacks/settings.ts; each can be replaced for a
-# run by a variable, e.g. BROKERS_PROD_NODES=5. Another environment is another file in this folder.
+# run by a variable, e.g. BROKERS_PROD_HOSTS=5. Another environment is another file in this folder.
 region: cn-hangzhou
 # Add zones at the end: the n-th zone has the n-th subnet.
 zones: [cn-hangzhou-h, cn-hangzhou-i, cn-hangzhou-j]
 cidr: 10.0.0.0/16
 
-nodes: 3
+hosts: 3
 instanceType: ecs.g8i.large
 image: ubuntu_24_04_x64_20G_alibase_20260828.vhd
 os: ubuntu-24.04

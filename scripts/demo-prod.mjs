@@ -83,7 +83,7 @@ What to try next
   into one      docker exec -it ${machines[0]?.container} bash
   a power cut   npx simulator power-cut ${machines.at(-1)?.name} --folder ${folder}
   a setting     change ${relative(process.cwd(), ENVIRONMENT)}, then run this again
-  sold out      npx simulator fault no-stock --folder ${folder}, then nodes: 5 and this again
+  sold out      npx simulator fault no-stock --folder ${folder}, then hosts: 5 and this again
   remove        npm run demo:prod -- --down
 
 all done in ${secondsSince(started)}`);

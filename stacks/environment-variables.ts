@@ -11,7 +11,7 @@ const SETTINGS: ReadonlyMap<string, string> = new Map(
 const OTHERS: readonly string[] = ['BROKERS_RABBITMQ_IMAGE', 'BROKERS_PROXY_IMAGE', 'BROKERS_ROCKETMQ_IMAGE'];
 
 /**
- * @param scopes all environments and sites: BROKERS_PROD_EU_NODES is of prod-eu, where there is one, and not of prod
+ * @param scopes all environments and sites: BROKERS_PROD_EU_HOSTS is of prod-eu, where there is one, and not of prod
  * @throws ValidationError for a variable of the scope that names no setting, or has a text that is no YAML
  */
 export function overridesOf(

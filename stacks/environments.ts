@@ -29,7 +29,7 @@ export type Environment = {
 
 /**
  * Every `<name>.yaml` or `<name>.yml` of a folder, ordered by name. A variable `BROKERS_<NAME>_<SETTING>` of the process environment takes
- * the place of a setting, e.g. `BROKERS_PROD_NODES=5` or `BROKERS_PROD_ZONES='[cn-beijing-h]'`, at every site where there are
+ * the place of a setting, e.g. `BROKERS_PROD_HOSTS=5` or `BROKERS_PROD_ZONES='[cn-beijing-h]'`, at every site where there are
  * several, and `BROKERS_<NAME>_<SITE>_<SETTING>` at one of them; it is read as YAML.
  * @param warn gets a sentence for each variable that has no effect, though it looks like one of a setting
  * @throws ValidationError for a setting that cannot be used, or a variable that names none

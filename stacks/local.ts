@@ -6,6 +6,7 @@ import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../lib/proxy/haproxy-pair';
 import { RabbitMqBrokers } from '../lib/rabbitmq/brokers';
 import { RABBITMQ_ARCHITECTURES, ArchitectureName } from './architectures';
+import { renamedOption } from '../lib/core/model/renamed-option';
 import { defined } from '../lib/core/model/options';
 
 /** What can be varied of the local stack. */
@@ -18,6 +19,8 @@ export interface LocalStackProps {
   /** What clients connect to. @default a pair of proxies, but for a single broker none */
   readonly frontEnd?: 'haproxy-keepalived' | 'none';
   /** Brokers. @default what the architecture says: 3 for a cluster */
+  readonly hosts?: number;
+  /** @deprecated Use `hosts`. */
   readonly nodes?: number;
   /** Names of queues. @default one named `orders` */
   readonly queues?: readonly string[];
@@ -57,7 +60,10 @@ export class LocalStack extends TerraformStack {
       quorumQueues: props.quorumQueues ?? [],
       // All brokers share this machine: each takes its limits from a memory of its own.
       memoryMiB: 1024,
-      ...defined({ nodes: props.nodes, readyTimeoutSeconds: props.readyTimeoutSeconds }),
+      ...defined({
+        hosts: renamedOption(this, props, 'hosts', 'nodes'),
+        readyTimeoutSeconds: props.readyTimeoutSeconds,
+      }),
     });
     const frontEnd = props.frontEnd ?? (this.brokers.nodes.length === 1 ? 'none' : 'haproxy-keepalived');
     if (frontEnd === 'none') this.output('amqp_endpoint', this.brokers.endpoints.join(','));

@@ -7,6 +7,7 @@ import { RabbitMqBrokers } from '../lib/rabbitmq/brokers';
 import { RabbitMqVersion } from '../lib/rabbitmq/version';
 import { SiteProps } from './architectures/site';
 import { EcsSite } from './ecs-site';
+import { hostsOf } from './settings';
 
 /** Props of the RabbitMQ brokers of a site. */
 export function rabbitMqProps(site: EcsSite): SiteProps {
@@ -22,7 +23,7 @@ export function rabbitMqProps(site: EcsSite): SiteProps {
     readyTimeoutSeconds: settings.readyTimeoutSeconds,
     ...site.secret('erlangCookie', 'erlang-cookie'),
     administrator: site.secret('password', 'administrator-password'),
-    ...defined({ memoryMiB: settings.memoryMiB, nodes: settings.nodes }),
+    ...defined({ memoryMiB: settings.memoryMiB, hosts: hostsOf(settings) }),
   };
 }
 

@@ -6,11 +6,12 @@ import { RocketMqCluster } from '../lib/rocketmq/cluster';
 import { Secret } from '../lib/core/secret';
 import { EcsSite } from './ecs-site';
 import { APP_NAME, declareTopics, haproxyListenersOf, listenersOf } from './rocketmq-topics';
+import { hostsOf } from './settings';
 
 /** Makes a RocketMQ cluster on the machines of a site, puts in front of its proxies what the settings choose, and says how to reach it. */
 export function serveRocketMq(scope: Construct, site: EcsSite): void {
   const { platform, brokersName: name, settings } = site;
-  const { nodes: hosts, groups, replication, memoryMiB: broker, openFiles, readyTimeoutSeconds } = settings;
+  const { groups, replication, memoryMiB: broker, openFiles, readyTimeoutSeconds } = settings;
   const cluster = new RocketMqCluster(scope, 'rocketmq', {
     platform,
     name,
@@ -19,7 +20,7 @@ export function serveRocketMq(scope: Construct, site: EcsSite): void {
     memoryMiB: defined({ broker }),
     ...site.secret('administratorPassword', 'administrator-password'),
     ...site.secret('innerPassword', 'inner-password'),
-    ...defined({ hosts, groups, replication }),
+    ...defined({ hosts: hostsOf(settings), groups, replication }),
   });
   const { password = Secret.generate(scope, 'app-password') } = site.secret('password', 'app-password');
   declareTopics(cluster, settings.topics, password);

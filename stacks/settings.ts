@@ -54,6 +54,8 @@ const entries = {
   /** How the brokers of RabbitMQ work together, or `rocketmq`. */
   architecture: v.optional(oneOf(...ARCHITECTURE_NAMES, 'rocketmq'), 'quorum'),
   /** Number of machines for brokers; what the architecture says when absent, 3 for a cluster. */
+  hosts: v.optional(whole(1)),
+  /** @deprecated Use `hosts`. */
   nodes: v.optional(whole(1)),
   /** Instance type of the brokers. */
   instanceType: text,
@@ -132,7 +134,7 @@ const entries = {
   mayStop: v.optional(text),
   /** Refuse to delete machines and disks. */
   deletionProtection: v.optional(flag, true),
-  /** Names of nodes whose data disks go with them when `nodes` becomes less, e.g. prod-rabbitmq-5; others are kept. */
+  /** Names of nodes whose data disks go with them when `hosts` becomes less, e.g. prod-rabbitmq-5; others are kept. */
   deleteDisks: v.optional(texts, []),
   /** Zone of private DNS, e.g. brokers.internal; none when absent. */
   dnsZone: v.optional(text),
@@ -187,6 +189,8 @@ export const SETTING_NAMES: readonly string[] = Object.keys(entries);
 /** Settings of one environment; each is explained above. */
 export type EnvironmentSettings = v.InferOutput<typeof schema>;
 
+type HostCount = Readonly<Partial<Record<'hosts' | 'nodes', number | undefined>>>;
+
 /** Settings that variables of the process take the place of. */
 export interface Overrides {
   readonly values: Readonly<Record<string, unknown>>;
@@ -208,7 +212,7 @@ export function parseSettings(
   chosen: Overrides = NO_OVERRIDES,
 ): EnvironmentSettings {
   const hasChosen = Object.keys(chosen.values).length > 0;
-  const values = hasChosen ? { ...(given as object), ...chosen.values } : given;
+  const values = hasChosen ? overlaid(given as object, chosen.values) : given;
   const result = v.safeParse(schema, values, { abortPipeEarly: true });
   const problems = result.success
     ? [...strangersIn(values, result.output), ...contradictions(result.output)]
@@ -216,6 +220,17 @@ export function parseSettings(
   if (result.success && problems.length === 0) return result.output;
   const lines = problems.map((problem) => `  ${naming(chosen, problem)}`);
   throw new ValidationError(source, `these settings cannot be used:\n${lines.join('\n')}`);
+}
+
+/** Lays the settings `upper` over `lower`. Either name of `hosts` in `upper` replaces both names in `lower`. */
+export function overlaid(lower: object, upper: object): Record<string, unknown> {
+  const replaced = 'hosts' in upper || 'nodes' in upper ? { hosts: undefined, nodes: undefined } : {};
+  return { ...lower, ...replaced, ...upper };
+}
+
+/** Reads the number of machines for brokers under either of its names. */
+export function hostsOf({ hosts, nodes }: HostCount): number | undefined {
+  return nodes ?? hosts;
 }
 
 /** `problem` with the variable that its setting is from, if it is from one. */
@@ -250,7 +265,7 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
       ? []
       : [`zones.${index}: must be a zone of ${region}, got ${zone}`],
   );
-  const problems = [...strangers, ...nodesProblems(settings), ...imageProblems(settings)];
+  const problems = [...strangers, ...hostsProblems(settings), ...imageProblems(settings)];
   if (secrets === 'generated' || ramRole !== undefined) return problems;
   return [
     ...problems,
@@ -276,12 +291,16 @@ function imageProblems(settings: EnvironmentSettings): readonly string[] {
     : [`version: must be that of the image, got ${series} for ${image}: add the line version: '${tagged}'`];
 }
 
-function nodesProblems({ architecture, nodes }: EnvironmentSettings): readonly string[] {
-  // The cluster says itself what it needs.
-  if (architecture === 'rocketmq') return [];
-  const { nodesProblem }: Architecture = RABBITMQ_ARCHITECTURES[architecture];
-  const problem = nodes === undefined ? undefined : nodesProblem?.(nodes);
-  return problem === undefined ? [] : [`nodes: ${problem}`];
+function hostsProblems(settings: EnvironmentSettings): readonly string[] {
+  const { architecture, hosts } = settings;
+  const count = hostsOf(settings);
+  if (hosts !== undefined && hosts !== count)
+    return [`nodes: is the former name of hosts, got ${count} beside hosts ${hosts}: leave it out`];
+  // A RocketMQ cluster checks its size itself.
+  if (architecture === 'rocketmq' || count === undefined) return [];
+  const { hostsProblem }: Architecture = RABBITMQ_ARCHITECTURES[architecture];
+  const problem = hostsProblem?.(count);
+  return problem === undefined ? [] : [`${hosts === undefined ? 'nodes' : 'hosts'}: ${problem}`];
 }
 
 function whole(least: number, most = Number.MAX_SAFE_INTEGER, unit = ''): v.GenericSchema<number> {

@@ -1,5 +1,5 @@
 import { ValidationError } from '../lib/core/model/errors';
-import { EnvironmentSettings, NO_OVERRIDES, Overrides, parseSettings } from './settings';
+import { EnvironmentSettings, NO_OVERRIDES, overlaid, Overrides, parseSettings } from './settings';
 
 /** Architectures whose brokers stand at several sites, each with a region and a network of its own. */
 export const SITES_ARCHITECTURES = ['federation', 'shovel'] as const;
@@ -68,10 +68,7 @@ export function parseSitesSettings(
   everywhere: Overrides = NO_OVERRIDES,
   overrides: Readonly<Record<string, Overrides>> = {},
 ): SitesSettings {
-  const { architecture, sites, ...common } = {
-    ...(values as Record<string, unknown>),
-    ...everywhere.values,
-  };
+  const { architecture, sites, ...common } = overlaid(values as object, everywhere.values);
   if (!isSitesArchitecture(architecture)) {
     throw new ValidationError(
       source,
@@ -84,10 +81,10 @@ export function parseSitesSettings(
       const own = ownSettings(where, (sites as Record<string, unknown>)[name]);
       const { values: here, variables } = overrides[name] ?? NO_OVERRIDES;
       const chosen: Overrides = {
-        values: without({ ...everywhere.values, ...ownSettings(where, here) }, ['architecture']),
+        values: without(overlaid(everywhere.values, ownSettings(where, here)), ['architecture']),
         variables: { ...everywhere.variables, ...variables },
       };
-      return [name, parseSettings(where, without({ ...common, ...own }, ['architecture']), chosen)];
+      return [name, parseSettings(where, without(overlaid(common, own), ['architecture']), chosen)];
     }),
   );
   const [{ queues, quorumQueues } = { queues: [], quorumQueues: [] }] = parsed.values();

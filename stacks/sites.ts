@@ -4,6 +4,7 @@ import { DockerPlatform } from '../lib/docker/docker-platform';
 import { IImageSource } from '../lib/core/images';
 import { RabbitMqCluster } from '../lib/rabbitmq/cluster';
 import { SiteProps } from './architectures/site';
+import { renamedOption } from '../lib/core/model/renamed-option';
 import { defined } from '../lib/core/model/options';
 
 /** What can be varied of a stack with several sites. */
@@ -14,6 +15,8 @@ export interface SitesStackProps {
   /** Comes before all host names, e.g. `blue-`. @default none */
   readonly prefix?: string;
   /** Brokers by the name of the site. @default 1 each: all sites share this machine */
+  readonly hosts?: Readonly<Record<string, number>>;
+  /** @deprecated Use `hosts`. */
   readonly nodes?: Readonly<Record<string, number>>;
   /** Pause before the next attempt to connect. @default 5 */
   readonly reconnectDelaySeconds?: number;
@@ -40,11 +43,11 @@ export abstract class SitesStack extends TerraformStack {
 
   /** Settings of the site `name`. */
   protected site(name: string): SiteProps {
-    const { prefix = '', nodes = {}, readyTimeoutSeconds } = this.props;
+    const { prefix = '', readyTimeoutSeconds } = this.props;
     return {
       platform: this.platform,
       name: `${prefix}${name}`,
-      nodes: nodes[name] ?? 1,
+      hosts: renamedOption(this, this.props, 'hosts', 'nodes')?.[name] ?? 1,
       memoryMiB: 1024,
       ...defined({ readyTimeoutSeconds }),
     };

@@ -21,7 +21,11 @@ export const ADMINISTRATOR_PROPS: OptionNames<AdministratorProps> = { name: true
 
 /** Settings that every group of brokers has. */
 export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
-  readonly version: RabbitMqVersion;
+  /**
+   * Release series or release of RabbitMQ. Without it, a deploy refuses to upgrade brokers of another series.
+   * @default the newest series that this library knows
+   */
+  readonly version?: RabbitMqVersion;
   /**
    * Name of the setting that would choose `version`, where nobody has: a deploy over brokers of another series is refused then, with the
    * line that keeps it.
@@ -47,7 +51,7 @@ export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
 export const RABBITMQ_BROKERS_PROPS: OptionNames<RabbitMqBrokersProps> = {
   ...NODE_SETTINGS,
   platform: PLATFORM,
-  version: having('isAtLeast', 'a RabbitMqVersion, e.g. RabbitMqVersion.V4_3', true),
+  version: having('isAtLeast', 'a RabbitMqVersion, e.g. RabbitMqVersion.V4_3', false),
   versionSetting: TEXT,
   name: true,
   plugins: LIST,

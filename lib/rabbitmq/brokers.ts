@@ -11,6 +11,7 @@ import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
 import { ofKind } from '../core/model/single-container';
 import { assertOptions } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
+import { renamedOption } from '../core/model/renamed-option';
 import { ISecret } from '../core/model/secret';
 import { BindingOptions } from './declarations/binding';
 import { brokerService, RABBITMQ_KIND } from './broker-service';
@@ -83,6 +84,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
   protected readonly metadataStore: MetadataStore;
   private readonly noLinks: LinkGraph;
   private expectsProxyProtocol = false;
+  readonly #extraLines: readonly string[];
 
   protected constructor(
     scope: Construct,
@@ -96,9 +98,10 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     this.noLinks = withoutLinks(this.name);
     const shape = shapeOf(this);
     assertOptions(this, settings.administrator, ADMINISTRATOR_PROPS, 'administrator');
-    this.version = settings.version;
+    this.#extraLines = renamedOption(this, settings, 'extraLines', 'extraConfiguration') ?? [];
+    this.version = settings.version ?? RabbitMqVersion.NEWEST;
     if (!this.version.isKnown) Annotations.of(this).addWarning(this.version.newerSeriesWarning);
-    this.plugins = resolvePlugins(this, settings.version, settings.plugins ?? [], settings.defaultPlugins);
+    this.plugins = resolvePlugins(this, this.version, settings.plugins ?? [], settings.defaultPlugins);
     this.metadataStore = chooseMetadataStore(this, this.version, shape.metadataStore);
     this.heartbeatSeconds = settings.heartbeatSeconds ?? RABBITMQ_HEARTBEAT_SECONDS;
     this.administratorName = settings.administrator?.name ?? 'administrator';
@@ -110,13 +113,13 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     this.erlangCookie = this.secretOrGenerated('erlangCookie', 'erlang-cookie', settings.erlangCookie);
     this.brokers = this.reserveHosts({ count: shape.hosts, ...ofKind(RABBITMQ_KIND) });
     const addresses = this.brokers.map(({ address }) => address);
-    const pages = managementPages(this, settings.extraConfiguration ?? [], addresses);
+    const pages = managementPages(this, this.#extraLines, addresses);
     this.managementPath = pages.path;
     this.pagesReachable = pages.reachable;
-    this.definitions = new DefinitionsBuilder(settings.version, {
+    this.definitions = new DefinitionsBuilder(this.version, {
       nodes: shape.copies,
       plugins: this.plugins,
-      extraConfiguration: settings.extraConfiguration ?? [],
+      extraLines: this.#extraLines,
       subject: this,
     });
   }
@@ -167,7 +170,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
 
   /** Whether every AMQP connection must begin with the PROXY protocol, as a `HaproxyPair` or a line of the user says. */
   public get proxyProtocol(): boolean {
-    const lines = settingsOf(this.settings.extraConfiguration ?? []);
+    const lines = settingsOf(this.#extraLines);
     return this.expectsProxyProtocol || lines.get('proxy_protocol') === 'true';
   }
 
@@ -186,7 +189,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
 
   /** Ports that the brokers listen on, and who needs to reach them. */
   public get ports(): readonly PortSpec[] {
-    return rabbitMqPorts(withRequired(this.plugins), this.settings.extraConfiguration);
+    return rabbitMqPorts(withRequired(this.plugins), this.#extraLines);
   }
 
   /** @throws ValidationError for a bad name or option, or a vhost that is declared already */
@@ -267,6 +270,8 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
       membershipFile(this.metadataStore, members, ramNodes),
       ...nodeConfigurationFiles(this, {
         ...this.settings,
+        version: this.version,
+        extraLines: this.#extraLines,
         plugins: this.plugins,
         proxyProtocol: this.expectsProxyProtocol,
         clusterName: this.name,
@@ -301,6 +306,9 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
   ): ServiceSpec {
     return brokerService(broker.name, {
       ...this.settings,
+      ...(this.settings.version === undefined
+        ? { versionSetting: this.settings.versionSetting ?? 'version' }
+        : {}),
       version: this.version,
       files,
       secrets: [

@@ -5,8 +5,10 @@ import { MetadataStore } from './version';
 
 /** Settings of a `RabbitMqCluster`. */
 export interface RabbitMqClusterProps extends RabbitMqBrokersProps {
-  /** 1, 3, 5 or 7. */
-  readonly nodes: number;
+  /** Number of hosts, each with one broker: 1, 3, 5 or 7. @default 3 */
+  readonly hosts?: number;
+  /** @deprecated Use `hosts`. */
+  readonly nodes?: number;
   /**
    * Numbers of the nodes that keep metadata in memory only, e.g. `[3]` for `<name>-3`: declaring many queues is faster
    * there, publishing and consuming are not. RabbitMQ advises against it since 2021. They need Mnesia. A node keeps the type
@@ -23,6 +25,7 @@ export interface RabbitMqClusterProps extends RabbitMqBrokersProps {
 
 export const CLUSTER_PROPS: OptionNames<RabbitMqClusterProps> = {
   ...RABBITMQ_BROKERS_PROPS,
+  hosts: true,
   nodes: true,
   ramNodes: LIST,
   metadataStore: true,

@@ -4,6 +4,7 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { assertOptions, defined } from '../core/model/options';
+import { renamedOption } from '../core/model/renamed-option';
 import { nodeScript } from '../core/node/script';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { RabbitMqBrokers } from './brokers';
@@ -32,15 +33,16 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   public constructor(scope: Construct, id: string, props: RabbitMqClusterProps) {
     super(scope, id, props, (subject) => {
       if (new.target === RabbitMqCluster) assertOptions(subject, props, CLUSTER_PROPS);
-      assertSize(subject, props.nodes);
+      const hosts = sizeOf(subject, props);
       return {
-        hosts: props.nodes,
-        copies: props.nodes,
+        hosts,
+        copies: hosts,
         ...defined({ metadataStore: props.metadataStore }),
       };
     });
-    const { nodes, version, ramNodes = [] } = props;
-    assertRamNodes(this, { version, nodes, metadataStore: this.metadataStore }, ramNodes);
+    const { ramNodes = [] } = props;
+    const { version, metadataStore } = this;
+    assertRamNodes(this, { version, nodes: this.nodes.length, metadataStore }, ramNodes);
     this.ramNodes = this.nodes.map(({ name }) => name).filter((_, index) => ramNodes.includes(index + 1));
     this.links = new ClusterLinks({
       version: this.version,
@@ -132,9 +134,11 @@ export function sizeProblem(nodes: number): string | undefined {
   return `must be 1, 3, 5 or 7, got ${describeNumber(nodes)}: ${way}`;
 }
 
-function assertSize(subject: ErrorSubject, nodes: number): void {
-  const problem = sizeProblem(nodes);
-  if (problem !== undefined) throw new ValidationError(subject, `nodes ${problem}`);
+function sizeOf(subject: ErrorSubject, props: RabbitMqClusterProps): number {
+  const hosts = renamedOption(subject, props, 'hosts', 'nodes') ?? 3;
+  const problem = sizeProblem(hosts);
+  if (problem === undefined) return hosts;
+  throw new ValidationError(subject, `${props.hosts === undefined ? 'nodes' : 'hosts'} ${problem}`);
 }
 
 /** `service` as a broker that also sees that its federation links come back. */

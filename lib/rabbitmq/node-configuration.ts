@@ -52,6 +52,8 @@ export interface NodeSettings {
   /** @default 'info' */
   readonly logLevel?: LogLevel;
   /** Lines in the format of `rabbitmq.conf` for what has no option here. @default none */
+  readonly extraLines?: readonly string[];
+  /** @deprecated Use `extraLines`. */
   readonly extraConfiguration?: readonly string[];
 }
 
@@ -61,11 +63,12 @@ export const NODE_SETTINGS: OptionNames<NodeSettings> = {
   netTickTimeSeconds: true,
   heartbeatSeconds: true,
   logLevel: true,
+  extraLines: LIST,
   extraConfiguration: LIST,
 };
 
 /** Settings from which the configuration files of a node are made. */
-export interface NodeConfiguration extends NodeSettings {
+export interface NodeConfiguration extends Omit<NodeSettings, 'extraConfiguration'> {
   readonly version: RabbitMqVersion;
   readonly plugins: readonly RabbitMqPlugin[];
   readonly clusterName: string;
@@ -92,18 +95,10 @@ const CONF_PREFIX = '/etc/rabbitmq/conf.d/zz';
  * @throws ValidationError for a value out of range, or an extra line that contradicts ours
  */
 export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfiguration): readonly FileSpec[] {
-  const {
-    version,
-    plugins,
-    memoryMiB,
-    memoryWatermark,
-    diskFreeLimit,
-    logLevel,
-    extraConfiguration = [],
-  } = node;
+  const { version, plugins, memoryMiB, memoryWatermark, diskFreeLimit, logLevel, extraLines = [] } = node;
   const running = withRequired(plugins);
   const sets = (...keys: readonly string[]): boolean =>
-    extraConfiguration.some((line) => keys.includes(parseSetting(line)?.key ?? ''));
+    extraLines.some((line) => keys.includes(parseSetting(line)?.key ?? ''));
   const own = renderRabbitMqConf(subject, {
     clusterName: node.clusterName,
     amqpPort: RABBITMQ_PORTS.amqp,
@@ -137,11 +132,7 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
     },
     file(`${CONF_PREFIX}-10-cdktf-brokers.conf`, own, 'restart'),
     file(`${CONF_PREFIX}-20-cluster.conf`, peers, 'none'),
-    file(
-      `${CONF_PREFIX}-90-user.conf`,
-      renderExtraConf(subject, [own, peers], extraConfiguration),
-      'restart',
-    ),
+    file(`${CONF_PREFIX}-90-user.conf`, renderExtraConf(subject, [own, peers], extraLines), 'restart'),
   ];
 }
 

@@ -137,13 +137,13 @@ const PROTOCOLS: readonly Protocol[] = [
  * copies of streams, which every broker makes, also those without the plugin of the stream protocol. Nodes ask each other for
  * AMQP as well: it is the last that a booting one opens, see `rabbitmq-ready`.
  * @param plugins those that are enabled, with all that they depend on
- * @param extraConfiguration a user's lines, which may name other ports and more of them
+ * @param extraLines a user's lines, which may name other ports and more of them
  */
 export function rabbitMqPorts(
   plugins: readonly RabbitMqPlugin[],
-  extraConfiguration: readonly string[] = [],
+  extraLines: readonly string[] = [],
 ): PortSpec[] {
-  const settings = extraConfiguration.map(parseSetting).filter((setting) => setting !== undefined);
+  const settings = extraLines.map(parseSetting).filter((setting) => setting !== undefined);
   const spoken = PROTOCOLS.filter(({ plugin }) => plugin === undefined || plugins.includes(plugin));
   const open = spoken.flatMap((protocol) => portsOf(protocol, settings));
   return [

@@ -25,6 +25,8 @@ export class RabbitMqVersion {
   public static readonly V4_1 = new RabbitMqVersion(4, 1);
   public static readonly V4_2 = new RabbitMqVersion(4, 2);
   public static readonly V4_3 = new RabbitMqVersion(4, 3);
+  /** The newest series that this library knows. A later release of the library may know a later series. */
+  public static readonly NEWEST = RabbitMqVersion.V4_3;
 
   /**
    * A later series than the newest one here is taken for that, and a cluster of it gets a warning.
@@ -39,7 +41,7 @@ export class RabbitMqVersion {
       Number(minor),
       patch === undefined ? undefined : Number(patch),
     );
-    const newest = RabbitMqVersion.V4_3;
+    const newest = RabbitMqVersion.NEWEST;
     if (match !== null && (asked.isKnown || asked.isAtLeast(newest.major, newest.minor))) return asked;
     throw new ValidationError(
       'RabbitMqVersion.of',
@@ -60,7 +62,7 @@ export class RabbitMqVersion {
 
   /** Warning for people where `isKnown` is false. */
   public get newerSeriesWarning(): string {
-    return newerSeriesWarning(this.toString(), RabbitMqVersion.V4_3.line);
+    return newerSeriesWarning(this.toString(), RabbitMqVersion.NEWEST.line);
   }
 
   /** The series, e.g. `4.3`. */

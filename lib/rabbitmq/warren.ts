@@ -5,6 +5,7 @@ import { Command, PortSpec, SCRIPTS_DIRECTORY } from '../core/model/service';
 import { assertOptions, OptionNames } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { renamedOption } from '../core/model/renamed-option';
 import { nodeScript } from '../core/node/script';
 import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from './brokers';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
@@ -22,6 +23,8 @@ export type HandBack = 'at-once' | 'as-connections-end';
 /** Settings of a `Warren`. */
 export interface WarrenProps extends RabbitMqBrokersProps {
   /** One active and one standby broker. @default 2, and nothing else is possible */
+  readonly hosts?: number;
+  /** @deprecated Use `hosts`. */
   readonly nodes?: number;
   /**
    * - `independent`: each broker has a store of its own. The standby takes over as soon as the proxies see that the
@@ -41,6 +44,7 @@ export interface WarrenProps extends RabbitMqBrokersProps {
 
 const WARREN_PROPS: OptionNames<WarrenProps> = {
   ...RABBITMQ_BROKERS_PROPS,
+  hosts: true,
   nodes: true,
   store: true,
   handBack: true,
@@ -214,12 +218,13 @@ function ifActive(command: Command): Command {
 
 /** @throws ValidationError for another number of brokers than two, or options that contradict each other */
 function shapeOf(subject: ErrorSubject, props: WarrenProps): RabbitMqBrokersShape {
-  const { nodes = 2, store = 'independent', handBack, administrator } = props;
-  if (nodes !== 2) {
-    const cluster = nodes > 2 && nodes % 2 === 0 ? nodes + 1 : nodes;
+  const { store = 'independent', handBack, administrator } = props;
+  const hosts = renamedOption(subject, props, 'hosts', 'nodes') ?? 2;
+  if (hosts !== 2) {
+    const cluster = hosts > 2 && hosts % 2 === 0 ? hosts + 1 : hosts;
     throw new ValidationError(
       subject,
-      `a Warren has one active and one standby broker, got ${nodes}: use RabbitMqCluster with nodes ${cluster}`,
+      `a Warren has one active and one standby broker, got ${hosts}: use RabbitMqCluster with hosts ${cluster}`,
     );
   }
   if (!['independent', 'moving'].includes(store)) {
@@ -243,6 +248,7 @@ function shapeOf(subject: ErrorSubject, props: WarrenProps): RabbitMqBrokersShap
       `administrator.name must not be "${HAND_BACK_USER}", which is made for a hand-back: choose another name`,
     );
   }
-  if (store === 'independent') assertHandBack(subject, props.extraConfiguration ?? []);
+  if (store === 'independent')
+    assertHandBack(subject, renamedOption(subject, props, 'extraLines', 'extraConfiguration') ?? []);
   return { hosts: 2, copies: 1 };
 }

@@ -6,24 +6,26 @@ import { QueueOptions } from '../../lib/rabbitmq/declarations/queue';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 
 /** What a stack decides for any brokers; the architecture decides everything else. */
-export type StackChoices = Partial<Pick<RabbitMqBrokersProps, 'version'>> &
-  Pick<
-    RabbitMqBrokersProps,
-    | 'versionSetting'
-    | 'platform'
-    | 'memoryMiB'
-    | 'memoryWatermark'
-    | 'diskFreeLimit'
-    | 'openFiles'
-    | 'heartbeatSeconds'
-    | 'erlangCookie'
-    | 'administrator'
-    | 'readyTimeoutSeconds'
-  >;
+export type StackChoices = Pick<
+  RabbitMqBrokersProps,
+  | 'version'
+  | 'versionSetting'
+  | 'platform'
+  | 'memoryMiB'
+  | 'memoryWatermark'
+  | 'diskFreeLimit'
+  | 'openFiles'
+  | 'heartbeatSeconds'
+  | 'erlangCookie'
+  | 'administrator'
+  | 'readyTimeoutSeconds'
+>;
 
 /** What a stack decides for the brokers of an architecture. */
 export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersProps, 'name'> {
   /** Number of brokers. @default what the architecture says */
+  readonly hosts?: number;
+  /** @deprecated Use `hosts`. */
   readonly nodes?: number;
   /** Names of the queues to declare, of the type that the architecture is about. */
   readonly queues: readonly string[];
@@ -36,7 +38,7 @@ export interface Architecture {
   /** Release series that it runs unless a stack names another; the platform needs an image of it. */
   readonly version: RabbitMqVersion;
   /** What is wrong with a number of brokers, and the way out. @default that is for the brokers themselves to say */
-  readonly nodesProblem?: (nodes: number) => string | undefined;
+  readonly hostsProblem?: (hosts: number) => string | undefined;
   /** The brokers, under the construct id `id` of `scope`. @throws ValidationError for what the architecture cannot do */
   readonly create: (scope: Construct, id: string, props: ArchitectureProps) => RabbitMqBrokers;
 }
@@ -52,11 +54,11 @@ export function declareQueues(
 }
 
 /** @throws ValidationError for a number of brokers that an architecture does not have */
-export function assertNodes(
+export function assertHosts(
   subject: ErrorSubject,
-  { nodesProblem }: Pick<Architecture, 'nodesProblem'>,
-  nodes: number | undefined,
+  { hostsProblem }: Pick<Architecture, 'hostsProblem'>,
+  hosts: number | undefined,
 ): void {
-  const problem = nodes === undefined ? undefined : nodesProblem?.(nodes);
-  if (problem !== undefined) throw new ValidationError(subject, `nodes ${problem}`);
+  const problem = hosts === undefined ? undefined : hostsProblem?.(hosts);
+  if (problem !== undefined) throw new ValidationError(subject, `hosts ${problem}`);
 }

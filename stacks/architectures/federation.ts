@@ -31,8 +31,8 @@ export function createFederatedSites(
 ): ReadonlyMap<string, RabbitMqCluster> {
   assertSites(scope, Object.keys(sites).length);
   const clusters = new Map(
-    Object.entries(sites).map(([id, { nodes = 3, ...site }]) => {
-      const cluster = new RabbitMqCluster(scope, id, { version: SITE_VERSION, ...site, nodes });
+    Object.entries(sites).map(([id, site]) => {
+      const cluster = new RabbitMqCluster(scope, id, { version: SITE_VERSION, ...site });
       cluster.addExchange(exchange, { type: 'topic' });
       cluster.addQueue(exchange);
       cluster.addBinding({ source: exchange, destination: exchange, routingKey: '#' });

@@ -1,3 +1,4 @@
+import { renamedOption } from '../../lib/core/model/renamed-option';
 import { escapePattern } from '../../lib/core/model/regular-expression';
 import { RabbitMqCluster, sizeProblem } from '../../lib/rabbitmq/cluster';
 import { mirroredQueues } from '../../lib/rabbitmq/mirroring';
@@ -11,15 +12,16 @@ const TO_MOVE_ON = ['rabbitmq_shovel', 'rabbitmq_shovel_management'] as const;
 /** A cluster of RabbitMQ 3 whose classic queues have mirrors on a majority of the nodes. For what cannot move to 4 yet. */
 export const mirrored: Architecture = {
   version,
-  nodesProblem: sizeProblem,
-  create: (scope, id, { queues, quorumQueues = [], nodes = 3, ...props }) => {
+  hostsProblem: sizeProblem,
+  create: (scope, id, { queues, quorumQueues = [], ...props }) => {
+    const hosts = renamedOption(scope, props, 'hosts', 'nodes') ?? 3;
     // Enabled from the start: a plugin that is added later restarts every node.
-    const cluster = new RabbitMqCluster(scope, id, { version, ...props, nodes, plugins: TO_MOVE_ON });
+    const cluster = new RabbitMqCluster(scope, id, { version, ...props, hosts, plugins: TO_MOVE_ON });
     declareQueues(cluster, { queues, quorumQueues }, { type: 'classic' });
     cluster.addPolicy('mirrored', {
       pattern: everyQueueBut(quorumQueues),
       applyTo: 'queues',
-      definition: mirroredQueues({ copies: Math.floor(nodes / 2) + 1 }),
+      definition: mirroredQueues({ copies: Math.floor(hosts / 2) + 1 }),
     });
     return cluster;
   },

@@ -1,6 +1,7 @@
+import { renamedOption } from '../../lib/core/model/renamed-option';
 import { RabbitMqCluster, sizeProblem } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Architecture, assertNodes, declareQueues } from './architecture';
+import { Architecture, assertHosts, declareQueues } from './architecture';
 
 const version = RabbitMqVersion.V3_10;
 
@@ -10,15 +11,16 @@ const version = RabbitMqVersion.V3_10;
  */
 export const ramNodes: Architecture = {
   version,
-  nodesProblem: (nodes) =>
-    nodes === 1
+  hostsProblem: (hosts) =>
+    hosts === 1
       ? 'of the architecture ram-nodes must be 3, 5 or 7, got 1: use 3, or choose the architecture single'
-      : sizeProblem(nodes),
-  create: (scope, id, { queues, quorumQueues = [], nodes = 3, ...props }) => {
-    assertNodes(scope, ramNodes, nodes);
+      : sizeProblem(hosts),
+  create: (scope, id, { queues, quorumQueues = [], ...props }) => {
+    const hosts = renamedOption(scope, props, 'hosts', 'nodes') ?? 3;
+    assertHosts(scope, ramNodes, hosts);
     // Those with an even number, so that a node keeps its type when nodes are added.
-    const even = Array.from({ length: Math.floor(nodes / 2) }, (_, index) => 2 * (index + 1));
-    const cluster = new RabbitMqCluster(scope, id, { version, ...props, nodes, ramNodes: even });
+    const even = Array.from({ length: Math.floor(hosts / 2) }, (_, index) => 2 * (index + 1));
+    const cluster = new RabbitMqCluster(scope, id, { version, ...props, hosts, ramNodes: even });
     declareQueues(cluster, { queues, quorumQueues }, { type: 'classic' });
     return cluster;
   },

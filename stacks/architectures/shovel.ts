@@ -30,8 +30,8 @@ export interface ShovelSites {
 /** The two clusters, under the construct ids `near` and `far`. @throws ValidationError for bad settings */
 export function createShovelSites(scope: Construct, props: ShovelSitesProps): ShovelSites {
   const [near, far] = [props.near, props.far].map(
-    ({ nodes = 3, ...site }, index) =>
-      new RabbitMqCluster(scope, index === 0 ? 'near' : 'far', { version: SITE_VERSION, ...site, nodes }),
+    (site, index) =>
+      new RabbitMqCluster(scope, index === 0 ? 'near' : 'far', { version: SITE_VERSION, ...site }),
   );
   if (near === undefined || far === undefined) throw new Error('two sites');
   const { linkPassword = Secret.generate(scope, 'link-password') } = props;

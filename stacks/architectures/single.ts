@@ -1,19 +1,21 @@
+import { renamedOption } from '../../lib/core/model/renamed-option';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { Architecture, assertNodes, declareQueues } from './architecture';
+import { Architecture, assertHosts, declareQueues } from './architecture';
 
 const version = RabbitMqVersion.V4_3;
 
 /** One node, whose data outlives its container. While it is away, nothing is served. */
 export const single: Architecture = {
   version,
-  nodesProblem: (nodes) =>
-    nodes === 1
+  hostsProblem: (hosts) =>
+    hosts === 1
       ? undefined
-      : `of the architecture single must be 1, got ${nodes}: leave it out, or choose the architecture quorum`,
-  create: (scope, id, { queues, quorumQueues = [], nodes, ...props }) => {
-    assertNodes(scope, single, nodes);
-    const broker = new RabbitMqCluster(scope, id, { version, ...props, nodes: 1 });
+      : `of the architecture single must be 1, got ${hosts}: leave it out, or choose the architecture quorum`,
+  create: (scope, id, { queues, quorumQueues = [], ...props }) => {
+    const hosts = renamedOption(scope, props, 'hosts', 'nodes') ?? 1;
+    assertHosts(scope, single, hosts);
+    const broker = new RabbitMqCluster(scope, id, { version, ...props, hosts: 1 });
     // On one node a quorum queue has one copy: the same data, but one that gets more copies when nodes are added.
     declareQueues(broker, { queues, quorumQueues }, { type: 'quorum' });
     return broker;

@@ -6,6 +6,8 @@ export interface SiteProps extends StackChoices {
   /** Hosts are `<name>-1` and so on; sites know each other by it, so each has another one. */
   readonly name: string;
   /** @default 3 */
+  readonly hosts?: number;
+  /** @deprecated Use `hosts`. */
   readonly nodes?: number;
 }
 

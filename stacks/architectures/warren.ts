@@ -7,10 +7,10 @@ const version = RabbitMqVersion.V4_3;
 function withStore(name: string, store: WarrenStore): Architecture {
   return {
     version,
-    nodesProblem: (nodes) =>
-      nodes === 2
+    hostsProblem: (hosts) =>
+      hosts === 2
         ? undefined
-        : `of the architecture ${name} must be 2, got ${nodes}: leave it out, or choose the architecture quorum`,
+        : `of the architecture ${name} must be 2, got ${hosts}: leave it out, or choose the architecture quorum`,
     create: (scope, id, { queues, quorumQueues = [], ...props }) => {
       const warren = new Warren(scope, id, { version, ...props, store });
       // One copy, but of a kind that is on the disk before it is confirmed.

@@ -142,8 +142,8 @@ function rolled(...names: readonly (keyof typeof ROLLED_SETTINGS)[]): object {
 /** Each row of the table with settings that are changed so, and what the plan then does. */
 const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome])[] = [
   [
-    '`nodes` up, `zones` more at the end',
-    { nodes: 5, zones: [...ZONES, 'cn-hangzhou-k'] },
+    '`hosts` up, `zones` more at the end',
+    { hosts: 5, zones: [...ZONES, 'cn-hangzhou-k'] },
     {
       ...TEXT,
       made: ['ecs_disk', 'ecs_disk_attachment', 'instance', 'slb_server_group_server_attachment', 'vswitch'],
@@ -187,7 +187,7 @@ const PLANS: readonly (readonly [row: string, changes: object, outcome: Outcome]
 /** Rows that tests of their own show, here and in alicloud-protection.test.ts. */
 const OTHERS = [
   '`cidr`, `zoneSpread`, `zones` in another order, a group of machines above another',
-  '`nodes` down',
+  '`hosts` down',
   '`frontEnd`',
 ];
 

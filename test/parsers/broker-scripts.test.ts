@@ -45,7 +45,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
       clusterName: 'orders',
       nodes: [HOST],
       nodeType: 'disc',
-      extraConfiguration: [
+      extraLines: [
         'management.path_prefix = /mq',
         'management.tcp.ip = 127.0.0.1',
         'auth_backends.1 = http',

@@ -27,7 +27,7 @@ const EARLIER = { image: `${NAME}:4.2`, series: '4.2' };
 function declared(nodes: number, { image, series } = { image: IMAGE, series: SERIES }): AgentRequest {
   const synthesised = stack();
   const platform = platformIn(synthesised, SUBNET);
-  new RabbitMqCluster(synthesised, NAME, { platform, nodes, version: RabbitMqVersion.of(series) });
+  new RabbitMqCluster(synthesised, NAME, { platform, hosts: nodes, version: RabbitMqVersion.of(series) });
   const [request] = agentRequests(resourcesOf(synthesised));
   if (request === undefined) throw new Error('there is no group');
   const hosts = request.group.hosts.map((host) => ({

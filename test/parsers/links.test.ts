@@ -75,9 +75,9 @@ function declare({ authority }: Certificates): Readonly<Record<string, string>> 
   const s = stack();
   const solo = new RabbitMqCluster(s, 'solo', {
     platform: platformIn(s),
-    nodes: 1,
+    hosts: 1,
     version: RabbitMqVersion.of(rabbitmqVersion),
-    extraConfiguration: [
+    extraLines: [
       'listeners.ssl.default = 5671',
       'ssl_options.cacertfile = /etc/rabbitmq/tls/ca.pem',
       'ssl_options.certfile = /etc/rabbitmq/tls/cert.pem',

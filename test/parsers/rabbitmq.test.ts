@@ -117,10 +117,10 @@ describe('a real broker', () => {
       nodeType: 'disc',
       memoryMiB: 1024,
       heartbeatSeconds: 33,
-      extraConfiguration: EXTRA,
+      extraLines: EXTRA,
     });
     const definitions = shop(
-      new DefinitionsBuilder(VERSION, { nodes: 3, plugins: PLUGINS, extraConfiguration: EXTRA }),
+      new DefinitionsBuilder(VERSION, { nodes: 3, plugins: PLUGINS, extraLines: EXTRA }),
     );
     definitions.addBinding(EVENTS);
     broker = await Broker.start(HOST, {

@@ -8,7 +8,7 @@ import { FakePlatform } from '../proxy/fake-platform';
 
 const platform = new FakePlatform();
 const stack = new TerraformStack(Testing.app(), 'stack');
-const cluster = new RabbitMqCluster(stack, 'orders', { platform, nodes: 3, version: RabbitMqVersion.V4_3 });
+const cluster = new RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version: RabbitMqVersion.V4_3 });
 cluster.addUser('app', { password: Secret.generate(stack, 'app') });
 
 describe('a broker as a service', () => {

@@ -8,15 +8,18 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
 import { agentService, agentServices, AgentView } from '../docker/agent-view';
 import { one, platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
+import { FakePlatform } from '../proxy/fake-platform';
 
 function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
   return new RabbitMqCluster(s, 'orders', {
     platform: platformIn(s),
-    nodes: 3,
     version: RabbitMqVersion.V4_3,
     ...props,
   });
 }
+
+/** Passes options under names that are deprecated. */
+const formerly = (props: object): Partial<RabbitMqClusterProps> => props;
 
 /** A file of a node as it stands in the diff. */
 function file(resources: Resources, node: string, path: string): string {
@@ -68,7 +71,7 @@ describe('RabbitMqCluster', () => {
     expect(proxy.match(/:15672 check .*send-proxy/gm)).toBeNull();
     expect(file(resourcesOf(s), 'orders-1', own)).toContain('proxy_protocol = true\n');
 
-    const other = new RabbitMqCluster(s, 'other', { platform, nodes: 1, version: RabbitMqVersion.V4_3 });
+    const other = new RabbitMqCluster(s, 'other', { platform, hosts: 1, version: RabbitMqVersion.V4_3 });
     other.addQueue('copies');
     brokers.addQueue('copies');
     const login = { user: brokers.administratorName };
@@ -132,7 +135,7 @@ describe('RabbitMqCluster', () => {
     ['management.path_prefix = ops/mq/', '/ops/mq', '/ops/mq/'],
     ['management.tcp.ip = 0.0.0.0', '', '/'],
   ])('is asked where its pages are with %s', (line, path, probed) => {
-    const brokers = cluster(stack(), { extraConfiguration: [line] });
+    const brokers = cluster(stack(), { extraLines: [line] });
     expect(brokers.managementUrls[0]).toBe(`http://172.29.0.11:15672${path}`);
     expect(HaproxyListener.amqp(brokers).config().check).toEqual({
       probe: { kind: 'tcp-and-http', port: 15_672, path: probed },
@@ -143,14 +146,14 @@ describe('RabbitMqCluster', () => {
   });
 
   it('is not asked for pages that only its hosts reach', () => {
-    const brokers = cluster(stack(), { extraConfiguration: ['management.tcp.ip = 127.0.0.1'] });
+    const brokers = cluster(stack(), { extraLines: ['management.tcp.ip = 127.0.0.1'] });
     expect(brokers.managementUrls).toEqual([]);
     expect(brokers.ports.map(({ name }) => name)).not.toContain('management');
     expect(HaproxyListener.amqp(brokers).config().check).toEqual({ probe: { kind: 'tcp' } });
   });
 
   it('refuses pages at an address of one node, or at no path', () => {
-    const make = (line: string) => () => cluster(stack(), { extraConfiguration: [line] });
+    const make = (line: string) => () => cluster(stack(), { extraLines: [line] });
     expect(make('management.tcp.ip = 172.29.0.11')).toThrow(
       /management\.tcp\.ip must suit all 3 brokers, got 172\.29\.0\.11/,
     );
@@ -204,7 +207,7 @@ describe('RabbitMqCluster', () => {
   it('keeps the first nodes as they are when it grows, but for files that ask for nothing', () => {
     const containers = (nodes: number): readonly AgentView[] => {
       const s = stack();
-      cluster(s, { nodes });
+      cluster(s, { hosts: nodes });
       return agentServices(resourcesOf(s));
     };
     const before = containers(3);
@@ -217,6 +220,21 @@ describe('RabbitMqCluster', () => {
     };
     expect(after.map(alike)).toEqual(before.map(alike));
     expect(after.map(({ delivered }) => delivered)).not.toEqual(before.map(({ delivered }) => delivered));
+  });
+
+  it('renders the same under the former names of its options', () => {
+    const lines = ['channel_max = 9'];
+    const [former, present] = [stack(), stack()];
+    cluster(former, formerly({ nodes: 5, extraConfiguration: lines }));
+    cluster(present, { hosts: 5, extraLines: lines });
+    expect(Testing.synth(present, true)).toBe(Testing.synth(former, true));
+  });
+
+  it('has three hosts of the newest series by default, and upgrades no other series unasked', () => {
+    const platform = new FakePlatform();
+    const brokers = new RabbitMqCluster(stack(), 'orders', { platform });
+    expect([brokers.nodes.length, brokers.version]).toEqual([3, RabbitMqVersion.V4_3]);
+    expect(JSON.stringify(platform.service(0).operations)).toContain('4.2=nobody has chosen that');
   });
 
   it('renders the same bytes twice', () => {
@@ -232,16 +250,31 @@ describe('RabbitMqCluster', () => {
     const s = stack();
     const platform = platformIn(s);
     const version = RabbitMqVersion.V4_3;
-    const brokers = new RabbitMqCluster(s, 'orders', { platform, name: 'o'.repeat(60), nodes: 3, version });
+    const brokers = new RabbitMqCluster(s, 'orders', { platform, name: 'o'.repeat(60), hosts: 3, version });
     const listeners = [HaproxyListener.amqp(brokers)];
     expect(() => new HaproxyPair(s, 'pair', { platform, name: 'p'.repeat(60), listeners })).not.toThrow();
   });
 
   it.each<[string, Partial<RabbitMqClusterProps>, string]>([
-    ['an even number of nodes', { nodes: 4 }, 'nodes must be odd for quorum queues, got 4: use 3 or 5'],
-    ['no nodes', { nodes: 0 }, 'nodes must be 1, 3, 5 or 7, got 0: use 1'],
-    ['too many nodes', { nodes: 9 }, 'nodes must be 1, 3, 5 or 7, got 9: use 7'],
-    ['half a node', { nodes: 1.5 }, 'nodes must be 1, 3, 5 or 7, got 1.5: use 1 or 3'],
+    [
+      'an even number of nodes',
+      formerly({ nodes: 4 }),
+      'nodes must be odd for quorum queues, got 4: use 3 or 5',
+    ],
+    ['an even number of hosts', { hosts: 4 }, 'hosts must be odd for quorum queues, got 4: use 3 or 5'],
+    [
+      'two sizes',
+      formerly({ hosts: 3, nodes: 5 }),
+      'nodes is the former name of hosts, got both with different values',
+    ],
+    [
+      'two lists of extra lines',
+      formerly({ extraLines: [], extraConfiguration: ['channel_max = 9'] }),
+      'extraConfiguration is the former name of extraLines, got both with different values',
+    ],
+    ['no nodes', { hosts: 0 }, 'hosts must be 1, 3, 5 or 7, got 0: use 1'],
+    ['too many nodes', { hosts: 9 }, 'hosts must be 1, 3, 5 or 7, got 9: use 7'],
+    ['half a node', { hosts: 1.5 }, 'hosts must be 1, 3, 5 or 7, got 1.5: use 1 or 3'],
     ['a bad name', { name: 'Orders_1' }, 'name must be a host name'],
     [
       'too little memory',
@@ -287,7 +320,7 @@ describe('RabbitMqCluster', () => {
     ['guest as administrator', { administrator: { name: 'guest' } }, 'guest'],
     [
       'an extra line that contradicts a computed one',
-      { extraConfiguration: ['definitions.skip_if_unchanged = false'] },
+      { extraLines: ['definitions.skip_if_unchanged = false'] },
       'definitions.skip_if_unchanged',
     ],
     [

@@ -38,7 +38,7 @@ describe('nodeConfigurationFiles', () => {
   });
 
   it("puts the user's lines last, checked against ours", () => {
-    const all = Object.keys(files({ extraConfiguration: ['frame_max = 80'] }));
+    const all = Object.keys(files({ extraLines: ['frame_max = 80'] }));
     const paths = all.filter((path) => path.includes('conf.d'));
     expect(paths).toEqual(
       ['10-cdktf-brokers', '20-cluster', '90-user'].map((name) => `/etc/rabbitmq/conf.d/zz-${name}.conf`),
@@ -47,18 +47,18 @@ describe('nodeConfigurationFiles', () => {
     for (const name of ['10-defaults', '20-management_agent.disable_metrics_collector', '99-last', 'last']) {
       expect(Buffer.from(paths[0] ?? '').compare(Buffer.from(`/etc/rabbitmq/conf.d/${name}.conf`))).toBe(1);
     }
-    expect(files({ extraConfiguration: ['frame_max = 80'] })['/etc/rabbitmq/conf.d/zz-90-user.conf']).toBe(
+    expect(files({ extraLines: ['frame_max = 80'] })['/etc/rabbitmq/conf.d/zz-90-user.conf']).toBe(
       'frame_max = 80\n',
     );
-    expect(() => files({ extraConfiguration: ['net_ticktime = 60'] })).toThrow('"net_ticktime = 8"');
-    expect(() => files({ extraConfiguration: ['cluster_formation.discovery_retry_limit = 1'] })).toThrow(
+    expect(() => files({ extraLines: ['net_ticktime = 60'] })).toThrow('"net_ticktime = 8"');
+    expect(() => files({ extraLines: ['cluster_formation.discovery_retry_limit = 1'] })).toThrow(
       'contradict',
     );
   });
 
   it('leaves the time that a consumer may be away to a line of the user', () => {
     const line = 'consumer_disconnected_timeout = 30000';
-    const found = files({ version: RabbitMqVersion.V4_3, extraConfiguration: [line] });
+    const found = files({ version: RabbitMqVersion.V4_3, extraLines: [line] });
     expect(found[own]).not.toContain('consumer_disconnected_timeout');
     expect(found['/etc/rabbitmq/conf.d/zz-90-user.conf']).toBe(`${line}\n`);
   });
@@ -74,7 +74,7 @@ describe('nodeConfigurationFiles', () => {
       'management_agent.disable_metrics_collector = true',
       'deprecated_features.permit.management_metrics_collection = false',
     ]) {
-      const chosen = files({ extraConfiguration: [off] });
+      const chosen = files({ extraLines: [off] });
       expect(chosen[own]).not.toContain('metrics_collect');
       expect(chosen['/etc/rabbitmq/conf.d/zz-90-user.conf']).toBe(`${off}\n`);
     }

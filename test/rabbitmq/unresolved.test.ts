@@ -10,7 +10,7 @@ const PATTERN = '${trimsuffix(trimprefix(jsonencode("${var.pattern}"), "\\""), "
 function declared(declare: (cluster: RabbitMqCluster, s: TerraformStack) => void): string {
   const s = stack();
   const version = RabbitMqVersion.V4_3;
-  declare(new RabbitMqCluster(s, 'orders', { platform: platformIn(s), nodes: 1, version }), s);
+  declare(new RabbitMqCluster(s, 'orders', { platform: platformIn(s), hosts: 1, version }), s);
   const { files } = one(resourcesOf(s), 'terraform_data', 'orders-1-files')['triggers_replace'] as {
     files: Record<string, string>;
   };
@@ -79,10 +79,10 @@ describe('values that are known only when the stack is applied', () => {
     const platform = platformIn(s);
     const version = RabbitMqVersion.V4_3;
     const unknown = 'got a Terraform expression, which is not known at synth';
-    expect(() => new RabbitMqCluster(s, 'a', { platform, version, nodes: number })).toThrow(
-      `stack/a: nodes must be 1, 3, 5 or 7, ${unknown}: write the number`,
+    expect(() => new RabbitMqCluster(s, 'a', { platform, version, hosts: number })).toThrow(
+      `stack/a: hosts must be 1, 3, 5 or 7, ${unknown}: write the number`,
     );
-    expect(() => new RabbitMqCluster(s, 'b', { platform, version, nodes: 1, memoryMiB: number })).toThrow(
+    expect(() => new RabbitMqCluster(s, 'b', { platform, version, hosts: 1, memoryMiB: number })).toThrow(
       `stack/b: memoryMiB must be a whole number from 64 to 1073741824, ${unknown}`,
     );
   });

@@ -83,7 +83,7 @@ describe('a Warren with independent stores', () => {
           .flatMap((word) => /rabbitmq-(?:ready|joined|leave)$/.exec(word)?.[0] ?? []),
       );
     const s = stack();
-    new RabbitMqCluster(s, 'orders', { platform: platformIn(s), nodes: 3, version: RabbitMqVersion.V4_3 });
+    new RabbitMqCluster(s, 'orders', { platform: platformIn(s), hosts: 3, version: RabbitMqVersion.V4_3 });
     const ready = ['rabbitmq-ready', 'rabbitmq-ready'];
     expect(commands(resourcesOf(s))).toEqual([
       ['rabbitmq-joined', 'rabbitmq-leave', ...ready, 'rabbitmq-ready'],
@@ -152,15 +152,12 @@ describe('a Warren with independent stores', () => {
     ['', ['auth_mechanisms.1 = EXTERNAL', 'auth_mechanisms.2 = PLAIN', 'proxy_protocol = false'], true],
     ['', ['auth_backends.1 = ldap', 'auth_backends.2 = internal'], true],
     ['', ['auth_backends.1 = cache'], true],
-  ])(
-    'a hand-back logs in as a user of RabbitMQ itself: %s %j, taken: %s',
-    (got, extraConfiguration, taken) => {
-      const make = (store: WarrenStore) => () => warren(stack(), { store, extraConfiguration });
-      if (taken) expect(make('independent')).not.toThrow();
-      else expect(make('independent')).toThrow(`to hand messages back, got "${got}": `);
-      expect(make('moving')).not.toThrow();
-    },
-  );
+  ])('a hand-back logs in as a user of RabbitMQ itself: %s %j, taken: %s', (got, extraLines, taken) => {
+    const make = (store: WarrenStore) => () => warren(stack(), { store, extraLines });
+    if (taken) expect(make('independent')).not.toThrow();
+    else expect(make('independent')).toThrow(`to hand messages back, got "${got}": `);
+    expect(make('moving')).not.toThrow();
+  });
 
   it('refuses the name of the user that a hand-back makes', () => {
     const s = stack();
@@ -261,8 +258,8 @@ describe('a Warren refuses', () => {
     [1, 1],
     [4, 5],
   ])('%i brokers', (nodes, way) => {
-    expect(() => warren(stack(), { nodes })).toThrow(
-      `stack/orders: a Warren has one active and one standby broker, got ${nodes}: use RabbitMqCluster with nodes ${way}`,
+    expect(() => warren(stack(), { hosts: nodes })).toThrow(
+      `stack/orders: a Warren has one active and one standby broker, got ${nodes}: use RabbitMqCluster with hosts ${way}`,
     );
   });
 

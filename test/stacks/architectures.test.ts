@@ -103,7 +103,7 @@ describe('architectures', () => {
 
   it('mirror to a majority of the nodes', () => {
     const copies = (nodes: number): unknown => {
-      const [policy] = definitions(local('mirrored', { nodes }))['policies'] ?? [];
+      const [policy] = definitions(local('mirrored', { hosts: nodes }))['policies'] ?? [];
       return (policy?.['definition'] as Record<string, unknown>)['ha-params'];
     };
     expect([3, 5, 7].map(copies)).toEqual([2, 3, 4]);
@@ -131,7 +131,7 @@ describe('architectures', () => {
 
   it('keep metadata on the disks of a majority, and leave every node its type when they grow', () => {
     const ram = (nodes: number): unknown => {
-      const { resource } = local('ram-nodes', { nodes });
+      const { resource } = local('ram-nodes', { hosts: nodes });
       return Object.entries(resource['terraform_data'] ?? {}).flatMap(([id, data]) => {
         const { files } = (data['triggers_replace'] ?? {}) as {
           readonly files?: Readonly<Record<string, string>>;
@@ -141,7 +141,7 @@ describe('architectures', () => {
       });
     };
     expect([3, 5, 7].map(ram)).toEqual([['2'], ['2', '4'], ['2', '4', '6']]);
-    expect(() => local('ram-nodes', { nodes: 1 })).toThrow('must be 3, 5 or 7, got 1');
+    expect(() => local('ram-nodes', { hosts: 1 })).toThrow('must be 3, 5 or 7, got 1');
   });
 
   it('that are deprecated are stacks for those who ask for them', () => {
@@ -156,15 +156,15 @@ describe('architectures', () => {
     const { resource, output } = local('single');
     expect(agentServices(resource).map(({ host }) => host.name)).toEqual(['rabbitmq-1']);
     expect(output['amqp_endpoint']?.value).toBe('172.29.0.11:5672');
-    expect(() => local('single', { nodes: 3 })).toThrow(
-      'nodes of the architecture single must be 1, got 3: leave it out, or choose the architecture quorum',
+    expect(() => local('single', { hosts: 3 })).toThrow(
+      'hosts of the architecture single must be 1, got 3: leave it out, or choose the architecture quorum',
     );
     expect(() => prod({ architecture: 'single', nodes: 3 })).toThrow('must be 1, got 3');
   });
 
   it('give clients to one of two brokers in a warren, which a load balancer cannot', () => {
     expect(JSON.stringify(local('warren'))).toMatch(/server rabbitmq-2 [^"]*? backup\\n/);
-    expect(() => local('warren', { nodes: 3 })).toThrow('got 3: use RabbitMqCluster with nodes 3');
+    expect(() => local('warren', { hosts: 3 })).toThrow('got 3: use RabbitMqCluster with hosts 3');
     expect(() => prod({ architecture: 'warren' })).toThrow(
       'listener amqp: a load balancer uses all of its servers, got prod-rabbitmq-2 as a backup: put a HaproxyPair',
     );

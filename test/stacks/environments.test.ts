@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ValidationError } from '../../lib/core/model/errors';
 import { Environment, readEnvironments } from '../../stacks/environments';
 import { ProdStack } from '../../stacks/prod';
-import { EnvironmentSettings } from '../../stacks/settings';
+import { EnvironmentSettings, hostsOf } from '../../stacks/settings';
 import { FEWEST } from './fewest-settings';
 
 /** Of an environment of one network. */
@@ -35,7 +35,7 @@ describe('environments', () => {
     settings('prod');
     settings('dev', { nodes: 1 });
     write('README.md', 'not one');
-    expect(readEnvironments(folder, {}).map((found) => [found.name, settingsOf(found).nodes])).toEqual([
+    expect(readEnvironments(folder, {}).map((found) => [found.name, settingsOf(found).hosts])).toEqual([
       ['dev', 1],
       ['prod', undefined],
     ]);
@@ -94,6 +94,15 @@ describe('environments', () => {
     expect(europe).toMatchObject({ name: 'prod-eu', settings: { nodes: 7, deletionProtection: true } });
   });
 
+  it.each([
+    ['hosts', 'BROKERS_PROD_NODES'],
+    ['nodes', 'BROKERS_PROD_HOSTS'],
+  ])('replace the setting %s by the variable %s', (setting, variable) => {
+    settings('prod', { [setting]: 3 });
+    const [prod] = readEnvironments(folder, { [variable]: '5' });
+    expect(hostsOf(settingsOf(prod))).toBe(5);
+  });
+
   it('tell of a variable that is like one of a setting, and of no environment', () => {
     settings('prod');
     const variables = {
@@ -115,9 +124,9 @@ describe('environments', () => {
     const place = { region, zones };
     const sites = { near: place, far: place };
     write('links.yaml', JSON.stringify({ ...common, architecture: 'shovel', queues: ['orders'], sites }));
-    const [links] = readEnvironments(folder, { BROKERS_LINKS_NODES: '5', BROKERS_LINKS_FAR_NODES: '1' });
+    const [links] = readEnvironments(folder, { BROKERS_LINKS_NODES: '5', BROKERS_LINKS_FAR_HOSTS: '1' });
     if (links === undefined || !('sites' in links)) throw new Error('no environment of several sites');
-    expect([...links.sites.sites].map(([name, { nodes }]) => [name, nodes])).toEqual([
+    expect([...links.sites.sites].map(([name, site]) => [name, hostsOf(site)])).toEqual([
       ['near', 5],
       ['far', 1],
     ]);

@@ -90,7 +90,7 @@ describe('two brokers more', () => {
     ['nlb', []],
     ['haproxy-keepalived', filesOf('proxy', [1, 2])],
   ])('change what must know them and nothing else, behind %s', (frontEnd, known) => {
-    const { changed, added } = changes({ frontEnd }, { frontEnd, nodes: 5 });
+    const { changed, added } = changes({ frontEnd }, { frontEnd, hosts: 5 });
     expect(changed).toEqual([...filesOf('rabbitmq', [1, 2, 3]), ...MEMBERS, ...known].sort());
     expect(added).toEqual(
       expect.arrayContaining(

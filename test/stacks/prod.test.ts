@@ -172,7 +172,7 @@ describe('prod', () => {
       { cidr: '10.0.0.0/24' },
       'zone cn-hangzhou-i has no address space, cidr 10.0.0.0/24 holds 1 of /24',
     ],
-    ['an even number of nodes', { nodes: 4 }, /nodes: must be odd/],
+    ['an even number of hosts', { hosts: 4 }, /hosts: must be odd/],
     [
       'zones of another region',
       { region: 'cn-beijing' },

@@ -74,6 +74,8 @@ describe('settings', () => {
     [{ nodes: 2.5 }, 'nodes: must be a whole number'],
     [{ nodes: '3' }, 'nodes: must be a whole number from 1'],
     [{ nodes: 4 }, 'nodes: must be odd for quorum queues, got 4: use 3 or 5'],
+    [{ hosts: 4 }, 'hosts: must be odd for quorum queues, got 4: use 3 or 5'],
+    [{ hosts: 3, nodes: 5 }, 'nodes: is the former name of hosts, got 5 beside hosts 3: leave it out'],
     [{ nodes: 9 }, 'nodes: must be 1, 3, 5 or 7, got 9: use 7'],
     [
       { architecture: 'single', nodes: 3 },
@@ -130,6 +132,6 @@ describe('settings', () => {
 
 it('the file of prod names settings, and nothing that only its owner knows is a secret', () => {
   const text = readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8');
-  expect(parseSettings('prod', parse(text))).toMatchObject({ nodes: 3, architecture: 'quorum' });
+  expect(parseSettings('prod', parse(text))).toMatchObject({ hosts: 3, architecture: 'quorum' });
   expect(text).not.toMatch(/password|access_?key|secret_?key/i);
 });

@@ -24,13 +24,13 @@ export class BrokerExchanges {
 
   /**
    * @param plugins those that are enabled, with all that they depend on
-   * @param extraConfiguration a user's lines: some name the vhost of an exchange
+   * @param extraLines a user's lines: some name the vhost of an exchange
    */
   public constructor(
     private readonly plugins: readonly RabbitMqPlugin[],
-    extraConfiguration: readonly string[],
+    extraLines: readonly string[],
   ) {
-    const settings = new Map(extraConfiguration.map(parseSetting).map((each) => [each?.key, each?.value]));
+    const settings = new Map(extraLines.map(parseSetting).map((each) => [each?.key, each?.value]));
     this.eventVhost = settings.get('event_exchange.vhost') ?? settings.get('default_vhost') ?? DEFAULT_VHOST;
   }
 

@@ -38,7 +38,7 @@ export interface DefinitionsBuilderOptions {
   /** Enabled plugins: some add types of exchanges and keys of policies. @default management and Prometheus */
   readonly plugins?: readonly RabbitMqPlugin[];
   /** Lines of `rabbitmq.conf`: some move an exchange that a plugin makes. @default none */
-  readonly extraConfiguration?: readonly string[];
+  readonly extraLines?: readonly string[];
   /** Who errors are about. @default 'definitions' */
   readonly subject?: ErrorSubject;
 }
@@ -212,7 +212,7 @@ export class DefinitionsBuilder implements Declarations {
     const all = '.*';
     return {
       vhosts: this.version.relaxesByVhostDefault
-        ? withDefaultQueueType(vhosts, this.options.extraConfiguration)
+        ? withDefaultQueueType(vhosts, this.options.extraLines)
         : vhosts,
       users: [
         {
@@ -241,7 +241,7 @@ export class DefinitionsBuilder implements Declarations {
   }
 
   private exchangesOfBroker(): BrokerExchanges {
-    return new BrokerExchanges(withRequired(this.plugins), this.options.extraConfiguration ?? []);
+    return new BrokerExchanges(withRequired(this.plugins), this.options.extraLines ?? []);
   }
 
   private host(): {

@@ -41,12 +41,12 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   return { name, ...texts, metadata: { ...texts, ...type } };
 }
 
-/** Gives each vhost without a default type of queues that of the broker, which `extraConfiguration` may set. */
+/** Gives each vhost without a default type of queues that of the broker, which `extraLines` may set. */
 export function withDefaultQueueType(
   vhosts: readonly VhostDefinition[],
-  extraConfiguration: readonly string[] = [],
+  extraLines: readonly string[] = [],
 ): readonly VhostDefinition[] {
-  const type = settingsOf(extraConfiguration).get('default_queue_type') ?? 'classic';
+  const type = settingsOf(extraLines).get('default_queue_type') ?? 'classic';
   return vhosts.map((vhost) => ({
     ...vhost,
     metadata: { ...vhost.metadata, default_queue_type: vhost.metadata.default_queue_type ?? type },

@@ -70,7 +70,7 @@ answer=$(/opt/brokers/bin/rabbitmq-eval '
   Changes = fun
     (no_drops) -> {"drops a message at its 21st return where a queue has neither a delivery limit nor a dead letter exchange",
       [NameOf(Q) || Q <- Dropping()]};
-    (message_size) -> {"refuses messages above 16 MiB unless extraConfiguration sets another limit",
+    (message_size) -> {"refuses messages above 16 MiB unless extraLines sets another limit",
       ["max_message_size" || application:get_env(rabbit, max_message_size, 134217728) =:= 134217728]};
     (_) -> {"", []} end,
   Say = fun(Kind, {Text, Names}) -> {Some, More} = lists:split(min(10, length(Names)), Names),

@@ -340,7 +340,7 @@ describe('an exchange that a plugin makes', () => {
     const definitions = new DefinitionsBuilder(RabbitMqVersion.V4_3, {
       ...options,
       plugins,
-      extraConfiguration: lines,
+      extraLines: lines,
     });
     definitions.addVhost('shop');
     definitions.addQueue('events', { vhost });

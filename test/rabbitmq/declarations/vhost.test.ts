@@ -43,8 +43,8 @@ it.each([
   ['4.0', [], undefined],
 ])(
   'a vhost of RabbitMQ %s with %j names the default type %s, for clients that declare none',
-  (series, extraConfiguration, type) => {
-    const builder = new DefinitionsBuilder(RabbitMqVersion.of(series), { nodes: 1, extraConfiguration });
+  (series, extraLines, type) => {
+    const builder = new DefinitionsBuilder(RabbitMqVersion.of(series), { nodes: 1, extraLines });
     builder.addVhost('logs', { defaultQueueType: 'stream' });
     const { vhosts } = builder.toDocument({ name: 'administrator', passwordSecretName: 'password' });
     expect(vhosts.map(({ metadata }) => metadata.default_queue_type)).toEqual([type, 'stream']);

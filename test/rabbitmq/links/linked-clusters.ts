@@ -22,7 +22,7 @@ export function sites(props: Partial<RabbitMqClusterProps> = {}): Sites {
     const nodes = name === 'north' ? 3 : 1;
     const cluster = new RabbitMqCluster(s, name, {
       platform,
-      nodes,
+      hosts: nodes,
       version: RabbitMqVersion.V4_3,
       ...props,
     });
@@ -42,7 +42,7 @@ export function another({ stack: s }: Sites, name: string): RabbitMqCluster {
     images: Images.onEngine(IMAGES),
     networkName: name,
   });
-  return new RabbitMqCluster(scope, name, { platform, nodes: 1, version: RabbitMqVersion.V4_3 });
+  return new RabbitMqCluster(scope, name, { platform, hosts: 1, version: RabbitMqVersion.V4_3 });
 }
 
 /** A parameter in the definitions. */
