@@ -13,15 +13,21 @@ const { include } = createRequire(import.meta.url)('../tsconfig.json');
 const COMPILER = 'node_modules/@typescript/native/bin/tsc';
 const SOURCES = [...include, 'tsconfig.json', 'package-lock.json', 'scripts/build.mjs'];
 
-/** Whether something in `path` changed after `time`; what was removed changed its folder. */
-function changedAfter(time, path) {
+const compiledAt = statSync(STAMP, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity;
+
+/** Tells whether anything in `path` changed since the last build. A removed file changes its folder. */
+function hasChanged(path) {
   const status = statSync(path, { throwIfNoEntry: false });
-  if (status === undefined || status.mtimeMs > time) return true;
-  return status.isDirectory() && readdirSync(path).some((name) => changedAfter(time, join(path, name)));
+  if (status === undefined || status.mtimeMs > compiledAt) return true;
+  return status.isDirectory() && readdirSync(path).some((name) => hasChanged(join(path, name)));
 }
 
 async function compile() {
   rmSync(STAMP, { force: true });
+  if (['lib', 'scripts/option-lists.mjs'].some(hasChanged)) {
+    const { writeOptionLists } = await import('./option-lists.mjs');
+    writeOptionLists('lib');
+  }
   const started = new Date();
   const { status } = spawnSync(process.execPath, [COMPILER, '-b'], { stdio: 'inherit' });
   // Nothing was written then, and what is there from before belongs together.
@@ -106,6 +112,4 @@ async function bundleModules() {
   });
 }
 
-const stamp = statSync(STAMP, { throwIfNoEntry: false });
-if (stamp === undefined || SOURCES.some((path) => changedAfter(stamp.mtimeMs, path)))
-  process.exitCode = await compile();
+if (SOURCES.some(hasChanged)) process.exitCode = await compile();

@@ -1,7 +1,6 @@
 import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
-import { FLAG, REQUIRED_LIST } from '../core/model/option-kinds';
 import { assertOptions, OptionNames } from '../core/model/options';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { AllowedNetwork, allowedNetworks, assertListeners, targetProblems } from './listener-checks';
@@ -26,16 +25,6 @@ export interface BaseLoadBalancerProps {
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
 }
-
-export const BASE_LOAD_BALANCER_PROPS: OptionNames<BaseLoadBalancerProps> = {
-  network: true,
-  servers: true,
-  listeners: REQUIRED_LIST,
-  allowFrom: REQUIRED_LIST,
-  deletionProtection: FLAG,
-  name: true,
-  tags: true,
-};
 
 /** Resources of one listener. */
 export interface ListenerResources {

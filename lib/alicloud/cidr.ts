@@ -1,8 +1,7 @@
-import { Token } from 'cdktf';
 import { Address4 } from 'ip-address/dist/ipv4';
 import { overlaps, UNUSABLE_NETWORKS } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { describeText } from '../core/model/unresolved';
+import { describeValue, isUnresolved } from '../core/model/unresolved';
 
 /** Prefix lengths that Alibaba Cloud takes, see "CreateVpc" and "CreateVSwitch" in its API reference. */
 export const VPC_PREFIX_LENGTHS = { least: 8, most: 28 } as const;
@@ -28,7 +27,7 @@ export function parseNetwork(
   if (!Address4.isValid(cidr) || !cidr.includes('/')) {
     throw new ValidationError(
       subject,
-      `${what} must be an IPv4 network, got ${describeText(cidr)}: write e.g. 10.0.0.0/16`,
+      `${what} must be an IPv4 network, got ${describeValue(cidr)}: write e.g. 10.0.0.0/16`,
     );
   }
   const network = new Address4(cidr);
@@ -74,7 +73,7 @@ export function assertVswitchAddress(
   address: string,
   { zone, cidr }: { readonly zone: string; readonly cidr: string },
 ): void {
-  if (Token.isUnresolved(address) || Token.isUnresolved(cidr)) return;
+  if (isUnresolved(address) || isUnresolved(cidr)) return;
   const vswitch = parseNetwork(subject, `cidr of vSwitch ${zone}`, cidr, VSWITCH_PREFIX_LENGTHS);
   const last = vswitch.endAddress();
   const reserved = [vswitch.startAddress(), last.offset(-2), last.offset(-1), last];

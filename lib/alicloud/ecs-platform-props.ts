@@ -1,6 +1,5 @@
 import { EngineSettings } from './boot/engine-settings';
 import { IImageSource } from '../core/images';
-import { FLAG, IMAGES, LIST } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { DockerInstallation } from './docker-installation';
@@ -8,6 +7,7 @@ import { HttpTokens, MachineOptions } from './machine';
 import { IMachineImage } from './machine-image';
 import { INetwork } from './network';
 import { RegistryLogin } from './user-data';
+import { OPTIONS } from './options.generated';
 
 /** Settings of an `EcsPlatform`. */
 export interface EcsPlatformProps {
@@ -80,23 +80,4 @@ export interface EcsPlatformProps {
 }
 
 /** All of them, to find misspelt ones. */
-export const ECS_PLATFORM_PROPS: OptionNames<EcsPlatformProps> = {
-  network: true,
-  images: IMAGES,
-  registryLogin: true,
-  machineImage: true,
-  machines: true,
-  docker: true,
-  engine: true,
-  keyPair: true,
-  password: true,
-  ramRole: true,
-  deletionProtection: FLAG,
-  deleteDisks: LIST,
-  tags: true,
-  mayStop: true,
-  renewSystemDisks: FLAG,
-  systemUpdates: true,
-  httpTokens: true,
-  rollOut: FLAG,
-};
+export const ECS_PLATFORM_PROPS: OptionNames<EcsPlatformProps> = OPTIONS.EcsPlatformProps;

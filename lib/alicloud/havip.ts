@@ -1,16 +1,17 @@
 // From the root, which loads them when they are used: most stacks have none.
 import { havipAttachment, vpcHaVip } from '@cdktf/provider-alicloud';
-import { ITerraformDependable, TerraformStack, Token } from 'cdktf';
+import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
-import { FLAG } from '../core/model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
 import { IVswitch } from './network';
 import { resourceName } from './resource-name';
 import { tagsOf } from './tags';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 /** Attachments that an account has without a raised quota. */
 const MOST_HOSTS = 2;
@@ -49,14 +50,6 @@ export interface HaVipProps {
   readonly tags?: Readonly<Record<string, string>>;
 }
 
-const HAVIP_PROPS: OptionNames<HaVipProps> = {
-  vswitch: true,
-  address: true,
-  deletionProtection: FLAG,
-  name: true,
-  tags: true,
-};
-
 /** The hosts that may hold an address. */
 abstract class HaVipHosts extends Construct implements IHaVip {
   public abstract readonly haVipId: string;
@@ -89,7 +82,7 @@ abstract class HaVipHosts extends Construct implements IHaVip {
   }
 
   private assertSame(what: string, hostName: string, host: string, own: string): void {
-    if (host === own || Token.isUnresolved(host) || Token.isUnresolved(own)) return;
+    if (host === own || isUnresolved(host) || isUnresolved(own)) return;
     throw new ValidationError(
       this,
       `hosts must be in the ${what} of the address, ${own}, got ${hostName} in ${host}: use LoadBalancer or ` +
@@ -130,7 +123,7 @@ export class HaVip extends HaVipHosts {
   /** @throws ValidationError when the address is none of the vSwitch, or one that the cloud keeps */
   public constructor(scope: Construct, id: string, props: HaVipProps) {
     super(scope, id);
-    if (new.target === HaVip) assertOptions(this, props, HAVIP_PROPS);
+    if (new.target === HaVip) assertOptions(this, props, OPTIONS.HaVipProps);
     const { vswitch, address, deletionProtection = false, tags } = props;
     assertIdentifiers(this, { vswitchId: vswitch.vswitchId });
     if (address !== undefined) assertVswitchAddress(this, address, vswitch);

@@ -2,11 +2,11 @@ import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { ValidationError } from '../core/model/errors';
 import { assertHostName } from '../core/model/names';
-import { FLAG, LIST } from '../core/model/option-kinds';
-import { assertOptions, OptionNames, withDefaults } from '../core/model/options';
+import { assertOptions, withDefaults } from '../core/model/options';
 import { TopologyEnd, TopologyLink } from '../core/model/topology';
 import { heartbeatOf } from '../proxy/haproxy-listener';
 import { IListenerTarget, IRabbitMqTarget } from '../proxy/listener-target';
+import { OPTIONS } from './options.generated';
 
 /** Idle limits that both load balancers take, see "CreateLoadBalancerTCPListener" and the NLB's "CreateListener". */
 const IDLE_SECONDS = { least: 10, most: 900 } as const;
@@ -41,16 +41,6 @@ export interface LoadBalancerHealthCheck {
   /** Failures in a row before a node gets none, 2 to 10. @default 2 */
   readonly unhealthyThreshold?: number;
 }
-
-const HEALTH_CHECK: OptionNames<LoadBalancerHealthCheck> = {
-  kind: true,
-  port: true,
-  path: true,
-  intervalSeconds: true,
-  timeoutSeconds: true,
-  healthyThreshold: true,
-  unhealthyThreshold: true,
-};
 
 /** Options of any listener. */
 export interface LoadBalancerListenerOptions {
@@ -94,20 +84,6 @@ export interface AmqpLoadBalancerListenerOptions extends LoadBalancerListenerOpt
   readonly cutsIdleConnections?: boolean;
 }
 
-const LISTENER_OPTIONS: OptionNames<LoadBalancerListenerOptions> = {
-  name: true,
-  port: true,
-  targetPort: true,
-  allowFrom: LIST,
-  idleTimeoutSeconds: true,
-  healthCheck: true,
-};
-const AMQP_LISTENER_OPTIONS: OptionNames<AmqpLoadBalancerListenerOptions> = {
-  ...LISTENER_OPTIONS,
-  heartbeatSeconds: true,
-  cutsIdleConnections: FLAG,
-};
-
 /** A TCP port of a load balancer and the brokers behind it. */
 export class LoadBalancerListener {
   /**
@@ -118,7 +94,7 @@ export class LoadBalancerListener {
     target: IRabbitMqTarget,
     options: AmqpLoadBalancerListenerOptions = {},
   ): LoadBalancerListener {
-    assertOptions(`listener ${options.name ?? 'amqp'}`, options, AMQP_LISTENER_OPTIONS);
+    assertOptions(`listener ${options.name ?? 'amqp'}`, options, OPTIONS.AmqpLoadBalancerListenerOptions);
     const { heartbeatSeconds = heartbeatOf(target), cutsIdleConnections = false } = options;
     const targetPort = options.targetPort ?? target.amqpPort ?? Port.amqp.from;
     const listener = new LoadBalancerListener(target, 'amqp', targetPort, 'tcp', options);
@@ -128,7 +104,7 @@ export class LoadBalancerListener {
 
   /** Any protocol on TCP whose clients say something before the idle limit, e.g. that of RocketMQ's proxies. */
   public static tcp(target: IListenerTarget, options: TcpLoadBalancerListenerOptions): LoadBalancerListener {
-    assertOptions(`listener ${options.name}`, options, LISTENER_OPTIONS);
+    assertOptions(`listener ${options.name}`, options, OPTIONS.LoadBalancerListenerOptions);
     return new LoadBalancerListener(target, options.name, options.targetPort, 'tcp', options);
   }
 
@@ -137,7 +113,7 @@ export class LoadBalancerListener {
     target: IRabbitMqTarget,
     options: LoadBalancerListenerOptions = {},
   ): LoadBalancerListener {
-    assertOptions(`listener ${options.name ?? 'management'}`, options, LISTENER_OPTIONS);
+    assertOptions(`listener ${options.name ?? 'management'}`, options, OPTIONS.LoadBalancerListenerOptions);
     const targetPort = options.targetPort ?? target.managementPort ?? Port.management.from;
     return new LoadBalancerListener(target, 'management', targetPort, 'http', options);
   }
@@ -179,7 +155,12 @@ export class LoadBalancerListener {
       healthyThreshold: 2,
       unhealthyThreshold: 2,
     };
-    assertOptions(`listener ${this.name}`, options.healthCheck, HEALTH_CHECK, 'healthCheck');
+    assertOptions(
+      `listener ${this.name}`,
+      options.healthCheck,
+      OPTIONS.LoadBalancerHealthCheck,
+      'healthCheck',
+    );
     this.healthCheck = withDefaults(defaults, options.healthCheck);
     this.assertValid();
   }

@@ -8,13 +8,12 @@ import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
-import { defined, OptionNames } from '../core/model/options';
+import { defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { RemovalGuard } from '../core/terraform/removal-guard';
 import { Undeclared } from '../core/terraform/undeclared';
 import {
-  BASE_LOAD_BALANCER_PROPS,
   BaseLoadBalancer,
   BaseLoadBalancerProps,
   ListenerResources,
@@ -27,6 +26,7 @@ import { linkOf, LoadBalancerListener } from './load-balancer-listener';
 import { IVswitch } from './network';
 import { regionOfZone } from './region';
 import { tagsOf } from './tags';
+import { OPTIONS } from './options.generated';
 
 /** Where the cloud probes and forwards from, see "CLB health checks" in the documentation of Server Load Balancer. */
 const BALANCERS_NETWORK = '100.64.0.0/10';
@@ -62,14 +62,6 @@ export interface LoadBalancerProps extends BaseLoadBalancerProps {
   readonly specification?: string;
 }
 
-const LOAD_BALANCER_PROPS: OptionNames<LoadBalancerProps> = {
-  ...BASE_LOAD_BALANCER_PROPS,
-  masterZone: true,
-  slaveZone: true,
-  address: true,
-  specification: true,
-};
-
 /**
  * A private address in front of brokers: a Classic Load Balancer in two zones that passes TCP through. Brokers see the
  * addresses of their clients, and can't be clients of it themselves: shovels and federation use the nodes' addresses.
@@ -83,7 +75,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
 
   /** @throws ValidationError for bad input, e.g. two listeners on one port, or nobody who may use one */
   public constructor(scope: Construct, id: string, props: LoadBalancerProps) {
-    super(scope, id, props, new.target === LoadBalancer ? LOAD_BALANCER_PROPS : undefined);
+    super(scope, id, props, new.target === LoadBalancer ? OPTIONS.LoadBalancerProps : undefined);
     const balancer = this.createLoadBalancer();
     this.loadBalancerId = balancer.id;
     this.address = props.address ?? balancer.address;

@@ -3,7 +3,8 @@ import { IConstruct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { nearest } from '../core/model/nearest';
 import { assertOptions } from '../core/model/options';
-import { assertInstanceType, MACHINE_OPTIONS, MachineOptions } from './machine';
+import { assertInstanceType, MachineOptions } from './machine';
+import { OPTIONS } from './options.generated';
 
 /** Machines by the name of a group or by a kind of software, and which of them are those of a host. */
 export class MachineChoice {
@@ -17,7 +18,7 @@ export class MachineChoice {
     private readonly machines: Readonly<Record<string, MachineOptions>>,
   ) {
     for (const [key, machine] of Object.entries(machines)) {
-      assertOptions(subject, machine, MACHINE_OPTIONS, `machines.${key}`);
+      assertOptions(subject, machine, OPTIONS.MachineOptions, `machines.${key}`);
       assertInstanceType(subject, machine.instanceType);
     }
   }

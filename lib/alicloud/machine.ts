@@ -1,8 +1,8 @@
-import { Token } from 'cdktf';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { FLAG } from '../core/model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { assertIdentifiers } from '../core/terraform/identifiers';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 /** A disk of a machine. */
 export interface DiskOptions {
@@ -44,21 +44,6 @@ export interface MachineOptions {
   readonly deploymentSet?: boolean;
 }
 
-const DISK_OPTIONS: OptionNames<DiskOptions> = {
-  sizeGiB: true,
-  category: true,
-  performanceLevel: true,
-  encrypted: FLAG,
-  kmsKeyId: true,
-};
-export const MACHINE_OPTIONS: OptionNames<MachineOptions> = {
-  instanceType: true,
-  systemDisk: true,
-  dataDisk: true,
-  zoneSpread: true,
-  deploymentSet: FLAG,
-};
-
 /**
  * Whether the metadata service of a machine asks for a token. User data carries secrets: with `required`, a request that a
  * program was tricked into cannot read them. cloud-init of the image must then know tokens; see `MachineImage`.
@@ -84,7 +69,7 @@ const SMALLEST_GIB = { PL0: 20, PL1: 20, PL2: 461, PL3: 1261 };
 
 /** @throws ValidationError for a size out of range, a performance level that the category lacks, or a key without use */
 export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, options: DiskOptions): Disk {
-  assertOptions(subject, options, DISK_OPTIONS, name);
+  assertOptions(subject, options, OPTIONS.DiskOptions, name);
   assertIdentifiers(subject, { ...options });
   const { sizeGiB, category = 'cloud_essd', encrypted = true } = options;
   const essd = category === 'cloud_essd';
@@ -120,7 +105,7 @@ export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, op
 
 /** @throws ValidationError when the type has not the form of one; what is not known at synth is not checked */
 export function assertInstanceType(subject: ErrorSubject, type: string): void {
-  if (Token.isUnresolved(type) || /^ecs\.[a-z][a-z0-9-]*\.[a-z0-9]+$/.test(type)) return;
+  if (isUnresolved(type) || /^ecs\.[a-z][a-z0-9-]*\.[a-z0-9]+$/.test(type)) return;
   throw new ValidationError(
     subject,
     `instanceType must be a type of ECS, got ${type}: write e.g. ecs.g8i.large`,

@@ -6,18 +6,15 @@ import {
   nlbServerGroupServerAttachment,
 } from '@cdktf/provider-alicloud';
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { ITerraformDependable, Token } from 'cdktf';
+import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections, IConnectable } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { ValidationError } from '../core/model/errors';
-import { FLAG, LIST } from '../core/model/option-kinds';
-import { OptionNames } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
 import {
-  BASE_LOAD_BALANCER_PROPS,
   BaseLoadBalancer,
   BaseLoadBalancerProps,
   ListenerResources,
@@ -30,6 +27,8 @@ import { IVswitch } from './network';
 import { SecurityGroup } from './security-group';
 import { tagsOf } from './tags';
 import { warnOfRules } from './undeclared-rules';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 const LEAST_ZONES = 2;
 /** Stronger than the cloud's own rule that admits everyone, which has 100, and weaker than all that opens a port. */
@@ -55,13 +54,6 @@ export interface NetworkLoadBalancerProps extends BaseLoadBalancerProps {
   readonly preserveClientIp?: boolean;
 }
 
-const NETWORK_LOAD_BALANCER_PROPS: OptionNames<NetworkLoadBalancerProps> = {
-  ...BASE_LOAD_BALANCER_PROPS,
-  zones: LIST,
-  addresses: true,
-  preserveClientIp: FLAG,
-};
-
 /** A private name in front of brokers: a Network Load Balancer with an address in each of its zones that passes TCP through. */
 export class NetworkLoadBalancer
   extends BaseLoadBalancer<NetworkLoadBalancerProps>
@@ -77,7 +69,12 @@ export class NetworkLoadBalancer
 
   /** @throws ValidationError for bad input, e.g. a network of one zone, or nobody who may use a listener */
   public constructor(scope: Construct, id: string, props: NetworkLoadBalancerProps) {
-    super(scope, id, props, new.target === NetworkLoadBalancer ? NETWORK_LOAD_BALANCER_PROPS : undefined);
+    super(
+      scope,
+      id,
+      props,
+      new.target === NetworkLoadBalancer ? OPTIONS.NetworkLoadBalancerProps : undefined,
+    );
     const vswitches = this.vswitches();
     const firewall = new SecurityGroup(this, 'firewall', {
       network: props.network,
@@ -263,7 +260,7 @@ export class NetworkLoadBalancer
   }
 
   private peerOf({ zone, cidr }: IVswitch): Peer {
-    if (!Token.isUnresolved(cidr)) return Peer.ipv4(cidr);
+    if (!isUnresolved(cidr)) return Peer.ipv4(cidr);
     throw new ValidationError(
       this,
       `cidr of the vSwitch in ${zone} must be known at synth: the brokers are opened to it, so give it as text`,

@@ -9,7 +9,7 @@ import { ITerraformDependable, TerraformProvider, TerraformStack, Token } from '
 import { Construct } from 'constructs';
 import { overlaps } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
@@ -17,6 +17,8 @@ import { INetwork } from './network';
 import { regionOfZone } from './region';
 import { resourceName } from './resource-name';
 import { tagsOf } from './tags';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 /** One of two networks that are connected. */
 export interface PeeredNetwork {
@@ -46,20 +48,6 @@ export interface NetworkPeeringProps {
   readonly tags?: Readonly<Record<string, string>>;
 }
 
-const PEERED_NETWORK: OptionNames<PeeredNetwork> = {
-  network: true,
-  provider: true,
-  routeTableId: true,
-};
-const NETWORK_PEERING_PROPS: OptionNames<NetworkPeeringProps> = {
-  from: true,
-  to: true,
-  toAccountId: true,
-  bandwidthMbps: true,
-  name: true,
-  tags: true,
-};
-
 /**
  * A connection of two VPCs, of one region or of two, and the routes in both directions. Security groups still decide who
  * gets through; rules between two networks name addresses, since a group of another network means nothing to them.
@@ -78,10 +66,10 @@ export class NetworkPeering extends Construct implements ITopologySource {
     private readonly props: NetworkPeeringProps,
   ) {
     super(scope, id);
-    if (new.target === NetworkPeering) assertOptions(this, props, NETWORK_PEERING_PROPS);
+    if (new.target === NetworkPeering) assertOptions(this, props, OPTIONS.NetworkPeeringProps);
     const { from, to, toAccountId, bandwidthMbps } = props;
-    assertOptions(this, from, PEERED_NETWORK, 'from');
-    assertOptions(this, to, PEERED_NETWORK, 'to');
+    assertOptions(this, from, OPTIONS.PeeredNetwork, 'from');
+    assertOptions(this, to, OPTIONS.PeeredNetwork, 'to');
     this.assertApart(from.network, to.network);
     if (bandwidthMbps !== undefined && (!Number.isInteger(bandwidthMbps) || bandwidthMbps < 1)) {
       throw new ValidationError(this, `bandwidthMbps must be a whole number from 1, got ${bandwidthMbps}`);
@@ -191,7 +179,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
   }
 
   private accountNumber(accountId: string): number {
-    if (Token.isUnresolved(accountId)) return Token.asNumber(accountId);
+    if (isUnresolved(accountId)) return Token.asNumber(accountId);
     if (/^\d{1,16}$/.test(accountId)) return Number(accountId);
     throw new ValidationError(this, `toAccountId must be the number of an account, got ${accountId}`);
   }
@@ -202,7 +190,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
 
   /** False for what is not known at synth. */
   private share(...networks: readonly [INetwork, INetwork]): boolean {
-    if (networks.some(({ cidr }) => Token.isUnresolved(cidr))) return false;
+    if (networks.some(({ cidr }) => isUnresolved(cidr))) return false;
     const [one, other] = networks.map(({ cidr }) => parseNetwork(this, 'cidr', cidr, VPC_PREFIX_LENGTHS));
     return one !== undefined && other !== undefined && overlaps(one, other);
   }

@@ -2,12 +2,11 @@
 import { eipAddress, eipAssociation, natGateway, snatEntry } from '@cdktf/provider-alicloud';
 import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
 import { Vswitch } from '@cdktf/provider-alicloud/lib/vswitch';
-import { ITerraformDependable, TerraformStack, Token } from 'cdktf';
+import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { overlaps } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { FLAG, REQUIRED_LIST } from '../core/model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyArea } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
@@ -15,6 +14,8 @@ import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } fro
 import { regionOfZone } from './region';
 import { resourceName } from './resource-name';
 import { tagsOf } from './tags';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 /** A part of a network in one zone. */
 export interface IVswitch {
@@ -74,21 +75,6 @@ export interface NetworkProps {
   readonly tags?: Readonly<Record<string, string>>;
 }
 
-const NAT_GATEWAY_OPTIONS: OptionNames<NatGatewayOptions> = {
-  zone: true,
-  bandwidthMbps: true,
-  deletionProtection: FLAG,
-};
-const NETWORK_PROPS: OptionNames<NetworkProps> = {
-  cidr: true,
-  zones: REQUIRED_LIST,
-  vswitchPrefixLength: true,
-  natGateway: true,
-  deletionProtection: FLAG,
-  name: true,
-  tags: true,
-};
-
 /** A VPC with one vSwitch a zone. */
 export class Network extends Construct implements INetwork, ITopologySource {
   /**
@@ -100,7 +86,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
     const { vpcId, cidr, vswitches, routeTableId } = attributes;
     assertIdentifiers('Network.fromAttributes', { vpcId, routeTableId });
     for (const { vswitchId } of vswitches) assertIdentifiers('Network.fromAttributes', { vswitchId });
-    assertVswitches(`network ${Token.isUnresolved(vpcId) ? '' : vpcId}`.trim(), cidr, vswitches);
+    assertVswitches(`network ${isUnresolved(vpcId) ? '' : vpcId}`.trim(), cidr, vswitches);
     const copy = vswitches.map((vswitch) => ({ ...vswitch }));
     return {
       vpcId,
@@ -126,9 +112,9 @@ export class Network extends Construct implements INetwork, ITopologySource {
     private readonly props: NetworkProps,
   ) {
     super(scope, id);
-    if (new.target === Network) assertOptions(this, props, NETWORK_PROPS);
+    if (new.target === Network) assertOptions(this, props, OPTIONS.NetworkProps);
     if (typeof props.natGateway === 'object')
-      assertOptions(this, props.natGateway, NAT_GATEWAY_OPTIONS, 'natGateway');
+      assertOptions(this, props.natGateway, OPTIONS.NatGatewayOptions, 'natGateway');
     this.cidr = props.cidr;
     this.name = resourceName(this, props.name ?? `${TerraformStack.of(this).node.id}-${id}`);
     const plan = this.plan();
@@ -277,11 +263,11 @@ export class Network extends Construct implements INetwork, ITopologySource {
 /** A network and its zones, for a `Topology`. */
 export function networkAreas(
   { vpcId, cidr, vswitches }: INetwork,
-  name = Token.isUnresolved(vpcId) ? 'VPC' : vpcId,
+  name = isUnresolved(vpcId) ? 'VPC' : vpcId,
   details: readonly string[] = [],
 ): readonly TopologyArea[] {
   const zone = vswitches[0]?.zone ?? '';
-  const region = Token.isUnresolved(zone) ? [] : [regionOfZone('network', zone)];
+  const region = isUnresolved(zone) ? [] : [regionOfZone('network', zone)];
   return [
     {
       id: vpcId,
@@ -301,7 +287,7 @@ export function networkAreas(
 
 /** `text` for a picture, which leaves out what is not known at synth. */
 function known(text: string): readonly string[] {
-  return Token.isUnresolved(text) ? [] : [text];
+  return isUnresolved(text) ? [] : [text];
 }
 
 function assertOneRegion(subject: ErrorSubject, zones: readonly string[]): void {
@@ -320,10 +306,10 @@ function assertVswitches(subject: ErrorSubject, cidr: string, vswitches: readonl
   }
   assertOneRegion(
     subject,
-    vswitches.map(({ zone }) => zone).filter((zone) => !Token.isUnresolved(zone)),
+    vswitches.map(({ zone }) => zone).filter((zone) => !isUnresolved(zone)),
   );
   const known = vswitches
-    .filter((vswitch) => !Token.isUnresolved(vswitch.cidr))
+    .filter((vswitch) => !isUnresolved(vswitch.cidr))
     .map((vswitch) =>
       parseNetwork(subject, `cidr of vSwitch ${vswitch.zone}`, vswitch.cidr, VSWITCH_PREFIX_LENGTHS),
     );
@@ -336,7 +322,7 @@ function assertVswitches(subject: ErrorSubject, cidr: string, vswitches: readonl
       );
     }
   });
-  if (Token.isUnresolved(cidr)) return;
+  if (isUnresolved(cidr)) return;
   const vpc = parseNetwork(subject, 'cidr', cidr, VPC_PREFIX_LENGTHS);
   const outside = known.find((network) => !network.isInSubnet(vpc));
   if (outside !== undefined) {

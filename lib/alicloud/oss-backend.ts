@@ -1,10 +1,10 @@
 import { OssBackend, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
-import { FLAG } from '../core/model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { AssumeRoleOptions, assertRole } from './provider';
 import { assertRegion } from './region';
+import { OPTIONS } from './options.generated';
 
 const SUBJECT = 'state in OSS';
 const BUCKET = /^[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$/;
@@ -59,34 +59,17 @@ export interface OssStateProps {
   readonly assumeRole?: Omit<AssumeRoleOptions, 'externalId'>;
 }
 
-const LOCK_TABLE: OptionNames<StateLockTable> = {
-  instance: true,
-  table: true,
-  endpoint: true,
-};
-const OSS_STATE_PROPS: OptionNames<OssStateProps> = {
-  bucket: true,
-  region: true,
-  lockTable: true,
-  prefix: true,
-  encrypt: FLAG,
-  endpoint: true,
-  assumeRole: true,
-};
-const BACKEND_ROLE: OptionNames<NonNullable<OssStateProps['assumeRole']>> = {
-  roleArn: true,
-  sessionName: true,
-  sessionExpirationSeconds: true,
-};
+type BackendRole = NonNullable<OssStateProps['assumeRole']>;
 
 /**
  * Keeps the state of the stack of `scope` in an OSS bucket, private and encrypted, locked by a Tablestore table.
  * @throws ValidationError for a bad name, and when there is no lock table
  */
 export function keepStateInOss(scope: Construct, props: OssStateProps): OssBackend {
-  assertOptions(SUBJECT, props, OSS_STATE_PROPS);
-  assertOptions(SUBJECT, props.lockTable, LOCK_TABLE, 'lockTable');
-  assertOptions(SUBJECT, props.assumeRole, BACKEND_ROLE, 'assumeRole');
+  // `lockOf` says why a missing table matters.
+  assertOptions(SUBJECT, props, { ...OPTIONS.OssStateProps, lockTable: true });
+  assertOptions(SUBJECT, props.lockTable, OPTIONS.StateLockTable, 'lockTable');
+  assertOptions(SUBJECT, props.assumeRole, OPTIONS.BackendRole, 'assumeRole');
   const { bucket, region, encrypt = true, endpoint, assumeRole } = props;
   const stack = TerraformStack.of(scope);
   const prefix = props.prefix ?? stack.node.id;
@@ -153,7 +136,7 @@ function lockOf({ lockTable, region }: Partial<OssStateProps>): Required<Omit<St
   return { table, endpoint };
 }
 
-function assertBackendRole(role: NonNullable<OssStateProps['assumeRole']>): void {
+function assertBackendRole(role: BackendRole): void {
   assertRole(SUBJECT, role);
   const { sessionExpirationSeconds: seconds = MOST_SESSION_SECONDS } = role;
   if (seconds <= MOST_SESSION_SECONDS) return;

@@ -1,16 +1,16 @@
 // From the root, which loads them when they are used: most stacks have none.
 import { pvtzZone, pvtzZoneAttachment, pvtzZoneRecord } from '@cdktf/provider-alicloud';
-import { Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { Address4 } from 'ip-address/dist/ipv4';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { REQUIRED_LIST } from '../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../core/model/options';
+import { assertOptions } from '../core/model/options';
 import { ITopologySource, Topology, TopologyName } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { INetwork } from './network';
 import { regionOfZone } from './region';
 import { tagsOf } from './tags';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 const LABEL = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?';
 const RECORD_FORM = new RegExp(`^${LABEL}(?:\\.${LABEL})*$`);
@@ -59,13 +59,6 @@ export interface PrivateDnsProps {
   readonly tags?: Readonly<Record<string, string>>;
 }
 
-const PRIVATE_DNS_PROPS: OptionNames<PrivateDnsProps> = {
-  zoneName: true,
-  networks: REQUIRED_LIST,
-  ttlSeconds: true,
-  tags: true,
-};
-
 /** The records of a zone. */
 abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopologySource {
   public abstract readonly zoneId: string;
@@ -74,7 +67,7 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
   private readonly records: TopologyName[] = [];
 
   public addRecord(name: string, address: string): string {
-    const known = !Token.isUnresolved(address);
+    const known = !isUnresolved(address);
     if (known && (!Address4.isValid(address) || address.includes('/'))) {
       throw new ValidationError(
         this,
@@ -154,7 +147,7 @@ export class PrivateDns extends PrivateDnsRecords {
   /** @throws ValidationError for a bad name or time, and when there is no network */
   public constructor(scope: Construct, id: string, props: PrivateDnsProps) {
     super(scope, id);
-    if (new.target === PrivateDns) assertOptions(this, props, PRIVATE_DNS_PROPS);
+    if (new.target === PrivateDns) assertOptions(this, props, OPTIONS.PrivateDnsProps);
     const { zoneName, networks, ttlSeconds = 60, tags } = props;
     assertZone(this, zoneName);
     if (networks.length === 0) {
@@ -187,7 +180,7 @@ export class PrivateDns extends PrivateDnsRecords {
 
 /** The region of a network, where it is known at synth. */
 function regionOf(subject: ErrorSubject, vswitches: INetwork['vswitches']): { readonly regionId?: string } {
-  const zone = vswitches.map((vswitch) => vswitch.zone).find((each) => !Token.isUnresolved(each));
+  const zone = vswitches.map((vswitch) => vswitch.zone).find((each) => !isUnresolved(each));
   return zone === undefined ? {} : { regionId: regionOfZone(subject, zone) };
 }
 

@@ -1,11 +1,12 @@
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
-import { Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { ALICLOUD_PROVIDER_VERSION, constrainAlicloudProvider } from './provider-version';
 import { assertRegion } from './region';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 const ROLE_ARN = /^acs:ram::\d+:role\/[\w.-]{1,64}$/;
 /** See "AssumeRole" in the API reference of Security Token Service. */
@@ -47,36 +48,21 @@ export interface AlibabaCloudProviderProps {
   readonly version?: string;
 }
 
-const ASSUME_ROLE_OPTIONS: OptionNames<AssumeRoleOptions> = {
-  roleArn: true,
-  sessionName: true,
-  sessionExpirationSeconds: true,
-  externalId: true,
-};
-const PROVIDER_PROPS: OptionNames<AlibabaCloudProviderProps> = {
-  region: true,
-  assumeRole: true,
-  accountType: true,
-  accountId: true,
-  alias: true,
-  version: true,
-};
-
 /** The provider block of `aliyun/alicloud` for one region. */
 export class AlibabaCloudProvider extends AlicloudProvider {
   /** @throws ValidationError for a bad region, account or role */
   public constructor(scope: Construct, id: string, props: AlibabaCloudProviderProps) {
     const { region, assumeRole, accountType = 'Domestic', accountId, alias, version } = props;
     const subject = `provider ${id}`;
-    if (new.target === AlibabaCloudProvider) assertOptions(subject, props, PROVIDER_PROPS);
-    if (!Token.isUnresolved(region)) assertRegion(subject, region);
-    if (accountId !== undefined && !Token.isUnresolved(accountId) && !/^\d+$/.test(accountId)) {
+    if (new.target === AlibabaCloudProvider) assertOptions(subject, props, OPTIONS.AlibabaCloudProviderProps);
+    if (!isUnresolved(region)) assertRegion(subject, region);
+    if (accountId !== undefined && !isUnresolved(accountId) && !/^\d+$/.test(accountId)) {
       throw new ValidationError(
         subject,
         `accountId must be digits, got "${accountId}": see the account's overview page`,
       );
     }
-    assertOptions(subject, assumeRole, ASSUME_ROLE_OPTIONS, 'assumeRole');
+    assertOptions(subject, assumeRole, OPTIONS.AssumeRoleOptions, 'assumeRole');
     if (assumeRole !== undefined) assertRole(subject, assumeRole);
     assertIdentifiers(subject, { accountType, externalId: assumeRole?.externalId });
     super(scope, id, {
@@ -107,20 +93,20 @@ function roleBlock({ roleArn, sessionName, sessionExpirationSeconds, externalId 
  */
 export function assertRole(subject: string, role: AssumeRoleOptions): void {
   const { roleArn, sessionName, sessionExpirationSeconds: seconds } = role;
-  if (!Token.isUnresolved(roleArn) && !ROLE_ARN.test(roleArn)) {
+  if (!isUnresolved(roleArn) && !ROLE_ARN.test(roleArn)) {
     throw new ValidationError(
       subject,
       `assumeRole.roleArn must look like acs:ram::1234567890123456:role/deploy, got "${roleArn}"`,
     );
   }
-  if (sessionName !== undefined && !Token.isUnresolved(sessionName) && !SESSION_NAME.test(sessionName)) {
+  if (sessionName !== undefined && !isUnresolved(sessionName) && !SESSION_NAME.test(sessionName)) {
     throw new ValidationError(
       subject,
       `assumeRole.sessionName must be 2 to 64 letters, digits, . @ - or _, got "${sessionName}"`,
     );
   }
   const { least, most } = SESSION_SECONDS;
-  if (seconds === undefined || Token.isUnresolved(seconds)) return;
+  if (seconds === undefined || isUnresolved(seconds)) return;
   if (!Number.isInteger(seconds) || seconds < least || seconds > most) {
     throw new ValidationError(
       subject,

@@ -1,6 +1,6 @@
-import { Token } from 'cdktf';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { IMachineImage } from './machine-image';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** The id of a public image says what it holds, e.g. `debian_12_6_x64_20G_alibase_20240819.vhd`. */
 const PUBLIC_ID = /^([a-z][a-z-]*)_(\d+)(?:_(\d+))?_(?:[a-z0-9]+_)*?(x64|arm64)_\d+G_/i;
@@ -29,7 +29,7 @@ export function assertPublicImage(
     );
   }
   const needed = ARM_FAMILY.test(instanceType) ? 'arm64' : 'x64';
-  if (needed === architecture.toLowerCase() || Token.isUnresolved(instanceType)) return;
+  if (needed === architecture.toLowerCase() || isUnresolved(instanceType)) return;
   throw new ValidationError(
     subject,
     `instance type ${instanceType} needs an image for ${needed}, got ${imageId}: name one, or another instance type`,

@@ -1,6 +1,6 @@
-import { Token } from 'cdktf';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertIdentifiers } from '../core/terraform/identifiers';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** Form of the names of what belongs to a VPC, see "CreateVpc", "CreateHaVip" and "CreateVpcPeerConnection" in its API reference. */
 const FORM = /^(?!https?:\/\/).{1,128}$/su;
@@ -12,7 +12,7 @@ const FORM = /^(?!https?:\/\/).{1,128}$/su;
 export function resourceName(subject: ErrorSubject, name: string, suffix = ''): string {
   assertIdentifiers(subject, { name });
   const full = `${name}${suffix}`;
-  if (Token.isUnresolved(full) || FORM.test(full)) return full;
+  if (isUnresolved(full) || FORM.test(full)) return full;
   const added = suffix === '' ? '' : ` with ${suffix} at its end`;
   throw new ValidationError(
     subject,

@@ -1,12 +1,12 @@
 import { SecurityGroup as SecurityGroupResource } from '@cdktf/provider-alicloud/lib/security-group';
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { DefaultTokenResolver, StringConcat, TerraformStack, Token, Tokenization } from 'cdktf';
+import { DefaultTokenResolver, StringConcat, TerraformStack, Tokenization } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections, IConnectable, ISecurityGroup } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { ValidationError } from '../core/model/errors';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyRule } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
@@ -14,6 +14,8 @@ import { idPart } from './id-part';
 import { INetwork } from './network';
 import { terraformText } from '../core/terraform/text';
 import { tagsOf } from './tags';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 /** See "CreateSecurityGroup" in the ECS API reference. */
 const NAME = /^\p{L}[\p{L}\d.:_-]{1,127}$/u;
@@ -35,13 +37,6 @@ export interface SecurityGroupProps {
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
 }
-
-const SECURITY_GROUP_PROPS: OptionNames<SecurityGroupProps> = {
-  network: true,
-  name: true,
-  description: true,
-  tags: true,
-};
 
 /** Settings of a rule besides its peer. */
 interface RuleOptions {
@@ -139,7 +134,7 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
 
   /** A token's number depends on what was built before; the expression that it stands for does not. */
   private expressionOf(text: string): string {
-    if (!Token.isUnresolved(text)) return text;
+    if (!isUnresolved(text)) return text;
     const resolver = new DefaultTokenResolver(new StringConcat());
     const expression = Tokenization.resolve(text, { scope: this, resolver, preparing: false }) as string;
     return idPart(expression);
@@ -184,16 +179,16 @@ export class SecurityGroup extends SecurityGroupRules {
   /** @throws ValidationError for a name or description that the cloud does not take */
   public constructor(scope: Construct, id: string, props: SecurityGroupProps) {
     super(scope, id);
-    if (new.target === SecurityGroup) assertOptions(this, props, SECURITY_GROUP_PROPS);
+    if (new.target === SecurityGroup) assertOptions(this, props, OPTIONS.SecurityGroupProps);
     const { network, description, tags } = props;
     const name = props.name ?? `${TerraformStack.of(this).node.id}-${id}`;
-    if (!NAME.test(name) && !Token.isUnresolved(name)) {
+    if (!NAME.test(name) && !isUnresolved(name)) {
       throw new ValidationError(
         this,
         `name must have 2 to 128 letters, digits, . : _ or -, a letter first, got "${name}": choose another name`,
       );
     }
-    if (description !== undefined && !DESCRIPTION.test(description) && !Token.isUnresolved(description)) {
+    if (description !== undefined && !DESCRIPTION.test(description) && !isUnresolved(description)) {
       throw new ValidationError(
         this,
         `description must have 2 to 256 characters and not begin with http:// or https://, got "${description}"`,

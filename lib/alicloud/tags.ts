@@ -1,6 +1,6 @@
-import { Token } from 'cdktf';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { terraformText } from '../core/terraform/text';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** Most declared tags of a machine: a roll-out gives it one more while it goes on. */
 export const MOST_OF_MACHINE = 19;
@@ -32,17 +32,14 @@ export function assertTags(subject: ErrorSubject, tags: Readonly<Record<string, 
 }
 
 function assertTag(subject: ErrorSubject, key: string, value: string): void {
-  if (
-    !Token.isUnresolved(key) &&
-    (key === '' || key.length > LONGEST || /^(aliyun|acs:)|https?:\/\//i.test(key))
-  ) {
+  if (!isUnresolved(key) && (key === '' || key.length > LONGEST || /^(aliyun|acs:)|https?:\/\//i.test(key))) {
     throw new ValidationError(
       subject,
       `keys of tags must have 1 to ${LONGEST} characters, not begin with aliyun or acs: and have no http:// or https://, ` +
         `got "${key}": choose another key`,
     );
   }
-  if (!Token.isUnresolved(value) && (value.length > LONGEST || /https?:\/\//i.test(value))) {
+  if (!isUnresolved(value) && (value.length > LONGEST || /https?:\/\//i.test(value))) {
     throw new ValidationError(
       subject,
       `values of tags must have at most ${LONGEST} characters and no http:// or https://, got "${value}" for ${key}: ` +

@@ -7,13 +7,13 @@ import { ISecret } from './model/secret';
 import {
   assertReference,
   describeReference,
-  KMS_SECRET_OPTIONS,
   KmsSecretOptions,
-  OOS_PARAMETER_OPTIONS,
   OosParameterOptions,
   SecretReference,
 } from './model/secret-reference';
 import { TerraformData } from './terraform/terraform-data';
+import { isUnresolved } from './model/unresolved';
+import { OPTIONS } from './options.generated';
 
 const VARIABLE_NAME = /^[A-Za-z_][\w-]*$/;
 /** Arguments of a module, which no variable can be called; see "Input variables" in Terraform's documentation. */
@@ -51,7 +51,7 @@ export class Secret implements ISecret {
    * @throws ValidationError when `token` is plain text: that would end up in `cdktf.out`.
    */
   public static of(token: string): Secret {
-    if (typeof token !== 'string' || !Token.isUnresolved(token)) {
+    if (typeof token !== 'string' || !isUnresolved(token)) {
       throw new ValidationError(
         'Secret.of',
         'token must be an attribute of a resource or a variable, got plain text: use Secret.generate or Secret.fromVariable',
@@ -97,7 +97,7 @@ export class Secret implements ISecret {
    * @throws ValidationError when KMS could not have such a secret
    */
   public static fromKms(name: string, options: KmsSecretOptions = {}): Secret {
-    assertOptions('Secret.fromKms', options, KMS_SECRET_OPTIONS);
+    assertOptions('Secret.fromKms', options, OPTIONS.KmsSecretOptions);
     return Secret.fetched('Secret.fromKms', { store: 'kms', name, ...options });
   }
 
@@ -108,7 +108,7 @@ export class Secret implements ISecret {
    * @throws ValidationError when OOS could not have such a parameter
    */
   public static fromOosParameter(name: string, options: OosParameterOptions = {}): Secret {
-    assertOptions('Secret.fromOosParameter', options, OOS_PARAMETER_OPTIONS);
+    assertOptions('Secret.fromOosParameter', options, OPTIONS.OosParameterOptions);
     return Secret.fetched('Secret.fromOosParameter', { store: 'oos', name, ...options });
   }
 
@@ -117,7 +117,7 @@ export class Secret implements ISecret {
   }
 
   private static fetched(subject: string, reference: SecretReference): Secret {
-    assertReference(subject, reference, (text) => Token.isUnresolved(text));
+    assertReference(subject, reference);
     return new Secret(reference, false);
   }
 

@@ -1,5 +1,6 @@
 import { Topology, TopologyEnd, TopologyFrontEnd, TopologyHost } from '../core/model/topology';
 import { defined } from '../core/model/options';
+import { hasExpression } from '../core/model/unresolved';
 
 /** Something outside of the stack: who connects to it, or what it connects to. */
 export interface Outside {
@@ -61,7 +62,7 @@ export class Ends {
       this.addOutside(address, {
         title: name,
         // What the cloud chooses is not known yet.
-        details: address.includes('${') ? [] : [address],
+        details: hasExpression(address) ? [] : [address],
         ports: [],
       })
     );

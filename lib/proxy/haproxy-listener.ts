@@ -11,10 +11,11 @@ import { Connections } from '../core/connections/connections';
 import { Port } from '../core/connections/port';
 import { ValidationError } from '../core/model/errors';
 import { PortSpec } from '../core/model/service';
-import { FLAG, having, LIST, OBJECT, REQUIRED_TEXT, TEXT } from '../core/model/option-kinds';
-import { assertKind, assertOptions, defined, OptionNames, withDefaults } from '../core/model/options';
+import { having } from '../core/model/option-kinds';
+import { assertKind, assertOptions, defined, withDefaults } from '../core/model/options';
 import { TopologyEnd, TopologyLink } from '../core/model/topology';
 import { IListenerTarget, IRabbitMqTarget } from './listener-target';
+import { OPTIONS } from './options.generated';
 
 /** Servers that a proxy reaches behind a listener. */
 export interface ListenerServers {
@@ -49,19 +50,6 @@ export interface ListenerOptions {
   readonly extraLines?: readonly string[];
 }
 
-const LISTENER_OPTIONS: OptionNames<ListenerOptions> = {
-  name: TEXT,
-  port: true,
-  targetPort: true,
-  balance: true,
-  backup: LIST,
-  check: OBJECT,
-  timeouts: OBJECT,
-  maxConnections: true,
-  essential: FLAG,
-  extraLines: LIST,
-};
-
 /** Options of an AMQP listener. */
 export interface AmqpListenerOptions extends ListenerOptions {
   /**
@@ -80,24 +68,12 @@ export interface AmqpListenerOptions extends ListenerOptions {
   readonly proxyProtocol?: boolean;
 }
 
-const AMQP_LISTENER_OPTIONS: OptionNames<AmqpListenerOptions> = {
-  ...LISTENER_OPTIONS,
-  heartbeatSeconds: true,
-  cutsIdleConnections: FLAG,
-  proxyProtocol: FLAG,
-};
-
 /** Options of a listener for any protocol on TCP. */
 export interface TcpListenerOptions extends ListenerOptions {
   readonly name: string;
   /** Port of the target. */
   readonly targetPort: number;
 }
-
-const TCP_LISTENER_OPTIONS: OptionNames<TcpListenerOptions> = {
-  ...LISTENER_OPTIONS,
-  name: REQUIRED_TEXT,
-};
 
 const SERVERS = having('nodes', 'what has nodes, e.g. a RabbitMqCluster', true);
 
@@ -110,7 +86,7 @@ export class HaproxyListener {
    * there: a frozen node does not.
    */
   public static amqp(target: IRabbitMqTarget, options: AmqpListenerOptions = {}): HaproxyListener {
-    assertOptions(`listener ${options.name ?? 'amqp'}`, options, AMQP_LISTENER_OPTIONS);
+    assertOptions(`listener ${options.name ?? 'amqp'}`, options, OPTIONS.AmqpListenerOptions);
     assertKind('HaproxyListener.amqp', 'the target', SERVERS, target);
     const { heartbeatSeconds = heartbeatOf(target), cutsIdleConnections, proxyProtocol, ...common } = options;
     const name = common.name ?? 'amqp';
@@ -142,7 +118,7 @@ export class HaproxyListener {
    */
   public static management(target: IRabbitMqTarget, options: ListenerOptions = {}): HaproxyListener {
     const name = options.name ?? 'management';
-    assertOptions(`listener ${name}`, options, LISTENER_OPTIONS);
+    assertOptions(`listener ${name}`, options, OPTIONS.ListenerOptions);
     assertKind('HaproxyListener.management', 'the target', SERVERS, target);
     const targetPort = options.targetPort ?? target.managementPort ?? Port.management.from;
     return new HaproxyListener(
@@ -166,7 +142,7 @@ export class HaproxyListener {
    * says otherwise.
    */
   public static tcp(target: IListenerTarget, options: TcpListenerOptions): HaproxyListener {
-    assertOptions('HaproxyListener.tcp', options, TCP_LISTENER_OPTIONS);
+    assertOptions('HaproxyListener.tcp', options, OPTIONS.TcpListenerOptions);
     const { name, targetPort } = options;
     assertKind('HaproxyListener.tcp', 'the target', SERVERS, target);
     return new HaproxyListener(

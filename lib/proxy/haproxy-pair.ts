@@ -14,7 +14,7 @@ import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { FloatingAddress } from '../core/platform';
 import { HaproxyListener } from './haproxy-listener';
-import { HAPROXY_PAIR_PROPS, STATISTICS_OPTIONS, VRRP_OPTIONS } from './haproxy-pair-options';
+import { HAPROXY_PAIR_PROPS } from './haproxy-pair-options';
 import {
   checkHaproxyVersion,
   DEFAULT_HAPROXY_VERSION,
@@ -22,6 +22,7 @@ import {
   HaproxyVersion,
 } from './haproxy-version';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
+import { OPTIONS } from './options.generated';
 
 /** Where the pair listens besides its listeners, unless it is told otherwise. */
 const PORTS = { statistics: 1080, health: 8405 } as const;
@@ -109,8 +110,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     private readonly props: HaproxyPairProps,
   ) {
     super(scope, id, props, new.target === HaproxyPair ? HAPROXY_PAIR_PROPS : undefined);
-    assertOptions(this, props.statistics, STATISTICS_OPTIONS, 'statistics');
-    assertOptions(this, props.vrrp, VRRP_OPTIONS, 'vrrp');
+    assertOptions(this, props.statistics, OPTIONS.StatisticsOptions, 'statistics');
+    assertOptions(this, props.vrrp, OPTIONS.VrrpOptions, 'vrrp');
     assertLimits(this, props);
     this.version = props.version ?? DEFAULT_HAPROXY_VERSION;
     checkHaproxyVersion(this, this.version);

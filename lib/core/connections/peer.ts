@@ -1,7 +1,7 @@
 import { Address4 } from 'ip-address/dist/ipv4';
 import { ValidationError } from '../model/errors';
-import { describeText } from '../model/unresolved';
 import { defined } from '../model/options';
+import { describeValue } from '../model/unresolved';
 
 /** The other side of a firewall rule. */
 export type PeerRule =
@@ -18,7 +18,7 @@ export class Peer {
     if (!Address4.isValid(cidr)) {
       throw new ValidationError(
         'Peer.ipv4',
-        `cidr must be an IPv4 network or address, got ${describeText(cidr)}: write e.g. 10.2.0.0/16`,
+        `cidr must be an IPv4 network or address, got ${describeValue(cidr)}: write e.g. 10.2.0.0/16`,
       );
     }
     const network = new Address4(cidr);

@@ -1,6 +1,6 @@
 import { Address4 } from 'ip-address/dist/ipv4';
 import { ErrorSubject, ValidationError } from './errors';
-import { describeText } from './unresolved';
+import { describeValue } from './unresolved';
 
 /** How far the address blocks of two groups are apart, so that a group can grow without moving its neighbours. */
 const BLOCK_SIZE = 10;
@@ -50,7 +50,7 @@ export class AddressPlan {
     if (!Address4.isValid(cidr) || !cidr.includes('/')) {
       throw new ValidationError(
         subject,
-        `subnet must be an IPv4 network, got ${describeText(cidr)}: write e.g. 172.29.0.0/24`,
+        `subnet must be an IPv4 network, got ${describeValue(cidr)}: write e.g. 172.29.0.0/24`,
       );
     }
     this.network = new Address4(cidr);
@@ -140,7 +140,7 @@ export class AddressPlan {
     if (candidate === undefined) {
       throw new ValidationError(
         this.subject,
-        `${owner} needs an IPv4 address, got ${describeText(address)}: choose one inside ${this.cidr}`,
+        `${owner} needs an IPv4 address, got ${describeValue(address)}: choose one inside ${this.cidr}`,
       );
     }
     const key = candidate.correctForm();

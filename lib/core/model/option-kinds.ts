@@ -1,3 +1,5 @@
+import { isUnresolved } from './unresolved';
+
 /** Describes the values that an option takes. Programs without a compiler may pass others. */
 export interface OptionKind {
   /** e.g. `a list`. */
@@ -51,7 +53,7 @@ export const REQUIRED_OBJECT: OptionKind = { ...OBJECT, required: true };
 
 /** Tells whether `value` is of the kind, or a token, whose value is known only when the stack is applied. */
 export function isOfKind(kind: OptionKind, value: unknown): boolean {
-  return kind.matches(value) || has(value, 'resolve');
+  return kind.matches(value) || (OBJECT.matches(value) && isUnresolved(value));
 }
 
 /** Names the kind of a value for a message. It does not repeat a text: one in the wrong place may be a password. */

@@ -1,5 +1,5 @@
 import { ErrorSubject, ValidationError } from './errors';
-import { OptionNames } from './options';
+import { isUnresolved } from './unresolved';
 
 /** How a node reaches the service that keeps a secret, and which part of the secret it takes. */
 export interface SecretFetchOptions {
@@ -49,19 +49,6 @@ export interface OosParameterOptions extends SecretFetchOptions {
   readonly version?: number;
 }
 
-const FETCH_OPTIONS: OptionNames<SecretFetchOptions> = {
-  region: true,
-  endpoint: true,
-  certificateAuthority: true,
-  field: true,
-};
-export const KMS_SECRET_OPTIONS: OptionNames<KmsSecretOptions> = {
-  ...FETCH_OPTIONS,
-  versionId: true,
-  versionStage: true,
-};
-export const OOS_PARAMETER_OPTIONS: OptionNames<OosParameterOptions> = { ...FETCH_OPTIONS, version: true };
-
 /** A secret of Key Management Service. */
 export interface KmsSecretReference extends KmsSecretOptions {
   readonly store: 'kms';
@@ -95,16 +82,12 @@ export function describeReference(reference: SecretReference): string {
 
 /**
  * Checks what can be known of `reference` before a node asks for it.
- * @param isToken tells text that is known only when Terraform runs, which is not checked
  * @throws ValidationError when the service could not have such a secret, or the endpoint is none
  */
-export function assertReference(
-  subject: ErrorSubject,
-  reference: SecretReference,
-  isToken: (text: string) => boolean,
-): void {
+export function assertReference(subject: ErrorSubject, reference: SecretReference): void {
   const check = (value: string | undefined, valid: (text: string) => boolean, problem: string): void => {
-    if (value !== undefined && !isToken(value) && !valid(value)) throw new ValidationError(subject, problem);
+    if (value !== undefined && !isUnresolved(value) && !valid(value))
+      throw new ValidationError(subject, problem);
   };
   const { name, region, endpoint, field } = reference;
   assertName(check, reference);

@@ -1,6 +1,7 @@
 import { ErrorSubject, ValidationError } from './errors';
 import { SecretForm } from './secret-form';
 import { SecretReference } from './secret-reference';
+import { hasExpression } from './unresolved';
 
 /** A value that is never rendered into a file: files carry a placeholder, the node puts the value in. */
 export interface ISecret {
@@ -75,5 +76,5 @@ export function assertSecret(
 
 /** A value that a node fetches is not asked for: there is none. */
 function isPlain(secret: { readonly value: unknown; readonly reference?: unknown }): boolean {
-  return secret.reference === undefined && !String(secret.value).includes('${');
+  return secret.reference === undefined && !hasExpression(String(secret.value));
 }

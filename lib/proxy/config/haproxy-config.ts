@@ -1,5 +1,4 @@
-import { FLAG, LIST, REQUIRED_LIST } from '../../core/model/option-kinds';
-import { OptionNames, withDefaults } from '../../core/model/options';
+import { withDefaults } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
 import { ISecret } from '../../core/model/secret';
 
@@ -21,14 +20,6 @@ export interface HaproxyServer {
    */
   readonly reclaims?: boolean;
 }
-
-export const SERVER_OPTIONS: OptionNames<HaproxyServer> = {
-  name: true,
-  address: true,
-  port: true,
-  backup: FLAG,
-  reclaims: FLAG,
-};
 
 /** How HAProxy chooses a server; see "balance" in its configuration manual. */
 export type HaproxyBalance = 'roundrobin' | 'static-rr' | 'leastconn' | 'first' | 'source';
@@ -84,15 +75,6 @@ export interface HaproxyCheck {
   readonly fall?: number;
 }
 
-export const PROBE_OPTIONS: OptionNames<HaproxyProbe> = { kind: true, path: true, port: true, login: true };
-export const CHECK_OPTIONS: OptionNames<HaproxyCheck> = {
-  probe: true,
-  intervalSeconds: true,
-  changeIntervalSeconds: true,
-  rise: true,
-  fall: true,
-};
-
 /** All in seconds, down to 0.001. */
 export interface HaproxyTimeouts {
   /**
@@ -116,13 +98,6 @@ export interface HaproxyTimeouts {
    */
   readonly tunnelSeconds?: number;
 }
-
-export const TIMEOUT_OPTIONS: OptionNames<HaproxyTimeouts> = {
-  connectSeconds: true,
-  clientSeconds: true,
-  serverSeconds: true,
-  tunnelSeconds: true,
-};
 
 /** Time-outs with their defaults filled in. */
 export type ResolvedTimeouts = Required<Omit<HaproxyTimeouts, 'tunnelSeconds'>> &
@@ -172,23 +147,6 @@ export interface HaproxyListenerConfig {
   /** Lines of the `listen` section that come after all others, as they are. */
   readonly extraLines?: readonly string[];
 }
-
-export const LISTENER_CONFIG: OptionNames<HaproxyListenerConfig> = {
-  name: true,
-  port: true,
-  mode: true,
-  balance: true,
-  servers: REQUIRED_LIST,
-  check: true,
-  timeouts: true,
-  maxConnections: true,
-  heartbeatSeconds: true,
-  cutsIdleConnections: FLAG,
-  essential: FLAG,
-  proxyProtocol: FLAG,
-  nodePorts: LIST,
-  extraLines: LIST,
-};
 
 /** The page that shows the state of all servers. */
 export interface HaproxyStatistics {

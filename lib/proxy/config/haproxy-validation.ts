@@ -4,21 +4,17 @@ import { assertOptions } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
 import { assertSecret } from '../../core/model/secret';
 import {
-  CHECK_OPTIONS,
   HaproxyBalance,
   HaproxyCheck,
   HaproxyConfig,
   HaproxyListenerConfig,
   HaproxyProbe,
   HaproxyStatistics,
-  LISTENER_CONFIG,
-  PROBE_OPTIONS,
   RESERVED_SECTION_NAMES,
-  SERVER_OPTIONS,
-  TIMEOUT_OPTIONS,
   timeoutsOf,
 } from './haproxy-config';
 import { assertInteger, assertIpv4, assertSeconds } from '../../core/config/values';
+import { OPTIONS } from '../options.generated';
 
 /** First words that end our section, and `.if` and its like. */
 const SECTION =
@@ -52,7 +48,7 @@ export function assertHaproxy(config: HaproxyConfig): void {
 
 function assertListener(listener: HaproxyListenerConfig): void {
   const subject = `listener ${listener.name}`;
-  assertOptions(subject, listener, LISTENER_CONFIG);
+  assertOptions(subject, listener, OPTIONS.HaproxyListenerConfig);
   assertHostName(subject, listener.name);
   if (RESERVED_SECTION_NAMES.includes(listener.name)) {
     throw new ValidationError(
@@ -68,7 +64,7 @@ function assertListener(listener: HaproxyListenerConfig): void {
   if (listener.maxConnections !== undefined) {
     assertInteger(subject, 'maxConnections', listener.maxConnections, 1, 1_000_000);
   }
-  assertOptions(subject, listener.timeouts, TIMEOUT_OPTIONS, 'timeouts');
+  assertOptions(subject, listener.timeouts, OPTIONS.HaproxyTimeouts, 'timeouts');
   for (const [name, seconds] of Object.entries(listener.timeouts ?? {}) as [string, number | undefined][]) {
     if (seconds !== undefined) assertSeconds(subject, name, seconds);
   }
@@ -81,7 +77,7 @@ function assertServers(subject: ErrorSubject, listener: HaproxyListenerConfig): 
     throw new ValidationError(subject, 'servers must not be empty, got none: name at least one');
   }
   for (const server of servers) {
-    assertOptions(subject, server, SERVER_OPTIONS, 'servers');
+    assertOptions(subject, server, OPTIONS.HaproxyServer, 'servers');
     assertNumberedHostName(subject, server.name);
     assertIpv4(subject, server.address);
     assertBalancedPort(subject, server.port, listener);
@@ -100,8 +96,8 @@ function assertServers(subject: ErrorSubject, listener: HaproxyListenerConfig): 
 
 function assertCheck(subject: ErrorSubject, check: HaproxyCheck): void {
   const { probe, intervalSeconds, changeIntervalSeconds, rise, fall } = check;
-  assertOptions(subject, check, CHECK_OPTIONS, 'check');
-  assertOptions(subject, probe, PROBE_OPTIONS, 'check.probe');
+  assertOptions(subject, check, OPTIONS.HaproxyCheck, 'check');
+  assertOptions(subject, probe, OPTIONS.HaproxyProbe, 'check.probe');
   if (intervalSeconds !== undefined) assertSeconds(subject, 'intervalSeconds', intervalSeconds);
   if (changeIntervalSeconds !== undefined)
     assertSeconds(subject, 'changeIntervalSeconds', changeIntervalSeconds);

@@ -1,7 +1,8 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertHostName, assertNumberedHostName } from '../../core/model/names';
 import { assertExtraLines, assertNoContradiction } from '../../core/config/extra-lines';
-import { assertInteger, assertIpv4, assertSeconds, isUnresolved } from '../../core/config/values';
+import { assertInteger, assertIpv4, assertSeconds } from '../../core/config/values';
+import { isUnresolved } from '../../core/model/unresolved';
 
 /** A program that exits 0 while this host may hold the floating address. */
 export interface KeepalivedCheck {
