@@ -1,22 +1,16 @@
 /** Measures the parts that are named as arguments and prints what came out; `--write` keeps it in docs/figures.md. */
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { BenchError, Interrupted, watchSignals } from './command';
 import { measureBoot } from './boot';
 import { measureDayTwo } from './day-two';
 import { measureDeploy } from './deploy';
-import { withPart } from './figures-page';
+import { withPart, writeMeasurements } from './figures-page';
 import { load, machine, quietLoad } from './machine';
-import { ROOT } from './names';
 import { measurePlans } from './plans';
 import { measureProd } from './prod';
 import { Figure, isKept, Part, partAsText } from './report';
 import { measureRocketMq } from './rocketmq';
 import { measureSynth } from './synth';
 import { measureThroughput } from './throughput';
-
-const PAGE = join(ROOT, 'docs/figures.md');
 
 const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Part>>> = {
   synth: measureSynth,
@@ -41,16 +35,13 @@ async function main(args: readonly string[]): Promise<number> {
     console.log(`\n${partAsText(part)}\n  with ${part.programs.join(', ')}`);
     missed.push(...part.figures.filter((figure) => !isKept(figure)));
     if (args.includes('--write')) {
-      const page = existsSync(PAGE) ? readFileSync(PAGE, 'utf8') : '';
       const circumstances = {
         date: new Date().toISOString().slice(0, 10),
         command: `npm run bench -- --only ${name}`,
         machine: machine(),
         load: before,
       };
-      const text = withPart(page, part, circumstances);
-      writeFileSync(PAGE, text);
-      execFileSync(join(ROOT, 'node_modules/.bin/oxfmt'), [PAGE]);
+      writeMeasurements((page) => withPart(page, part, circumstances));
     }
   }
   for (const { what, value } of missed) console.log(`\nmissed: ${what} is ${value.toFixed(3)}`);

@@ -22,7 +22,7 @@ export interface Figure {
 
 /** What one part of the bench found. */
 export interface Part {
-  /** Heading in `docs/figures.md`. */
+  /** Heading in `docs/contributing/measurements.md`. */
   readonly title: string;
   /** How it was measured, one sentence each. */
   readonly method: readonly string[];

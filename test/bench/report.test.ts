@@ -1,4 +1,4 @@
-import { withPart } from '../../bench/figures-page';
+import { withPart, withSummaries } from '../../bench/figures-page';
 import { Figure, isKept, Part, partAsText, ratio } from '../../bench/report';
 
 const figure = (value: number, bound: NonNullable<Figure['bound']>): Figure => ({
@@ -59,7 +59,7 @@ describe('withPart', () => {
   const first = withPart('', part('Synth', 1.11), CIRCUMSTANCES);
 
   it('begins a page with what was measured, when and on what', () => {
-    expect(first).toMatch(/^# Figures\n/);
+    expect(first).toMatch(/^# Measurements\n/);
     expect(first).toContain('2026-01-02, `npm run bench`, 2 cores, 24 GiB, load before 0.1; Program 1.0.');
     expect(first).toContain('| ours | 2.0 s | 1.0 to 3.0 | 3 |');
     expect(first).toContain('| ratio | **1.110** |  | at most 1.5 | kept |');
@@ -68,7 +68,7 @@ describe('withPart', () => {
   it('replaces a part in its place and keeps the others', () => {
     const both = withPart(first, part('Deploy', 1.6), CIRCUMSTANCES);
     const changed = withPart(both, part('Synth', 1.22), CIRCUMSTANCES);
-    expect(changed.match(/^#+ .*$/gm)).toEqual(['# Figures', '## Synth', '## Deploy']);
+    expect(changed.match(/^#+ .*$/gm)).toEqual(['# Measurements', '## Synth', '## Deploy']);
     expect(changed).not.toContain('1.11');
     expect(changed).toContain('**1.220**');
     expect(changed).toContain('| ratio | **1.600** |  | at most 1.5 | MISSED |');
@@ -77,4 +77,12 @@ describe('withPart', () => {
   it('does not change a page by writing the same again', () => {
     expect(withPart(first, part('Synth', 1.11), CIRCUMSTANCES)).toBe(first);
   });
+});
+
+it('the summary has one line a figure, and shows a missed bound', () => {
+  const head = '## Speed\n\n| What |\n| --- |\n';
+  const measurements = withPart('', part('Deploy', 1.6), CIRCUMSTANCES);
+  expect(withSummaries(`${head}| old |\n\nText.\n`, measurements)).toBe(
+    `${head}| ratio | **1.600** | at most 1.5: MISSED | \`npm run bench\` |\n\nText.\n`,
+  );
 });

@@ -8,7 +8,7 @@ interface Layer {
   readonly imports: readonly string[];
 }
 
-const page = readFileSync(join(ROOT, 'docs', 'architecture.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/contributing/architecture.md'), 'utf8');
 const layers: readonly Layer[] = [...page.matchAll(/^\| `(lib[\w./-]*)` +\|[^|]*\|([^|]*)\|$/gm)].map(
   ([, path = '', imports = '']) => ({ path, imports: codeOf(imports).map(({ text }) => text) }),
 );

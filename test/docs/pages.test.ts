@@ -1,7 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
+import { rowsOf } from '../../bench/figures-page';
 import { createApp } from '../../stacks/app';
-import { codeOf, having, pages, proseOf, ROOT, TextFile, textFiles } from './repository';
+import { OPERATIONS } from '../e2e/ecs/operations';
+import { codeOf, having, linksOf, pages, ROOT, sectionsOf, TextFile, textFiles } from './repository';
 
 /** What npm itself knows. */
 const NPM_COMMANDS = ['ci', 'init', 'install', 'pack', 'publish'];
@@ -37,11 +39,12 @@ function anchorsOf(path: string): string[] {
   );
 }
 
-/** Links to files of the project. */
-const linksOf = ({ text }: TextFile): string[] =>
-  [...proseOf(text).matchAll(/\]\(([^)\s]+)\)/g)]
-    .map(([, target = '']) => target)
-    .filter((target) => !/^(?:https?|mailto):/.test(target));
+/** Tells whether the file and the anchor of a link in `page` exist. */
+function leadsSomewhere(page: string, target: string): boolean {
+  const [file = '', anchor] = target.split('#');
+  const linked = file === '' ? join(ROOT, page) : join(ROOT, dirname(page), file);
+  return existsSync(linked) && (anchor === undefined || anchorsOf(linked).includes(anchor));
+}
 
 /** Files and folders that are named as such. */
 const namedPathsOf = ({ text }: TextFile): string[] =>
@@ -64,12 +67,7 @@ const commandsOf =
 
 describe('a page', () => {
   it.each(having(pages(), linksOf))('links only to what exists: $path', ({ path, found }) => {
-    const broken = found.filter((target) => {
-      const [file = '', anchor] = target.split('#');
-      const linked = file === '' ? join(ROOT, path) : join(ROOT, dirname(path), file);
-      return !existsSync(linked) || (anchor !== undefined && !anchorsOf(linked).includes(anchor));
-    });
-    expect(broken).toEqual([]);
+    expect(found.filter((target) => !leadsSomewhere(path, target))).toEqual([]);
   });
 
   it.each(having(pages(), namedPathsOf))('names only files and folders that exist: $path', ({ found }) => {
@@ -95,6 +93,35 @@ describe('a page', () => {
       if (name.startsWith('BROKERS_PROD_')) expect(() => createApp({ [name]: value }), name).not.toThrow();
       else expect(sources).toMatch(new RegExp(`\\b${name}\\b`));
     }
+  });
+});
+
+describe('the manual', () => {
+  it('has every page and section that a source names', () => {
+    const named = sources.match(/(?<![\w/])docs\/[\w/-]+(?:\.\w+)?(?:#[\w-]+)?/g) ?? [];
+    expect(named).toContain('docs/figures.md');
+    expect(named.filter((target) => !leadsSomewhere('README.md', target))).toEqual([]);
+  });
+
+  it('has each page in a table of contents', () => {
+    const listed = pages()
+      .filter(({ path }) => ['README.md', 'CONTRIBUTING.md'].includes(path))
+      .flatMap(linksOf);
+    const unlisted = pages().filter(({ path }) => path.startsWith('docs/') && !listed.includes(path));
+    expect(unlisted.map(({ path }) => path)).toEqual([]);
+  });
+
+  it('explains only messages that the library prints', () => {
+    const library = textFiles().filter(({ path }) => path.startsWith('lib/'));
+    const rows = rowsOf(readFileSync(join(ROOT, 'docs/troubleshooting.md'), 'utf8'), 'Message');
+    const messages = rows.flatMap((row) => codeOf(row['Message'] ?? '')).map(({ text }) => text);
+    expect(messages.length).toBeGreaterThan(10);
+    expect(messages.filter((message) => !library.some(({ text }) => text.includes(message)))).toEqual([]);
+  });
+
+  it('has only operations that a scenario follows', () => {
+    const followed = OPERATIONS.flatMap(({ tasks }) => tasks);
+    expect(followed.sort()).toEqual([...sectionsOf('docs/operations.md').keys()].sort());
   });
 });
 

@@ -7,7 +7,9 @@ import { agentServices } from '../docker/agent-view';
 import { problemsOf } from './compiler';
 import { synthesise } from './program';
 import { LocalStack } from '../../stacks/local';
-import { composingSnippet, ROOT } from './repository';
+import { ProdStack } from '../../stacks/prod';
+import { parseSettings } from '../../stacks/settings';
+import { codeOf, sectionsOf, composingSnippet, ROOT } from './repository';
 
 describe("the README's application", () => {
   const text = composingSnippet();
@@ -21,7 +23,7 @@ describe("the README's application", () => {
   });
 
   it('would not compile with a wrong property', () => {
-    expect(problemsOf(text.replace('nodes: 3', 'nodez: 3')).join()).toContain("'nodez' does not exist");
+    expect(problemsOf(text.replace('hosts: 3', 'hostz: 3')).join()).toContain("'hostz' does not exist");
   });
 
   it('synthesises the brokers, the proxies and what was added', () => {
@@ -96,4 +98,11 @@ describe("the application of Alibaba Cloud's page", () => {
     ) as Record<string, string>;
     expect(text).toContain(`/${rabbitmq}\``);
   });
+});
+
+it("the environment of Alibaba Cloud's page synthesises", () => {
+  const section = sectionsOf('docs/alicloud.md').get('In YAML') ?? '';
+  const example = codeOf(section).find(({ language }) => language === 'yaml');
+  const stack = new ProdStack(new cdktf.App(), 'prod', parseSettings('test', parse(example?.text ?? '')));
+  expect(cdktf.Testing.synth(stack, true)).toContain('prod-rabbitmq-3');
 });

@@ -35,7 +35,7 @@ export function textFiles(): readonly TextFile[] {
 
 /** The pages that people read. */
 export function pages(): readonly TextFile[] {
-  return textFiles().filter(({ path }) => path.endsWith('.md'));
+  return textFiles().filter(({ path }) => path.endsWith('.md') && !path.startsWith('test/golden/'));
 }
 
 /**
@@ -63,6 +63,29 @@ export function codeOf(page: string): readonly Code[] {
 /** The text without its code. */
 export function proseOf(page: string): string {
   return page.replace(/^ *```\w*\n[\s\S]*?^ *```$|`[^`\n]+`/gm, '');
+}
+
+/** Lists the links and pictures of a page that lead to files of the project. */
+export function linksOf({ text }: TextFile): string[] {
+  return [...proseOf(text).matchAll(/\]\(([^)\s]+)\)/g)]
+    .map(([, target = '']) => target)
+    .filter((target) => !/^(?:https?|mailto):/.test(target));
+}
+
+/** Reads the second-level sections of a page, by their headings. */
+export function sectionsOf(page: string): ReadonlyMap<string, string> {
+  const [, ...sections] = readFileSync(join(ROOT, page), 'utf8').split(/^## /m);
+  return new Map(sections.map((text) => [text.slice(0, text.indexOf('\n')), text]));
+}
+
+/**
+ * Reads the fenced blocks of one task in the page of operations.
+ * @throws Error when the page has no such section
+ */
+export function stepsOf(task: string): readonly Code[] {
+  const section = sectionsOf('docs/operations.md').get(task);
+  if (section === undefined) throw new Error(`docs/operations.md has no section "${task}"`);
+  return codeOf(section).filter(({ language }) => language !== '');
 }
 
 /** The application that a page shows for composing a stack of one's own. */

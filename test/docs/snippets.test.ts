@@ -4,18 +4,20 @@ import { codeOf, isApplication, pages } from './repository';
 /** What the code of the pages takes for granted. */
 const GIVEN = `
 import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
 import {
   HaproxyListener, HaproxyPair, IPlatform, LinkEndpoint, mirroredQueues, RabbitMqCluster, RabbitMqVersion, RocketMqCluster, Secret,
-  Warren,
+  Warren, GroupSpec, HostAlias, HostGroup, HostGroupProps, ServiceSpec,
 } from 'cdktf-brokers';
 declare const stack: TerraformStack;
 declare const platform: IPlatform;
+declare function valkeyService(): ServiceSpec;
 declare const password: Secret;
 declare const cluster: RabbitMqCluster, near: RabbitMqCluster, far: RabbitMqCluster, north: RabbitMqCluster, south: RabbitMqCluster;
 `;
 /** Whole applications have tests of their own, and the checker is no part of the library. */
 const code = pages()
-  .filter(({ path }) => path.startsWith('docs/') && path !== 'docs/checker.md')
+  .filter(({ path }) => path.startsWith('docs/') && path !== 'docs/contributing/testing.md')
   .flatMap(({ text }) => codeOf(text).filter((code) => code.language === 'ts' && !isApplication(code)))
   .map(({ text }) => `{\n${text}}\n`);
 

@@ -17,7 +17,7 @@ function application(): string {
     "'messaging'": "'local'",
     "'orders'": `'${PREFIX}-orders'`,
     "'front'": `'${PREFIX}-front'`,
-    'nodes: 3': 'nodes: 1',
+    'hosts: 3': 'hosts: 1',
     "subnet: '172.29.1.0/24'": `subnet: '${SUBNET}', networkName: '${PREFIX}-network'`,
     "rabbitmq: 'rabbitmq:4.3.5'": `rabbitmq: '${rabbitmq}'`,
     "proxy: 'cdktf-brokers/proxy:3.2'": `proxy: '${proxy}'`,

@@ -1,7 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { eventually } from '../../scripts/command';
-import { codeOf, ROOT } from '../docs/repository';
+import { stepsOf } from '../docs/repository';
 import { OPERATIONS } from './ecs/operations';
 import { EcsProd, startedAnew } from './ecs/prod';
 import { BROKERS } from './support/prod-settings';
@@ -9,7 +7,7 @@ import { expectServed, SteadyTraffic } from './support/steady-traffic';
 import { connect, drain, publish } from './support/traffic';
 
 const [FIRST = ''] = BROKERS;
-/** Some pages have several deploys, or start each of five machines anew: a busy engine takes ten minutes for that. */
+/** Some tasks have several deploys, or start each of five machines anew: a busy engine takes ten minutes for that. */
 const LIMIT_MILLISECONDS = 1_800_000;
 
 let prod: EcsProd;
@@ -42,25 +40,20 @@ it('a machine that cannot be had keeps the others from nothing, and the next dep
   expect(await prod.membersOf('orders')).toEqual(BROKERS);
 });
 
-it('each page about day two is followed', () => {
-  const followed = OPERATIONS.flatMap(({ pages }) => pages);
-  expect(followed.sort()).toEqual(readdirSync(join(ROOT, 'docs/operations')).sort());
-});
-
 it.each(OPERATIONS)(
-  'what $pages say is what happens, and clients go on',
-  async ({ pages, before, kills = [], containers, machines }) => {
+  'what $tasks say is what happens, and clients go on',
+  async ({ tasks, before, kills = [], containers, machines }) => {
     const were = await prod.uptimes();
     await before?.(prod);
     const traffic = prod.traffic();
-    await prod.follow(pages, kills, async ({ nodes = 3 }) => {
-      const names = Array.from({ length: nodes }, (_, index) => `prod-rabbitmq-${index + 1}`);
+    await prod.follow(tasks, kills, async ({ hosts = 3 }) => {
+      const names = Array.from({ length: hosts }, (_, index) => `prod-rabbitmq-${index + 1}`);
       expect(await prod.membersOf('orders')).toEqual(names);
       const last = names.at(-1) ?? '';
       for (const known of ['getent hosts', 'docker exec rabbitmq getent hosts'])
         expect(await prod.machine(FIRST).must(`${known} ${last}`)).toContain(last);
     });
-    await expectServed(pages.join(' and '), traffic);
+    await expectServed(tasks.join(' and '), traffic);
     const are = await prod.uptimes();
     expect(startedAnew(were, are, 'container')).toEqual(containers);
     expect(startedAnew(were, are, 'machine')).toEqual(machines);
@@ -74,7 +67,7 @@ it('another Erlang cookie is announced as a full stop, after which all nodes ser
   const { confirmed } = await publish(connection, 'orders', 100);
   await connection.close();
   const were = await prod.uptimes();
-  const [commands] = codeOf(readFileSync(join(ROOT, 'docs/operations/rotate-secrets.md'), 'utf8'));
+  const [commands] = stepsOf('Rotate a secret');
   if (commands === undefined) throw new Error('the page has no commands');
   const rotated = commands.text.replace('administrator-password', 'erlang-cookie');
   const { code, output } = await prod.environments.type(rotated);

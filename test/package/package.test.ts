@@ -1,16 +1,16 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
 import { agentRequests, agentServices } from '../docker/agent-view';
 import { Resources } from '../docker/fixture';
-import { composingSnippet, ROOT } from '../docs/repository';
+import { composingSnippet, linksOf, ROOT } from '../docs/repository';
 import { below, EmptyProject, PEERS } from './empty-project';
 
 const execute = promisify(execFile);
-/** Besides `dist/lib`, `images` and `examples`. */
-const TOP_FILES = ['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'];
+/** Besides `dist/lib`, `docs`, `images` and `examples`. */
+const TOP_FILES = ['CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'package.json'];
 
 /** Files of `dist/lib` with the code of several modules. */
 const BUNDLES = ['alibaba-cloud.js', 'core/shared.js', 'docker-engine.js', 'more.js', 'rocketmq-cluster.js'];
@@ -30,9 +30,9 @@ function sourceOf(path: string): string {
 }
 
 describe('the packed files', () => {
-  it('are the library, the images, the examples and the top pages, and nothing else', () => {
+  it('are the library, the images, the examples and the manual, and nothing else', () => {
     const others = below(installed).filter(
-      (path) => !/^(?:dist\/lib|images|examples|node_modules)\//.test(path),
+      (path) => !/^(?:dist\/lib|docs|images|examples|node_modules)\//.test(path),
     );
     expect(others.sort()).toEqual(TOP_FILES);
   });
@@ -72,6 +72,19 @@ describe('the packed files', () => {
     );
     expect(modules).toContain('lib/rabbitmq/cluster.ts');
     expect(modules.filter((path, index) => modules.indexOf(path) !== index)).toEqual([]);
+  });
+
+  it('have every page and picture that a packed page links to', () => {
+    const files = below(installed);
+    const linked = files
+      .filter((path) => path.endsWith('.md'))
+      .flatMap((path) =>
+        linksOf({ path, text: readFileSync(join(installed, path), 'utf8') })
+          .filter((target) => !target.startsWith('#'))
+          .map((target) => join(dirname(path), target.replace(/#.*/, ''))),
+      );
+    expect(linked).toEqual(expect.arrayContaining(['docs/rabbitmq.md', 'docs/pictures/local.svg']));
+    expect(linked.filter((path) => !files.includes(path))).toEqual([]);
   });
 
   it('have the examples as people copy them', () => {

@@ -89,7 +89,7 @@ it('is refused where the machine has less memory than its servers are given', ()
 });
 
 it('is what the page about it says', () => {
-  const page = readFileSync(join(ROOT, 'docs/architectures/rocketmq.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs/rocketmq.md'), 'utf8');
   const [example] = codeOf(page).filter(({ language }) => language === 'yaml');
   const settings = parseSettings('test', parse(example?.text ?? ''));
   expect(Testing.synth(new ProdStack(new App(), 'prod', settings), true)).toContain('prod-rocketmq-3');

@@ -53,7 +53,7 @@ export async function check(props: CheckProps): Promise<Outcome> {
   };
   console.log(outcomeAsText(outcome));
   if (JSON_FILE !== undefined) writeFileSync(JSON_FILE, outcomeAsJson(outcome));
-  if (WRITES_FIGURES) await keepRow(outcome);
+  if (WRITES_FIGURES) keepRow(outcome);
   return outcome;
 }
 

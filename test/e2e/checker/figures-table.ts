@@ -1,27 +1,21 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { must } from '../../../scripts/command';
-import { ROOT } from '../../../scripts/load';
+import { rowsOf, writeMeasurements } from '../../../bench/figures-page';
 import { COLUMNS, Outcome, outcomeAsRow } from './report';
 
-const PAGE = join(ROOT, 'docs/figures.md');
 const HEADING = '## Checker';
-const INTRODUCTION = `Every architecture under the same checker: publishers with confirms and consumers with acknowledgements, all messages
-numbered, one fault after the other. Waits are the longest that one client had between two confirms or two messages. A row
-is written by \`npm run check -- --only NAME --minutes N --write\`, and says how long the run was.`;
+const INTRODUCTION = `[The checker](testing.md#the-checker) explains the columns.
+\`npm run check -- --only NAME --minutes N --write\` writes a row.`;
 
-/** Puts the row of an outcome into docs/figures.md. */
-export async function keepRow(outcome: Outcome): Promise<void> {
+/** Puts the row of an outcome into the pages of measurements and figures. */
+export function keepRow(outcome: Outcome): void {
   const row = outcomeAsRow(outcome, new Date().toISOString().slice(0, 10));
-  writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), row));
-  await must(join(ROOT, 'node_modules/.bin/oxfmt'), PAGE);
+  writeMeasurements((page) => withRow(page, row));
 }
 
 /** `page` with `row` in the place of the row that begins with the same cell, or after the last one. */
 export function withRow(page: string, row: readonly string[]): string {
   const sections = page.split(/^(?=## )/m);
   const index = sections.findIndex((section) => section.startsWith(`${HEADING}\n`));
-  const rows = index === -1 ? [] : rowsOf(sections[index] ?? '');
+  const rows = rowsOf(page, COLUMNS[0]).map((cells) => Object.values(cells));
   const place = rows.findIndex(([name]) => name === row[0]);
   const all = replaced(rows, place, row);
   const section = [
@@ -36,16 +30,6 @@ export function withRow(page: string, row: readonly string[]): string {
   ].join('\n');
   const others = sections.map((text) => `${text.trimEnd()}\n`);
   return replaced(others, index, section).join('\n');
-}
-
-function rowsOf(section: string): (readonly string[])[] {
-  const lines = section.split('\n').filter((text) => text.startsWith('|'));
-  return lines.slice(2).map((text) =>
-    text
-      .split('|')
-      .slice(1, -1)
-      .map((cell) => cell.trim()),
-  );
 }
 
 /** `items` with `item` at `index`, or at the end when `index` is -1. */

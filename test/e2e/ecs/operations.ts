@@ -6,14 +6,14 @@ import { publishRelease } from './release';
 const RELEASE = 'rabbitmq:4.3.7';
 const [, , LAST = ''] = BROKERS;
 
-/** Pages of `docs/operations` that are followed together, and what that starts anew. */
+/** Sections of `docs/operations.md` that are followed together, and what that starts anew. */
 export interface Operation {
-  readonly pages: readonly string[];
+  readonly tasks: readonly string[];
   readonly containers: readonly string[];
   readonly machines: readonly string[];
   /** Done by hand before. */
   readonly before?: (prod: EcsProd) => Promise<void>;
-  /** Points at which a deploy is killed before it is made, for each deploy of the pages. @default none is killed */
+  /** Points at which a deploy is killed before it is made, for each deploy of the tasks. @default none is killed */
   readonly kills?: readonly (readonly KillPoint[])[];
 }
 
@@ -28,7 +28,7 @@ function deleteMachine({ instances }: EcsProd): Promise<void> {
 
 export const OPERATIONS: readonly Operation[] = [
   {
-    pages: ['README.md', 'settings.md', 'upgrade.md', 'machines.md'],
+    tasks: ['Before any change', 'Change a setting', 'Upgrade', 'Change machines'],
     containers: BROKERS,
     machines: BROKERS,
     before: (prod) => publishRelease(prod, RELEASE),
@@ -40,7 +40,7 @@ export const OPERATIONS: readonly Operation[] = [
     ],
   },
   {
-    pages: ['nodes.md'],
+    tasks: ['Grow and shrink'],
     containers: [],
     machines: [],
     kills: [
@@ -56,7 +56,7 @@ export const OPERATIONS: readonly Operation[] = [
     ],
   },
   {
-    pages: ['rotate-secrets.md', 'replace.md'],
+    tasks: ['Rotate a secret', 'Replace a machine'],
     containers: [LAST],
     machines: [LAST],
     before: deleteMachine,

@@ -1,8 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { codeOf, ROOT } from '../../docs/repository';
+import { stepsOf } from '../../docs/repository';
 import {
   AlicloudProvider,
   BootingInstances,
@@ -24,7 +22,7 @@ import { SteadyTraffic } from '../support/steady-traffic';
 
 /** Settings of an environment, as far as tests read them. */
 interface Settings {
-  readonly nodes?: number;
+  readonly hosts?: number;
 }
 
 /** A point of a deploy at which it is killed. */
@@ -103,19 +101,19 @@ export class EcsProd {
   }
 
   /**
-   * Follows pages of `docs/operations`: their settings go into the file of the environment, and their commands are run as they are. Those
-   * of several pages are brought by one deploy.
+   * Follows sections of `docs/operations.md`: writes their settings into the environment, and runs their
+   * commands. Several tasks share one deploy.
    * @param kills points at which each deploy is killed before it is made
    * @param check is called after each deploy with the settings that hold now
    */
   public async follow(
-    pages: readonly string[],
+    tasks: readonly string[],
     kills: readonly (readonly KillPoint[])[],
     check: (settings: Settings) => Promise<void>,
   ): Promise<void> {
-    const blocks = pages.flatMap((page) => codeOf(readFileSync(join(ROOT, 'docs/operations', page), 'utf8')));
-    // Settings first, where there are several pages.
-    if (pages.length > 1) blocks.sort((one, other) => other.language.localeCompare(one.language));
+    const blocks = tasks.flatMap(stepsOf);
+    // Settings first, where there are several tasks.
+    if (tasks.length > 1) blocks.sort((one, other) => other.language.localeCompare(one.language));
     const typed = new Set<string>();
     const deploys = [...kills];
     for (const { language, text } of blocks) {
