@@ -4,8 +4,14 @@ import { ValidationError } from '../core/model/errors';
 import { assertHostName } from '../core/model/names';
 import { assertOptions, withDefaults } from '../core/model/options';
 import { TopologyEnd, TopologyLink } from '../core/model/topology';
-import { heartbeatOf } from '../proxy/haproxy-listener';
-import { IListenerTarget, IRabbitMqTarget } from '../proxy/listener-target';
+import {
+  amqpPortOf,
+  heartbeatOf,
+  IListenerTarget,
+  IRabbitMqTarget,
+  managementPortOf,
+} from '../proxy/listener-target';
+import { assertInteger } from '../core/config/values';
 import { OPTIONS } from './options.generated';
 
 /** Idle limits that both load balancers take, see "CreateLoadBalancerTCPListener" and the NLB's "CreateListener". */
@@ -96,7 +102,7 @@ export class LoadBalancerListener {
   ): LoadBalancerListener {
     assertOptions(`listener ${options.name ?? 'amqp'}`, options, OPTIONS.AmqpLoadBalancerListenerOptions);
     const { heartbeatSeconds = heartbeatOf(target), cutsIdleConnections = false } = options;
-    const targetPort = options.targetPort ?? target.amqpPort ?? Port.amqp.from;
+    const targetPort = options.targetPort ?? amqpPortOf(target);
     const listener = new LoadBalancerListener(target, 'amqp', targetPort, 'tcp', options);
     if (!cutsIdleConnections) assertHeartbeat(listener, heartbeatSeconds);
     return listener;
@@ -114,7 +120,7 @@ export class LoadBalancerListener {
     options: LoadBalancerListenerOptions = {},
   ): LoadBalancerListener {
     assertOptions(`listener ${options.name ?? 'management'}`, options, OPTIONS.LoadBalancerListenerOptions);
-    const targetPort = options.targetPort ?? target.managementPort ?? Port.management.from;
+    const targetPort = options.targetPort ?? managementPortOf(target);
     return new LoadBalancerListener(target, 'management', targetPort, 'http', options);
   }
 
@@ -167,7 +173,7 @@ export class LoadBalancerListener {
 
   /** Whether it leads to the brokers' port of AMQP. */
   public get leadsToAmqp(): boolean {
-    return this.targetPort === (this.target.amqpPort ?? Port.amqp.from);
+    return this.targetPort === amqpPortOf(this.target);
   }
 
   /** Ports that the load balancer reaches on the brokers. */
@@ -179,7 +185,7 @@ export class LoadBalancerListener {
     const subject = `listener ${this.name}`;
     assertHostName(subject, this.name);
     for (const port of [this.port, this.targetPort, this.healthCheck.port]) Port.tcp(port);
-    assertBetween(
+    assertInteger(
       subject,
       'idleTimeoutSeconds',
       this.idleTimeoutSeconds,
@@ -187,10 +193,10 @@ export class LoadBalancerListener {
       IDLE_SECONDS.most,
     );
     const { path, intervalSeconds, timeoutSeconds, healthyThreshold, unhealthyThreshold } = this.healthCheck;
-    assertBetween(subject, 'healthCheck.intervalSeconds', intervalSeconds, 5, 50);
-    assertBetween(subject, 'healthCheck.timeoutSeconds', timeoutSeconds, intervalSeconds, 300);
-    assertBetween(subject, 'healthCheck.healthyThreshold', healthyThreshold, 2, 10);
-    assertBetween(subject, 'healthCheck.unhealthyThreshold', unhealthyThreshold, 2, 10);
+    assertInteger(subject, 'healthCheck.intervalSeconds', intervalSeconds, 5, 50);
+    assertInteger(subject, 'healthCheck.timeoutSeconds', timeoutSeconds, intervalSeconds, 300);
+    assertInteger(subject, 'healthCheck.healthyThreshold', healthyThreshold, 2, 10);
+    assertInteger(subject, 'healthCheck.unhealthyThreshold', unhealthyThreshold, 2, 10);
     if (!/^\/[\w./%?#&=-]{0,79}$/.test(path)) {
       throw new ValidationError(
         subject,
@@ -219,9 +225,4 @@ function assertHeartbeat({ name, idleTimeoutSeconds }: LoadBalancerListener, hea
     `heartbeatSeconds must be from 1 to below the idle limit of ${idleTimeoutSeconds} s, got ${heartbeatSeconds}: the ` +
       'load balancer forgets healthy idle connections; lower the heartbeat of brokers and clients, or set cutsIdleConnections',
   );
-}
-
-function assertBetween(subject: string, what: string, value: number, least: number, most: number): void {
-  if (Number.isInteger(value) && value >= least && value <= most) return;
-  throw new ValidationError(subject, `${what} must be a whole number from ${least} to ${most}, got ${value}`);
 }

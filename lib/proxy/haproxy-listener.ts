@@ -3,10 +3,9 @@ import {
   HaproxyBalance,
   HaproxyCheck,
   HaproxyListenerConfig,
-  HaproxyProbe,
   HaproxyTimeouts,
 } from './config/haproxy-config';
-import { RABBITMQ_HEARTBEAT_SECONDS } from '../rabbitmq/config/rabbitmq-conf';
+import { HaproxyProbe } from './config/haproxy-probe';
 import { Connections } from '../core/connections/connections';
 import { Port } from '../core/connections/port';
 import { ValidationError } from '../core/model/errors';
@@ -14,7 +13,13 @@ import { PortSpec } from '../core/model/service';
 import { having } from '../core/model/option-kinds';
 import { assertKind, assertOptions, defined, withDefaults } from '../core/model/options';
 import { TopologyEnd, TopologyLink } from '../core/model/topology';
-import { IListenerTarget, IRabbitMqTarget } from './listener-target';
+import {
+  amqpPortOf,
+  heartbeatOf,
+  IListenerTarget,
+  IRabbitMqTarget,
+  managementPortOf,
+} from './listener-target';
 import { OPTIONS } from './options.generated';
 
 /** Servers that a proxy reaches behind a listener. */
@@ -90,7 +95,7 @@ export class HaproxyListener {
     assertKind('HaproxyListener.amqp', 'the target', SERVERS, target);
     const { heartbeatSeconds = heartbeatOf(target), cutsIdleConnections, proxyProtocol, ...common } = options;
     const name = common.name ?? 'amqp';
-    const targetPort = common.targetPort ?? target.amqpPort ?? Port.amqp.from;
+    const targetPort = common.targetPort ?? amqpPortOf(target);
     const probed = target.managementPort === undefined ? [] : [target.managementPort];
     return new HaproxyListener(
       name,
@@ -120,7 +125,7 @@ export class HaproxyListener {
     const name = options.name ?? 'management';
     assertOptions(`listener ${name}`, options, OPTIONS.ListenerOptions);
     assertKind('HaproxyListener.management', 'the target', SERVERS, target);
-    const targetPort = options.targetPort ?? target.managementPort ?? Port.management.from;
+    const targetPort = options.targetPort ?? managementPortOf(target);
     return new HaproxyListener(
       name,
       options.port ?? targetPort,
@@ -260,11 +265,12 @@ function shared(
 /** Connections to other ports, e.g. of MQTT, have a setting of their own in the broker. */
 function sendsProxyProtocol(
   name: string,
-  { amqpPort = Port.amqp.from, proxyProtocol: expected = false }: IRabbitMqTarget,
+  target: IRabbitMqTarget,
   targetPort: number,
   asked: boolean | undefined,
 ): boolean {
-  if (expected && asked === false && targetPort === amqpPort) {
+  const expected = target.proxyProtocol ?? false;
+  if (expected && asked === false && targetPort === amqpPortOf(target)) {
     throw new ValidationError(
       `listener ${name}`,
       'proxyProtocol must be true, got false: the brokers close connections without it, since another listener asked for it',
@@ -273,20 +279,12 @@ function sendsProxyProtocol(
   return asked ?? expected;
 }
 
-/** Heartbeat in seconds for a listener that does not say which one its clients use. */
-export function heartbeatOf({ heartbeatSeconds = RABBITMQ_HEARTBEAT_SECONDS }: IRabbitMqTarget): number {
-  return heartbeatSeconds;
-}
-
 /** Check of the listener, filled up by that of the target. */
 function checkOf(probe: HaproxyProbe, target: IListenerTarget, { check }: ListenerOptions): HaproxyCheck {
   return withDefaults(withDefaults({ probe }, target.check), check);
 }
 
-function amqpProbe({
-  managementPort,
-  managementPath = '/',
-}: IRabbitMqTarget): NonNullable<HaproxyCheck['probe']> {
+function amqpProbe({ managementPort, managementPath = '/' }: IRabbitMqTarget): HaproxyProbe {
   return managementPort === undefined
     ? { kind: 'tcp' }
     : { kind: 'tcp-and-http', port: managementPort, path: managementPath };

@@ -8,13 +8,14 @@ import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostAlias, HostSpec } from '../core/model/host';
 import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ofKind } from '../core/model/single-container';
+import { has, OptionKind } from '../core/model/option-kinds';
+import { renamedOption } from '../core/model/renamed-option';
 import { assertOptions, defined, withDefaults } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { FloatingAddress } from '../core/platform';
 import { HaproxyListener } from './haproxy-listener';
-import { HAPROXY_PAIR_PROPS } from './haproxy-pair-options';
 import {
   checkHaproxyVersion,
   DEFAULT_HAPROXY_VERSION,
@@ -30,6 +31,19 @@ const PORTS = { statistics: 1080, health: 8405 } as const;
 const PRIORITIES = [250, 240] as const;
 /** Name of every pair without one, in an earlier version. */
 const FORMER_NAME = 'proxy';
+const LISTENERS: OptionKind = {
+  what: 'a list of listeners, e.g. [HaproxyListener.amqp(cluster)]',
+  matches: (value) => Array.isArray(value) && value.every((listener) => has(listener, 'prepareTarget')),
+  required: true,
+};
+const HAPROXY_PAIR_PROPS = {
+  ...OPTIONS.HaproxyPairProps,
+  listeners: LISTENERS,
+  extraLines: {
+    ...OPTIONS.HaproxyPairProps.extraLines,
+    what: "lines by section, e.g. { global: ['nbthread 2'] }",
+  },
+};
 
 /** The statistics page of a pair. */
 export interface StatisticsOptions extends Partial<HaproxyStatistics> {
@@ -46,6 +60,14 @@ export interface VrrpOptions extends VrrpTimers {
   readonly virtualRouterId?: number;
   /** Lines of the `vrrp_instance` block that come after all others, as they are. */
   readonly extraLines?: readonly string[];
+}
+
+/** Lines that are added unchanged to the end of a section of `haproxy.cfg`. */
+export interface HaproxyExtraLines {
+  /** @default none */
+  readonly global?: readonly string[];
+  /** @default none */
+  readonly defaults?: readonly string[];
 }
 
 /** Settings of a `HaproxyPair`. */
@@ -70,9 +92,11 @@ export interface HaproxyPairProps extends HostGroupProps {
   readonly healthPort?: number;
   /** See `HaproxyConfig.reloadDrainSeconds`. */
   readonly reloadDrainSeconds?: number;
-  /** Lines of the `global` section of haproxy.cfg that come after all others, as they are. */
+  /** Lines to add to `haproxy.cfg`. Listeners and `vrrp` have their own `extraLines`. @default none */
+  readonly extraLines?: HaproxyExtraLines;
+  /** @deprecated Use `extraLines.global`. */
   readonly extraGlobalLines?: readonly string[];
-  /** Lines of the `defaults` section of haproxy.cfg that come after all others, as they are. */
+  /** @deprecated Use `extraLines.defaults`. */
   readonly extraDefaultsLines?: readonly string[];
   /**
    * Hard memory limit of each container, from 64.
@@ -112,6 +136,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     super(scope, id, props, new.target === HaproxyPair ? HAPROXY_PAIR_PROPS : undefined);
     assertOptions(this, props.statistics, OPTIONS.StatisticsOptions, 'statistics');
     assertOptions(this, props.vrrp, OPTIONS.VrrpOptions, 'vrrp');
+    assertOptions(this, props.extraLines, OPTIONS.HaproxyExtraLines, 'extraLines');
     assertLimits(this, props);
     this.version = props.version ?? DEFAULT_HAPROXY_VERSION;
     checkHaproxyVersion(this, this.version);
@@ -218,7 +243,10 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   }
 
   private haproxy(): HaproxyConfig {
-    const { reloadDrainSeconds, extraGlobalLines, extraDefaultsLines } = this.props;
+    const { reloadDrainSeconds, extraLines: { global, defaults } = {} } = this.props;
+    const given = { ...this.props, 'extraLines.global': global, 'extraLines.defaults': defaults };
+    const extraGlobalLines = renamedOption(this, given, 'extraLines.global', 'extraGlobalLines');
+    const extraDefaultsLines = renamedOption(this, given, 'extraLines.defaults', 'extraDefaultsLines');
     return {
       listeners: this.props.listeners.map((listener) => listener.config()),
       health: {

@@ -1,14 +1,19 @@
 export * from './haproxy-listener';
-export * from './listener-target';
+export { heartbeatOf, type IListenerTarget, type IRabbitMqTarget } from './listener-target';
 export * from './haproxy-pair';
 export type { HaproxyVersion } from './haproxy-version';
 export type {
   HaproxyBalance,
   HaproxyCheck,
   HaproxyListenerConfig,
-  HaproxyProbe,
   HaproxyServer,
   HaproxyStatistics,
   HaproxyTimeouts,
 } from './config/haproxy-config';
+export type {
+  HaproxyProbe,
+  HaproxyProbeLogin,
+  HaproxyProbeStep,
+  HaproxyStepsProbe,
+} from './config/haproxy-probe';
 export type { VrrpTimers } from './config/keepalived';

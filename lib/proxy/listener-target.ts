@@ -1,6 +1,7 @@
 import { ITerraformDependable } from 'cdktf';
 import { HaproxyCheck } from './config/haproxy-config';
 import { Connections } from '../core/connections/connections';
+import { Port } from '../core/connections/port';
 import { NodePorts } from '../core/model/ports';
 
 /** Servers that a listener can stand in front of, whatever they serve. */
@@ -56,4 +57,19 @@ export interface IRabbitMqTarget extends IListenerTarget {
    * @throws ValidationError where something that the nodes need would not come in any more
    */
   expectProxyProtocol?(): void;
+}
+
+/** Returns the AMQP port of `target`, or the documented default. */
+export function amqpPortOf({ amqpPort }: IRabbitMqTarget): number {
+  return amqpPort ?? Port.amqp.from;
+}
+
+/** Returns the port of the management pages of `target`, or the documented default. */
+export function managementPortOf({ managementPort }: IRabbitMqTarget): number {
+  return managementPort ?? Port.management.from;
+}
+
+/** Returns the heartbeat of `target` in seconds, or the documented default. */
+export function heartbeatOf({ heartbeatSeconds = 60 }: IRabbitMqTarget): number {
+  return heartbeatSeconds;
 }

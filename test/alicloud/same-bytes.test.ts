@@ -30,7 +30,7 @@ function build(stack: TerraformStack, platform: IPlatform): void {
   new HaproxyPair(stack, 'proxy', {
     platform,
     listeners: [HaproxyListener.amqp(cluster), HaproxyListener.management(cluster)],
-    extraGlobalLines: ['# ${x} %{y}'],
+    extraLines: { global: ['# ${x} %{y}'] },
   });
 }
 

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { AddressInfo, createServer } from 'node:net';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { HaproxyConfig } from '../../lib/proxy/config/haproxy-config';
 import { defined } from '../../lib/core/model/options';
@@ -6,6 +8,8 @@ import { HAPROXY, KEEPALIVED, keepalivedText, ProxyPlace, startProxy } from './p
 
 const NETWORK = `proxy-scripts-${process.pid}`;
 const SUBNET = '172.31.78.0/24';
+/** The network's first address, which this machine has. */
+const MACHINE = '172.31.78.1';
 const OWN = '172.31.78.21';
 const FLOATING = '172.31.78.20';
 const PLACE: ProxyPlace = { network: NETWORK, own: OWN, floating: FLOATING, other: '172.31.78.22' };
@@ -68,6 +72,51 @@ describe('a proxy container', () => {
   });
   afterAll(() => docker('network', 'rm', NETWORK));
   afterEach(() => proxy.remove());
+
+  it('follows the server that answers the steps of a probe, which logs in with any password', async () => {
+    const password = `${PASSWORD}ü`;
+    const odd = `100%  "$HOME" '#' \\n %[ü]\t`;
+    let primary = 'one';
+    const servers = await Promise.all(
+      ['one', 'two'].map(async (name) => {
+        const server = createServer((socket) => {
+          socket.on('error', () => socket.destroy());
+          socket.on('data', (data) => {
+            const question = data.toString();
+            if (question === `probe $97\r\n${password}\r\n${odd}`) socket.write(`+OK ${odd}`);
+            else if (question === odd) socket.write(name === primary ? 'role:master' : 'role:slave');
+            else socket.end(question === '\0\x01' ? '\0\x02' : '-ERR');
+          });
+        }).listen(0, MACHINE);
+        onTestFinished(() => void server.close());
+        await once(server, 'listening');
+        return { name, address: MACHINE, port: (server.address() as AddressInfo).port };
+      }),
+    );
+    const steps = [
+      { send: '{{user}} ${{passwordBytes}}\r\n{{password}}\r\n' + odd },
+      { expect: `+OK ${odd}` },
+      { send: odd },
+      { expect: 'role:master' },
+      { sendBinary: '0001' },
+      { expectBinary: '0002' },
+    ];
+    const login = { user: 'probe', password: { value: '${unused}' } };
+    const check = { probe: { kind: 'steps', steps, login }, intervalSeconds: 0.3, rise: 1, fall: 1 } as const;
+    const text = renderHaproxy({
+      listeners: [{ name: 'key-value', port: 6379, mode: 'tcp', servers, check }],
+      health: { port: 8405, allowFrom: [] },
+    });
+    proxy = await startProxy(PLACE, text, { 'probe-key-value': password });
+    for (primary of ['one', 'two']) {
+      await until(`only ${primary} lives`, 15, async () => {
+        const states = await get('http://127.0.0.1:8405/servers;csv');
+        return states.match(/(?<=^key-value,)(?:one|two)(?=,.*,UP,)/gm)?.join() === primary;
+      });
+    }
+    expect(await proxy.exec('haproxy', '-dW', '-c', '-f', HAPROXY)).toMatchObject({ code: 0 });
+    expect(await proxy.logs()).not.toContain(PASSWORD.slice(33, 59));
+  });
 
   describe('that serves', () => {
     beforeEach(async () => {

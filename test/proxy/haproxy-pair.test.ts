@@ -15,6 +15,16 @@ const HAPROXY = '/etc/haproxy/haproxy.cfg';
 const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 
 describe('HaproxyPair', () => {
+  it('takes extra lines under their former names, unless both names differ', () => {
+    const [global, defaults] = [['spread-checks 5'], ['option dontlog-normal']];
+    const former = { extraGlobalLines: global, extraDefaultsLines: defaults };
+    const text = (props: object): string => placePair(props).platform.file(0, HAPROXY);
+    expect(text(former)).toBe(text({ extraLines: { global, defaults } }));
+    expect(() => text({ ...former, extraLines: { global: [] } })).toThrow(
+      'extraGlobalLines is the former name of extraLines.global',
+    );
+  });
+
   it('may reach what its listeners go to, and is not opened itself', () => {
     const rules: string[] = [];
     const group = (securityGroupId: string) => ({
@@ -240,8 +250,7 @@ describe('HaproxyPair', () => {
       version: '2.8',
       healthPort: 8500,
       reloadDrainSeconds: 60,
-      extraGlobalLines: ['spread-checks 5'],
-      extraDefaultsLines: ['option dontlog-normal'],
+      extraLines: { global: ['spread-checks 5'], defaults: ['option dontlog-normal'] },
       memoryMiB: 256,
       readyTimeoutSeconds: 30,
     });

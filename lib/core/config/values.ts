@@ -39,3 +39,14 @@ export function assertIpv4(subject: ErrorSubject, address: string): void {
   if (isIPv4(address) || isUnresolved(address)) return;
   throw new ValidationError(subject, `address must be an IPv4 address, got "${address}"`);
 }
+
+/** @throws ValidationError unless `value` is one of `known`. A program without a compiler may pass any text. */
+export function assertOneOf<Value extends string>(
+  subject: ErrorSubject,
+  name: string,
+  value: Value,
+  known: readonly Value[],
+): void {
+  if (known.includes(value)) return;
+  throw new ValidationError(subject, `${name} must be one of ${known.join(', ')}, got "${value}"`);
+}

@@ -1,6 +1,6 @@
 import { withDefaults } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
-import { ISecret } from '../../core/model/secret';
+import { HaproxyProbe, HaproxyProbeLogin, loginOf } from './haproxy-probe';
 
 /** One server behind a listener. */
 export interface HaproxyServer {
@@ -23,34 +23,6 @@ export interface HaproxyServer {
 
 /** How HAProxy chooses a server; see "balance" in its configuration manual. */
 export type HaproxyBalance = 'roundrobin' | 'static-rr' | 'leastconn' | 'first' | 'source';
-
-/** Who asks a server whether it lives. */
-export interface HaproxyProbeLogin {
-  /** Letters, digits, `.`, `_` and `-`. In RabbitMQ one with the tag `monitoring`, and no permissions. */
-  readonly user: string;
-  readonly password: ISecret;
-}
-
-/**
- * Test that a server must pass to count as living.
- * - `tcp`: accept a connection.
- * - `http`: answer `GET path` with a status of 200 to 399, on the server's own port unless `port` names another. Most of
- *   RabbitMQ's management API answers 401 without `login`.
- * - `tcp-and-http`: accept a connection, and answer any HTTP response to `GET path` on `port`. A frozen process still
- *   accepts connections, because its kernel does; it answers nothing.
- * - `amqp`: accept a connection and open the AMQP 0-9-1 handshake. RabbitMQ logs each of these checks as a client that
- *   went away.
- */
-export type HaproxyProbe =
-  | { readonly kind: 'tcp' }
-  | {
-      readonly kind: 'http';
-      readonly path: string;
-      readonly port?: number;
-      readonly login?: HaproxyProbeLogin;
-    }
-  | { readonly kind: 'tcp-and-http'; readonly path: string; readonly port: number }
-  | { readonly kind: 'amqp' };
 
 /** When a server is asked whether it lives, and how many answers in a row change its state. */
 export interface HaproxyCheck {
@@ -200,15 +172,7 @@ const RESERVED_CONNECTIONS = 100;
 
 /** Who the probe of `listener` logs in as; nothing where it does not. */
 export function probeLogin({ check }: HaproxyListenerConfig): HaproxyProbeLogin | undefined {
-  return check?.probe?.kind === 'http' ? check.probe.login : undefined;
-}
-
-/**
- * Environment variable that holds the password of a listener's probe. The hosts make it of the secret `probe-<listener>`.
- * HAProxy reads it at its start.
- */
-export function probePasswordVariable(listenerName: string): string {
-  return `PROBE_PASSWORD_${listenerName.toUpperCase().replace(/-/g, '_')}`;
+  return loginOf(check?.probe);
 }
 
 /** Connections that one listener takes at a time. */

@@ -90,7 +90,7 @@ function whyIdleInListener(line: string, listener: HaproxyListenerConfig): strin
   if (first === 'http-check' && kind !== 'http' && !asks('httpchk')) {
     return `the probe of this listener is ${kind}; use check with a probe of kind http`;
   }
-  if (first === 'tcp-check' && !['amqp', 'tcp-and-http'].includes(kind) && !asks('tcp-check')) {
+  if (first === 'tcp-check' && ['tcp', 'http'].includes(kind) && !asks('tcp-check')) {
     return `the probe of this listener is ${kind}; use check with another probe, or add "option tcp-check"`;
   }
   return whyIdleForServers(line);

@@ -2,18 +2,17 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertHostName, assertNumberedHostName } from '../../core/model/names';
 import { assertOptions } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
-import { assertSecret } from '../../core/model/secret';
 import {
   HaproxyBalance,
   HaproxyCheck,
   HaproxyConfig,
   HaproxyListenerConfig,
-  HaproxyProbe,
   HaproxyStatistics,
   RESERVED_SECTION_NAMES,
   timeoutsOf,
 } from './haproxy-config';
-import { assertInteger, assertIpv4, assertSeconds } from '../../core/config/values';
+import { assertPath, assertProbe, assertUser } from './haproxy-probe';
+import { assertInteger, assertIpv4, assertOneOf, assertSeconds } from '../../core/config/values';
 import { OPTIONS } from '../options.generated';
 
 /** First words that end our section, and `.if` and its like. */
@@ -21,9 +20,6 @@ const SECTION =
   /^\s*(?:\.|(?:global|defaults|listen|frontend|backend|userlist|peers|mailers|resolvers|cache|ring|program|http-errors|fcgi-app|log-forward|log-profile|crt-store|traces|acme|namespace_list)(?:\s|$))/;
 const MODES: readonly HaproxyListenerConfig['mode'][] = ['tcp', 'http'];
 const BALANCES: readonly HaproxyBalance[] = ['roundrobin', 'static-rr', 'leastconn', 'first', 'source'];
-const PROBES: readonly HaproxyProbe['kind'][] = ['tcp', 'http', 'tcp-and-http', 'amqp'];
-const PATH = /^\/[A-Za-z0-9._~:/?@!&()*+,;=%-]*$/;
-const USER = /^[A-Za-z0-9._-]+$/;
 
 /** @throws ValidationError with the first thing that is wrong with `config` */
 export function assertHaproxy(config: HaproxyConfig): void {
@@ -97,24 +93,12 @@ function assertServers(subject: ErrorSubject, listener: HaproxyListenerConfig): 
 function assertCheck(subject: ErrorSubject, check: HaproxyCheck): void {
   const { probe, intervalSeconds, changeIntervalSeconds, rise, fall } = check;
   assertOptions(subject, check, OPTIONS.HaproxyCheck, 'check');
-  assertOptions(subject, probe, OPTIONS.HaproxyProbe, 'check.probe');
   if (intervalSeconds !== undefined) assertSeconds(subject, 'intervalSeconds', intervalSeconds);
   if (changeIntervalSeconds !== undefined)
     assertSeconds(subject, 'changeIntervalSeconds', changeIntervalSeconds);
   if (rise !== undefined) assertInteger(subject, 'rise', rise, 1, 1000);
   if (fall !== undefined) assertInteger(subject, 'fall', fall, 1, 1000);
-  if (probe !== undefined) assertOneOf(subject, 'kind of the probe', probe.kind, PROBES);
-  if (probe?.kind !== 'http' && probe?.kind !== 'tcp-and-http') return;
-  if (!PATH.test(probe.path)) {
-    throw new ValidationError(
-      subject,
-      `path of the check must start with / and be URL encoded, got "${probe.path}": write e.g. /api/health`,
-    );
-  }
-  if (probe.port !== undefined) assertPort(subject, probe.port);
-  if (probe.kind !== 'http' || probe.login === undefined) return;
-  assertUser(subject, probe.login.user);
-  assertSecret(subject, 'login.password of the probe', probe.login.password);
+  if (probe !== undefined) assertProbe(subject, probe);
 }
 
 function assertIdleTime(subject: ErrorSubject, listener: HaproxyListenerConfig): void {
@@ -133,22 +117,9 @@ function assertIdleTime(subject: ErrorSubject, listener: HaproxyListenerConfig):
 
 function assertStatistics({ port, uri, refreshSeconds, user }: HaproxyStatistics): void {
   assertPort('statistics', port);
-  if (!PATH.test(uri)) {
-    throw new ValidationError(
-      'statistics',
-      `uri must start with / and be URL encoded, got "${uri}": write e.g. /haproxy_stats`,
-    );
-  }
+  assertPath('statistics', 'uri', uri, '/haproxy_stats');
   assertSeconds('statistics', 'refreshSeconds', refreshSeconds);
   assertUser('statistics', user);
-}
-
-function assertUser(subject: ErrorSubject, user: string): void {
-  if (USER.test(user)) return;
-  throw new ValidationError(
-    subject,
-    `user must be of letters, digits, ".", "_" and "-", got "${user}": write e.g. admin`,
-  );
 }
 
 function assertPort(subject: ErrorSubject, port: number): void {
@@ -185,17 +156,6 @@ function assertDistinctPorts({ listeners, health, statistics }: HaproxyConfig): 
     }
     owners.set(port, owner);
   }
-}
-
-/** For callers without types: a text goes into the file as it is. */
-function assertOneOf<Value extends string>(
-  subject: ErrorSubject,
-  name: string,
-  value: Value,
-  known: readonly Value[],
-): void {
-  if (known.includes(value)) return;
-  throw new ValidationError(subject, `${name} must be one of ${known.join(', ')}, got "${value}"`);
 }
 
 function assertDistinct(subject: ErrorSubject, what: string, values: readonly string[]): void {

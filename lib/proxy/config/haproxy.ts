@@ -2,15 +2,12 @@ import { assertNoContradiction } from '../../core/config/extra-lines';
 import {
   HaproxyConfig,
   HaproxyListenerConfig,
-  HaproxyProbe,
-  HaproxyProbeLogin,
   HaproxyServer,
   HaproxyStatistics,
   HEALTH_PATH,
   LISTENERS_PATH,
   maxConnections,
   probeLogin,
-  probePasswordVariable,
   SERVERS_PATH,
   STATISTICS_PASSWORD_VARIABLE,
   timeoutsOf,
@@ -18,6 +15,7 @@ import {
   WORKER_PATH,
 } from './haproxy-config';
 import { assertHaproxyExtra, setsServerDefaults } from './haproxy-extra';
+import { probeLines, probePasswordLine } from './haproxy-probe';
 import { assertHaproxy, unquoted } from './haproxy-validation';
 
 /** An old worker holds about 20 MB; this bounds what many reloads in a row can cost. */
@@ -127,7 +125,7 @@ function globalSection(config: HaproxyConfig): Section {
         : [`hard-stop-after ${time(config.reloadDrainSeconds)}`]),
       ...config.listeners
         .filter((listener) => probeLogin(listener) !== undefined)
-        .map(({ name }) => `set-var ${probeVariable(name)} env(${probePasswordVariable(name)})`),
+        .map(({ name }) => probePasswordLine(name)),
     ],
     extraLines: config.extraGlobalLines,
     ways: WAYS_OF_GLOBAL,
@@ -198,7 +196,7 @@ function statisticsSection({ port, uri, refreshSeconds, user }: HaproxyStatistic
 }
 
 function listenerSection(listener: HaproxyListenerConfig): Section {
-  const { mode, extraLines = [] } = listener;
+  const { mode, check, proxyProtocol = false, extraLines = [] } = listener;
   const defaults = extraLines.filter(setsServerDefaults);
   const others = extraLines.filter((line) => !setsServerDefaults(line));
   const { connectSeconds, clientSeconds, serverSeconds, tunnelSeconds } = timeoutsOf(listener);
@@ -217,7 +215,7 @@ function listenerSection(listener: HaproxyListenerConfig): Section {
       `timeout server ${time(serverSeconds)}`,
       ...(tunnelSeconds === undefined ? [] : [`timeout tunnel ${time(tunnelSeconds)}`]),
       `balance ${listener.balance ?? (mode === 'tcp' ? 'leastconn' : 'roundrobin')}`,
-      ...probeLines(listener),
+      ...probeLines(listener.name, check?.probe ?? { kind: 'tcp' }, proxyProtocol),
       // They count for the servers that come after them.
       ...defaults,
       ...listener.servers.map((server) => serverLine(server, listener)),
@@ -230,47 +228,6 @@ function listenerSection(listener: HaproxyListenerConfig): Section {
 /** A peer that vanished without a word is noticed after 60 + 3 × 10 s, whatever the idle time-out. */
 function keepAlive(side: 'cli' | 'srv'): readonly string[] {
   return [`option ${side}tcpka`, `${side}tcpka-idle 60s`, `${side}tcpka-intvl 10s`, `${side}tcpka-cnt 3`];
-}
-
-function probeLines({ name, check, proxyProtocol = false }: HaproxyListenerConfig): readonly string[] {
-  const probe: HaproxyProbe = check?.probe ?? { kind: 'tcp' };
-  switch (probe.kind) {
-    case 'tcp':
-      return [];
-    case 'http':
-      return [
-        'option httpchk',
-        `http-check send meth GET uri ${probe.path} ver HTTP/1.1 hdr Host localhost${authorization(name, probe.login)}`,
-        'http-check expect status 200-399',
-      ];
-    case 'tcp-and-http':
-      return [
-        'option tcp-check',
-        'tcp-check connect',
-        `tcp-check connect port ${probe.port}`,
-        `tcp-check send "GET ${probe.path} HTTP/1.1\\r\\nHost: localhost\\r\\nConnection: close\\r\\n\\r\\n"`,
-        'tcp-check expect rstring ^HTTP/1',
-      ];
-    case 'amqp':
-      return [
-        'option tcp-check',
-        `tcp-check connect${proxyProtocol ? ' send-proxy' : ''}`,
-        // Protocol header of AMQP 0-9-1; the answer is a method frame (1) on channel 0.
-        'tcp-check send-binary 414d515000000901',
-        'tcp-check expect binary 010000',
-      ];
-  }
-}
-
-/** The header of basic authentication; the password is put in when HAProxy asks. */
-function authorization(listenerName: string, login: HaproxyProbeLogin | undefined): string {
-  if (login === undefined) return '';
-  return ` hdr Authorization "Basic %[str(${login.user}:),concat(,${probeVariable(listenerName)}),base64]"`;
-}
-
-/** HAProxy's own variable with the password of a listener's probe. */
-function probeVariable(listenerName: string): string {
-  return `proc.probe_${listenerName.replace(/-/g, '_')}`;
 }
 
 function serverLine(

@@ -82,7 +82,7 @@ const CASES: readonly Case[] = [
   ],
   [
     'HaproxyPair',
-    'platform listeners name version statistics vrrp floatingAddress addresses after extraGlobalLines',
+    'platform listeners name version statistics vrrp floatingAddress addresses after extraLines extraGlobalLines',
     (site, settings) => site.proxies(settings),
   ],
   [

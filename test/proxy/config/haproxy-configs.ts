@@ -1,5 +1,6 @@
 import fc from 'fast-check';
-import { HaproxyConfig, HaproxyListenerConfig, HaproxyProbe } from '../../../lib/proxy/config/haproxy-config';
+import { HaproxyConfig, HaproxyListenerConfig } from '../../../lib/proxy/config/haproxy-config';
+import { HaproxyProbe } from '../../../lib/proxy/config/haproxy-probe';
 import { NODE_PORTS } from '../../../lib/rabbitmq/config/node-ports';
 
 /** Three brokers behind the two ports that a pair usually has. */
@@ -45,9 +46,21 @@ const seconds = fc.oneof(
 );
 const path = fc.stringMatching(/^\/[A-Za-z0-9._~:/?@!&()*+,;=%-]{0,30}$/);
 
+const text = fc
+  .string({ unit: 'binary-ascii', minLength: 1 })
+  .filter((each) => !each.includes('\0') && !each.includes('{{'));
+const bytes = fc.stringMatching(/^(?:[0-9a-fA-F]{2}){1,8}$/);
+const step = fc.oneof(
+  fc.record({ send: text }),
+  fc.record({ expect: text }),
+  fc.record({ sendBinary: bytes }),
+  fc.record({ expectBinary: bytes }),
+);
+
 const probe: fc.Arbitrary<HaproxyProbe> = fc.oneof(
   fc.constant({ kind: 'tcp' } as const),
   fc.constant({ kind: 'amqp' } as const),
+  fc.record({ kind: fc.constant('steps' as const), steps: fc.array(step, { minLength: 1 }) }),
   fc.record({ kind: fc.constant('http' as const), path, port }, { requiredKeys: ['kind', 'path'] }),
   fc.record({ kind: fc.constant('tcp-and-http' as const), path, port }),
 );

@@ -333,7 +333,7 @@ describe('renderHaproxy refuses', () => {
     [
       'a probe that there is not',
       withListener({ check: { probe: { kind: 'https' as never, path: '/' } } }),
-      /kind of the probe must be one of tcp, http, tcp-and-http, amqp, got "https"/,
+      /kind of the probe must be one of tcp, http, tcp-and-http, steps, amqp, got "https"/,
     ],
     [
       'a mode that there is not',

@@ -1,0 +1,227 @@
+import { assertInteger, assertOneOf } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
+import { assertKind, assertOptions, defined } from '../../core/model/options';
+import { assertNoPlaceholder, assertSecret, ISecret } from '../../core/model/secret';
+import { isUnresolved } from '../../core/model/unresolved';
+import { OPTIONS } from '../options.generated';
+
+/** The user that a probe logs in as. */
+export interface HaproxyProbeLogin {
+  /** Letters, digits, `.`, `_` and `-`. In RabbitMQ the user needs the tag `monitoring` and no permissions. */
+  readonly user: string;
+  readonly password: ISecret;
+}
+
+/**
+ * One step of a probe's dialogue with a server.
+ * - `send` sends a text. It may name the probe's login as `{{user}}`, `{{password}}` and `{{passwordBytes}}`.
+ *   The last is the length of the password in bytes.
+ * - `expect` waits for an answer that contains a text.
+ * - `sendBinary` and `expectBinary` do the same with bytes, written as hexadecimal digits.
+ */
+export type HaproxyProbeStep =
+  | { readonly send: string }
+  | { readonly sendBinary: string }
+  | { readonly expect: string }
+  | { readonly expectBinary: string };
+
+/**
+ * A probe for any protocol on TCP. It connects to the server's port and goes through its steps.
+ * @example
+ * const primary: HaproxyStepsProbe = {
+ *   kind: 'steps',
+ *   login: { user: 'probe', password },
+ *   steps: [
+ *     { send: 'AUTH {{user}} {{password}}\r\n' },
+ *     { expect: '+OK' },
+ *     { send: 'INFO replication\r\n' },
+ *     { expect: 'role:master' },
+ *   ],
+ * };
+ */
+export interface HaproxyStepsProbe {
+  readonly kind: 'steps';
+  /** At least one step. Texts must be known at synth. */
+  readonly steps: readonly HaproxyProbeStep[];
+  /** The password is sent as it is, without quoting. It never stands in `haproxy.cfg`. @default none */
+  readonly login?: HaproxyProbeLogin;
+}
+
+/**
+ * The test that a server must pass to count as living.
+ * - `tcp`: The server accepts a connection.
+ * - `http`: It answers `GET path` with a status of 200 to 399, on its own port or on `port`.
+ *   Most of RabbitMQ's management API answers 401 without `login`.
+ * - `tcp-and-http`: It accepts a connection, and gives any HTTP response to `GET path` on `port`.
+ *   This finds a frozen process, whose kernel still accepts connections.
+ * - `steps`: It answers as a `HaproxyStepsProbe` expects.
+ * - `amqp`: Short for the steps that open an AMQP 0-9-1 handshake.
+ *   RabbitMQ logs each such check as a client that went away.
+ */
+export type HaproxyProbe =
+  | { readonly kind: 'tcp' }
+  | {
+      readonly kind: 'http';
+      readonly path: string;
+      readonly port?: number;
+      readonly login?: HaproxyProbeLogin;
+    }
+  | { readonly kind: 'tcp-and-http'; readonly path: string; readonly port: number }
+  | HaproxyStepsProbe
+  | { readonly kind: 'amqp' };
+
+/** Sends the protocol header of AMQP 0-9-1, and expects a method frame (1) on channel 0. */
+const AMQP_PROBE: HaproxyStepsProbe = {
+  kind: 'steps',
+  steps: [{ sendBinary: '414d515000000901' }, { expectBinary: '010000' }],
+};
+const KINDS: readonly HaproxyProbe['kind'][] = ['tcp', 'http', 'tcp-and-http', 'steps', 'amqp'];
+const PLACEHOLDER = /\{\{\w+\}\}/g;
+const LOGIN_PLACEHOLDERS = ['{{user}}', '{{password}}', '{{passwordBytes}}'];
+
+/** Renders the lines of the section of `listener` that make HAProxy run `probe`. */
+export function probeLines(listener: string, probe: HaproxyProbe, proxyProtocol: boolean): readonly string[] {
+  switch (probe.kind) {
+    case 'tcp':
+      return [];
+    case 'http':
+      return [
+        'option httpchk',
+        `http-check send meth GET uri ${probe.path} ver HTTP/1.1 hdr Host localhost${authorization(listener, probe.login)}`,
+        'http-check expect status 200-399',
+      ];
+    case 'tcp-and-http':
+      return [
+        'option tcp-check',
+        'tcp-check connect',
+        `tcp-check connect port ${probe.port}`,
+        `tcp-check send ${quoted(`GET ${probe.path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n`)}`,
+        'tcp-check expect rstring ^HTTP/1',
+      ];
+    case 'steps':
+      return [
+        'option tcp-check',
+        `tcp-check connect${proxyProtocol ? ' send-proxy' : ''}`,
+        ...probe.steps.map((step) => `tcp-check ${stepWords(listener, step, probe.login)}`),
+      ];
+    case 'amqp':
+      return probeLines(listener, AMQP_PROBE, proxyProtocol);
+  }
+}
+
+/**
+ * Renders the line of the `global` section that reads the password of the probe of `listener`.
+ * The host sets the environment variable from the secret `probe-<listener>`.
+ */
+export function probePasswordLine(listener: string): string {
+  return `set-var ${passwordVariable(listener)} env(PROBE_PASSWORD_${listener.toUpperCase().replaceAll('-', '_')})`;
+}
+
+function passwordVariable(listener: string): string {
+  return `proc.probe_${listener.replaceAll('-', '_')}`;
+}
+
+/** Renders the header of basic authentication. HAProxy puts the password in at each check. */
+function authorization(listener: string, login: HaproxyProbeLogin | undefined): string {
+  if (login === undefined) return '';
+  return ` hdr Authorization "Basic %[str(${login.user}:),concat(,${passwordVariable(listener)}),base64]"`;
+}
+
+function stepWords(listener: string, given: HaproxyProbeStep, login: HaproxyProbeLogin | undefined): string {
+  const step = defined(given) as HaproxyProbeStep;
+  if ('sendBinary' in step) return `send-binary ${step.sendBinary}`;
+  if ('expectBinary' in step) return `expect binary ${step.expectBinary}`;
+  if ('expect' in step) return `expect string ${quoted(step.expect)}`;
+  if (login === undefined || !step.send.includes('{{')) return `send ${quoted(step.send)}`;
+  const password = `var(${passwordVariable(listener)})`;
+  const format = step.send
+    .replaceAll('%', '%%')
+    .replaceAll('{{user}}', login.user)
+    .replaceAll('{{password}}', `%[${password}]`)
+    .replaceAll('{{passwordBytes}}', `%[${password},length]`);
+  return `send-lf ${quoted(format)}`;
+}
+
+/** Quotes `text` so that HAProxy reads exactly its UTF-8 bytes; see "Quoting and escaping" in the manual. */
+function quoted(text: string): string {
+  const codes = (character: string): string => Buffer.from(character).toString('hex').replace(/../g, '\\x$&');
+  const escaped = text.replace(/["$\\]|[^ -~\r\n]/gu, codes);
+  return `"${escaped.replaceAll('\r', '\\r').replaceAll('\n', '\\n')}"`;
+}
+
+/** @throws ValidationError for a probe that HAProxy could not run as it is written */
+export function assertProbe(subject: ErrorSubject, probe: HaproxyProbe): void {
+  assertOptions(subject, probe, OPTIONS.HaproxyProbe, 'check.probe');
+  assertOneOf(subject, 'kind of the probe', probe.kind, KINDS);
+  if (probe.kind === 'steps' || 'steps' in defined(probe)) assertSteps(subject, probe as HaproxyStepsProbe);
+  if (probe.kind === 'http' || probe.kind === 'tcp-and-http') {
+    assertPath(subject, 'path of the check', probe.path, '/api/health');
+    if (probe.port !== undefined) assertInteger(subject, 'port', probe.port, 1, 65_535);
+  }
+  const login = loginOf(probe);
+  if (login === undefined) return;
+  assertUser(subject, login.user);
+  assertSecret(subject, 'login.password of the probe', login.password);
+}
+
+/** Returns the login of `probe`, if the probe logs in. */
+export function loginOf(probe: HaproxyProbe | undefined): HaproxyProbeLogin | undefined {
+  return probe?.kind === 'http' || probe?.kind === 'steps' ? probe.login : undefined;
+}
+
+function assertSteps(subject: ErrorSubject, probe: HaproxyStepsProbe): void {
+  assertOneOf(subject, 'kind of a probe with steps', probe.kind, ['steps']);
+  assertOptions(subject, probe, OPTIONS.HaproxyStepsProbe, 'check.probe');
+  assertOptions(subject, probe.login, OPTIONS.HaproxyProbeLogin, 'check.probe.login');
+  if (probe.steps.length === 0) {
+    throw new ValidationError(subject, "check.probe.steps must not be empty, got none: use { kind: 'tcp' }");
+  }
+  probe.steps.forEach((step, index) => {
+    const option = `check.probe.steps[${index}]`;
+    assertKind(subject, option, REQUIRED_OBJECT, step);
+    assertOptions(subject, step, OPTIONS.HaproxyProbeStep, option);
+    const [first, ...others] = Object.entries<string>(defined(step));
+    if (first === undefined || others.length > 0) {
+      const actions = Object.keys(OPTIONS.HaproxyProbeStep).join(', ');
+      throw new ValidationError(subject, `${option} must have exactly one of ${actions}`);
+    }
+    const [action, text] = first;
+    const rule = brokenRule(action, text, probe.login !== undefined);
+    if (rule !== undefined) throw new ValidationError(subject, `${option}.${action} must ${rule}`);
+    assertNoPlaceholder(subject, text);
+  });
+}
+
+/** Names the rule that a step breaks. Does not repeat the text, which may hold a password by mistake. */
+function brokenRule(action: string, text: string, hasLogin: boolean): string | undefined {
+  if (isUnresolved(text)) return 'be known at synth, got a token: pass a password as login';
+  if (action.endsWith('Binary')) {
+    return /^(?:[\da-f]{2})+$/i.test(text) ? undefined : 'be pairs of hexadecimal digits: write e.g. 0d0a';
+  }
+  if (text === '') return 'not be empty: leave the step out';
+  if (text.includes('\0')) return `have no zero byte: use ${action}Binary`;
+  const known = hasLogin && action === 'send' ? LOGIN_PLACEHOLDERS : [];
+  const unknown = text.match(PLACEHOLDER)?.find((placeholder) => !known.includes(placeholder));
+  return unknown === undefined
+    ? undefined
+    : `not have ${unknown}: only send takes ${LOGIN_PLACEHOLDERS.join(', ')}, in a probe with a login`;
+}
+
+/** @throws ValidationError unless `path` is a path of a URL that needs no quoting in `haproxy.cfg` */
+export function assertPath(subject: ErrorSubject, option: string, path: string, example: string): void {
+  if (/^\/[A-Za-z0-9._~:/?@!&()*+,;=%-]*$/.test(path)) return;
+  throw new ValidationError(
+    subject,
+    `${option} must start with / and be URL encoded, got "${path}": write e.g. ${example}`,
+  );
+}
+
+/** @throws ValidationError unless `user` is a name that needs no quoting in `haproxy.cfg` */
+export function assertUser(subject: ErrorSubject, user: string): void {
+  if (/^[A-Za-z0-9._-]+$/.test(user)) return;
+  throw new ValidationError(
+    subject,
+    `user must be of letters, digits, ".", "_" and "-", got "${user}": write e.g. admin`,
+  );
+}
