@@ -1,4 +1,4 @@
-import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { assertOptions, OptionNames } from '../core/model/options';
@@ -6,6 +6,7 @@ import { TerraformData } from '../core/terraform/terraform-data';
 import { AllowedNetwork, allowedNetworks, assertListeners, targetProblems } from './listener-checks';
 import { IServers, LoadBalancerListener } from './load-balancer-listener';
 import { INetwork } from './network';
+import { defaultName } from './resource-name';
 
 /** Weight of every server. Another weight would replace its attachment, which takes the server out meanwhile. */
 const WEIGHT = 100;
@@ -54,7 +55,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   ) {
     super(scope, id);
     if (options !== undefined) assertOptions(this, props, options);
-    this.name = props.name ?? `${TerraformStack.of(this).node.id}-${id}`;
+    this.name = props.name ?? defaultName(this, id);
     assertListeners(this, this.name, props.listeners);
     this.node.addValidation({ validate: () => targetProblems(props.listeners) });
   }

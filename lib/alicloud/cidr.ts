@@ -1,7 +1,7 @@
 import { Address4 } from 'ip-address/dist/ipv4';
-import { overlaps, UNUSABLE_NETWORKS } from '../core/model/addresses';
+import { networkOf, overlaps, UNUSABLE_NETWORKS } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { describeValue, isUnresolved } from '../core/model/unresolved';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** Prefix lengths that Alibaba Cloud takes, see "CreateVpc" and "CreateVSwitch" in its API reference. */
 export const VPC_PREFIX_LENGTHS = { least: 8, most: 28 } as const;
@@ -24,20 +24,7 @@ export function parseNetwork(
   cidr: string,
   { least, most }: { readonly least: number; readonly most: number },
 ): Address4 {
-  if (!Address4.isValid(cidr) || !cidr.includes('/')) {
-    throw new ValidationError(
-      subject,
-      `${what} must be an IPv4 network, got ${describeValue(cidr)}: write e.g. 10.0.0.0/16`,
-    );
-  }
-  const network = new Address4(cidr);
-  const start = network.startAddress().correctForm();
-  if (network.correctForm() !== start) {
-    throw new ValidationError(
-      subject,
-      `${what} has host bits set, got ${cidr}: use ${start}/${network.subnetMask}`,
-    );
-  }
+  const network = networkOf(subject, what, cidr, '10.0.0.0/16');
   if (network.subnetMask < least || network.subnetMask > most) {
     const size = network.subnetMask < least ? 'large' : 'small';
     throw new ValidationError(subject, `${what} is too ${size}, got ${cidr}: use /${least} to /${most}`);

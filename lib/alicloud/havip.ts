@@ -1,6 +1,6 @@
 // From the root, which loads them when they are used: most stacks have none.
 import { havipAttachment, vpcHaVip } from '@cdktf/provider-alicloud';
-import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
@@ -8,7 +8,7 @@ import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
 import { IVswitch } from './network';
-import { resourceName } from './resource-name';
+import { defaultName, resourceName } from './resource-name';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
@@ -130,7 +130,7 @@ export class HaVip extends HaVipHosts {
     this.vswitch = vswitch;
     this.resource = new vpcHaVip.VpcHaVip(this, 'havip', {
       vswitchId: vswitch.vswitchId,
-      haVipName: resourceName(this, props.name ?? `${TerraformStack.of(this).node.id}-${id}`),
+      haVipName: resourceName(this, props.name ?? defaultName(this, id)),
       ...defined({ ipAddress: address }),
       ...tagsOf(this, tags),
       ...keptWhen(deletionProtection),

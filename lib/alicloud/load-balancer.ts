@@ -20,7 +20,7 @@ import {
   ServerAttachment,
 } from './base-load-balancer';
 import { assertVswitchAddress } from './cidr';
-import { idPart } from './id-part';
+import { idPart } from './resource-name';
 import { AllowedNetwork, allowedNetworks, portOfListener } from './listener-checks';
 import { linkOf, LoadBalancerListener } from './load-balancer-listener';
 import { IVswitch } from './network';

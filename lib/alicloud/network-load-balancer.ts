@@ -66,6 +66,7 @@ export class NetworkLoadBalancer
   public readonly connections: Connections;
   /** Depend on this to come after all listeners. Brokers join them by themselves, as soon as each has its machine. */
   public readonly ready: ITerraformDependable;
+  private readonly vswitches: readonly IVswitch[];
 
   /** @throws ValidationError for bad input, e.g. a network of one zone, or nobody who may use a listener */
   public constructor(scope: Construct, id: string, props: NetworkLoadBalancerProps) {
@@ -75,14 +76,14 @@ export class NetworkLoadBalancer
       props,
       new.target === NetworkLoadBalancer ? OPTIONS.NetworkLoadBalancerProps : undefined,
     );
-    const vswitches = this.vswitches();
+    this.vswitches = this.chooseVswitches();
     const firewall = new SecurityGroup(this, 'firewall', {
       network: props.network,
       name: this.name,
       ...tagsOf(this, this.props.tags),
     });
     this.connections = firewall.connections;
-    const balancer = this.createLoadBalancer(vswitches, firewall);
+    const balancer = this.createLoadBalancer(firewall);
     this.loadBalancerId = balancer.id;
     this.dnsName = balancer.dnsName;
     this.ready = this.createListeners(balancer);
@@ -108,7 +109,7 @@ export class NetworkLoadBalancer
           address,
           area: network.vpcId,
           ports: listeners.map((listener) => ({ name: listener.name, port: listener.port })),
-          sources: this.vswitches().map(({ cidr }) => cidr),
+          sources: this.vswitches.map(({ cidr }) => cidr),
         },
       ],
       links: listeners.map((listener) => linkOf(listener, { name, address })),
@@ -127,7 +128,7 @@ export class NetworkLoadBalancer
     const group = this.createServerGroup(listener);
     const made = this.createListener(listener, group, after);
     for (const { peer } of allowed) this.connections.allowFrom(peer, Port.tcp(listener.port), 'clients');
-    this.openTarget(listener, allowed, this.vswitches());
+    this.openTarget(listener, allowed);
     return { listener: made, serverGroupId: group.id };
   }
 
@@ -138,7 +139,7 @@ export class NetworkLoadBalancer
     });
   }
 
-  private vswitches(): readonly IVswitch[] {
+  private chooseVswitches(): readonly IVswitch[] {
     const { network, zones, addresses = {} } = this.props;
     const own = network.vswitches;
     const names = own.map(({ zone }) => zone);
@@ -161,10 +162,7 @@ export class NetworkLoadBalancer
     );
   }
 
-  private createLoadBalancer(
-    vswitches: readonly IVswitch[],
-    firewall: SecurityGroup,
-  ): nlbLoadBalancer.NlbLoadBalancer {
+  private createLoadBalancer(firewall: SecurityGroup): nlbLoadBalancer.NlbLoadBalancer {
     const deny = new SecurityGroupRule(this, 'deny-others', {
       securityGroupId: firewall.securityGroupId,
       type: 'ingress',
@@ -184,7 +182,7 @@ export class NetworkLoadBalancer
       vpcId: this.props.network.vpcId,
       crossZoneEnabled: true,
       securityGroupIds: [firewall.securityGroupId],
-      zoneMappings: vswitches.map((vswitch) => this.mappingOf(vswitch)),
+      zoneMappings: this.vswitches.map((vswitch) => this.mappingOf(vswitch)),
       deletionProtectionEnabled: deletionProtection,
       dependsOn: [deny, this.markKind('network')],
       ...tagsOf(this, this.props.tags),
@@ -248,12 +246,12 @@ export class NetworkLoadBalancer
   private openTarget(
     { target, targetPort, targetPorts }: LoadBalancerListener,
     networks: readonly AllowedNetwork[],
-    vswitches: readonly IVswitch[],
   ): void {
     const { connections } = target;
     if (connections === undefined || connections.securityGroups.length === 0) return;
     for (const port of targetPorts) {
-      for (const vswitch of vswitches) connections.allowFrom(this.peerOf(vswitch), port, 'load balancer');
+      for (const vswitch of this.vswitches)
+        connections.allowFrom(this.peerOf(vswitch), port, 'load balancer');
     }
     if (this.props.preserveClientIp !== true) return;
     for (const { peer } of networks) connections.allowFrom(peer, Port.tcp(targetPort), 'clients');

@@ -15,7 +15,7 @@ import { assertIdentifiers } from '../core/terraform/identifiers';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
 import { INetwork } from './network';
 import { regionOfZone } from './region';
-import { resourceName } from './resource-name';
+import { defaultName, resourceName } from './resource-name';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
@@ -83,7 +83,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
       // The cloud fills it in, and a plan that leaves it out would then replace the connection.
       acceptingAliUid:
         toAccountId === undefined ? this.ownAccount(from.provider) : this.accountNumber(toAccountId),
-      peerConnectionName: resourceName(this, props.name ?? `${TerraformStack.of(this).node.id}-${id}`),
+      peerConnectionName: resourceName(this, props.name ?? defaultName(this, id)),
       ...defined({ bandwidth: bandwidthMbps }),
       ...(earlier.length === 0 ? {} : { dependsOn: earlier }),
       ...tagsOf(this, props.tags),

@@ -2,7 +2,7 @@
 import { eipAddress, eipAssociation, natGateway, snatEntry } from '@cdktf/provider-alicloud';
 import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
 import { Vswitch } from '@cdktf/provider-alicloud/lib/vswitch';
-import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { overlaps } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
@@ -12,9 +12,10 @@ import { assertIdentifiers } from '../core/terraform/identifiers';
 import { keptWhen } from '../core/terraform/removal-guard';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
 import { regionOfZone } from './region';
-import { resourceName } from './resource-name';
+import { defaultName, resourceName } from './resource-name';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
+import { assertInteger } from '../core/config/values';
 import { OPTIONS } from './options.generated';
 
 /** A part of a network in one zone. */
@@ -116,7 +117,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
     if (typeof props.natGateway === 'object')
       assertOptions(this, props.natGateway, OPTIONS.NatGatewayOptions, 'natGateway');
     this.cidr = props.cidr;
-    this.name = resourceName(this, props.name ?? `${TerraformStack.of(this).node.id}-${id}`);
+    this.name = resourceName(this, props.name ?? defaultName(this, id));
     const plan = this.plan();
     const vpc = new Vpc(this, 'vpc', {
       vpcName: this.name,
@@ -229,12 +230,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
   }
 
   private createNatAddress({ bandwidthMbps = 100 }: NatGatewayOptions): eipAddress.EipAddress {
-    if (!Number.isInteger(bandwidthMbps) || bandwidthMbps < 1 || bandwidthMbps > 200) {
-      throw new ValidationError(
-        this,
-        `natGateway.bandwidthMbps must be a whole number from 1 to 200, got ${bandwidthMbps}`,
-      );
-    }
+    assertInteger(this, 'natGateway.bandwidthMbps', bandwidthMbps, 1, 200);
     return new eipAddress.EipAddress(this, 'nat-address', {
       addressName: resourceName(this, this.name, '-nat'),
       bandwidth: String(bandwidthMbps),

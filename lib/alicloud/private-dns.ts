@@ -10,6 +10,7 @@ import { INetwork } from './network';
 import { regionOfZone } from './region';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
+import { assertInteger } from '../core/config/values';
 import { OPTIONS } from './options.generated';
 
 const LABEL = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?';
@@ -156,13 +157,7 @@ export class PrivateDns extends PrivateDnsRecords {
         'networks must have at least one, got none: the names would be known nowhere',
       );
     }
-    const { least, most } = TTL_SECONDS;
-    if (!Number.isInteger(ttlSeconds) || ttlSeconds < least || ttlSeconds > most) {
-      throw new ValidationError(
-        this,
-        `ttlSeconds must be a whole number from ${least} to ${most}, got ${ttlSeconds}`,
-      );
-    }
+    assertInteger(this, 'ttlSeconds', ttlSeconds, TTL_SECONDS.least, TTL_SECONDS.most);
     const zone = new pvtzZone.PvtzZone(this, 'zone', {
       zoneName,
       ...tagsOf(this, tags),

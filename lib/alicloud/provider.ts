@@ -6,6 +6,7 @@ import { assertIdentifiers } from '../core/terraform/identifiers';
 import { ALICLOUD_PROVIDER_VERSION, constrainAlicloudProvider } from './provider-version';
 import { assertRegion } from './region';
 import { isUnresolved } from '../core/model/unresolved';
+import { assertInteger } from '../core/config/values';
 import { OPTIONS } from './options.generated';
 
 const ROLE_ARN = /^acs:ram::\d+:role\/[\w.-]{1,64}$/;
@@ -107,10 +108,5 @@ export function assertRole(subject: string, role: AssumeRoleOptions): void {
   }
   const { least, most } = SESSION_SECONDS;
   if (seconds === undefined || isUnresolved(seconds)) return;
-  if (!Number.isInteger(seconds) || seconds < least || seconds > most) {
-    throw new ValidationError(
-      subject,
-      `assumeRole.sessionExpirationSeconds must be a whole number from ${least} to ${most}, got ${seconds}`,
-    );
-  }
+  assertInteger(subject, 'assumeRole.sessionExpirationSeconds', seconds, least, most);
 }

@@ -1,3 +1,5 @@
+import { TerraformStack } from 'cdktf';
+import { IConstruct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { isUnresolved } from '../core/model/unresolved';
@@ -18,4 +20,17 @@ export function resourceName(subject: ErrorSubject, name: string, suffix = ''): 
     subject,
     `name must have 1 to 128 characters${added} and not begin with http:// or https://, got "${full}": choose another name`,
   );
+}
+
+/** Returns the name of a resource whose props give none: `<stack>-<construct id>`. */
+export function defaultName(scope: IConstruct, id: string): string {
+  return `${TerraformStack.of(scope).node.id}-${id}`;
+}
+
+/** Turns `text` into a part of a construct id. Dots become hyphens, since Terraform's names would drop them. */
+export function idPart(text: string): string {
+  return text
+    .split(/[^\w-]+/)
+    .filter((word) => word !== '')
+    .join('-');
 }

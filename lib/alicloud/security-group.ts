@@ -1,6 +1,6 @@
 import { SecurityGroup as SecurityGroupResource } from '@cdktf/provider-alicloud/lib/security-group';
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { DefaultTokenResolver, StringConcat, TerraformStack, Tokenization } from 'cdktf';
+import { DefaultTokenResolver, StringConcat, Tokenization } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections, IConnectable, ISecurityGroup } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
@@ -10,7 +10,7 @@ import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology, TopologyRule } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
-import { idPart } from './id-part';
+import { defaultName, idPart } from './resource-name';
 import { INetwork } from './network';
 import { terraformText } from '../core/terraform/text';
 import { tagsOf } from './tags';
@@ -181,7 +181,7 @@ export class SecurityGroup extends SecurityGroupRules {
     super(scope, id);
     if (new.target === SecurityGroup) assertOptions(this, props, OPTIONS.SecurityGroupProps);
     const { network, description, tags } = props;
-    const name = props.name ?? `${TerraformStack.of(this).node.id}-${id}`;
+    const name = props.name ?? defaultName(this, id);
     if (!NAME.test(name) && !isUnresolved(name)) {
       throw new ValidationError(
         this,

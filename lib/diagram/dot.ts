@@ -5,7 +5,7 @@ import { Picture, PictureEdge } from './picture';
 
 /** The layout engine knows its widths, and few fonts have wider ones. */
 const FONT = 'DejaVu Sans';
-const POINTS_PER_INCH = 72;
+export const POINTS_PER_INCH = 72;
 
 /** Text in the layout engine's own mark-up. */
 interface Html {
@@ -104,7 +104,8 @@ function valueOf(value: string | number | Html): string {
   return typeof value === 'string' ? `"${value}"` : `<${value.html}>`;
 }
 
-function escaped(text: string): string {
+/** Escapes `text` for Graphviz's mark-up and for SVG. */
+export function escaped(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 

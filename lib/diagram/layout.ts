@@ -1,6 +1,6 @@
 import type { Viz } from '@viz-js/viz' with { 'resolution-mode': 'import' };
 import { ValidationError } from '../core/model/errors';
-import { areaId, boxId, edgeId } from './dot';
+import { areaId, boxId, edgeId, POINTS_PER_INCH } from './dot';
 import { Picture } from './picture';
 
 /** A rectangle; all lengths are in points, and y counts downwards. */
@@ -41,8 +41,6 @@ interface Drawn {
   )[];
   readonly edges?: readonly { readonly id: string; readonly pos: string }[];
 }
-
-const POINTS_PER_INCH = 72;
 
 /**
  * Lays out a graph in Graphviz's language that `renderDot` made of `picture`.

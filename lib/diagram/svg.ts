@@ -1,5 +1,5 @@
 import { Box, boxOf, BoxPart } from './boxes';
-import { headingOf } from './dot';
+import { escaped, headingOf } from './dot';
 import { Curve, Layout, Point, Rectangle } from './layout';
 import {
   DISK_WIDTH,
@@ -127,8 +127,4 @@ function pair({ x, y }: Point): string {
 /** With one decimal at most, so that a layout engine that computes a little differently changes nothing. */
 function short(value: number): string {
   return String(Math.round(value * 10) / 10);
-}
-
-function escaped(content: string): string {
-  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

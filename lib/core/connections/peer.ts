@@ -1,4 +1,5 @@
 import { Address4 } from 'ip-address/dist/ipv4';
+import { networkOf } from '../model/addresses';
 import { ValidationError } from '../model/errors';
 import { defined } from '../model/options';
 import { describeValue } from '../model/unresolved';
@@ -21,21 +22,14 @@ export class Peer {
         `cidr must be an IPv4 network or address, got ${describeValue(cidr)}: write e.g. 10.2.0.0/16`,
       );
     }
-    const network = new Address4(cidr);
-    const start = network.startAddress().correctForm();
-    if (network.correctForm() !== start) {
-      throw new ValidationError(
-        'Peer.ipv4',
-        `cidr has host bits set, got ${cidr}: use ${start}/${network.subnetMask}`,
-      );
-    }
+    const network = networkOf('Peer.ipv4', 'cidr', cidr.includes('/') ? cidr : `${cidr}/32`, '10.2.0.0/16');
     if (network.subnetMask === 0) {
       throw new ValidationError(
         'Peer.ipv4',
         `cidr ${cidr} is the whole internet: use Peer.anyIpv4() if that is meant`,
       );
     }
-    return new Peer({ kind: 'ipv4', cidr: `${start}/${network.subnetMask}` });
+    return new Peer({ kind: 'ipv4', cidr: `${network.correctForm()}/${network.subnetMask}` });
   }
 
   /** Everyone. */

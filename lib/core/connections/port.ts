@@ -1,3 +1,4 @@
+import { assertInteger } from '../config/values';
 import { ErrorSubject, ValidationError } from '../model/errors';
 import { PortSpec } from '../model/service';
 
@@ -55,11 +56,7 @@ export class Port {
 
   private static checked(protocol: 'tcp' | 'udp', from: number, to: number): Port {
     const subject: ErrorSubject = 'Port';
-    for (const port of [from, to]) {
-      if (!Number.isInteger(port) || port < 1 || port > 65_535) {
-        throw new ValidationError(subject, `port must be a whole number from 1 to 65535, got ${port}`);
-      }
-    }
+    for (const port of [from, to]) assertInteger(subject, 'port', port, 1, 65_535);
     if (from > to) {
       throw new ValidationError(subject, `a range must go upwards, got ${from} to ${to}: swap them`);
     }

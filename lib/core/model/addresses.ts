@@ -21,6 +21,26 @@ export function overlaps(one: Address4, other: Address4): boolean {
 }
 
 /**
+ * Parses the IPv4 network that `option` holds.
+ * @throws ValidationError unless `cidr` is in CIDR form and has no host bits set
+ */
+export function networkOf(subject: ErrorSubject, option: string, cidr: string, example: string): Address4 {
+  if (!Address4.isValid(cidr) || !cidr.includes('/')) {
+    throw new ValidationError(
+      subject,
+      `${option} must be an IPv4 network, got ${describeValue(cidr)}: write e.g. ${example}`,
+    );
+  }
+  const network = new Address4(cidr);
+  const start = network.startAddress().correctForm();
+  if (network.correctForm() === start) return network;
+  throw new ValidationError(
+    subject,
+    `${option} has host bits set, got ${cidr}: use ${start}/${network.subnetMask}`,
+  );
+}
+
+/**
  * Hands out the fixed addresses of one IPv4 network. The n-th group, counted from 1 in the order of creation, owns the
  * host numbers `10n` (its floating address) and `10n + 1` to `10n + 9` (its hosts), so a group keeps its addresses
  * whatever happens to the size of another.
@@ -47,20 +67,8 @@ export class AddressPlan {
     public readonly cidr: string,
     private readonly reservedAtEnd = 1,
   ) {
-    if (!Address4.isValid(cidr) || !cidr.includes('/')) {
-      throw new ValidationError(
-        subject,
-        `subnet must be an IPv4 network, got ${describeValue(cidr)}: write e.g. 172.29.0.0/24`,
-      );
-    }
-    this.network = new Address4(cidr);
-    const start = this.network.startAddress().correctForm();
-    if (this.network.correctForm() !== start) {
-      throw new ValidationError(
-        subject,
-        `subnet has host bits set, got ${cidr}: use ${start}/${this.network.subnetMask}`,
-      );
-    }
+    this.network = networkOf(subject, 'subnet', cidr, '172.29.0.0/24');
+    const start = this.network.correctForm();
     const unusable = UNUSABLE_NETWORKS.find(({ network }) => overlaps(network, this.network));
     if (unusable !== undefined) {
       throw new ValidationError(
