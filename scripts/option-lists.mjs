@@ -105,7 +105,7 @@ function alternativesOf(type) {
 }
 
 /**
- * Names the kind of `type`. Numbers, choices, classes and `IFoo` have none: their readers give better messages.
+ * Names the kind of `type`. Numbers, choices, classes and `IFoo` have none: their readers check them.
  * @param {Checker} checker
  * @param {Type} type
  */

@@ -8,7 +8,7 @@ import { IServers, LoadBalancerListener } from './load-balancer-listener';
 import { INetwork } from './network';
 import { defaultName } from './resource-name';
 
-/** Weight of every server. Another weight would replace its attachment, which takes the server out meanwhile. */
+/** Weight of every server. A change would replace the attachment, and take the server out meanwhile. */
 const WEIGHT = 100;
 
 /** Settings that both kinds of load balancer have. */
@@ -70,7 +70,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   /** Puts a machine into a server group, by a resource with the construct id `id`. */
   protected abstract attachServer(id: string, attachment: ServerAttachment): void;
 
-  /** Makes the listeners of `balancer` one after the other, then attaches the servers. Returns the last listener. */
+  /** Makes the listeners of `balancer` one by one, then attaches the servers. Returns the last listener. */
   protected createListeners(balancer: ITerraformDependable): ITerraformDependable {
     const { listeners, allowFrom, servers } = this.props;
     let last = balancer;
@@ -79,8 +79,8 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
       last = made.listener;
       return { listener, serverGroupId: made.serverGroupId };
     });
-    // The cloud refuses a listener while servers join, and the provider does not try again. Servers wait for no other server, whose
-    // machine may be out of stock.
+    // The cloud refuses a listener while servers join, and the provider does not try again.
+    // No server waits for another server, whose machine may be out of stock.
     for (const { listener, serverGroupId } of groups) {
       for (const { name } of listener.target.nodes) {
         this.attachServer(`server-${listener.name}-${name}`, {
@@ -96,8 +96,8 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   }
 
   /**
-   * Makes a marker for the load balancer to depend on. A load balancer of the other kind under the same construct id replaces the marker.
-   * Terraform then removes the old load balancer first, whose address the new one may need.
+   * Makes a marker for the load balancer to depend on. Changing the kind under the same construct id replaces
+   * the marker. Terraform then removes the old load balancer first, whose address the new one may need.
    */
   protected markKind(kind: 'classic' | 'network'): ITerraformDependable {
     return new TerraformData(this, 'kind', { triggersReplace: kind });

@@ -14,9 +14,10 @@ const FORBIDDEN = [
 ];
 
 /**
- * An IPv4 network.
+ * Parses the IPv4 network of a VPC or a vSwitch.
  * @param what the attribute, for error messages
- * @throws ValidationError unless `cidr` is a network in CIDR form without host bits, of a length that the cloud takes
+ * @throws ValidationError unless `cidr` is in CIDR form, without host bits, and of a size that the cloud
+ *   takes
  */
 export function parseNetwork(
   subject: ErrorSubject,
@@ -39,7 +40,7 @@ export function parseNetwork(
   return network;
 }
 
-/** The networks of `prefixLength` within `network`, in their order, at most `count` of them. */
+/** Lists the first `count` subnets of `prefixLength` in `network`, or as many as fit. */
 export function subnets(network: Address4, prefixLength: number, count: number): Address4[] {
   const found: Address4[] = [];
   let next = new Address4(`${network.startAddress().correctForm()}/${prefixLength}`);
@@ -51,9 +52,9 @@ export function subnets(network: Address4, prefixLength: number, count: number):
 }
 
 /**
- * Checks that `address` can be a host's: the first and the last three of a vSwitch belong to the cloud, see "CreateVSwitch"
- * in its API reference. What is not known at synth is not checked.
- * @throws ValidationError for one that the cloud keeps, and for one outside the vSwitch
+ * Checks that a host can have `address`. Skips tokens.
+ * The cloud keeps the first and the last three addresses of a vSwitch; see "CreateVSwitch".
+ * @throws ValidationError for such an address, and for an address outside the vSwitch
  */
 export function assertVswitchAddress(
   subject: ErrorSubject,

@@ -12,8 +12,8 @@ export interface DeclaredDisks {
 }
 
 /**
- * Sizes of the disks that machines have: the cloud makes none smaller, and says so only once a deploy is half-way. Terraform itself knows
- * just the size to come.
+ * Looks up the current sizes of the machines' disks, since Terraform knows only the declared sizes.
+ * The cloud shrinks no disk, and says so only half-way through a deploy.
  */
 export class DiskSizes extends Construct {
   /** Address of a list of all disks, each with its host. */
@@ -32,7 +32,7 @@ export class DiskSizes extends Construct {
     this.disks = `local.${local.friendlyUniqueId}`;
   }
 
-  /** Has a plan refused in which a disk of `host` would become smaller. */
+  /** Returns conditions that refuse a plan in which a disk of `host` would shrink. */
   public preconditions(host: string, { systemDisk, dataDisk }: DeclaredDisks): readonly Precondition[] {
     return [
       this.rule(`system disk of ${host}`, `disk.host == "${host}" && disk.type == "system"`, systemDisk),

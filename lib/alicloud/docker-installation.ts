@@ -1,24 +1,24 @@
 import { DockerSource } from './boot/docker-install';
 
-/** Reachable from inside a VPC only, without the internet; see "Alibaba Cloud image site" of the cloud's mirrors. */
+/** A mirror that is reachable only inside a VPC, and needs no internet; see "Alibaba Cloud image site". */
 const VPC_MIRROR = 'http://mirrors.cloud.aliyuncs.com/docker-ce/linux';
 
-/** Where the machines have their Docker engine from. */
+/** The source of the machines' Docker engine. */
 export class DockerInstallation {
   /**
-   * Docker CE from a mirror of download.docker.com.
-   * @param url what stands before `/debian`, `/ubuntu` and `/centos`; the default is Alibaba Cloud's inside a VPC
+   * Installs Docker CE from a mirror of download.docker.com.
+   * @param url the part before `/debian`, `/ubuntu` and `/centos`; by default Alibaba Cloud's VPC mirror
    */
   public static fromMirror(url: string = VPC_MIRROR): DockerInstallation {
     return new DockerInstallation({ kind: 'mirror', url });
   }
 
-  /** The package of the distribution; Alibaba Cloud Linux 3 has none. */
+  /** Installs the distribution's package. Alibaba Cloud Linux 3 has no such package. */
   public static fromDistribution(): DockerInstallation {
     return new DockerInstallation({ kind: 'distribution' });
   }
 
-  /** The machine's image has it already. */
+  /** Installs nothing: the machine's image has the engine. */
   public static inImage(): DockerInstallation {
     return new DockerInstallation({ kind: 'image' });
   }

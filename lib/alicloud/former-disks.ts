@@ -3,17 +3,17 @@ import { MOST_HOSTS } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { ForgottenResource } from '../core/terraform/forgotten-resource';
 
-/** Id of the construct of a host's data disk. */
+/** Returns the construct id of a host's data disk. */
 export function dataDiskId(host: string): string {
   return `${host}-data`;
 }
 
-/** Most hosts of a group that names their addresses, as far as former ones are known. */
+/** Highest number that a former host is looked for under, in a group that names its addresses. */
 const MOST_ADDRESSED_HOSTS = 30;
 
 /**
- * Names that the hosts of `group` have or may have had, by their numbers.
- * @param addressed whether it names the addresses of its hosts, and so may have more of them than its block
+ * Lists the names that the hosts of `group` have or may have had, in order.
+ * @param addressed whether the group names its addresses, and so may have more hosts than its block
  */
 export function possibleHosts(group: string, addressed: boolean): readonly string[] {
   const length = addressed ? MOST_ADDRESSED_HOSTS : MOST_HOSTS;
@@ -21,11 +21,11 @@ export function possibleHosts(group: string, addressed: boolean): readonly strin
 }
 
 /**
- * Has Terraform forget the data disks of hosts that a group has no more, so that the cloud keeps them with their data.
+ * Removes the data disks of former hosts from the state without deleting them.
  * @param scope where the disks of the group are made
- * @param possible names that its hosts have or may have had
- * @param hosts names of those that the group has
- * @param deleted names of those whose disks go all the same
+ * @param possible names that the group's hosts have or may have had
+ * @param hosts names of the current hosts
+ * @param deleted names of former hosts whose disks are to be deleted
  */
 export function keepFormerDisks(
   scope: Construct,
@@ -38,10 +38,10 @@ export function keepFormerDisks(
 }
 
 /**
- * Checks the names of hosts whose disks go with them.
- * @param present names of the hosts that there are
+ * Checks the names in `deleteDisks`.
+ * @param present names of the current hosts
  * @param possible names that hosts have or may have had
- * @throws ValidationError for one that stays, and for one that there never was
+ * @throws ValidationError for a host that stays, and for a host that never existed
  */
 export function assertFormerHosts(
   subject: ErrorSubject,

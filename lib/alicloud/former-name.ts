@@ -3,7 +3,7 @@ import { Construct, RootConstruct } from 'constructs';
 
 const ID = 'former-name';
 
-/** Part of a stack as it is called, by Terraform, and as it was. */
+/** A resource with its former and its current name in Terraform. */
 interface Renamed {
   readonly type: string;
   readonly from: string;
@@ -11,14 +11,14 @@ interface Renamed {
 }
 
 /**
- * `moved` blocks from the name that a group had in an earlier version to the one that it has, so that Terraform keeps its machines,
- * addresses and rules. They do nothing where the state has none of that name, and are left out where another group of the platform has
- * it by right. Only one can have had it.
+ * Writes `moved` blocks from a group's name in an earlier release to its current name. Terraform then keeps
+ * the group's machines, addresses and rules. The blocks do nothing if the state lacks the former name. They
+ * are left out if another group of the platform has that name now. Only one group can inherit the name.
  */
 export class FormerName extends TerraformElement {
   /**
-   * @param group whose id is its name
-   * @param former the name that it had
+   * @param group the group, whose construct id is its name
+   * @param former the group's former name
    */
   public constructor(
     private readonly group: Construct,
@@ -32,7 +32,7 @@ export class FormerName extends TerraformElement {
     const heir = groups.find(({ node }) => node.tryFindChild(ID) !== undefined);
     if (heir !== this.group || groups.some(({ node }) => node.id === this.former)) return {};
     const own = resourcesIn(this.group).map((resource) => this.renamed(resource, this.idsBefore(resource)));
-    // Firewalls of others call a rule after the group that it lets in.
+    // Other firewalls name a rule after the group that the rule admits.
     const others = resourcesIn(this.cdktfStack).flatMap((resource) => {
       const named = own.find(({ to }) => resource.node.id.includes(to));
       if (named === undefined) return [];
@@ -51,7 +51,7 @@ export class FormerName extends TerraformElement {
     return { type, from: logicalId(this.cdktfStack, before), to };
   }
 
-  /** Those of the group and of what is called after one of its hosts. */
+  /** Returns the former construct ids of `resource`, with the group and its hosts renamed. */
   private idsBefore(resource: TerraformResource): readonly string[] {
     const { id } = this.group.node;
     const ids = idsOf(resource);
@@ -66,7 +66,7 @@ function resourcesIn(scope: Construct): TerraformResource[] {
   return scope.node.findAll().filter((construct) => construct instanceof TerraformResource);
 }
 
-/** Ids from the stack down to `construct`. */
+/** Lists the construct ids from the stack down to `construct`. */
 function idsOf(construct: Construct): string[] {
   const { scopes } = construct.node;
   return scopes.slice(scopes.indexOf(TerraformStack.of(construct)) + 1).map(({ node }) => node.id);

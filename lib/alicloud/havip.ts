@@ -1,4 +1,4 @@
-// From the root, which loads them when they are used: most stacks have none.
+// The package's root loads these bindings on first use. Most stacks need none of them.
 import { havipAttachment, vpcHaVip } from '@cdktf/provider-alicloud';
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
@@ -25,10 +25,10 @@ export interface HaVipAttributes {
 
 /** An address that moves between the hosts of one vSwitch. */
 export interface IHaVip extends HaVipAttributes {
-  /** Come after this to come after the hosts that are attached by now. */
+  /** Depend on this to come after the hosts that are attached so far. */
   readonly ready: ITerraformDependable | undefined;
   /**
-   * Lets a host hold the address. Hosts are attached one after the other: at the same time they collide.
+   * Lets a host hold the address. Hosts are attached one by one, since parallel attachments collide.
    * @param hostName stable and unique among the hosts
    * @param vswitch where the host is
    * @throws ValidationError when the host is in another zone or vSwitch, and for a third host
@@ -38,13 +38,13 @@ export interface IHaVip extends HaVipAttributes {
 
 /** Settings of a `HaVip`. */
 export interface HaVipProps {
-  /** The address is of this vSwitch, and so are the hosts. */
+  /** The vSwitch of the address and of its hosts. */
   readonly vswitch: IVswitch;
   /** @default chosen by the cloud at the first apply */
   readonly address?: string;
   /** @default `<stack>-<construct id>` */
   readonly name?: string;
-  /** Terraform refuses to replace it. @default false */
+  /** Makes Terraform refuse to replace the address. @default false */
   readonly deletionProtection?: boolean;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
@@ -70,7 +70,7 @@ abstract class HaVipHosts extends Construct implements IHaVip {
     const attachment = new havipAttachment.HavipAttachment(this, `attachment-${hostName}`, {
       haVipId: this.haVipId,
       instanceId,
-      // The holder of the address is not let go otherwise: "Forbidden.UnassociateMaster" of UnassociateHaVip.
+      // Without force, UnassociateHaVip refuses the holder of the address: "Forbidden.UnassociateMaster".
       force: true,
       ...(this.attachments.length === 0 ? {} : { dependsOn: this.attachments.slice(-1) }),
     });
@@ -106,11 +106,11 @@ class ImportedHaVip extends HaVipHosts {
 }
 
 /**
- * A private address that moves between two hosts of one vSwitch, where VRRP says which of them holds it. The account needs
- * the quota `vpc_privilege_allow_buy_havip_instance`.
+ * A private address that moves between two hosts of one vSwitch. VRRP decides which host holds it.
+ * The account needs the quota `vpc_privilege_allow_buy_havip_instance`.
  */
 export class HaVip extends HaVipHosts {
-  /** A floating address that exists; hosts can be attached to it. */
+  /** Imports an existing floating address. Hosts can be attached to it. */
   public static fromAttributes(scope: Construct, id: string, attributes: HaVipAttributes): IHaVip {
     return new ImportedHaVip(scope, id, attributes);
   }
@@ -120,7 +120,7 @@ export class HaVip extends HaVipHosts {
   public readonly vswitch: IVswitch;
   private readonly resource: vpcHaVip.VpcHaVip;
 
-  /** @throws ValidationError when the address is none of the vSwitch, or one that the cloud keeps */
+  /** @throws ValidationError for an address outside the vSwitch, or reserved by the cloud */
   public constructor(scope: Construct, id: string, props: HaVipProps) {
     super(scope, id);
     if (new.target === HaVip) assertOptions(this, props, OPTIONS.HaVipProps);
@@ -139,7 +139,7 @@ export class HaVip extends HaVipHosts {
     this.address = address ?? this.resource.ipAddress;
   }
 
-  /** Come after this to come after the address and the hosts that are attached by now. */
+  /** Depend on this to come after the address and the hosts that are attached so far. */
   public override get ready(): ITerraformDependable {
     return super.ready ?? this.resource;
   }

@@ -6,8 +6,8 @@ import { LoadBalancerListener } from './load-balancer-listener';
 const LONGEST_NAME = 80;
 
 /**
- * Checks that the listeners can be of one load balancer.
- * @throws ValidationError when there is none, when two share a name or a port, and for a name that is too long
+ * Checks that one load balancer can have all `listeners`.
+ * @throws ValidationError for an empty list, a repeated name or port, and a name that is too long
  */
 export function assertListeners(
   subject: ErrorSubject,
@@ -41,7 +41,7 @@ export function assertListeners(
   }
 }
 
-/** Problems of the brokers behind the listeners, once everything is declared; for `node.addValidation`. */
+/** Lists problems of the brokers behind the listeners, for `node.addValidation`. */
 export function targetProblems(listeners: readonly LoadBalancerListener[]): string[] {
   return listeners
     .filter(({ target, leadsToAmqp }) => target.proxyProtocol === true && leadsToAmqp)
@@ -59,7 +59,7 @@ export interface AllowedNetwork {
 }
 
 /**
- * The networks that may use a listener, each once.
+ * Lists the networks that may use a listener, each once.
  * @throws ValidationError when there is none, or when a peer is no network
  */
 export function allowedNetworks(

@@ -14,13 +14,13 @@ import {
 import { assertInteger } from '../core/config/values';
 import { OPTIONS } from './options.generated';
 
-/** Idle limits that both load balancers take, see "CreateLoadBalancerTCPListener" and the NLB's "CreateListener". */
+/** Idle limits of both load balancers; see "CreateLoadBalancerTCPListener" and NLB's "CreateListener". */
 const IDLE_SECONDS = { least: 10, most: 900 } as const;
 
 /** The machines behind a load balancer, e.g. an `EcsPlatform`. */
 export interface IServers {
   /**
-   * Id of the ECS instance that is this host.
+   * Returns the id of the host's ECS instance.
    * @throws ValidationError when there is no such host
    */
   instanceId(hostName: string): string;
@@ -29,18 +29,20 @@ export interface IServers {
 /** How a load balancer finds out which node lives. The ranges are those that both load balancers take. */
 export interface LoadBalancerHealthCheck {
   /**
-   * `tcp`: the port accepts a connection. `http`: the management pages answer `HEAD <path>` with a 2xx status, which a
-   * frozen node does not; but a node in maintenance does, while it accepts no AMQP connections.
+   * The test that a node must pass.
+   * - `tcp`: The port accepts a connection.
+   * - `http`: The management pages answer `HEAD <path>` with a 2xx status. A frozen node fails this test. A
+   *   node in maintenance passes it, although it accepts no AMQP connections.
    * @default tcp for AMQP, http for management
    */
   readonly kind?: 'tcp' | 'http';
   /** @default the port of the brokers */
   readonly port?: number;
-  /** For `http`. @default that of the management pages */
+  /** Path of an `http` check. @default the path of the management pages */
   readonly path?: string;
   /** 5 to 50. @default 5 */
   readonly intervalSeconds?: number;
-  /** 1 to 300, not below the interval: the cloud would take the interval for it. @default 5 */
+  /** 1 to 300, and at least the interval. The cloud would raise a lower value to the interval. @default 5 */
   readonly timeoutSeconds?: number;
   /** Successes in a row before a node gets connections, 2 to 10. @default 2 */
   readonly healthyThreshold?: number;
@@ -57,15 +59,9 @@ export interface LoadBalancerListenerOptions {
    * @default the port of the brokers
    */
   readonly port?: number;
-  /**
-   * Port of the brokers.
-   * @default what the target says
-   */
+  /** Port of the brokers. @default the target's port for this protocol */
   readonly targetPort?: number;
-  /**
-   * Networks that may use this listener.
-   * @default what the load balancer says
-   */
+  /** Networks that may use this listener. @default `allowFrom` of the load balancer */
   readonly allowFrom?: readonly Peer[];
   /** A connection without a packet for this long is forgotten, 10 to 900. @default 900 */
   readonly idleTimeoutSeconds?: number;
@@ -83,17 +79,17 @@ export interface TcpLoadBalancerListenerOptions extends LoadBalancerListenerOpti
 export interface AmqpLoadBalancerListenerOptions extends LoadBalancerListenerOptions {
   /**
    * Heartbeat that brokers and clients agree on; 0 where they use none.
-   * @default what the target says
+   * @default `heartbeatSeconds` of the target
    */
   readonly heartbeatSeconds?: number;
-  /** Idle connections may be lost without either side being told. @default false */
+  /** Accepts that idle connections may be lost without either side being told. @default false */
   readonly cutsIdleConnections?: boolean;
 }
 
 /** A TCP port of a load balancer and the brokers behind it. */
 export class LoadBalancerListener {
   /**
-   * AMQP. Named `amqp` unless told otherwise.
+   * Passes AMQP through. The default name is `amqp`.
    * @throws ValidationError when the heartbeat does not keep an idle connection alive
    */
   public static amqp(
@@ -108,13 +104,13 @@ export class LoadBalancerListener {
     return listener;
   }
 
-  /** Any protocol on TCP whose clients say something before the idle limit, e.g. that of RocketMQ's proxies. */
+  /** Passes any protocol on TCP through, e.g. RocketMQ's. Clients must send within the idle limit. */
   public static tcp(target: IListenerTarget, options: TcpLoadBalancerListenerOptions): LoadBalancerListener {
     assertOptions(`listener ${options.name}`, options, OPTIONS.LoadBalancerListenerOptions);
     return new LoadBalancerListener(target, options.name, options.targetPort, 'tcp', options);
   }
 
-  /** The management pages and their HTTP API. Named `management` unless told otherwise. */
+  /** Serves the management pages and their HTTP API. The default name is `management`. */
   public static management(
     target: IRabbitMqTarget,
     options: LoadBalancerListenerOptions = {},
@@ -128,7 +124,7 @@ export class LoadBalancerListener {
   public readonly name: string;
   /** Port of the load balancer. */
   public readonly port: number;
-  /** Networks that may use this listener; what the load balancer says when absent. */
+  /** Networks that may use this listener. When absent, `allowFrom` of the load balancer counts. */
   public readonly allowFrom: readonly Peer[] | undefined;
   public readonly idleTimeoutSeconds: number;
   public readonly healthCheck: Required<LoadBalancerHealthCheck>;
@@ -171,7 +167,7 @@ export class LoadBalancerListener {
     this.assertValid();
   }
 
-  /** Whether it leads to the brokers' port of AMQP. */
+  /** Whether the listener leads to the brokers' AMQP port. */
   public get leadsToAmqp(): boolean {
     return this.targetPort === amqpPortOf(this.target);
   }
@@ -206,7 +202,7 @@ export class LoadBalancerListener {
   }
 }
 
-/** Link from a load balancer to the brokers behind a listener, for a `Topology`. */
+/** Describes the link from a load balancer to the brokers behind a listener, for a `Topology`. */
 export function linkOf(listener: LoadBalancerListener, balancer: TopologyEnd): TopologyLink {
   const { name, port, target, targetPort, healthCheck } = listener;
   const probed = healthCheck.port === targetPort ? [] : [{ name: 'health check', port: healthCheck.port }];

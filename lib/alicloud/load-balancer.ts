@@ -28,13 +28,13 @@ import { regionOfZone } from './region';
 import { tagsOf } from './tags';
 import { OPTIONS } from './options.generated';
 
-/** Where the cloud probes and forwards from, see "CLB health checks" in the documentation of Server Load Balancer. */
+/** The network that the cloud probes and forwards from; see "CLB health checks" of Server Load Balancer. */
 const BALANCERS_NETWORK = '100.64.0.0/10';
 const BALANCERS = Peer.ipv4(BALANCERS_NETWORK);
 
 /**
- * An address that no host has (RFC 5737). It stays in each access list while networks come and go: an empty list lets everyone
- * in, see "Access control" in the documentation of Server Load Balancer.
+ * An address that no host has (RFC 5737). It stays in each access list while networks come and go.
+ * An empty list would admit everyone; see "Access control" of Server Load Balancer.
  */
 const NOBODY = '192.0.2.1/32';
 
@@ -56,21 +56,22 @@ export interface LoadBalancerProps extends BaseLoadBalancerProps {
    */
   readonly address?: string;
   /**
-   * A size that is paid for by the hour, e.g. `slb.s2.small`. Accounts that have none yet can't buy it any more.
+   * A size that is paid by the hour, e.g. `slb.s2.small`. Only accounts that have one can still buy it.
    * @default none, paid by use
    */
   readonly specification?: string;
 }
 
 /**
- * A private address in front of brokers: a Classic Load Balancer in two zones that passes TCP through. Brokers see the
- * addresses of their clients, and can't be clients of it themselves: shovels and federation use the nodes' addresses.
+ * A private address in front of brokers: a Classic Load Balancer in two zones that passes TCP through.
+ * Brokers see the addresses of their clients.
+ * Brokers cannot use the load balancer themselves, so shovels and federation use the nodes' addresses.
  */
 export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements ITopologySource {
   public readonly loadBalancerId: string;
   /** The private address. */
   public readonly address: string;
-  /** Depend on this to come after all listeners. Brokers join them by themselves, as soon as each has its machine. */
+  /** Depend on this to come after all listeners. Each broker joins them as soon as it has its machine. */
   public readonly ready: ITerraformDependable;
 
   /** @throws ValidationError for bad input, e.g. two listeners on one port, or nobody who may use one */
@@ -83,7 +84,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
   }
 
   /**
-   * `address:port` that clients use.
+   * Returns the `address:port` that clients use.
    * @throws ValidationError when no listener has that name
    */
   public endpoint(listenerName: string): string {
@@ -148,7 +149,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
       ...tagsOf(this, this.props.tags),
       lifecycle: {
         preventDestroy: deletionProtection,
-        // A network that gets a second zone would have it made anew, for another zone than the cloud has chosen.
+        // A second zone of the network may differ from the cloud's choice, and would replace the balancer.
         ...(this.props.slaveZone === undefined ? { ignoreChanges: ['slave_zone_id'] } : {}),
       },
     });
@@ -224,7 +225,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
       protocol: 'tcp',
       description: name,
       bandwidth: -1,
-      // It has no least connections, unlike the network load balancer: see "SLB scheduling algorithms".
+      // Only the network load balancer offers least connections; see "SLB scheduling algorithms".
       scheduler: 'wrr',
       serverGroupId: group.id,
       establishedTimeout: idleTimeoutSeconds,

@@ -6,13 +6,13 @@ import { assertOptions } from '../core/model/options';
 import { assertInstanceType, MachineOptions } from './machine';
 import { OPTIONS } from './options.generated';
 
-/** Machines by the name of a group or by a kind of software, and which of them are those of a host. */
+/** Chooses the machine of a host, by the name of its group or by a kind of its software. */
 export class MachineChoice {
   /** Names of groups and kinds that were asked for and have no entry. */
   private readonly missed = new Set<string>();
   private readonly used = new Set<string>();
 
-  /** @throws ValidationError for an option that machines do not have, or a type that is none */
+  /** @throws ValidationError for an unknown option, or a malformed instance type */
   public constructor(
     private readonly subject: IConstruct,
     private readonly machines: Readonly<Record<string, MachineOptions>>,
@@ -24,9 +24,8 @@ export class MachineChoice {
   }
 
   /**
-   * Key of the machines of hosts of `group` that run software of `kinds`: the group's own, else the first of the kinds that
-   * has an entry.
-   * @throws ValidationError when neither has
+   * Finds the key in `machines`: the name of `group`, or else the first of `kinds` that has an entry.
+   * @throws ValidationError when there is no such entry
    */
   public keyFor(group: string, kinds: readonly string[]): string {
     for (const key of [group, ...kinds]) {
@@ -50,7 +49,7 @@ export class MachineChoice {
     return machine;
   }
 
-  /** Warns of an entry that nobody uses and that is spelt almost as what has none: those hosts got other machines. */
+  /** Warns of an unused entry that looks like a misspelt group or kind, whose hosts got other machines. */
   public warnOfMisspelt(): void {
     for (const key of Object.keys(this.machines)) {
       const meant = this.used.has(key) ? undefined : nearest(key, [...this.missed]);

@@ -1,4 +1,4 @@
-// From the root, which loads it when it is used: an image that is named needs no search.
+// The package's root loads this binding on first use. An image that is given by id needs no search.
 import { dataAlicloudImages } from '@cdktf/provider-alicloud';
 import { Construct } from 'constructs';
 import { MachineOs } from './boot/docker-install';
@@ -19,25 +19,25 @@ export interface IMachineImage {
 export interface MachineImageOptions {
   /**
    * Version of cloud-init in the image, as `cloud-init --version` prints it there.
-   * @default not known: that of the system's own package may be older or newer than the image's
+   * @default not known: the image's version may differ from the distribution's package
    */
   readonly cloudInit?: string;
 }
 
 /**
- * Which image a machine starts from. Each is pinned: nothing that is published later changes it.
- *
- * With `httpTokens: 'required'` an image needs cloud-init 23.2.2 ("View instance metadata"; upstream from 23.1 on). The own
- * packages of Debian 13, Ubuntu 22.04 and 24.04 with their updates have it. Debian 12's is 22.4.2, and of public images
- * only later ones have it: look with `cloud-init --version`. A deploy fails when user data was not read.
+ * The image that a machine starts from. Each image is pinned: nothing published later changes it.
+ * With `httpTokens: 'required'` an image needs cloud-init 23.2.2 ("View instance metadata"; upstream 23.1).
+ * The updated packages of Debian 13, Ubuntu 22.04 and 24.04 are new enough.
+ * Debian 12's package is 22.4.2, and only later public images have a newer one.
+ * Check with `cloud-init --version`. A deploy fails when user data was not read.
  */
 export class MachineImage {
-  /** One id for every region, e.g. that of a public image, which is its dated name. */
+  /** Uses one id in every region, e.g. the dated name of a public image. */
   public static of(id: string, os: MachineOs, options: MachineImageOptions = {}): IMachineImage {
     return { os, ...options, idIn: () => id };
   }
 
-  /** Ids by region, e.g. of a custom image and its copies: `{ 'cn-hangzhou': 'm-bp1…' }`. */
+  /** Uses one id a region, e.g. for a custom image and its copies: `{ 'cn-hangzhou': 'm-bp1…' }`. */
   public static perRegion(
     ids: Readonly<Record<string, string>>,
     os: MachineOs,
@@ -57,7 +57,7 @@ export class MachineImage {
     };
   }
 
-  /** The one image of the account with exactly this name; applying fails when there is none, or more than one. */
+  /** Looks up the account's image with exactly this name. The apply fails unless there is exactly one. */
   public static named(
     scope: Construct,
     id: string,

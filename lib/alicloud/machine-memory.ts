@@ -1,12 +1,12 @@
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';
 
-/** GiB for each virtual core of the families that are named after them; see "Classification and naming of instance types". */
+/** GiB for each virtual core, by a family's letter; see "Classification and naming of instance types". */
 const GIB_A_CORE: Readonly<Record<string, number>> = { c: 2, g: 4, r: 8 };
 /** Cores of the sizes that have no number before `xlarge`. */
 const CORES: Readonly<Record<string, number>> = { small: 1, large: 2, xlarge: 4 };
 
-/** Memory of an instance type in MiB, where its name tells it, e.g. of `ecs.g8i.large` and `ecs.e-c1m2.large`. */
+/** Reads the memory in MiB from a type's name where it can, e.g. `ecs.g8i.large` or `ecs.e-c1m2.large`. */
 export function memoryOfType(instanceType: string): number | undefined {
   const [, family = '', size = ''] = instanceType.split('.');
   const [, cores, gib] = /-l?c(\d+)m(\d+)$/.exec(family) ?? [];
@@ -18,8 +18,8 @@ export function memoryOfType(instanceType: string): number | undefined {
 }
 
 /**
- * Holds what the services of `host` are given against the machine, where its type tells the memory.
- * @throws ValidationError when they are given more than it has
+ * Checks that the services of `host` fit the machine's memory, if the instance type tells it.
+ * @throws ValidationError when the services get more memory than the machine has
  */
 export function assertMemory(subject: ErrorSubject, host: HostSpec, instanceType: string): void {
   const has = memoryOfType(instanceType);

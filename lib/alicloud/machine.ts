@@ -14,7 +14,7 @@ export interface DiskOptions {
   readonly performanceLevel?: 'PL0' | 'PL1' | 'PL2' | 'PL3';
   /** @default true */
   readonly encrypted?: boolean;
-  /** Id of a key of KMS, which encrypts it in place of the service's own key. @default the service's own key */
+  /** Id of the KMS key that encrypts the disk. @default the service's own key */
   readonly kmsKeyId?: string;
 }
 
@@ -25,28 +25,29 @@ export interface MachineOptions {
   /** @default 40 GiB */
   readonly systemDisk?: DiskOptions;
   /**
-   * The disk of the broker's data. It is no part of the machine and survives it. A larger one is used in full within a
-   * minute, without a stop; the cloud refuses a smaller one, and one that exists keeps its encryption.
+   * The disk for the broker's data, which outlives the machine. A larger size is usable within a minute,
+   * without a stop. The cloud refuses a smaller size. An existing disk keeps its encryption.
    * @default 100 GiB
    */
   readonly dataDisk?: DiskOptions;
   /**
-   * Over how many of the network's zones hosts are spread, in the order of the zones: host n is in zone n modulo this. It
-   * is no count of the zones there are, so that a zone more moves no host.
+   * Number of zones that hosts are spread over, in the network's order. Host n is in zone n modulo this
+   * number. It does not follow the network's zones, so that a new zone moves no host.
    * @default 3
    */
   readonly zoneSpread?: number;
   /**
-   * Whether the cloud keeps the machines of a group on different hardware. Turn it off for a family of instances that cannot be
-   * in a deployment set, before the first deploy: the cloud deletes no set that has machines.
+   * Keeps the machines of a group on different hardware. Turn it off for an instance family that cannot be in
+   * a deployment set. Do so before the first deploy: the cloud deletes no set that has machines.
    * @default true
    */
   readonly deploymentSet?: boolean;
 }
 
 /**
- * Whether the metadata service of a machine asks for a token. User data carries secrets: with `required`, a request that a
- * program was tricked into cannot read them. cloud-init of the image must then know tokens; see `MachineImage`.
+ * Whether the metadata service of a machine asks for a token.
+ * With `required`, a request that a program was tricked into cannot read the secrets in user data.
+ * The image's cloud-init must then support tokens; see `MachineImage`.
  */
 export type HttpTokens = 'required' | 'optional';
 
@@ -59,7 +60,7 @@ export interface Disk {
   readonly kmsKeyId?: string;
 }
 
-/** Traits of a disk that a change leaves as they are. */
+/** Describes the category and encryption of a disk, which an existing disk keeps. */
 export function encryptionOf({ encrypted, kmsKeyId, category }: Disk): string {
   return `${category}, ${encrypted ? `encrypted with ${kmsKeyId ?? "the service's key"}` : 'not encrypted'}`;
 }
@@ -67,7 +68,10 @@ export function encryptionOf({ encrypted, kmsKeyId, category }: Disk): string {
 const LARGEST_GIB = { systemDisk: 2048, dataDisk: 32_768 };
 const SMALLEST_GIB = { PL0: 20, PL1: 20, PL2: 461, PL3: 1261 };
 
-/** @throws ValidationError for a size out of range, a performance level that the category lacks, or a key without use */
+/**
+ * Checks a disk and fills in its defaults.
+ * @throws ValidationError for a size out of range, a level that the category lacks, or an unused key
+ */
 export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, options: DiskOptions): Disk {
   assertOptions(subject, options, OPTIONS.DiskOptions, name);
   assertIdentifiers(subject, { ...options });
@@ -103,7 +107,7 @@ export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, op
   };
 }
 
-/** @throws ValidationError when the type has not the form of one; what is not known at synth is not checked */
+/** @throws ValidationError for a malformed instance type, unless it is a token */
 export function assertInstanceType(subject: ErrorSubject, type: string): void {
   if (isUnresolved(type) || /^ecs\.[a-z][a-z0-9-]*\.[a-z0-9]+$/.test(type)) return;
   throw new ValidationError(
@@ -115,7 +119,7 @@ export function assertInstanceType(subject: ErrorSubject, type: string): void {
 /** First release whose data source of Alibaba Cloud asks for a token (cloud-init pull request 1865). */
 const TOKENS_SINCE = [23, 1] as const;
 
-/** @throws ValidationError for a version that is none, and for one that reads no user data under `httpTokens` */
+/** @throws ValidationError for a malformed version, or one that cannot read user data with `httpTokens` */
 export function assertReadsUserData(
   subject: ErrorSubject,
   { cloudInit }: { readonly cloudInit?: string },

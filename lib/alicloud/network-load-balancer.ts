@@ -1,4 +1,4 @@
-// From the root, which loads them when they are used: most stacks have none.
+// The package's root loads these bindings on first use. Most stacks need none of them.
 import {
   nlbListener,
   nlbLoadBalancer,
@@ -31,7 +31,7 @@ import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
 
 const LEAST_ZONES = 2;
-/** Stronger than the cloud's own rule that admits everyone, which has 100, and weaker than all that opens a port. */
+/** Wins over the cloud's own rule that admits everyone (100), and loses to every rule that opens a port. */
 const DENY_PRIORITY = 99;
 
 /** Settings of a `NetworkLoadBalancer`. */
@@ -47,14 +47,17 @@ export interface NetworkLoadBalancerProps extends BaseLoadBalancerProps {
    */
   readonly addresses?: Readonly<Record<string, string>>;
   /**
-   * Brokers see the addresses of their clients. A broker then can't reach itself by way of the load balancer, so shovels
-   * and federation must use the nodes' addresses.
+   * Lets brokers see the addresses of their clients. A broker then cannot reach itself through the load
+   * balancer. Shovels and federation must use the nodes' addresses.
    * @default false, brokers see the addresses of the load balancer
    */
   readonly preserveClientIp?: boolean;
 }
 
-/** A private name in front of brokers: a Network Load Balancer with an address in each of its zones that passes TCP through. */
+/**
+ * A private name in front of brokers: a Network Load Balancer that passes TCP through.
+ * It has an address in each of its zones.
+ */
 export class NetworkLoadBalancer
   extends BaseLoadBalancer<NetworkLoadBalancerProps>
   implements IConnectable, ITopologySource
@@ -64,7 +67,7 @@ export class NetworkLoadBalancer
   public readonly dnsName: string;
   /** Who may use it; `allowFrom` opens a port of the load balancer, not of the brokers. */
   public readonly connections: Connections;
-  /** Depend on this to come after all listeners. Brokers join them by themselves, as soon as each has its machine. */
+  /** Depend on this to come after all listeners. Each broker joins them as soon as it has its machine. */
   public readonly ready: ITerraformDependable;
   private readonly vswitches: readonly IVswitch[];
 
@@ -90,7 +93,7 @@ export class NetworkLoadBalancer
   }
 
   /**
-   * `name:port` that clients use.
+   * Returns the `name:port` that clients use.
    * @throws ValidationError when no listener has that name
    */
   public endpoint(listenerName: string): string {
@@ -242,7 +245,7 @@ export class NetworkLoadBalancer
     });
   }
 
-  /** Probes, and connections unless clients keep their addresses, come from the vSwitches of the load balancer. */
+  /** Opens the target to the load balancer's vSwitches, and to clients that keep their addresses. */
   private openTarget(
     { target, targetPort, targetPorts }: LoadBalancerListener,
     networks: readonly AllowedNetwork[],

@@ -1,4 +1,4 @@
-// From the root, which loads them when they are used: most stacks have none.
+// The package's root loads these bindings on first use. Most stacks need none of them.
 import {
   dataAlicloudAccount,
   routeEntry,
@@ -36,11 +36,11 @@ export interface NetworkPeeringProps {
   /** The network that is asked; in the same region or another one. */
   readonly to: PeeredNetwork;
   /**
-   * Number of the account that owns `to`, where it is not the one that owns `from`; `to.provider` then accepts.
+   * Number of the account that owns `to`, if another account owns `from`. `to.provider` then accepts.
    * @default the account of `from`
    */
   readonly toAccountId?: string;
-  /** Highest bandwidth in Mbit/s between regions, at least 1. @default what the cloud gives */
+  /** Highest bandwidth in Mbit/s between regions, at least 1. @default chosen by the cloud */
   readonly bandwidthMbps?: number;
   /** @default `<stack>-<construct id>` */
   readonly name?: string;
@@ -49,13 +49,13 @@ export interface NetworkPeeringProps {
 }
 
 /**
- * A connection of two VPCs, of one region or of two, and the routes in both directions. Security groups still decide who
- * gets through; rules between two networks name addresses, since a group of another network means nothing to them.
- * Connections of one network are made one after the other, in the order in which a stack has them.
+ * Connects two VPCs, in one region or two, with routes in both directions. Security groups still decide who
+ * gets through. Their rules must name addresses, since they cannot refer to a group of another network. The
+ * connections of one network are made one by one, in the stack's order.
  */
 export class NetworkPeering extends Construct implements ITopologySource {
   public readonly peerConnectionId: string;
-  /** Come after this to come after the routes. */
+  /** Depend on this to come after the routes. */
   public readonly ready: ITerraformDependable;
   private readonly connected: readonly ITerraformDependable[];
 
@@ -80,7 +80,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
       vpcId: from.network.vpcId,
       acceptingVpcId: to.network.vpcId,
       acceptingRegionId: this.regionOf(to.network),
-      // The cloud fills it in, and a plan that leaves it out would then replace the connection.
+      // The cloud fills the account in, and a plan without it would then replace the connection.
       acceptingAliUid:
         toAccountId === undefined ? this.ownAccount(from.provider) : this.accountNumber(toAccountId),
       peerConnectionName: resourceName(this, props.name ?? defaultName(this, id)),
@@ -109,7 +109,10 @@ export class NetworkPeering extends Construct implements ITopologySource {
     return { peerings: [{ name: 'VPC peering', areas: [from.network.vpcId, to.network.vpcId] }] };
   }
 
-  /** A VPC takes one such operation at a time ("CreateVpcPeerConnection"), and the provider does not try another again. */
+  /**
+   * Lists the connections to wait for.
+   * A VPC takes one "CreateVpcPeerConnection" at a time, and the provider does not try again.
+   */
   private earlierConnections(): ITerraformDependable[] {
     return this.ofSameNetworks().flatMap(({ connected }) => connected);
   }
@@ -122,7 +125,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
       .filter((other) => other.vpcIds().some((vpcId) => own.includes(vpcId)));
   }
 
-  /** A route table leads each address to one network only. */
+  /** Refuses overlapping peers of one network: a route table leads each address to one network only. */
   private assertRoutesApart(): void {
     const { from, to } = this.props;
     for (const [own, peer] of [
@@ -188,7 +191,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
     return regionOfZone(this, network.vswitches[0]?.zone ?? '');
   }
 
-  /** False for what is not known at synth. */
+  /** Tells whether the networks share an address. Returns false for tokens. */
   private share(...networks: readonly [INetwork, INetwork]): boolean {
     if (networks.some(({ cidr }) => isUnresolved(cidr))) return false;
     const [one, other] = networks.map(({ cidr }) => parseNetwork(this, 'cidr', cidr, VPC_PREFIX_LENGTHS));

@@ -1,4 +1,4 @@
-// From the root, which loads them when they are used: many networks have a way out already.
+// The package's root loads these bindings on first use. Many networks have a way to the internet already.
 import { eipAddress, eipAssociation, natGateway, snatEntry } from '@cdktf/provider-alicloud';
 import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
 import { Vswitch } from '@cdktf/provider-alicloud/lib/vswitch';
@@ -26,7 +26,7 @@ export interface IVswitch {
   /** IPv4 network, e.g. `10.0.1.0/24`. */
   readonly cidr: string;
   /**
-   * Way to the internet: hosts that need it when they boot come after this.
+   * The way to the internet. Hosts that need the internet at boot depend on it.
    * @default none is made here
    */
   readonly egress?: ITerraformDependable;
@@ -38,7 +38,7 @@ export interface INetwork {
   /** IPv4 network, e.g. `10.0.0.0/16`. */
   readonly cidr: string;
   readonly vswitches: readonly IVswitch[];
-  /** Where routes to other networks are entered; only a `NetworkPeering` needs it. @default not known */
+  /** The table for routes to other networks. Only a `NetworkPeering` needs it. @default not known */
   readonly routeTableId?: string;
 }
 
@@ -46,7 +46,7 @@ export interface INetwork {
 export interface NatGatewayOptions {
   /** @default the first zone of the network */
   readonly zone?: string;
-  /** Highest bandwidth in Mbit/s, 1 to 200; traffic is what is paid for. @default 100 */
+  /** Highest bandwidth in Mbit/s, 1 to 200. The price depends on the traffic. @default 100 */
   readonly bandwidthMbps?: number;
   /** @default false */
   readonly deletionProtection?: boolean;
@@ -57,8 +57,8 @@ export interface NetworkProps {
   /** IPv4 network of the VPC, e.g. `10.0.0.0/16`; /8 to /28. */
   readonly cidr: string;
   /**
-   * Zones, one vSwitch each, e.g. `['cn-hangzhou-h', 'cn-hangzhou-i']`. The n-th zone has the n-th subnet: add zones at
-   * the end, and don't reorder them.
+   * Zones, one vSwitch each, e.g. `['cn-hangzhou-h', 'cn-hangzhou-i']`.
+   * The n-th zone has the n-th subnet, so add zones at the end and never reorder them.
    */
   readonly zones: readonly string[];
   /** Length of the vSwitches' prefixes, 16 to 29. @default 24 */
@@ -79,9 +79,8 @@ export interface NetworkProps {
 /** A VPC with one vSwitch a zone. */
 export class Network extends Construct implements INetwork, ITopologySource {
   /**
-   * A network that exists.
-   * @throws ValidationError when a vSwitch is outside the VPC, overlaps another, or is of another region; what is not known
-   *   at synth is not checked
+   * Imports an existing network. Tokens are not checked.
+   * @throws ValidationError when a vSwitch is outside the VPC, overlaps another, or is in another region
    */
   public static fromAttributes(attributes: INetwork): INetwork {
     const { vpcId, cidr, vswitches, routeTableId } = attributes;
@@ -106,7 +105,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
   private readonly zones: readonly IVswitch[];
   private readonly eip: eipAddress.EipAddress | undefined;
 
-  /** @throws ValidationError for a bad network or zone, or when the network has no room for a vSwitch in each zone */
+  /** @throws ValidationError for a bad network or zone, or a network too small for a vSwitch in each zone */
   public constructor(
     scope: Construct,
     id: string,
@@ -148,7 +147,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
     }));
   }
 
-  /** One a zone, in the order of the zones. */
+  /** One vSwitch for each zone, in the order of the zones. */
   public get vswitches(): readonly IVswitch[] {
     return [...this.zones];
   }
@@ -256,7 +255,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
   }
 }
 
-/** A network and its zones, for a `Topology`. */
+/** Describes a network and its zones for a `Topology`. */
 export function networkAreas(
   { vpcId, cidr, vswitches }: INetwork,
   name = isUnresolved(vpcId) ? 'VPC' : vpcId,
@@ -281,7 +280,7 @@ export function networkAreas(
   ];
 }
 
-/** `text` for a picture, which leaves out what is not known at synth. */
+/** Returns `text` for a picture, or nothing for a token. */
 function known(text: string): readonly string[] {
   return isUnresolved(text) ? [] : [text];
 }

@@ -11,7 +11,7 @@ const BUCKET = /^[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$/;
 /** See "Naming conventions" in the documentation of Tablestore. */
 const INSTANCE = /^[A-Za-z][A-Za-z0-9-]{1,14}[A-Za-z0-9]$/;
 const TABLE = /^[A-Za-z_]\w{0,254}$/;
-/** Terraform's, and shorter than a provider's. */
+/** Limit of Terraform's backend, which is lower than the provider's limit. */
 const MOST_SESSION_SECONDS = 3600;
 
 /** A Tablestore table whose only primary key is `LockID`, a string. */
@@ -21,39 +21,36 @@ export interface StateLockTable {
   /** Name of the table. */
   readonly table: string;
   /**
-   * One that the instance answers at from where Terraform runs: a new instance has no access from the internet until its network ACL
-   * allows that, and `https://<instance>.<region>.vpc.tablestore.aliyuncs.com` is for its VPCs.
+   * An endpoint of the instance that Terraform can reach. A new instance refuses the internet until its
+   * network ACL allows it. Within its VPCs, use `https://<instance>.<region>.vpc.tablestore.aliyuncs.com`.
    * @default `https://<instance>.<region>.ots.aliyuncs.com`
    */
   readonly endpoint?: string;
 }
 
 /**
- * Settings of `keepStateInOss`. None is a credential: those come from the environment, under names such as `ALICLOUD_ACCESS_KEY` and
+ * Settings of `keepStateInOss`. Credentials come from the environment, e.g. `ALICLOUD_ACCESS_KEY` and
  * `ALICLOUD_SECRET_KEY`. Terraform before 1.12 and OpenTofu read no `ALIBABA_CLOUD_…` for a state.
  */
 export interface OssStateProps {
-  /** Name of a bucket that exists; switch its versioning on, so that a broken state can be taken back. */
+  /** Name of an existing bucket. Turn its versioning on, so that a broken state can be restored. */
   readonly bucket: string;
   /** Region of the bucket, e.g. `cn-hangzhou`. */
   readonly region: string;
-  /** Without it two people who deploy at once would destroy the state. */
+  /** Locks the state. Without a lock, two deploys at once would destroy the state. */
   readonly lockTable: StateLockTable;
   /**
    * Folder in the bucket, one a stack and environment, e.g. `brokers/prod`.
    * @default the name of the stack
    */
   readonly prefix?: string;
-  /** The state is encrypted in the bucket; it has secrets. @default true */
+  /** Encrypts the state in the bucket. The state holds secrets. @default true */
   readonly encrypt?: boolean;
-  /**
-   * e.g. the address of OSS inside a VPC.
-   * @default that of the region
-   */
+  /** Endpoint of OSS, e.g. its address inside a VPC. @default the region's endpoint */
   readonly endpoint?: string;
   /**
-   * Terraform takes it on once: after `sessionExpirationSeconds` a deploy can neither save the state nor give back the lock. Leave it out
-   * where the credentials themselves may use bucket and table.
+   * A role that Terraform assumes once. After `sessionExpirationSeconds`, a deploy can neither save the state
+   * nor release the lock. Leave the role out if the credentials themselves may use bucket and table.
    * @default none
    */
   readonly assumeRole?: Omit<AssumeRoleOptions, 'externalId'>;
@@ -62,7 +59,8 @@ export interface OssStateProps {
 type BackendRole = NonNullable<OssStateProps['assumeRole']>;
 
 /**
- * Keeps the state of the stack of `scope` in an OSS bucket, private and encrypted, locked by a Tablestore table.
+ * Keeps the state of the stack of `scope` in an OSS bucket, private and encrypted.
+ * Locks it with a Tablestore table.
  * @throws ValidationError for a bad name, and when there is no lock table
  */
 export function keepStateInOss(scope: Construct, props: OssStateProps): OssBackend {
@@ -120,7 +118,7 @@ function lockOf({ lockTable, region }: Partial<OssStateProps>): Required<Omit<St
     );
   }
   const { endpoint = `https://${instance}.${region}.ots.aliyuncs.com` } = lockTable ?? {};
-  // Terraform takes the name of the instance from there.
+  // Terraform reads the name of the instance from the endpoint.
   if (
     !endpoint
       .toLowerCase()

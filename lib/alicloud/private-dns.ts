@@ -1,4 +1,4 @@
-// From the root, which loads them when they are used: most stacks have none.
+// The package's root loads these bindings on first use. Most stacks need none of them.
 import { pvtzZone, pvtzZoneAttachment, pvtzZoneRecord } from '@cdktf/provider-alicloud';
 import { Construct } from 'constructs';
 import { Address4 } from 'ip-address/dist/ipv4';
@@ -50,9 +50,9 @@ export interface IPrivateDns extends PrivateDnsAttributes {
 
 /** Settings of a `PrivateDns`. */
 export interface PrivateDnsProps {
-  /** Name of at least two parts, e.g. `brokers.internal`. All names below it are answered by this zone alone. */
+  /** Name of at least two parts, e.g. `brokers.internal`. Only this zone answers for names below it. */
   readonly zoneName: string;
-  /** Where the names are known, in any region. */
+  /** Networks in which the names resolve, in any region. */
   readonly networks: readonly INetwork[];
   /** How long clients remember an answer, 5 to 86400. @default 60 */
   readonly ttlSeconds?: number;
@@ -136,7 +136,7 @@ class ImportedPrivateDns extends PrivateDnsRecords {
 
 /** Names for nodes and endpoints that are known in private networks only (PrivateZone). */
 export class PrivateDns extends PrivateDnsRecords {
-  /** A zone that exists; records can be added to it. */
+  /** Imports an existing zone. Records can be added to it. */
   public static fromAttributes(scope: Construct, id: string, attributes: PrivateDnsAttributes): IPrivateDns {
     return new ImportedPrivateDns(scope, id, attributes);
   }
@@ -164,7 +164,7 @@ export class PrivateDns extends PrivateDnsRecords {
     });
     new pvtzZoneAttachment.PvtzZoneAttachment(this, 'attachment', {
       zoneId: zone.id,
-      // Without its region, the provider looks for each in its own.
+      // Without a region, the provider looks for each VPC in its own region.
       vpcs: networks.map(({ vpcId, vswitches }) => ({ vpcId, ...regionOf(this, vswitches) })),
     });
     this.zoneId = zone.id;
@@ -173,7 +173,7 @@ export class PrivateDns extends PrivateDnsRecords {
   }
 }
 
-/** The region of a network, where it is known at synth. */
+/** Returns the region of a network, if it is known at synth. */
 function regionOf(subject: ErrorSubject, vswitches: INetwork['vswitches']): { readonly regionId?: string } {
   const zone = vswitches.map((vswitch) => vswitch.zone).find((each) => !isUnresolved(each));
   return zone === undefined ? {} : { regionId: regionOfZone(subject, zone) };

@@ -7,8 +7,8 @@ import { defined } from '../core/model/options';
 import { ProviderIdentity } from './agent/credentials';
 
 /**
- * Reads from the provider block of `made` which account and role it uses. The agent has to use the same ones. Leaves out keys in the block,
- * since they would come to stand in the state.
+ * Reads the account and role from the provider block of `made`, since the agent must use the same.
+ * Leaves out the block's keys, which would end up in the state.
  */
 export function providerIdentity(
   made: Instance | DataAlicloudSecurityGroupRules,
@@ -28,7 +28,9 @@ export function providerIdentity(
   return Object.keys(identity).length === 0 ? undefined : identity;
 }
 
-/** A project that installs the bindings itself has a copy of its own of their class. */
+/**
+ * Recognises the provider by its type. A project that installs the bindings has its own copy of the class.
+ */
 function isAlicloudProvider(element: IConstruct): element is AlicloudProvider {
   return (
     element instanceof TerraformProvider && element.terraformResourceType === AlicloudProvider.tfResourceType

@@ -2,8 +2,8 @@ import { Aspects, IAspect, TerraformProvider, TerraformResource, TerraformDataSo
 import { Construct, IConstruct } from 'constructs';
 
 /**
- * Has every resource of Alibaba Cloud inside `scope` made by `provider`, unless it names its own: for a stack of several
- * regions, where each region is a scope and all but one provider have an alias.
+ * Assigns `provider` to every Alibaba Cloud resource in `scope` that names no provider.
+ * Use it in a stack of several regions, with one scope a region. All providers but one then need an alias.
  */
 export function useProvider(scope: Construct, provider: TerraformProvider): void {
   Aspects.of(scope).add(new ProviderScope(provider));

@@ -1,13 +1,13 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 
-/** Releases of the Terraform provider `aliyun/alicloud` whose arguments are those that this library was checked with. */
+/** Releases of the provider `aliyun/alicloud` with the arguments that this library was checked against. */
 export const ALICLOUD_PROVIDER_VERSION = '~> 1.289';
 
 /**
- * Lets the stack of `scope` use each release of `aliyun/alicloud` that matches `constraint`, in Terraform's syntax, e.g.
- * `>= 1.289.0, < 1.300.0`. Without it the bindings ask for exactly the release that they were generated from. The last
- * call for a stack counts.
+ * Lets the stack of `scope` use each release of `aliyun/alicloud` that matches `constraint`.
+ * The syntax is Terraform's, e.g. `>= 1.289.0, < 1.300.0`. The last call for a stack counts.
+ * Without a call, the bindings ask for exactly the release that they were generated from.
  */
 export function constrainAlicloudProvider(
   scope: Construct,

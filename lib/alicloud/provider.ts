@@ -18,17 +18,17 @@ const SESSION_SECONDS = { least: 900, most: 43_200 } as const;
 export interface AssumeRoleOptions {
   /** e.g. `acs:ram::1234567890123456:role/deploy`. */
   readonly roleArn: string;
-  /** Who it was, in the audit log: 2 to 64 letters, digits, `.`, `@`, `-` or `_`. @default 'terraform' */
+  /** Name in the audit log: 2 to 64 letters, digits, `.`, `@`, `-` or `_`. @default 'terraform' */
   readonly sessionName?: string;
-  /** 900 to 43200, and not above what the role allows. @default 3600 */
+  /** 900 to 43200, and at most the role's own limit. @default 3600 */
   readonly sessionExpirationSeconds?: number;
-  /** Where the role's trust policy asks for one. @default none */
+  /** Needed if the role's trust policy asks for an external id. @default none */
   readonly externalId?: string;
 }
 
 /**
- * Settings of an `AlibabaCloudProvider`. None is a credential: those come from the environment or the machine's role, see
- * "Terraform authentication" in the documentation of Alibaba Cloud.
+ * Settings of an `AlibabaCloudProvider`. Credentials come from the environment or the machine's role.
+ * See "Terraform authentication" in the documentation of Alibaba Cloud.
  */
 export interface AlibabaCloudProviderProps {
   /** e.g. `cn-hangzhou`. */
@@ -36,12 +36,12 @@ export interface AlibabaCloudProviderProps {
   /** @default none */
   readonly assumeRole?: AssumeRoleOptions;
   /**
-   * Site of the account. It spares a question to the billing service when the provider starts, which a role for deploying
-   * need not be allowed to ask.
+   * Site of the account.
+   * The provider then need not ask the billing service, which a role for deploying may be denied.
    * @default 'Domestic'
    */
   readonly accountType?: 'Domestic' | 'International';
-  /** Number of the account; where absent, resources that need it ask for it. @default none */
+  /** Number of the account. Without it, resources that need the number look it up. @default none */
   readonly accountId?: string;
   /** For a stack of several regions: pass the provider to the constructs of its region. @default none */
   readonly alias?: string;
@@ -89,8 +89,8 @@ function roleBlock({ roleArn, sessionName, sessionExpirationSeconds, externalId 
 }
 
 /**
- * Checks a role that Terraform takes on.
- * @throws ValidationError for a bad name or time; what is not known at synth is not checked
+ * Checks a role that Terraform assumes. Skips tokens.
+ * @throws ValidationError for a bad name or time
  */
 export function assertRole(subject: string, role: AssumeRoleOptions): void {
   const { roleArn, sessionName, sessionExpirationSeconds: seconds } = role;

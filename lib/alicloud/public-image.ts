@@ -9,8 +9,8 @@ const PUBLIC_ID = /^([a-z][a-z-]*)_(\d+)(?:_(\d+))?_(?:[a-z0-9]+_)*?(x64|arm64)_
 const ARM_FAMILY = /^ecs\.(?:[cg]6r|(?:ebm)?[cgr]\d+y)\./;
 
 /**
- * Holds the id of a public image against the system and the machines that are declared for it. The ids of custom images say
- * nothing.
+ * Checks the id of a public image against the declared system and instance type.
+ * Skips custom images, whose ids tell neither.
  * @throws ValidationError for an image of another system, or for another processor
  */
 export function assertPublicImage(
@@ -36,7 +36,7 @@ export function assertPublicImage(
   );
 }
 
-/** Undefined for what no `MachineOs` is about: it may be near enough to one. */
+/** Names the system as a `MachineOs`. Returns nothing for other distributions, which may be compatible. */
 function systemOf(distribution: string, major: string, minor: string): string | undefined {
   switch (distribution) {
     case 'debian':

@@ -1,10 +1,10 @@
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { describeValue } from '../core/model/unresolved';
 
-/** e.g. `cn-hangzhou`, `ap-southeast-1`, `cn-shanghai-finance-1`, see "Regions and zones" of Alibaba Cloud. */
+/** e.g. `cn-hangzhou`, `ap-southeast-1`, `cn-shanghai-finance-1`; see the cloud's "Regions and zones". */
 const REGION = '[a-z]{2}(?:-[a-z]{2,}|-\\d+)+';
 const REGION_FORM = new RegExp(`^${REGION}$`);
-/** The region and a letter, with a hyphen between unless the region ends in a digit: `cn-hangzhou-h`, `us-west-1a`. */
+/** A region and a letter, with a hyphen unless the region ends in a digit: `cn-hangzhou-h`, `us-west-1a`. */
 const ZONE_FORM = new RegExp(`^(${REGION})(?:-|(?<=\\d))[a-z]$`);
 
 /** @throws ValidationError unless `region` has the form of a region, e.g. `cn-hangzhou` */
@@ -17,7 +17,7 @@ export function assertRegion(subject: ErrorSubject, region: string): void {
 }
 
 /**
- * Region of a zone, e.g. `cn-hangzhou` of `cn-hangzhou-h`.
+ * Returns the region of a zone, e.g. `cn-hangzhou` for `cn-hangzhou-h`.
  * @throws ValidationError unless `zone` has the form of a zone
  */
 export function regionOfZone(subject: ErrorSubject, zone: string): string {

@@ -4,12 +4,12 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { isUnresolved } from '../core/model/unresolved';
 
-/** Form of the names of what belongs to a VPC, see "CreateVpc", "CreateHaVip" and "CreateVpcPeerConnection" in its API reference. */
+/** Form of names in a VPC; see "CreateVpc", "CreateHaVip" and "CreateVpcPeerConnection" of its API. */
 const FORM = /^(?!https?:\/\/).{1,128}$/su;
 
 /**
- * `name` with `suffix`, as a part of a VPC is named.
- * @throws ValidationError when the cloud does not take it; what is not known at synth is not checked
+ * Joins `name` and `suffix` to the name of a resource in a VPC.
+ * @throws ValidationError for a name that the cloud refuses, unless it has a token
  */
 export function resourceName(subject: ErrorSubject, name: string, suffix = ''): string {
   assertIdentifiers(subject, { name });
@@ -27,7 +27,7 @@ export function defaultName(scope: IConstruct, id: string): string {
   return `${TerraformStack.of(scope).node.id}-${id}`;
 }
 
-/** Turns `text` into a part of a construct id. Dots become hyphens, since Terraform's names would drop them. */
+/** Turns `text` into a part of a construct id. Dots become hyphens: Terraform's names would drop them. */
 export function idPart(text: string): string {
   return text
     .split(/[^\w-]+/)

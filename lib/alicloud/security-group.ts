@@ -20,15 +20,15 @@ import { OPTIONS } from './options.generated';
 /** See "CreateSecurityGroup" in the ECS API reference. */
 const NAME = /^\p{L}[\p{L}\d.:_-]{1,127}$/u;
 const DESCRIPTION = /^(?!https?:\/\/).{2,256}$/su;
-/** Protocols that a rule can name, besides all at once, see "AuthorizeSecurityGroup" in the ECS API reference. */
+/** Protocols that a rule can name, besides `all`; see "AuthorizeSecurityGroup" in the ECS API reference. */
 const NAMED_PROTOCOLS = ['tcp', 'udp', 'icmp', 'gre'] as const;
-/** Weaker than any rule that opens a port, and in this order: 1 to 100, the smaller number counts first. */
+/** Priorities go from 1 to 100, and the smaller number wins. Both lose to any rule that opens a port. */
 const DENY_PRIORITY = 99;
 const ALL_PROTOCOLS_PRIORITY = 100;
 
 /** Settings of a `SecurityGroup`. */
 export interface SecurityGroupProps {
-  /** Where its members are. */
+  /** The network of the group's members. */
   readonly network: INetwork;
   /** @default `<stack>-<construct id>` */
   readonly name?: string;
@@ -52,17 +52,16 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
   public abstract readonly securityGroupId: string;
   private readonly admitted: TopologyRule[] = [];
 
-  /** Peers that may reach its members, and that these may reach. */
+  /** Controls who may reach the members, and names the members as a peer of other groups. */
   public get connections(): Connections {
     return new Connections([this]);
   }
 
   /**
-   * Lets `peer` reach `port` of the members. The same rule twice is one rule, with the description of the first.
-   *
-   * VRRP is no protocol that a rule can name: it takes tcp, udp, icmp, gre and all. `Port.vrrp` is therefore a rule for
-   * all protocols of that peer, weaker than rules that deny the four named ones, which are weaker than any that opens a
-   * port. So the peer gets VRRP and other protocols without a name, and no port that was not opened to it.
+   * Lets `peer` reach `port` of the members. The same rule twice is one rule, with the first description.
+   * A rule can name tcp, udp, icmp, gre or all, but not VRRP. `Port.vrrp` therefore admits all protocols, and
+   * denies the four named ones by stronger rules. Rules that open a port are stronger still. The peer gets
+   * VRRP and other unnamed protocols, but no port that was not opened to it.
    */
   public addIngress(peer: Peer, port: Port, description?: string): void {
     assertIdentifiers(this, peer.rule);
@@ -103,7 +102,7 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
     return { firewalls: [{ id, name: `security group ${this.node.id}`, rules: [...this.admitted] }] };
   }
 
-  /** The description that a rule gets. */
+  /** Returns the description that a rule gets. */
   protected describe(description: string | undefined): string | undefined {
     return description;
   }
@@ -124,7 +123,7 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
     });
   }
 
-  /** The same for the same peer, whatever else there is, so that no rule is renamed by another. */
+  /** Names a peer independently of other peers, so that no rule renames another. */
   private nameOf({ rule }: Peer): string {
     if (rule.kind === 'ipv4') return idPart(rule.cidr);
     if (rule.securityGroupId === this.securityGroupId) return 'members';
@@ -132,7 +131,7 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
     return group === this.expressionOf(this.securityGroupId) ? 'members' : group;
   }
 
-  /** A token's number depends on what was built before; the expression that it stands for does not. */
+  /** Names a token by its expression. The token's number would depend on the constructs made before. */
   private expressionOf(text: string): string {
     if (!isUnresolved(text)) return text;
     const resolver = new DefaultTokenResolver(new StringConcat());
@@ -141,7 +140,7 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
   }
 }
 
-/** Rules for a group that is made elsewhere, whose own stack removes rules of nobody. */
+/** Rules for a group that is made elsewhere. They are marked, since its stack removes undeclared rules. */
 class ImportedSecurityGroup extends SecurityGroupRules {
   public constructor(
     scope: Construct,
@@ -158,13 +157,13 @@ class ImportedSecurityGroup extends SecurityGroupRules {
 }
 
 /**
- * A firewall around hosts: nothing reaches them, not even from each other, but what is opened. They reach everything.
- * Use it as `brokers.connections.allowFrom(app, Port.amqp)`.
+ * A firewall around hosts. Only opened ports can be reached, even by other members.
+ * The members reach everything. Use it as `brokers.connections.allowFrom(app, Port.amqp)`.
  */
 export class SecurityGroup extends SecurityGroupRules {
   /**
-   * A group that exists. What is opened here is added to its rules; import a group once, since two equal rules are one
-   * for the cloud, and go away together.
+   * Imports an existing group. Ports that are opened here are added to its rules.
+   * Import a group only once: the cloud treats two equal rules as one, and removes them together.
    */
   public static fromSecurityGroupId(
     scope: Construct,
@@ -205,7 +204,7 @@ export class SecurityGroup extends SecurityGroupRules {
   }
 }
 
-/** A description as an argument of a resource: whatever people write is text. */
+/** Escapes a description, so that Terraform takes it as plain text. */
 function asText(description: string | undefined): { description?: string } {
   return description === undefined ? {} : { description: terraformText(description) };
 }

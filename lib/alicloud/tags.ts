@@ -2,15 +2,15 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { terraformText } from '../core/terraform/text';
 import { isUnresolved } from '../core/model/unresolved';
 
-/** Most declared tags of a machine: a roll-out gives it one more while it goes on. */
+/** Most declared tags of a machine. A roll-out adds one more tag while it runs. */
 export const MOST_OF_MACHINE = 19;
-/** Most tags of one resource, see "TagResources" in the API references of ECS, VPC and Server Load Balancer. */
+/** Most tags of one resource; see "TagResources" in the APIs of ECS, VPC and Server Load Balancer. */
 const MOST = 20;
 const LONGEST = 128;
 
 /**
- * Tags as an argument of a resource, text as text, and nothing where there are none.
- * @throws ValidationError for tags that the cloud does not take; what is not known at synth is not checked
+ * Returns the escaped `tags` argument of a resource, or no argument without tags.
+ * @throws ValidationError for tags that the cloud refuses; tokens are not checked
  */
 export function tagsOf(
   subject: ErrorSubject,

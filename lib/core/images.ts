@@ -4,15 +4,15 @@ import { assertKind } from './model/options';
 import { SoftwareSpec } from './model/service';
 import { HostRole } from './model/single-container';
 
-/** The name of an image for every version of the software, or one for each series, e.g. `{ '3.10': 'rabbitmq:3.10.25' }`. */
+/** One image for all versions of a software, or one a series, e.g. `{ '3.10': 'rabbitmq:3.10.25' }`. */
 export type ImageName = string | Readonly<Record<string, string>>;
 
-/** Image names by kind of software, e.g. `{ rabbitmq: 'rabbitmq:4.3.5', proxy: 'registry.example.com/proxy:3.2' }`. */
+/** Image names by kind of software, e.g. `{ rabbitmq: 'rabbitmq:4.3.5', proxy: 'example.com/proxy:3.2' }`. */
 export type ImageNames = Readonly<Record<string, ImageName>>;
 
 /** Software that an image is asked for. */
 export interface ImagedSoftware extends Pick<SoftwareSpec, 'kind' | 'version' | 'formerVersion'> {
-  /** @deprecated Use `kind`, which it is the same as. */
+  /** @deprecated Use `kind`, which has the same value. */
   readonly role?: HostRole;
 }
 
@@ -26,12 +26,12 @@ export interface IImageSource {
 
 /** Where images come from. */
 export class Images {
-  /** Pulled by the engine when it does not have them yet, from Docker Hub or from the registry that the name begins with. */
+  /** Lets the engine pull missing images, from Docker Hub or from the registry in their names. */
   public static fromRegistry(names: ImageNames): IImageSource {
     return new NamedImages(names, false);
   }
 
-  /** On the engine already, for instance built by `npm run images` of this project. Never pulled. */
+  /** Uses images that the engine has already, e.g. from `npm run images`. Never pulls. */
   public static onEngine(names: ImageNames): IImageSource {
     return new NamedImages(names, true);
   }

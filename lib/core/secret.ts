@@ -16,7 +16,7 @@ import { isUnresolved } from './model/unresolved';
 import { OPTIONS } from './options.generated';
 
 const VARIABLE_NAME = /^[A-Za-z_][\w-]*$/;
-/** Arguments of a module, which no variable can be called; see "Input variables" in Terraform's documentation. */
+/** Arguments of a module, which no variable may be named after; see Terraform's "Input variables". */
 const RESERVED_NAMES = [
   'source',
   'version',
@@ -29,13 +29,13 @@ const RESERVED_NAMES = [
 ];
 
 /**
- * A password, cookie or key. Its value exists in the Terraform state (marked sensitive) and on the nodes, or on the nodes
- * alone when they fetch it: never at synth, never in a diff.
+ * A password, cookie or key. Its value is never known at synth and never shows in a diff. The value is on the
+ * nodes, and in the Terraform state, marked sensitive. A value that the nodes fetch is not in the state.
  */
 export class Secret implements ISecret {
   /**
-   * 64 hexadecimal digits made at the first apply (SHA-256 of a random UUID) and kept in the state from then on.
-   * Needs no provider. Replaced only when its construct id changes.
+   * Generates 64 hexadecimal digits at the first apply (SHA-256 of a random UUID) and keeps them in the
+   * state. Needs no provider. The value is replaced only when its construct id changes.
    */
   public static generate(scope: Construct, id: string): Secret {
     assertKind('Secret.generate', 'id', REQUIRED_TEXT, id);
@@ -47,7 +47,7 @@ export class Secret implements ISecret {
   }
 
   /**
-   * A value that another resource or data source makes, e.g. `randomPassword.result`.
+   * Wraps a value that another resource or data source makes, e.g. `randomPassword.result`.
    * @throws ValidationError when `token` is plain text: that would end up in `cdktf.out`.
    */
   public static of(token: string): Secret {
@@ -61,7 +61,7 @@ export class Secret implements ISecret {
   }
 
   /**
-   * A Terraform variable that is given at apply, e.g. as `TF_VAR_<id>` in the environment. It has no default.
+   * Declares a Terraform variable without a default. Give it at apply, e.g. as `TF_VAR_<id>`.
    * @throws ValidationError when no variable can be called `id`
    */
   public static fromVariable(scope: Construct, id: string, description?: string): Secret {
@@ -77,7 +77,7 @@ export class Secret implements ISecret {
       type: 'string',
       sensitive: true,
       nullable: false,
-      // A CI system gives an empty one for a secret that it does not have, and some programs take that for a password.
+      // A CI system passes an empty text for a missing secret, and some programs accept that as a password.
       validation: [
         {
           condition: `\${length(var.${id}) > 0}`,
@@ -91,8 +91,9 @@ export class Secret implements ISecret {
   }
 
   /**
-   * A secret of Key Management Service (KMS) that exists. Only ECS nodes can have it: each fetches it at its first boot,
-   * with its RAM role, which needs `kms:GetSecretValue`. Neither the state nor the user data has the value.
+   * Refers to an existing secret of Key Management Service (KMS). Works on ECS only.
+   * Each node fetches the value at its first boot. Its RAM role needs `kms:GetSecretValue`.
+   * Neither the state nor the user data has the value.
    * @param name e.g. `prod/rabbitmq`, or the ARN of a secret that another account shares
    * @throws ValidationError when KMS could not have such a secret
    */
@@ -102,9 +103,9 @@ export class Secret implements ISecret {
   }
 
   /**
-   * An encrypted parameter of CloudOps Orchestration Service (OOS) that exists. Only ECS nodes can have it: each fetches
-   * it at its first boot, with its RAM role, which needs `oos:GetSecretParameter`. Neither the state nor the user data
-   * has the value.
+   * Refers to an existing encrypted parameter of CloudOps Orchestration Service (OOS). Works on ECS only.
+   * Each node fetches the value at its first boot. Its RAM role needs `oos:GetSecretParameter`.
+   * Neither the state nor the user data has the value.
    * @throws ValidationError when OOS could not have such a parameter
    */
   public static fromOosParameter(name: string, options: OosParameterOptions = {}): Secret {

@@ -3,7 +3,7 @@ import { TopologyFrontEnd, TopologyHost, TopologyService } from '../core/model/t
 import { Outside, PictureNode } from './ends';
 import { Junction, portText } from './picture';
 
-/** Looks of a box: colours by what it is about. */
+/** Chooses the colours of a box by its subject. */
 export type BoxLook = 'broker' | 'proxy' | 'front-end' | 'outside' | 'messages';
 
 /** One line of text. */
@@ -24,7 +24,7 @@ export interface Box {
   readonly parts: readonly BoxPart[];
 }
 
-/** Content of the box of `node`. */
+/** Returns the content of the box of `node`. */
 export function boxOf(node: PictureNode | Junction): Box {
   switch (node.kind) {
     case 'host':
@@ -59,7 +59,7 @@ function hostBox({ name, address, services, machine, disks }: TopologyHost, pair
   };
 }
 
-/** @param named whether the host has several, which may run one software */
+/** @param named whether to show the service's name: several services of a host may run the same software */
 function serviceLines(
   { name, software, ports }: TopologyService,
   paired: boolean,

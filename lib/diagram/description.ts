@@ -2,7 +2,7 @@ import { boxOf } from './boxes';
 import { headingOf } from './dot';
 import { EdgeKind, Junction, Picture, PictureEdge } from './picture';
 
-/** Words between the beginnings and the ends of lines without a junction. */
+/** Verbs that describe a line without a junction. */
 const VERBS: Readonly<Record<EdgeKind, string>> = {
   uses: 'use',
   holds: 'is held by one of',
@@ -14,7 +14,7 @@ const VERBS: Readonly<Record<EdgeKind, string>> = {
   messages: 'sends messages to',
 };
 
-/** Description of a picture, in sentences for those who do not see it. Pure: equal input gives equal text. */
+/** Describes a picture in sentences, for people who cannot see it. Equal input gives equal text. */
 export function describe(picture: Picture): string {
   const junctions = picture.nodes.filter((node) => node.kind === 'junction');
   const names = new Map(picture.nodes.map((node) => [node.id, nameOf(node)]));
@@ -40,7 +40,7 @@ function placesOf({ areas, nodes }: Picture): string[] {
   });
 }
 
-/** Lines of one kind from one box together. */
+/** Groups the lines of one kind that begin at one box. */
 function bundled(
   edges: readonly PictureEdge[],
 ): readonly { readonly kind: EdgeKind; readonly from: string; readonly to: readonly string[] }[] {

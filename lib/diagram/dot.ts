@@ -3,7 +3,7 @@ import { Box, boxOf } from './boxes';
 import { boxHeight, DISK_WIDTH, HEADING_SIZE, PADDING, SPARE_WIDTH, TEXT_SIZE } from './measures';
 import { Picture, PictureEdge } from './picture';
 
-/** The layout engine knows its widths, and few fonts have wider ones. */
+/** The layout engine knows the widths of this font, and few fonts are wider. */
 const FONT = 'DejaVu Sans';
 export const POINTS_PER_INCH = 72;
 
@@ -15,9 +15,9 @@ interface Html {
 type Attributes = Readonly<Record<string, string | number | Html>>;
 
 /**
- * The picture in Graphviz's language: boxes with the room that their text needs, without looks. The layout engine
- * counts upwards from the bottom; whoever draws its layout downwards from the top has boxes and frames in their order. Pure:
- * equal input gives equal text.
+ * Renders the picture in Graphviz's language: unstyled boxes with room for their text.
+ * Equal input gives equal text. The layout engine counts y upwards.
+ * Painting with y downwards puts boxes and frames in their declared order.
  */
 export function renderDot(picture: Picture): string {
   const ids = new Map(picture.nodes.map(({ id }, index) => [id, boxId(index)]));
@@ -42,22 +42,22 @@ export function renderDot(picture: Picture): string {
   ].join('\n');
 }
 
-/** Name of the picture's box number `index`. */
+/** Names the picture's box number `index`. */
 export function boxId(index: number): string {
   return `box${index}`;
 }
 
-/** Name of the frame of the picture's area number `index`. */
+/** Names the frame of the picture's area number `index`. */
 export function areaId(index: number): string {
   return `cluster${index}`;
 }
 
-/** Name of the line number `index`. */
+/** Names the picture's line number `index`. */
 export function edgeId(index: number): string {
   return `line${index}`;
 }
 
-/** e.g. `prod · VPC 10.0.0.0/16`. */
+/** Returns the heading of an area, e.g. `prod · VPC 10.0.0.0/16`. */
 export function headingOf({ name, details }: Pick<TopologyArea, 'name' | 'details'>): string {
   return [name, ...details].join(' · ');
 }
@@ -89,7 +89,7 @@ function boxAttributes(box: Box): Attributes {
 }
 
 function line(id: string, { kind, from, to, beside }: PictureEdge, ids: ReadonlyMap<string, string>): string {
-  // What stands at the side of the sites needs room: lines back to them would end in a corner otherwise.
+  // A box beside the sites needs room, or its lines back to the sites would end in a corner.
   const far = kind === 'messages' && !beside ? { minlen: 4 } : {};
   return `${ids.get(from) ?? ''} -> ${ids.get(to) ?? ''} ${attributes({ id, ...far, ...(beside ? { constraint: 'false' } : {}) })};`;
 }

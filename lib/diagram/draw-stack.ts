@@ -7,7 +7,7 @@ import { layOut } from './layout';
 import { pictureOf } from './picture';
 import { paint } from './svg';
 
-/** Topology of `scope`, e.g. a stack: what stands where, and who connects to whom, as its constructs tell. */
+/** Collects the topology of `scope`, e.g. a stack, from its constructs. */
 export function topologyOf(scope: IConstruct): Topology {
   return mergeTopology(
     scope.node
@@ -17,8 +17,8 @@ export function topologyOf(scope: IConstruct): Topology {
 }
 
 /**
- * Draws what `scope`, e.g. a stack, deploys, as an SVG document. The same constructs give the same bytes. Needs the package
- * `@viz-js/viz`.
+ * Draws the deployment of `scope`, e.g. a stack, as an SVG document. The same constructs give the same bytes.
+ * Needs the package `@viz-js/viz`.
  * @throws ValidationError when that package is not installed, or when there is nothing to draw
  */
 export async function drawStack(scope: IConstruct): Promise<string> {

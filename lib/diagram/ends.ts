@@ -2,7 +2,7 @@ import { Topology, TopologyEnd, TopologyFrontEnd, TopologyHost } from '../core/m
 import { defined } from '../core/model/options';
 import { hasExpression } from '../core/model/unresolved';
 
-/** Something outside of the stack: who connects to it, or what it connects to. */
+/** A client or a server outside the stack. */
 export interface Outside {
   /** e.g. `clients`. */
   readonly title: string;
@@ -19,7 +19,7 @@ export type PictureNode = { readonly id: string; readonly area?: string } & (
   | { readonly kind: 'outside'; readonly outside: Outside }
 );
 
-/** The boxes of a picture, and which of them an end is. */
+/** Holds the boxes of a picture, and finds the box of an end. */
 export class Ends {
   private readonly boxes = new Map<string, PictureNode>();
   private readonly ids = new Set<string>();
@@ -47,12 +47,12 @@ export class Ends {
     }
   }
 
-  /** In the order of their making. */
+  /** All boxes, in the order in which they were added. */
   public get nodes(): readonly PictureNode[] {
     return [...this.boxes.values()];
   }
 
-  /** The box of an end; what the topology does not know is outside. */
+  /** Finds the box of an end. An end that the topology does not know gets a box outside the stack. */
   public find({ name, address }: TopologyEnd): PictureNode {
     const known = this.byAddress.get(address) ?? [];
     const named = known.find((node) => node.kind === 'host' && node.host.name === name);
@@ -61,14 +61,14 @@ export class Ends {
       known[0] ??
       this.addOutside(address, {
         title: name,
-        // What the cloud chooses is not known yet.
+        // An address that the cloud chooses is not known yet.
         details: hasExpression(address) ? [] : [address],
         ports: [],
       })
     );
   }
 
-  /** The box of something outside; the same key is the same box. */
+  /** Adds a box outside the stack. The same key gives the same box. */
   public addOutside(key: string, outside: Outside): PictureNode {
     const known = this.byAddress.get(key)?.[0];
     return known ?? this.add(key, { kind: 'outside', id: this.idFor(outside.title), outside });
@@ -81,7 +81,7 @@ export class Ends {
     return node;
   }
 
-  /** An id that no other box gets: `name`, or with a number after it. */
+  /** Reserves a unique id: `name`, with a number after it if needed. */
   public idFor(name: string): string {
     let id = name;
     for (let number = 2; this.ids.has(id); number += 1) id = `${name} ${number}`;
@@ -89,7 +89,7 @@ export class Ends {
     return id;
   }
 
-  /** The innermost area that has all hosts which an address leads to. */
+  /** Finds the innermost area that has all hosts behind `frontEnd`. */
   private areaAround(frontEnd: TopologyFrontEnd, { areas, links }: Topology): string | undefined {
     const within = new Map(areas.map((area) => [area.id, area.within]));
     const paths = links
@@ -99,7 +99,7 @@ export class Ends {
   }
 }
 
-/** The area and those around it, from the inside. */
+/** Lists `area` and the areas around it, innermost first. */
 export function pathOf(
   area: string | undefined,
   within: ReadonlyMap<string, string | undefined>,

@@ -94,7 +94,7 @@ function boxAt({ pos, width, height }: { pos: string; width: string; height: str
   return { x: centre.x - size.width / 2, y: centre.y - size.height / 2, ...size };
 }
 
-/** A position such as `e,121.5,38.4 68.6,52.4 81.2,49.1 96.6,45.0 110.4,41.4`, where the arrow's tip comes first. */
+/** Parses a curve such as `e,121.5,38.4 68.6,52.4 81.2,49.1 96.6,45.0 110.4,41.4`. `e` marks the tip. */
 function curveOf({ pos }: { readonly pos: string }): Curve {
   const words = pos.split(' ');
   const points = words.filter((word) => /^[\d.-]/.test(word)).map(point);

@@ -10,24 +10,24 @@ export const TITLE_SIZE = 14;
 export const PADDING = 7;
 /** Distance from the edge of a box to a container in it. */
 export const INSET = 4;
-/** A disk has its picture before its text. */
+/** Width of the symbol before the text of a disk. */
 export const DISK_WIDTH = 16;
-/** Width that boxes have beyond what the layout engine believes of their text, so that it never touches their edge. */
+/** Width added to the layout engine's estimate, so that a text never touches the edge of its box. */
 export const SPARE_WIDTH = 6;
 const LINE_HEIGHT = 1.3;
 
-/** Height of a line of text. */
+/** Returns the height of a line of text. */
 export function lineHeight(look: BoxLine['look']): number {
   return TEXT_SIZE[look] * LINE_HEIGHT;
 }
 
-/** Height of a part with the space around it. */
+/** Returns the height of a part with the space around it. */
 export function partHeight({ lines, kind }: BoxPart): number {
   const text = lines.reduce((sum, { look }) => sum + lineHeight(look), 0);
   return text + (kind === 'container' ? 2 * INSET : 0);
 }
 
-/** Height of a whole box. */
+/** Returns the height of a whole box. */
 export function boxHeight({ parts }: Box): number {
   return 2 * PADDING - 2 + parts.reduce((sum, part) => sum + partHeight(part), 0);
 }

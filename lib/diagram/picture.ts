@@ -5,7 +5,7 @@ import { Ends, Outside, pathOf, PictureNode } from './ends';
 import { Use, Users } from './users';
 import { defined } from '../core/model/options';
 
-/** Meaning of a line of a picture; `pair` is of the two hosts of a group. */
+/** Meaning of a line of a picture. `pair` joins the hosts of a group of two. */
 export type EdgeKind =
   | 'uses'
   | 'holds'
@@ -28,25 +28,25 @@ export interface PictureEdge {
   /** Ids of boxes. */
   readonly from: string;
   readonly to: string;
-  /** The end need not be further away from where clients are than the beginning. */
+  /** Whether the line may end beside its beginning, instead of further away from the clients. */
   readonly beside: boolean;
 }
 
-/** A box that stands for the lines from all on its one side to all on its other. */
+/** A box that replaces the lines from each box on one side to each box on the other. */
 export interface Junction {
   readonly id: string;
   readonly kind: 'junction';
   readonly edges: EdgeKind;
   readonly title: string;
   readonly lines: readonly string[];
-  /** Whose members reach each other by way of it. */
+  /** Name of the group whose members reach each other through the junction. */
   readonly group?: string;
-  /** That of the hosts that connect by way of it. */
+  /** Look of the hosts that connect through the junction. */
   readonly look: SoftwareSpec['look'];
   readonly area?: string;
 }
 
-/** Boxes, frames around them and lines between them: what is drawn, without where. */
+/** The boxes, frames and lines to draw, without their positions. */
 export interface Picture {
   readonly title: string;
   readonly areas: readonly TopologyArea[];
@@ -54,7 +54,7 @@ export interface Picture {
   readonly edges: readonly PictureEdge[];
 }
 
-/** Works out what a picture of `topology` shows. Pure: equal input gives an equal picture. */
+/** Works out the picture of `topology`. Equal input gives an equal picture. */
 export function pictureOf(title: string, topology: Topology): Picture {
   return new PictureBuilder(title, topology).build();
 }
@@ -93,7 +93,7 @@ class PictureBuilder {
     };
   }
 
-  /** Those that are not empty. */
+  /** Lists the areas that are not empty. */
   private areas(): readonly TopologyArea[] {
     const { areas, peerings } = this.topology;
     return areas
@@ -133,7 +133,7 @@ class PictureBuilder {
       { title, edges: kind, lines: portLines(links) },
       kind === 'messages' ? [...from, ...to] : from,
     );
-    // Sites stand one above the other, with what goes between them at their side.
+    // Sites stand one above the other, with their message links at the side.
     const beside = kind === 'messages' && [...from, ...to].every((node) => node.kind !== 'outside');
     for (const id of this.ids(kind, from)) this.add(kind, id, junction);
     // Hosts that register among each other have one line, not one there and one back.
@@ -147,7 +147,7 @@ class PictureBuilder {
     }
   }
 
-  /** Hosts of a group reach each other's ports of the group. */
+  /** Adds the lines by which the hosts of a group reach each other. */
   private addMembers(group: TopologyHost['group']): void {
     const members = this.ends.nodes.filter((node) => node.kind === 'host' && node.host.group.id === group.id);
     const [first, second] = members;
@@ -167,7 +167,7 @@ class PictureBuilder {
     for (const { id } of members) this.add('members', id, junction);
   }
 
-  /** Messages go from and to all hosts of a group as from and to the box of the group. */
+  /** Returns the ids of `nodes`. For messages, the box of a group stands for all its hosts. */
   private ids(kind: EdgeKind, nodes: readonly PictureNode[]): readonly string[] {
     const [first] = nodes;
     const id = first?.kind === 'host' ? first.host.group.id : '';
@@ -205,7 +205,7 @@ class PictureBuilder {
   }
 }
 
-/** Links of one kind between the same ends together; those that move messages by their name and where they begin. */
+/** Groups links by kind and ends. Links that move messages are grouped by name and source. */
 function bundled(links: readonly TopologyLink[]): readonly (readonly TopologyLink[])[] {
   const bundles = new Map<string, TopologyLink[]>();
   for (const link of links) {
@@ -219,7 +219,7 @@ function bundled(links: readonly TopologyLink[]): readonly (readonly TopologyLin
   return [...bundles.values()];
 }
 
-/** e.g. `5672 amqp`; a port that is only asked for health comes last, unless it serves as well. */
+/** Lists ports, e.g. `5672 amqp`. Ports that are used only for health checks come last. */
 function portLines(links: readonly TopologyLink[]): readonly string[] {
   const ports = links.flatMap((link) => link.ports);
   const serving = ports.filter(({ listensOn }) => listensOn !== undefined);
@@ -235,14 +235,14 @@ function portLines(links: readonly TopologyLink[]): readonly string[] {
   ];
 }
 
-/** e.g. `5672 amqp`, `35672–35682 tools`, `53/udp dns`, `VRRP`. */
+/** Describes a port, e.g. `5672 amqp`, `35672–35682 tools`, `53/udp dns`, `VRRP`. */
 export function portText({ name, protocol, from, to }: PortSpec): string {
   if (protocol === 'vrrp') return 'VRRP';
   const range = `${from}${to === from ? '' : `–${to}`}${protocol === 'udp' ? '/udp' : ''}`;
   return `${range}${name === String(from) ? '' : ` ${name}`}`;
 }
 
-/** Those who use the same in the same way, ordered by what they are. */
+/** Groups users who use the same ports of the same targets. Sorts the groups by title. */
 function together(
   uses: readonly Use[],
 ): readonly { readonly users: readonly string[]; readonly uses: readonly Use[] }[] {

@@ -51,10 +51,10 @@ const DARK: Palette = {
   messages: { fill: '#17361f', line: '#57ab6b' },
 };
 
-/** One of the first two is on nearly every machine, and both have the widths that boxes are measured with. */
+/** Nearly every machine has one of the first two fonts. Both fit the widths that boxes are measured with. */
 const FONTS = "Verdana,'DejaVu Sans',Geneva,sans-serif";
 
-/** Looks of everything that is painted, for light and for dark ground. */
+/** Renders the style sheet, for light and for dark backgrounds. */
 export function styleSheet(): string {
   return [
     `text{font-family:${FONTS};font-size:${TEXT_SIZE.plain}px}`,

@@ -15,12 +15,12 @@ import { EdgeKind, Picture } from './picture';
 import { styleSheet } from './style';
 
 const MARGIN = 12;
-/** How round the corners are of what deploys, and of what does not. */
+/** Corner radii of deployed things, and of other boxes. */
 const ROUND = { things: 5, others: 14 } as const;
 /** Lines between equals have no direction. */
 const WITHOUT_ARROW: readonly EdgeKind[] = ['members', 'pair'];
 
-/** An SVG document that needs nothing but itself. Pure: equal input gives equal bytes. */
+/** Paints a self-contained SVG document. Equal input gives equal bytes. */
 export function paint(picture: Picture, layout: Layout, description: string): string {
   const width = layout.width + 2 * MARGIN;
   const height = layout.height + 2 * MARGIN;
@@ -67,7 +67,7 @@ function paintCurve({ points, tip }: Curve, kind: EdgeKind): string[] {
   ];
 }
 
-/** A triangle from the end of a curve to the point where the layout engine wants its tip. */
+/** Paints a triangle from the end of a curve to `tip`. */
 function arrow(kind: EdgeKind, end: Point, tip: Point): string {
   const [dx, dy] = [(tip.x - end.x) * 0.35, (tip.y - end.y) * 0.35];
   const corners = [tip, { x: end.x - dy, y: end.y + dx }, { x: end.x + dy, y: end.y - dx }];
@@ -107,7 +107,7 @@ function paintPart(frame: Rectangle, top: number, part: BoxPart): string[] {
   ];
 }
 
-/** A cylinder. */
+/** Paints a cylinder. */
 function disk({ x, y }: Point): string {
   return `<path class="disk" d="M${pair({ x, y: y + 2 })}v6a5 2 0 0 0 10 0v-6a5 2 0 0 0 -10 0a5 2 0 0 0 10 0"/>`;
 }
@@ -124,7 +124,7 @@ function pair({ x, y }: Point): string {
   return `${short(x)} ${short(y)}`;
 }
 
-/** With one decimal at most, so that a layout engine that computes a little differently changes nothing. */
+/** Rounds to one decimal, so that small differences between layout engines change nothing. */
 function short(value: number): string {
   return String(Math.round(value * 10) / 10);
 }

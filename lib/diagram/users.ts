@@ -9,11 +9,11 @@ import {
 import { Ends, PictureNode } from './ends';
 import { defined } from '../core/model/options';
 
-/** Who may use which ports of what. */
+/** A user's access to one port of a target. */
 export interface Use {
-  /** A network, or the name of what has no address in the stack. */
+  /** A network, or the name of a user without an address in the stack. */
   readonly user: string;
-  /** Id of the network that the user is near to, where it has no address. */
+  /** Id of the network near a user without an address. */
   readonly near?: string;
   readonly target: PictureNode;
   readonly port: PortSpec;
@@ -28,8 +28,8 @@ interface Passage {
 }
 
 /**
- * Who uses the stack from outside: what load balancers and firewalls admit, and where no firewall is, those that the ports
- * are meant for. What a front end passes on is said of the front end only.
+ * Finds who uses the stack from outside. Load balancers and firewalls say whom they admit. Without a
+ * firewall, the audience of each port counts. Traffic through a front end is shown at the front end only.
  */
 export class Users {
   private readonly passages: readonly Passage[];
@@ -56,7 +56,7 @@ export class Users {
     );
   }
 
-  /** In the order of the topology; each once. */
+  /** Each use once, in the order of the topology. */
   public get uses(): readonly Use[] {
     const all = [...this.ofLoadBalancers(), ...this.ofFirewalls(), ...this.ofOpenHosts()];
     const keys = all.map(({ user, near = '', target, port }) =>
@@ -102,7 +102,10 @@ export class Users {
     return members.flatMap((member) => this.admittedEnd(member, target, rule));
   }
 
-  /** Something of the stack, unless a link says the same; messages may be fetched by where the link goes to. */
+  /**
+   * Lists uses by a part of the stack that no link shows yet.
+   * The target of a message link may connect to its source, to fetch the messages.
+   */
   private admittedEnd(end: PictureNode, target: PictureNode, rule: TopologyRule): Use[] {
     return this.viaFloatingAddress(end.id, target, rule).filter(
       (use) =>
@@ -114,7 +117,7 @@ export class Users {
     );
   }
 
-  /** Whether a load balancer says this of itself, or stands between. */
+  /** Tells whether a rule admits a load balancer, or the clients of that load balancer. */
   private isOfFrontEnd(cidr: string, target: PictureNode, { protocol, from, to }: TopologyRule): boolean {
     return this.passages.some(({ from: source, to: end, port }) => {
       if (protocol !== 'tcp' || end !== target || port < from || port > to || source.kind !== 'front-end')
@@ -124,7 +127,7 @@ export class Users {
     });
   }
 
-  /** The floating address that a host holds stands for the host, where it is about ports of that. */
+  /** Attributes a use to the host's floating address, if that address has the port. */
   private viaFloatingAddress(user: string, target: PictureNode, rule: TopologyRule): Use[] {
     if (target.kind !== 'host') return [{ user, target, port: this.portOf(target, rule) }];
     const port = this.portOf(target, rule);
@@ -132,7 +135,7 @@ export class Users {
     return [{ user, target: holder ?? target, port }];
   }
 
-  /** On an open network: by what the ports are for, unless something stands in front of their service. */
+  /** Lists uses of hosts without a firewall, by the audiences of their ports. Skips proxied services. */
   private ofOpenHosts(): Use[] {
     return this.ends.nodes.flatMap((target) => {
       if (target.kind !== 'host' || this.guarded.has(target)) return [];
@@ -152,7 +155,7 @@ export class Users {
     });
   }
 
-  /** Ports of front ends are of TCP. */
+  /** Finds the floating address that leads to `port` of `host`. Front ends have TCP ports only. */
   private floatingAddressOf(host: PictureNode, port: PortSpec): PictureNode | undefined {
     if (port.protocol !== 'tcp') return undefined;
     return this.passages.find(
@@ -164,7 +167,7 @@ export class Users {
     )?.from;
   }
 
-  /** The port of the host that a rule is about. */
+  /** Finds the port of `target` that a rule opens. */
   private portOf(target: PictureNode, { protocol, from, to }: TopologyRule): PortSpec {
     if (target.kind === 'front-end' && protocol === 'tcp') {
       const named = target.frontEnd.ports.find(({ port }) => port === from);
@@ -175,7 +178,7 @@ export class Users {
     return own ?? { name: String(from), protocol, from, to, audience: 'clients' };
   }
 
-  /** A port of a front end is for those that the port behind it is for. */
+  /** Describes a port of a front end, which has the audience of the port behind it. */
   private frontEndPort(name: string, port: number, frontEnd: PictureNode): PortSpec {
     const behind = this.topology.links
       .filter(({ from }) => from.some((end) => this.ends.find(end) === frontEnd))

@@ -37,16 +37,10 @@ export interface ListenerOptions {
    * @default the port of the brokers
    */
   readonly port?: number;
-  /**
-   * Port of the brokers.
-   * @default what the target says
-   */
+  /** Port of the brokers. @default the target's port for this protocol */
   readonly targetPort?: number;
   readonly balance?: HaproxyBalance;
-  /**
-   * Names of nodes that get connections only while no other node lives.
-   * @default what the target says
-   */
+  /** Names of nodes that get connections only while no other node lives. @default `backup` of the target */
   readonly backup?: readonly string[];
   readonly check?: HaproxyCheck;
   readonly timeouts?: HaproxyTimeouts;
@@ -59,16 +53,17 @@ export interface ListenerOptions {
 export interface AmqpListenerOptions extends ListenerOptions {
   /**
    * Heartbeat that brokers and clients agree on; 0 where they use none.
-   * @default what the target says
+   * @default `heartbeatSeconds` of the target
    */
   readonly heartbeatSeconds?: number;
-  /** @default false */
+  /** Allows a time-out that cuts idle connections. @default false */
   readonly cutsIdleConnections?: boolean;
   /**
-   * Tells the brokers the addresses of their clients, by version 2 of the PROXY protocol. A `RabbitMqCluster` then expects it on
-   * every AMQP connection and closes all others, so clients, shovels and federation must go through a proxy that sends it;
-   * changing it restarts the brokers. Others that `target` describes must be told by whoever runs them.
-   * @default what the target says
+   * Tells the brokers the addresses of their clients, by version 2 of the PROXY protocol.
+   * A `RabbitMqCluster` then closes every AMQP connection without the protocol.
+   * Clients, shovels and federation must therefore go through a proxy that sends it.
+   * A change restarts the brokers. Configure brokers that run elsewhere yourself.
+   * @default `proxyProtocol` of the target
    */
   readonly proxyProtocol?: boolean;
 }
@@ -82,13 +77,13 @@ export interface TcpListenerOptions extends ListenerOptions {
 
 const SERVERS = having('nodes', 'what has nodes, e.g. a RabbitMqCluster', true);
 
-/** A port of a `HaproxyPair` and the brokers behind it. Brokers that are added later are balanced as well. */
+/** A port of a `HaproxyPair` and the servers behind it. Servers that are added later are balanced too. */
 export class HaproxyListener {
   /**
-   * AMQP, passed through as TCP. Named `amqp`, balanced to the node with the fewest connections unless told otherwise.
-   *
-   * By default a node lives while it accepts AMQP connections and, where the target has management pages, also answers
-   * there: a frozen node does not.
+   * Passes AMQP through as TCP.
+   * By default the listener is named `amqp` and picks the node with the fewest connections.
+   * By default a node lives while it accepts AMQP connections.
+   * If the target has management pages, those must answer too, which finds a frozen node.
    */
   public static amqp(target: IRabbitMqTarget, options: AmqpListenerOptions = {}): HaproxyListener {
     assertOptions(`listener ${options.name ?? 'amqp'}`, options, OPTIONS.AmqpListenerOptions);
@@ -118,8 +113,9 @@ export class HaproxyListener {
   }
 
   /**
-   * The management pages and their HTTP API. Named `management`. By default it is not essential: the floating address
-   * stays where it is when no node answers here, since AMQP may well work.
+   * Serves the management pages and their HTTP API, under the name `management`.
+   * By default the listener is not essential, since AMQP may work without the pages.
+   * The floating address then stays even when no node answers here.
    */
   public static management(target: IRabbitMqTarget, options: ListenerOptions = {}): HaproxyListener {
     const name = options.name ?? 'management';
@@ -143,8 +139,8 @@ export class HaproxyListener {
   }
 
   /**
-   * Any protocol on TCP, e.g. gRPC to the proxies of a `RocketMqCluster`. A node lives while it accepts connections, unless the target
-   * says otherwise.
+   * Passes any protocol on TCP through, e.g. gRPC to the proxies of a `RocketMqCluster`.
+   * A node lives while it accepts connections, unless the target or `options` have another check.
    */
   public static tcp(target: IListenerTarget, options: TcpListenerOptions): HaproxyListener {
     assertOptions('HaproxyListener.tcp', options, OPTIONS.TcpListenerOptions);
@@ -164,7 +160,7 @@ export class HaproxyListener {
     );
   }
 
-  /** Any other listener, with servers that do not change. */
+  /** Makes a listener from a full configuration, with fixed servers. */
   public static of(config: HaproxyListenerConfig): HaproxyListener {
     return new HaproxyListener(config.name, config.port, 'clients', undefined, undefined, () => config);
   }
@@ -177,29 +173,29 @@ export class HaproxyListener {
     public readonly audience: PortSpec['audience'],
     /** Resource that must serve before the proxy is placed. */
     public readonly after: ITerraformDependable | undefined,
-    /** Servers that the proxy reaches behind it, where these can be opened. */
+    /** The servers' firewall and the ports to open in it, if the target has connections. */
     public readonly servers: ListenerServers | undefined,
     private readonly produce: (port: number) => HaproxyListenerConfig,
     private readonly prepare: () => void = () => undefined,
   ) {}
 
   /**
-   * Tells the brokers what a proxy will send them; to be called by whoever places one.
-   * @throws ValidationError where the brokers cannot take it
+   * Tells the brokers which protocol the proxy will send. Call it when placing a proxy.
+   * @throws ValidationError when the brokers cannot take that protocol
    */
   public prepareTarget(): void {
     this.prepare();
   }
 
   /**
-   * The listener with the brokers of now.
+   * Returns the configuration of the listener, with the target's current nodes.
    * @throws ValidationError when a backup node is none of the target's nodes
    */
   public config(): HaproxyListenerConfig {
     return this.produce(this.port);
   }
 
-  /** Connections of `proxies` for this listener; those to backup servers apart. */
+  /** Describes the links from `proxies` to the servers. Backup servers get a link of their own. */
   public links(proxies: readonly TopologyEnd[]): readonly TopologyLink[] {
     const { servers, check } = this.config();
     const probed = check?.probe !== undefined && 'port' in check.probe ? check.probe.port : undefined;
@@ -262,7 +258,7 @@ function shared(
   };
 }
 
-/** Connections to other ports, e.g. of MQTT, have a setting of their own in the broker. */
+/** Decides whether to send the PROXY protocol. Other ports, e.g. MQTT's, have their own broker setting. */
 function sendsProxyProtocol(
   name: string,
   target: IRabbitMqTarget,
@@ -279,7 +275,7 @@ function sendsProxyProtocol(
   return asked ?? expected;
 }
 
-/** Check of the listener, filled up by that of the target. */
+/** Merges the checks: the listener's settings win over the target's, and those over `probe`. */
 function checkOf(probe: HaproxyProbe, target: IListenerTarget, { check }: ListenerOptions): HaproxyCheck {
   return withDefaults(withDefaults({ probe }, target.check), check);
 }

@@ -25,11 +25,11 @@ import {
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 import { OPTIONS } from './options.generated';
 
-/** Where the pair listens besides its listeners, unless it is told otherwise. */
+/** Default ports of the pair, besides those of its listeners. */
 const PORTS = { statistics: 1080, health: 8405 } as const;
-/** High, so that the other host takes over within milliseconds of an orderly stop; see `KeepalivedConfig.priority`. */
+/** High priorities let the other host take over within milliseconds of an orderly stop. */
 const PRIORITIES = [250, 240] as const;
-/** Name of every pair without one, in an earlier version. */
+/** Name that an earlier release gave to every pair without `name`. */
 const FORMER_NAME = 'proxy';
 const LISTENERS: OptionKind = {
   what: 'a list of listeners, e.g. [HaproxyListener.amqp(cluster)]',
@@ -58,7 +58,7 @@ export interface VrrpOptions extends VrrpTimers {
    * @default derived from the name of the pair
    */
   readonly virtualRouterId?: number;
-  /** Lines of the `vrrp_instance` block that come after all others, as they are. */
+  /** Lines that are added unchanged to the end of the `vrrp_instance` block. */
   readonly extraLines?: readonly string[];
 }
 
@@ -72,7 +72,7 @@ export interface HaproxyExtraLines {
 
 /** Settings of a `HaproxyPair`. */
 export interface HaproxyPairProps extends HostGroupProps {
-  /** The pair is made after the targets of these. */
+  /** The ports to serve. The pair is made after their targets. */
   readonly listeners: readonly HaproxyListener[];
   /** @default port 1080, uri /haproxy_stats, refresh every 30 s, user admin */
   readonly statistics?: StatisticsOptions;
@@ -83,14 +83,20 @@ export interface HaproxyPairProps extends HostGroupProps {
   readonly floatingAddress?: string;
   /** @default the address moves in 0.56 s at most when its holder dies */
   readonly vrrp?: VrrpOptions;
-  /** Series of HAProxy in the image. A later one than 3.2 is taken with a warning. @default '3.2', or '3.0' where only that has an image */
+  /**
+   * Series of HAProxy in the image. A series later than 3.2 gives a warning.
+   * @default '3.2', or '3.0' where only 3.0 has an image
+   */
   readonly version?: HaproxyVersion;
   /**
    * Port of the health answers, open to the two hosts only.
    * @default 8405
    */
   readonly healthPort?: number;
-  /** See `HaproxyConfig.reloadDrainSeconds`. */
+  /**
+   * How long connections from before a reload may go on. Their old worker no longer checks its servers.
+   * @default no limit: a reload cuts no connection
+   */
   readonly reloadDrainSeconds?: number;
   /** Lines to add to `haproxy.cfg`. Listeners and `vrrp` have their own `extraLines`. @default none */
   readonly extraLines?: HaproxyExtraLines;
@@ -114,9 +120,10 @@ export interface ProxyHost {
 }
 
 /**
- * Two hosts with HAProxy and Keepalived, one of which holds a floating address. The address moves when its holder dies,
- * is stopped, or has no living server for an essential listener, and does not come back by itself. (A holder that was
- * frozen and wakes up takes it back if it is the first host: for VRRP both are holders then, and the higher priority wins.)
+ * Two hosts with HAProxy and Keepalived, one of which holds a floating address.
+ * The address moves when its holder dies, stops, or has no living server for an essential listener.
+ * It does not move back by itself, unless the first host wakes up from a freeze.
+ * Both hosts are holders then, and VRRP lets the higher priority win.
  */
 export class HaproxyPair extends HostGroup implements ITopologySource {
   /** The address that clients use. */
@@ -176,7 +183,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   }
 
   /**
-   * `address:port` that clients use.
+   * Returns the `address:port` that clients use.
    * @throws ValidationError when no listener has that name
    */
   public endpoint(listenerName: string): string {
@@ -335,7 +342,7 @@ function configuration(path: string, text: string): FileSpec {
   return { path, text, mode: '0644', owner: 'root', onChange: 'reload' };
 }
 
-/** FNV-1a of `name`, folded to 1 to 255. */
+/** Derives a number from 1 to 255 from the FNV-1a hash of `name`. */
 function routerId(name: string): number {
   let hash = 0x811c9dc5;
   for (const byte of Buffer.from(name)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;

@@ -14,8 +14,8 @@ export const FORMER_HAPROXY_VERSION: HaproxyVersion = '3.0';
 const SERIES: readonly HaproxyVersion[] = ['2.6', '2.8', '3.0', DEFAULT_HAPROXY_VERSION];
 
 /**
- * Warns of a series that is later than those that this library was made for.
- * @throws ValidationError for one that is neither
+ * Warns of a series that is newer than this library knows.
+ * @throws ValidationError for any other unknown version
  */
 export function checkHaproxyVersion(scope: Construct, version: HaproxyVersion): void {
   if (SERIES.includes(version)) return;

@@ -6,14 +6,11 @@ import { NodePorts } from '../core/model/ports';
 
 /** Servers that a listener can stand in front of, whatever they serve. */
 export interface IListenerTarget {
-  /** In an order that does not change when nodes are added. */
+  /** The servers. Adding a node must not change the order of the others. */
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
-  /** The proxy comes after this: its first check finds living servers. */
+  /** The proxy is made after this resource, so that its first check finds living servers. */
   readonly ready?: ITerraformDependable;
-  /**
-   * Opened for the proxies.
-   * @default nothing is opened
-   */
+  /** The servers' firewall, which is opened for the proxies. @default nothing is opened */
   readonly connections?: Connections;
   /**
    * Names of nodes that get connections only while no other node lives.
@@ -21,14 +18,11 @@ export interface IListenerTarget {
    */
   readonly backup?: readonly string[];
   /**
-   * Whether connections to those nodes are closed as soon as another node lives again.
-   * @default false: they go on until they end
+   * Closes connections to backup nodes as soon as another node lives again.
+   * @default false: those connections go on until they end
    */
   readonly reclaims?: boolean;
-  /**
-   * How a node is found to live, where a listener does not say.
-   * @default that of every listener
-   */
+  /** How nodes are checked, unless a listener has its own settings. @default the defaults of the listener */
   readonly check?: HaproxyCheck;
   /**
    * Ports that a listener refuses to balance.
@@ -54,7 +48,7 @@ export interface IRabbitMqTarget extends IListenerTarget {
   readonly heartbeatSeconds?: number;
   /**
    * Makes the nodes expect the PROXY protocol on every AMQP connection; see `proxyProtocol`.
-   * @throws ValidationError where something that the nodes need would not come in any more
+   * @throws ValidationError when that would shut out a connection that the nodes need
    */
   expectProxyProtocol?(): void;
 }

@@ -15,7 +15,7 @@ import { defined } from '../core/model/options';
 export const PROXY_KIND = 'proxy';
 /** Name under which the hosts know the password of the statistics page; their scripts rely on it. */
 export const STATISTICS_PASSWORD = 'statistics-password';
-/** The same of the password of a listener's probe, before the name of the listener. */
+/** Prefix of the secret with a probe's password. The name of the listener follows. */
 const PROBE_PASSWORD = 'probe-';
 
 /** HAProxy's first alert names the cause. Later alerts follow from the first one. */
@@ -51,7 +51,7 @@ export interface ProxyService {
   readonly memoryMiB?: number;
 }
 
-/** HAProxy and Keepalived as the service of a host. */
+/** Describes HAProxy and Keepalived as the service of a host. */
 export function proxyService(proxy: ProxyService): ServiceSpec {
   const { version, formerVersion, haproxy, floatingAddress, files, ports, memoryMiB } = proxy;
   const healthPort = String(haproxy.health.port);
@@ -70,7 +70,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
     capabilities: [
       // HAProxy's master ends workers that run as another user.
       'KILL',
-      // Keepalived moves the address and announces it; HAProxy answers from an address that has moved away.
+      // Keepalived moves and announces the address. HAProxy answers from an address that has moved away.
       'NET_ADMIN',
       'NET_RAW',
       // HAProxy and the check give up root.
@@ -106,7 +106,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
   };
 }
 
-/** Passwords, of which HAProxy takes a changed one while it serves. */
+/** Lists the passwords. HAProxy takes a changed password by a reload. */
 function secretsOf({ statisticsPassword, haproxy }: ProxyService): readonly ServiceSecret[] {
   const ofProbes = haproxy.listeners.flatMap((listener) => {
     const login = probeLogin(listener);

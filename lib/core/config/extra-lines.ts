@@ -2,11 +2,9 @@ import { ErrorSubject, ValidationError } from '../model/errors';
 import { assertNoPlaceholder } from '../model/secret';
 
 /**
- * Checks lines that a user adds to a configuration file: each is one printable, non-empty line, and none of them opens a
- * section or block that would end ours.
- * @param isOpening says why a line is no plain setting, or nothing
- * @throws ValidationError for a line with a control character, an empty one, one that opens a section, or one with a
- *   secret's placeholder
+ * Checks lines that a user adds to a configuration file.
+ * @param isOpening returns the reason to refuse a line, e.g. that it opens a section or block
+ * @throws ValidationError for such a line, an empty line, a control character or a secret's placeholder
  */
 export function assertExtraLines(
   subject: ErrorSubject,
@@ -31,10 +29,10 @@ export function assertExtraLines(
 }
 
 /**
- * Refuses lines that set again what we set already.
+ * Refuses extra lines that repeat a rendered setting.
  * @param own lines of the same section, as rendered
- * @param keyOf what a line sets, e.g. `timeout client`; nothing for a setting that may stand several times
- * @param ways by the keys: what sets it instead; others are fixed
+ * @param keyOf names the setting of a line, e.g. `timeout client`; nothing for a repeatable setting
+ * @param ways the option to use instead, by setting; a setting without an entry is fixed
  * @throws ValidationError for a line with the key of one of `own`
  */
 export function assertNoContradiction(

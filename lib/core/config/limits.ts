@@ -1,7 +1,7 @@
 import { ErrorSubject } from '../model/errors';
 import { assertInteger } from './values';
 
-/** Largest memory that is taken, 1 PiB. */
+/** Largest accepted memory, 1 PiB. */
 export const MAX_MIB = 1024 * 1024 * 1024;
 /** The kernel's `nr_open` can be no larger on a 64-bit machine. */
 const MAX_FILES = 1_073_741_816;
@@ -16,7 +16,7 @@ export interface Limits {
   readonly readyTimeoutSeconds?: number | undefined;
 }
 
-/** @throws ValidationError for a limit out of range; one that is left out is not checked */
+/** @throws ValidationError for a given limit that is out of range */
 export function assertLimits(subject: ErrorSubject, limits: Limits): void {
   for (const [name, min, max] of [
     ['memoryMiB', 64, MAX_MIB],

@@ -40,7 +40,7 @@ export function assertIpv4(subject: ErrorSubject, address: string): void {
   throw new ValidationError(subject, `address must be an IPv4 address, got "${address}"`);
 }
 
-/** @throws ValidationError unless `value` is one of `known`. A program without a compiler may pass any text. */
+/** @throws ValidationError unless `value` is one of `known`. JavaScript may pass any text. */
 export function assertOneOf<Value extends string>(
   subject: ErrorSubject,
   name: string,

@@ -14,18 +14,19 @@ export interface IConnectable {
 }
 
 /**
- * Who may reach something, e.g. `cluster.connections.allowFrom(app, Port.amqp)`. On a platform without firewalls, such as
- * Docker, there is no security group and everything on the network is reachable: the calls change nothing there.
+ * Controls who may reach something, e.g. `cluster.connections.allowFrom(app, Port.amqp)`.
+ * A platform without firewalls, such as Docker, has no security groups.
+ * Everything on its network is reachable, and the calls change nothing.
  */
 export class Connections implements IConnectable {
   public constructor(private readonly groups: readonly ISecurityGroup[]) {}
 
-  /** So that connections can be given where something connectable is wanted. */
+  /** Returns itself, so that `Connections` can be passed as an `IConnectable`. */
   public get connections(): this {
     return this;
   }
 
-  /** The firewalls around it; none on a platform without. */
+  /** The firewalls around the hosts. Empty on a platform without firewalls. */
   public get securityGroups(): readonly ISecurityGroup[] {
     return [...this.groups];
   }

@@ -12,7 +12,7 @@ export type PeerRule =
 /** The other side of a connection: a network or the members of a security group. */
 export class Peer {
   /**
-   * An IPv4 network, e.g. `10.2.0.0/16`, or one address.
+   * Names an IPv4 network, e.g. `10.2.0.0/16`, or one address.
    * @throws ValidationError for anything else, and for 0.0.0.0/0: that is `Peer.anyIpv4()`
    */
   public static ipv4(cidr: string): Peer {
@@ -32,14 +32,14 @@ export class Peer {
     return new Peer({ kind: 'ipv4', cidr: `${network.correctForm()}/${network.subnetMask}` });
   }
 
-  /** Everyone. */
+  /** Names every IPv4 address. */
   public static anyIpv4(): Peer {
     return new Peer({ kind: 'ipv4', cidr: '0.0.0.0/0' });
   }
 
   /**
-   * The members of a security group.
-   * @param accountId the Alibaba Cloud account that owns it, when it is another one
+   * Names the members of a security group.
+   * @param accountId the Alibaba Cloud account that owns the group, if that is another account
    */
   public static securityGroup(securityGroupId: string, accountId?: string): Peer {
     return new Peer({

@@ -2,7 +2,10 @@ import { assertInteger } from '../config/values';
 import { ErrorSubject, ValidationError } from '../model/errors';
 import { PortSpec } from '../model/service';
 
-/** One port, a range of ports, or a protocol without ports. */
+/**
+ * One port, a range of ports, or a protocol without ports.
+ * The named ports are defaults. A cluster tells the ports that it really uses, e.g. `cluster.amqpPort`.
+ */
 export class Port {
   /** AMQP 0-9-1 and 1.0: 5672. */
   public static readonly amqp = Port.tcp(5672);
@@ -37,7 +40,7 @@ export class Port {
   }
 
   /**
-   * Ports `from` to `to`, both inclusive.
+   * Names the TCP ports `from` to `to`, both inclusive.
    * @throws ValidationError unless 1 <= from <= to <= 65535
    */
   public static tcpRange(from: number, to: number): Port {
@@ -49,7 +52,7 @@ export class Port {
     return Port.checked('udp', port, port);
   }
 
-  /** The port that a host says it listens on. */
+  /** Converts a port that a service declares. */
   public static of(spec: PortSpec): Port {
     return spec.protocol === 'vrrp' ? Port.vrrp : Port.checked(spec.protocol, spec.from, spec.to);
   }
@@ -71,7 +74,7 @@ export class Port {
     public readonly to: number,
   ) {}
 
-  /** Short and unique, fit for a construct id, e.g. `tcp-5672`, `tcp-35672-35682` or `vrrp`. */
+  /** Returns a short, unique text for construct ids, e.g. `tcp-5672`, `tcp-35672-35682` or `vrrp`. */
   public toString(): string {
     if (this.protocol === 'vrrp') return 'vrrp';
     return `${this.protocol}-${this.from}${this.to === this.from ? '' : `-${this.to}`}`;

@@ -2,12 +2,12 @@ import { Address4 } from 'ip-address/dist/ipv4';
 import { ErrorSubject, ValidationError } from './errors';
 import { describeValue } from './unresolved';
 
-/** How far the address blocks of two groups are apart, so that a group can grow without moving its neighbours. */
+/** Distance between the address blocks of two groups. A group can grow without moving its neighbours. */
 const BLOCK_SIZE = 10;
 /** Most hosts of a group in its block, whose first address is the floating one. */
 export const MOST_HOSTS = BLOCK_SIZE - 1;
 
-/** Networks in which no host has an address of its own, see "IANA IPv4 Special-Purpose Address Registry". */
+/** Networks in which no host has its own address; see "IANA IPv4 Special-Purpose Address Registry". */
 export const UNUSABLE_NETWORKS = [
   { network: new Address4('127.0.0.0/8'), use: 'loopback' },
   { network: new Address4('169.254.0.0/16'), use: 'link-local addresses' },
@@ -15,7 +15,7 @@ export const UNUSABLE_NETWORKS = [
   { network: new Address4('0.0.0.0/8'), use: 'hosts without an address' },
 ] as const;
 
-/** Whether the two networks share an address. */
+/** Tells whether the two networks share an address. */
 export function overlaps(one: Address4, other: Address4): boolean {
   return one.isInSubnet(other) || other.isInSubnet(one);
 }
@@ -41,9 +41,9 @@ export function networkOf(subject: ErrorSubject, option: string, cidr: string, e
 }
 
 /**
- * Hands out the fixed addresses of one IPv4 network. The n-th group, counted from 1 in the order of creation, owns the
- * host numbers `10n` (its floating address) and `10n + 1` to `10n + 9` (its hosts), so a group keeps its addresses
- * whatever happens to the size of another.
+ * Hands out the fixed addresses of one IPv4 network. Groups are counted from 1 in the order of creation.
+ * Group n owns host number `10n` for its floating address, and `10n + 1` to `10n + 9` for its hosts.
+ * A group therefore keeps its addresses when another group changes its size.
  */
 export class AddressPlan {
   /** First usable address: the gateway. */
@@ -59,8 +59,8 @@ export class AddressPlan {
   /**
    * @param subject who asks, for error messages
    * @param cidr the network, e.g. `172.29.0.0/24`
-   * @param reservedAtEnd how many of the last addresses belong to the network's operator, the broadcast address included
-   * @throws ValidationError when `cidr` is no IPv4 network, has bits set in its host part, or is of no use to hosts
+   * @param reservedAtEnd how many last addresses the network's operator keeps, with the broadcast address
+   * @throws ValidationError when `cidr` is no IPv4 network, has host bits set, or is of no use to hosts
    */
   public constructor(
     private readonly subject: ErrorSubject,
@@ -86,14 +86,14 @@ export class AddressPlan {
     this.owners.set(this.gateway, 'the gateway');
   }
 
-  /** Whether the two networks share an address. */
+  /** Tells whether the two networks share an address. */
   public overlaps(other: AddressPlan): boolean {
     return overlaps(this.network, other.network);
   }
 
   /**
-   * Fixed addresses for the hosts of a group.
-   * @throws ValidationError when one is outside the network, taken, or when the network has no room
+   * Reserves the addresses of the hosts of a group.
+   * @throws ValidationError for an address that is taken or outside the network, and for a full network
    */
   public hosts(group: string, count: number, fixed?: readonly string[]): readonly string[] {
     if (fixed !== undefined && fixed.length !== count) {
@@ -106,8 +106,8 @@ export class AddressPlan {
   }
 
   /**
-   * Fixed address of host `number` of a group, counted from 1, for groups whose hosts are in several networks.
-   * @throws ValidationError when it is outside the network, taken, or when the network has no room
+   * Reserves the address of host `number`, counted from 1, of a group that spans several networks.
+   * @throws ValidationError for an address that is taken or outside the network, and for a full network
    */
   public host(group: string, number: number, fixed?: string): string {
     if (fixed === undefined && number > MOST_HOSTS) {
@@ -121,14 +121,14 @@ export class AddressPlan {
     return this.claim(fixed ?? this.inBlock(group, number), `${group}-${number}`);
   }
 
-  /** Gives `group` its block before its first host asks, so that blocks are in one order in several networks. */
+  /** Gives `group` its block before a host asks, so that blocks have the same order in several networks. */
   public reserveBlock(group: string): void {
     if (!this.blocks.has(group)) this.blocks.set(group, this.blocks.size + 1);
   }
 
   /**
-   * The floating address of a group.
-   * @throws ValidationError when it is outside the network, taken, or when the network has no room
+   * Reserves the floating address of a group.
+   * @throws ValidationError for an address that is taken or outside the network, and for a full network
    */
   public floating(group: string, fixed?: string): string {
     return this.claim(fixed ?? this.inBlock(group, 0), `the floating address of ${group}`);

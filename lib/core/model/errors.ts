@@ -1,4 +1,4 @@
-/** Subject of an error: a construct (its path is printed) or a plain description such as `listener amqp`. */
+/** Subject of an error: a construct, whose path is printed, or a text such as `listener amqp`. */
 export type ErrorSubject = string | { readonly node: { readonly path: string } };
 
 /**
@@ -15,7 +15,7 @@ export class ValidationError extends Error {
   public constructor(subject: ErrorSubject, problem: string) {
     const message = `${typeof subject === 'string' ? subject : subject.node.path}: ${problem}`;
     super(message);
-    // cdktf puts where each token was created into the message of what is thrown while it resolves them.
+    // cdktf would append the origin of each token to an error that is thrown while it resolves tokens.
     Object.defineProperty(this, 'message', { get: () => message, set: () => undefined });
   }
 }

@@ -8,8 +8,7 @@ const MAX_GROUP_LENGTH = 60;
 
 /**
  * Checks that hosts can be named after `name`.
- * @throws ValidationError unless it is lower-case letters, digits and inner hyphens, starts with a letter and has at
- *   most 60 characters
+ * @throws ValidationError unless it has at most 60 of a-z, 0-9 and inner hyphens, a letter first
  */
 export function assertHostName(subject: ErrorSubject, name: string): void {
   assertLabel(subject, name, MAX_GROUP_LENGTH);

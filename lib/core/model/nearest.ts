@@ -1,12 +1,12 @@
-/** Edits between two names that still look like one mistake: a letter too many, swapped letters, a plural, another unit. */
+/** Most edits that still look like one mistake: an extra letter, a swap, a plural, another unit. */
 const MOST_EDITS = 3;
 
-/** The fewest letters of a name by which another one is known that begins with it. */
+/** Fewest letters that count as the beginning of a longer name. */
 const LEAST_PREFIX = 4;
 
 /**
- * The one of `names` that `name` is most likely meant to be, e.g. `memoryMiB` for `memoryMib`, or `intervalSeconds` for
- * `interval`; the first where several are as near, and nothing where none is near.
+ * Finds the name that was most likely meant, e.g. `memoryMiB` for `memoryMib`, `intervalSeconds` for
+ * `interval`. Returns the first of equally near names, and nothing when no name is near.
  */
 export function nearest(name: string, names: readonly string[]): string | undefined {
   const limit = Math.min(MOST_EDITS, Math.ceil(name.length / 3));
@@ -19,7 +19,7 @@ export function nearest(name: string, names: readonly string[]): string | undefi
   return names.find((candidate) => candidate.toLowerCase().startsWith(name.toLowerCase()));
 }
 
-/** Letters to add, remove, change or swap with their neighbour until `a` is `b` (optimal string alignment). */
+/** Counts the letters to add, remove, change or swap until `a` is `b` (optimal string alignment). */
 function editsBetween(a: string, b: string): number {
   let beforeLast: readonly number[] = [];
   let last: readonly number[] = Array.from({ length: b.length + 1 }, (_, column) => column);

@@ -2,10 +2,10 @@ import { isUnresolved } from './unresolved';
 
 /** Describes the values that an option takes. Programs without a compiler may pass others. */
 export interface OptionKind {
-  /** e.g. `a list`. */
+  /** The kind in words, e.g. `a list`. */
   readonly what: string;
   readonly matches: (value: unknown) => boolean;
-  /** Whether it must be there. */
+  /** Whether the option must be given. */
   readonly required: boolean;
 }
 
@@ -51,12 +51,12 @@ export const OBJECT: OptionKind = {
 };
 export const REQUIRED_OBJECT: OptionKind = { ...OBJECT, required: true };
 
-/** Tells whether `value` is of the kind, or a token, whose value is known only when the stack is applied. */
+/** Tells whether `value` is of the kind, or is a token object that may stand for any kind. */
 export function isOfKind(kind: OptionKind, value: unknown): boolean {
   return kind.matches(value) || (OBJECT.matches(value) && isUnresolved(value));
 }
 
-/** Names the kind of a value for a message. It does not repeat a text: one in the wrong place may be a password. */
+/** Names the kind of a value for a message. Never repeats a text, which may be a misplaced password. */
 export function kindOf(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (typeof value === 'string') return 'a text';

@@ -2,20 +2,21 @@ import { ErrorSubject, ValidationError } from './errors';
 import { nearest } from './nearest';
 import { isOfKind, kindOf, OptionKind, REQUIRED_OBJECT } from './option-kinds';
 
-/** Names of members; of all alternatives where `Options` is a union. */
+/** Names of the members of `Options`. For a union, the names of all alternatives. */
 type NameOf<Options> = Options extends unknown ? keyof Options & string : never;
 
 /**
- * Names of all options of `Options`. Beside a name stands an `OptionKind`, or anything else where the value is checked by
- * whoever reads it. A list that lacks a name, or has one that is none, does not compile, so it cannot be out of date.
+ * Lists all options of `Options`, each with its `OptionKind`, or with `true` if its reader checks it.
+ * The build makes these lists from the types: write `OPTIONS.QueueOptions` for the type `QueueOptions`.
+ * Import `OPTIONS` from `options.generated` in the product's folder.
  */
 export type OptionNames<Options> = Readonly<Record<NameOf<Options>, unknown>>;
 
 /**
- * Checks that whoever passes `options` without a compiler spelt them as we do, and gave values of their kinds. A member that
- * is `undefined` is left out. A subclass may take options of its own and pass all of them on: its parent does not check those.
- * @param within the option that they are the members of, e.g. `statistics`
- * @throws ValidationError for a name that is none of `names`, with the nearest one; for a value of another kind
+ * Checks the names and kinds of `options`, for programs without a compiler. A member that is `undefined`
+ * counts as left out. Constructs skip this check for a subclass, which may pass on options of its own.
+ * @param within the option that holds `options`, e.g. `statistics`
+ * @throws ValidationError for a value of another kind, and for an unknown name, suggesting the nearest name
  */
 export function assertOptions<Options extends object>(
   subject: ErrorSubject,
@@ -47,16 +48,13 @@ function isOptionKind(kind: unknown): kind is OptionKind {
   return typeof kind === 'object' && kind !== null && 'matches' in kind;
 }
 
-/** @throws ValidationError for a value of another kind, and for none where the kind asks for one */
+/** @throws ValidationError for a value of another kind, and for a missing value that is required */
 export function assertKind(subject: ErrorSubject, option: string, kind: OptionKind, value: unknown): void {
   if ((value === undefined && !kind.required) || isOfKind(kind, value)) return;
   throw new ValidationError(subject, `${option} must be ${kind.what}, got ${kindOf(value)}`);
 }
 
-/**
- * `options`, with `defaults` for what they leave out. A member that is `undefined` counts as left out, which whoever passes
- * optional settings on may write.
- */
+/** Fills `options` up with `defaults`. A member that is `undefined` counts as left out. */
 export function withDefaults<Defaults extends object, Options extends object>(
   defaults: Defaults,
   options: Options | undefined,
@@ -65,7 +63,7 @@ export function withDefaults<Defaults extends object, Options extends object>(
   return { ...defaults, ...Object.fromEntries(given) } as Defaults & Options;
 }
 
-/** `members` without those that are undefined, to be spread where a member must be there or be left out. */
+/** Drops the members that are `undefined`, for spreading into a type with optional members. */
 export function defined<Members extends object>(
   members: Members,
 ): { readonly [Name in keyof Members]?: Exclude<Members[Name], undefined> } {

@@ -1,6 +1,6 @@
 import { PortSpec } from './service';
 
-/** Ports of which each node has its own, from the first to the last, inclusive: nothing may balance them. */
+/** An inclusive range of ports that belong to a single node. Nothing may balance them. */
 export interface NodePorts {
   readonly from: number;
   readonly to: number;
@@ -8,12 +8,12 @@ export interface NodePorts {
   readonly use: string;
 }
 
-/** A single TCP port. */
+/** Describes a single TCP port. */
 export function tcpPort(name: string, port: number, audience: PortSpec['audience']): PortSpec {
   return { name, protocol: 'tcp', from: port, to: port, audience };
 }
 
-/** `ports` with each range of a protocol once for an audience, under the name that came first. */
+/** Drops ports that repeat a protocol, range and audience. The first name stays. */
 export function distinctPorts(ports: readonly PortSpec[]): readonly PortSpec[] {
   const keys = ports.map(({ protocol, from, to, audience }) => [protocol, from, to, audience].join(' '));
   return ports.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);

@@ -1,6 +1,9 @@
 import { ValidationError } from './errors';
 
-/** Problem that `work` runs into, as a construct tells it at synth; none where it ends well. @throws what is no `ValidationError` */
+/**
+ * Runs `work` and returns the message of its `ValidationError`, if any, for `node.addValidation`.
+ * @throws any other error of `work`
+ */
 export function problemsIn(work: () => unknown): string[] {
   try {
     work();

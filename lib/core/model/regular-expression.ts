@@ -1,18 +1,18 @@
 /**
- * A regular expression for `text` as it is, to be put into a larger one: `a+b` gives `a\+b`. PCRE, JavaScript and Go read
- * it alike; the broker takes it in the patterns of policies and permissions.
+ * Escapes `text` for use in a regular expression: `a+b` gives `a\+b`. PCRE, JavaScript and Go read the result
+ * alike. It also fits the patterns of RabbitMQ's policies and permissions.
  */
 export function escapePattern(text: string): string {
   return text.replace(/[.*+?^$()|[\]{}\\]/g, '\\$&');
 }
 
-/** A regular expression for exactly these texts: `^jobs\.v1$`, or `^(?:jobs\.v1|jobs\.v2)$`. */
+/** Makes a regular expression for exactly these texts: `^jobs\.v1$`, or `^(?:jobs\.v1|jobs\.v2)$`. */
 export function exactPattern(texts: readonly string[]): string {
   const [first = '', ...others] = texts.map(escapePattern);
   return others.length === 0 ? `^${first}$` : `^(?:${[first, ...others].join('|')})$`;
 }
 
-/** The texts of which `exactPattern` makes `pattern`; undefined for one that it does not make. */
+/** Reverses `exactPattern`. Returns nothing for a pattern that `exactPattern` does not make. */
 export function exactTexts(pattern: string): readonly string[] | undefined {
   const inside = pattern.replace(/^\^/, '').replace(/\$$/, '');
   const several = /^\(\?:(.*)\)$/s.exec(inside)?.[1];
@@ -21,7 +21,7 @@ export function exactTexts(pattern: string): readonly string[] | undefined {
   return exactPattern(texts) === pattern ? texts : undefined;
 }
 
-/** Returns a text that all matches of `pattern` begin with: `jobs.` for `^jobs\.v\d`. It is empty where none is evident. */
+/** Returns the evident beginning of all matches of `pattern`, or an empty text: `jobs.` for `^jobs\.v\d`. */
 export function literalPrefix(pattern: string): string {
   if (pattern.includes('|')) return '';
   // A character before a quantifier may be missing.

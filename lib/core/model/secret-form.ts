@@ -2,17 +2,17 @@
 export interface SecretForm {
   /** Regular expression of a whole value, as Terraform and Python read it. */
   readonly pattern: string;
-  /** Ends a sentence on the secret, e.g. `must be a private key in PEM`. Quotes nothing. */
+  /** Ends a sentence about the secret, e.g. `must be a private key in PEM`. Never quotes the value. */
   readonly rule: string;
 }
 
-/** That of a secret that names none. Clients would have to send a line break at the end as well, and scripts lose it. */
+/** The default form. It refuses a final line break, which clients would have to send and scripts lose. */
 export const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[\s\S]*\S[^\n]*`,
   rule: 'must not be empty or end with a line break',
 };
 
-/** For what is read in its own way. */
+/** Form of a secret that its software parses itself. */
 export const NOT_EMPTY: SecretForm = { pattern: String.raw`[\s\S]+`, rule: 'must not be empty' };
 
 /** Form of the private key of a server's certificate. */

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 const MAX_SLUG = 40;
 
 /**
- * The name under which the nodes know the secret of `owner`: `kind` and the owner's name where that is a plain word,
- * otherwise `kind--`, what is left of the name, and a hash of all of it. Two owners of a kind never share one.
+ * Names the secret of `owner` on the nodes. Two owners of a kind never share a name.
+ * An owner whose name is a plain word gets `<kind>-<owner>`. Others get `<kind>--<slug>-<hash of the name>`.
  */
 export function secretNameOf(kind: string, owner: string): string {
   if (/^[a-z0-9]+(?:-[a-z0-9]+)*$/.test(owner) && owner.length <= MAX_SLUG) return `${kind}-${owner}`;

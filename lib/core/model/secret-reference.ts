@@ -9,14 +9,14 @@ export interface SecretFetchOptions {
    */
   readonly region?: string;
   /**
-   * Host name of the service, with `:port` unless it is 443; always called over TLS. A KMS instance has its own,
-   * `<instance id>.cryptoservice.kms.aliyuncs.com`.
-   * @default the shared endpoint in the VPC: `kms-vpc.<region>.aliyuncs.com` or `oos-vpc.<region>.aliyuncs.com`
+   * Host name of the service, with `:port` unless it is 443. It is always called over TLS.
+   * A KMS instance has its own endpoint, `<instance id>.cryptoservice.kms.aliyuncs.com`.
+   * @default the VPC's shared endpoint: `kms-vpc.<region>.aliyuncs.com` or `oos-vpc.<region>.aliyuncs.com`
    */
   readonly endpoint?: string;
   /**
-   * PEM certificates that the endpoint's own is checked against. A KMS instance needs its CA certificate here.
-   * @default what the operating system of the node trusts
+   * PEM certificates to verify the endpoint with. A KMS instance needs its CA certificate here.
+   * @default the certificates that the node's operating system trusts
    */
   readonly certificateAuthority?: string;
   /**
@@ -29,7 +29,7 @@ export interface SecretFetchOptions {
 /** Which version of a KMS secret a node takes. */
 export interface KmsSecretOptions extends SecretFetchOptions {
   /**
-   * A fixed version, so that a machine made after a rotation gets what the others have.
+   * Pins a version, so that a machine made after a rotation gets the same value as the other machines.
    * @default the version that has `versionStage`
    */
   readonly versionId?: string;
@@ -43,7 +43,7 @@ export interface KmsSecretOptions extends SecretFetchOptions {
 /** Which version of an OOS parameter a node takes. */
 export interface OosParameterOptions extends SecretFetchOptions {
   /**
-   * 1-100; a fixed version, so that a machine made after a change gets what the others have.
+   * Pins a version, 1 to 100, so that a machine made after a change gets the same value as the others.
    * @default the newest
    */
   readonly version?: number;
@@ -65,7 +65,7 @@ export interface OosParameterReference extends OosParameterOptions {
 /** Where a node fetches a secret that never passes through Terraform. Holds nothing secret. */
 export type SecretReference = KmsSecretReference | OosParameterReference;
 
-/** "CreateSecret" of the KMS API reference; with the ARN of "GetSecretValue" for other accounts. */
+/** See "CreateSecret" in the KMS API reference, and "GetSecretValue" for the ARN of another account. */
 const KMS_NAME = /^(?:acs:kms:[a-z0-9-]+:\d+:secret\/)?[\w/+=.@-]{1,192}$/;
 /** "CreateSecretParameter" of the OOS API reference. */
 const OOS_NAME = /^(?!ALIYUN|ACS|ALIBABA|ALICLOUD|OOS)[\w-]{1,180}$/;
@@ -74,15 +74,15 @@ const REGION = /^[a-z]{2}(?:-[a-z0-9]+)+$/;
 const ENDPOINT = /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::\d{1,5})?$/i;
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----';
 
-/** Name of `reference` in messages and outputs, e.g. `KMS secret "prod/rabbitmq", field "cookie"`. */
+/** Names `reference` in messages and outputs, e.g. `KMS secret "prod/rabbitmq", field "cookie"`. */
 export function describeReference(reference: SecretReference): string {
   const kind = reference.store === 'kms' ? 'KMS secret' : 'OOS parameter';
   return `${kind} "${reference.name}"${reference.field === undefined ? '' : `, field "${reference.field}"`}`;
 }
 
 /**
- * Checks what can be known of `reference` before a node asks for it.
- * @throws ValidationError when the service could not have such a secret, or the endpoint is none
+ * Checks the form of `reference` before a node fetches it. Skips tokens.
+ * @throws ValidationError when the service could not have such a secret, and for a malformed endpoint
  */
 export function assertReference(subject: ErrorSubject, reference: SecretReference): void {
   const check = (value: string | undefined, valid: (text: string) => boolean, problem: string): void => {

@@ -21,13 +21,13 @@ export interface NamedSecret {
   /** `[a-z0-9][a-z0-9-]*`, unique on its host. */
   readonly name: string;
   readonly secret: ISecret;
-  /** What the software takes. @default any text without a line break at its end */
+  /** The values that the software takes. @default any text without a line break at its end */
   readonly form?: SecretForm;
 }
 
 /**
- * How the value is escaped where it is put in: as it is, as the inside of a JSON string, or as a part of a URI, which has
- * no character that JSON or Erlang treat in a special way.
+ * How a value is escaped in its file: not at all, as the inside of a JSON string, or as part of a URI.
+ * The URI form has no character that is special in JSON or Erlang.
  */
 export type SecretEncoding = 'raw' | 'json' | 'uri';
 
@@ -37,7 +37,7 @@ const MARKERS: Record<SecretEncoding, string> = {
   uri: '@@secret-uri:',
 };
 
-/** The text that stands for secret `name` in a file until the node replaces it. */
+/** Returns the text that stands for secret `name` in a file until the node replaces it. */
 export function secretPlaceholder(name: string, encoding: SecretEncoding): string {
   return `${MARKERS[encoding]}${name}@@`;
 }
@@ -55,8 +55,8 @@ export function assertNoPlaceholder(subject: ErrorSubject, text: string): void {
 }
 
 /**
- * Refuses anything that is not a secret, above all a password in plain text, also one in an object of its own. The value is
- * not repeated.
+ * Refuses anything but a secret, above all a password in plain text, even one wrapped in an object.
+ * The message does not repeat the value.
  * @throws ValidationError when `candidate` is no `ISecret`, or its value is no Terraform expression
  */
 export function assertSecret(
@@ -74,7 +74,7 @@ export function assertSecret(
   );
 }
 
-/** A value that a node fetches is not asked for: there is none. */
+/** Tells whether the value is plain text. Does not read `value` of a fetched secret, which has none. */
 function isPlain(secret: { readonly value: unknown; readonly reference?: unknown }): boolean {
   return secret.reference === undefined && !hasExpression(String(secret.value));
 }

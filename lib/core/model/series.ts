@@ -1,11 +1,11 @@
-/** Below zero when series `one` is older than `other`, zero when they are the same, e.g. `3.10` and `3.9`: above zero. */
+/** Compares two series as numbers, for sorting the older first: `3.9` comes before `3.10`. */
 export function compareSeries(one: string, other: string): number {
   const [major = 0, minor = 0] = one.split('.').map(Number);
   const [otherMajor = 0, otherMinor = 0] = other.split('.').map(Number);
   return major - otherMajor || minor - otherMinor;
 }
 
-/** Warning for a `version` that is later than `newest`, the newest series that this library was made for. */
+/** Words the warning for a `version` after `newest`, the newest series that this library knows. */
 export function newerSeriesWarning(version: string, newest: string): string {
   return (
     `version ${version} is newer than the newest that this library was made for, ${newest}, and gets what that one gets: ` +

@@ -4,7 +4,7 @@ import { describedByImage, describedByServices, ImageSpec } from './single-conta
 
 /** A frame around hosts: a network, or a zone of one. */
 export interface TopologyArea {
-  /** Unique; what is described twice is one area, and the first name counts. */
+  /** Unique. Descriptions with the same id are one area, which has the first name. */
   readonly id: string;
   readonly kind: 'network' | 'zone';
   /** e.g. `brokers` or `cn-hangzhou-h`. */
@@ -21,7 +21,7 @@ export interface TopologyDisk {
   readonly kind: string;
   /** Absolute path inside the container. */
   readonly mountPath: string;
-  /** Name of the service whose container that is. */
+  /** Name of the service that mounts the disk. */
   readonly service: string;
 }
 
@@ -34,7 +34,7 @@ export interface TopologyService {
 
 /** A host as it is placed. */
 export interface TopologyHost extends Pick<HostSpec, 'name' | 'address'> {
-  /** Hosts of one group reach each other's ports of audience `group`. Its id is unique, its name need not be. */
+  /** The host's group, whose hosts reach each other's ports of audience `group`. Only its id is unique. */
   readonly group: { readonly id: string; readonly name: string };
   /** Services that run on it, in the order of the declaration. */
   readonly services: readonly TopologyService[];
@@ -49,9 +49,9 @@ export interface TopologyHost extends Pick<HostSpec, 'name' | 'address'> {
   readonly disks: readonly TopologyDisk[];
 }
 
-/** Something that connections go to or come from: a host, a front end, or what is outside of the stack. */
+/** One end of a connection: a host, a front end, or something outside the stack. */
 export interface TopologyEnd {
-  /** Name of it where nothing in the topology has that address. */
+  /** Name to show when nothing in the topology has the address. */
   readonly name: string;
   /** IPv4 address, or a name; a token where the cloud chooses it. */
   readonly address: string;
@@ -61,20 +61,20 @@ export interface TopologyEnd {
 export interface TopologyFrontEndPort {
   readonly name: string;
   readonly port: number;
-  /** Networks that may use it, e.g. `10.0.0.0/8`. @default what the firewalls say */
+  /** Networks that may use it, e.g. `10.0.0.0/8`. @default as the firewalls allow */
   readonly allowFrom?: readonly string[];
 }
 
 /** Addresses that clients connect to in the place of hosts. */
 export interface TopologyFrontEnd extends TopologyEnd {
-  /** `floating-address`: moves between the hosts that it leads to; `load-balancer`: a service of the cloud. */
+  /** A `floating-address` moves between its hosts. A `load-balancer` is a service of the cloud. */
   readonly kind: 'floating-address' | 'load-balancer';
   /** e.g. `floating address`. */
   readonly title: string;
   readonly ports: readonly TopologyFrontEndPort[];
-  /** Networks that its own connections come from, which firewalls name in its place. @default none */
+  /** Networks that the front end connects from. Firewalls name these networks in its place. @default none */
   readonly sources?: readonly string[];
-  /** Id of the area that it is in. @default the area around all that it leads to */
+  /** Id of the area that it is in. @default the area around all its targets */
   readonly area?: string;
 }
 
@@ -82,15 +82,18 @@ export interface TopologyFrontEnd extends TopologyEnd {
 export interface TopologyLinkPort {
   readonly name: string;
   readonly port: number;
-  /** Port of the link's beginning that leads there, where it is another one. */
+  /** Port at the link's source that leads to `port`, if the two differ. */
   readonly listensOn?: number;
 }
 
 /** Connections from each of `from` to each of `to`. */
 export interface TopologyLink {
   /**
-   * `holds`: a floating address and its hosts; `serves`: what clients sent is passed on; `registers`: brokers tell those who keep
-   * account of them that they are there; `messages`: messages are moved or copied to other brokers, in the direction of the link.
+   * Meaning of the link.
+   * - `holds`: The hosts hold a floating address.
+   * - `serves`: Traffic of clients is passed on.
+   * - `registers`: Brokers announce themselves to a registry.
+   * - `messages`: Messages are moved or copied to other brokers, in the direction of the link.
    */
   readonly kind: 'holds' | 'serves' | 'registers' | 'messages';
   /** e.g. `shovel orders`. @default the names of its ports */
@@ -98,7 +101,7 @@ export interface TopologyLink {
   readonly from: readonly TopologyEnd[];
   readonly to: readonly TopologyEnd[];
   readonly ports: readonly TopologyLinkPort[];
-  /** Used while the others fail. @default false */
+  /** Whether the link is used only while the other links fail. @default false */
   readonly standby?: boolean;
 }
 
@@ -122,9 +125,9 @@ export interface TopologyRule {
 
 /** A firewall around hosts or a front end. */
 export interface TopologyFirewall {
-  /** Unique; what is described twice is one firewall. */
+  /** Unique. Descriptions with the same id are one firewall. */
   readonly id: string;
-  /** Name of it where it has no members in the stack. */
+  /** Name to show when the firewall has no members in the stack. */
   readonly name?: string;
   readonly members?: readonly TopologyEnd[];
   readonly rules?: readonly TopologyRule[];
@@ -137,7 +140,7 @@ export interface TopologyName {
   readonly target: string;
 }
 
-/** Places of all there is, and who connects to whom. */
+/** Where everything in a stack stands, and who connects to whom. */
 export interface Topology {
   readonly areas: readonly TopologyArea[];
   readonly hosts: readonly TopologyHost[];
@@ -150,11 +153,11 @@ export interface Topology {
 
 /** A construct that tells its part of the topology, e.g. for a picture. */
 export interface ITopologySource {
-  /** Part of the topology that this construct stands for; its children tell theirs. Asked when everything is declared. */
+  /** Describes this construct's own part, without its children. Is called after everything is declared. */
   describeTopology(): Partial<Topology>;
 }
 
-/** A host with what its platform knows of it. */
+/** Describes a host at the place that its platform gave it. */
 export function topologyHost(
   { name, address, services }: HostSpec,
   place: Pick<TopologyHost, 'group' | 'area' | 'machine' | 'disks'>,
@@ -163,7 +166,7 @@ export function topologyHost(
   return describedByImage({ name, address, services: told, ...place });
 }
 
-/** The data of the services of a host, in their order; `kindOf` says what a platform keeps it on. */
+/** Lists the disks of a host's services, in their order. `kindOf` names the platform's storage. */
 export function topologyDisks(
   { services }: HostSpec,
   kindOf: (volume: VolumeSpec) => string,
@@ -173,17 +176,17 @@ export function topologyDisks(
   );
 }
 
-/** Ports that the services of a host listen on. */
+/** Lists the ports that the services of a host listen on. */
 export function topologyPorts({ services }: TopologyHost): readonly PortSpec[] {
   return services.flatMap(({ ports }) => ports);
 }
 
-/** Whether `candidate`, e.g. a construct, tells its part of the topology. */
+/** Tells whether `candidate`, e.g. a construct, describes a part of the topology. */
 export function isTopologySource(candidate: object): candidate is ITopologySource {
   return 'describeTopology' in candidate && typeof candidate.describeTopology === 'function';
 }
 
-/** All parts together, in their order. Areas and firewalls that are described twice become one. */
+/** Merges `parts` in their order. Areas and firewalls that are described twice become one. */
 export function mergeTopology(parts: readonly Partial<Topology>[]): Topology {
   return {
     areas: mergeById(parts.flatMap(({ areas = [] }) => areas)),
@@ -196,7 +199,7 @@ export function mergeTopology(parts: readonly Partial<Topology>[]): Topology {
   };
 }
 
-/** Those with one id as one, with the properties of all; the first that has a property counts. */
+/** Merges items with the same id. The first item that has a property gives its value. */
 function mergeById<Item extends { readonly id: string }>(items: readonly Item[]): Item[] {
   const merged = new Map<string, Item>();
   for (const item of items) merged.set(item.id, { ...item, ...merged.get(item.id) });

@@ -15,7 +15,7 @@ export function isUnresolved(value: unknown): boolean {
   return (Array.isArray(value) ? value : Object.keys(value)).some(isUnresolved);
 }
 
-/** Tells whether Terraform evaluates a part of the unescaped `text`: a token, or `${var.name}` written out. */
+/** Tells whether Terraform evaluates a part of the unescaped `text`: a token or a written `${var.name}`. */
 export function hasExpression(text: string): boolean {
   return text.includes('${') || isUnresolved(text);
 }

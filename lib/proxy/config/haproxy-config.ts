@@ -15,8 +15,8 @@ export interface HaproxyServer {
    */
   readonly backup?: boolean;
   /**
-   * Connections to backup servers are closed when this server lives again, so that their clients come back to it.
-   * @default false: they go on until they end
+   * Closes connections to backup servers when this server lives again, so that their clients return to it.
+   * @default false: those connections go on until they end
    */
   readonly reclaims?: boolean;
 }
@@ -24,14 +24,14 @@ export interface HaproxyServer {
 /** How HAProxy chooses a server; see "balance" in its configuration manual. */
 export type HaproxyBalance = 'roundrobin' | 'static-rr' | 'leastconn' | 'first' | 'source';
 
-/** When a server is asked whether it lives, and how many answers in a row change its state. */
+/** How often a server is probed, and how many answers in a row change its state. */
 export interface HaproxyCheck {
   /** @default `{ kind: 'tcp' }` */
   readonly probe?: HaproxyProbe;
   /** @default 2 */
   readonly intervalSeconds?: number;
   /**
-   * Interval between the first answer that contradicts the state and the last one needed to change it.
+   * Interval between probes while the state of a server is about to change.
    * @default 0.5, or `intervalSeconds` where that was given
    */
   readonly changeIntervalSeconds?: number;
@@ -47,12 +47,9 @@ export interface HaproxyCheck {
   readonly fall?: number;
 }
 
-/** All in seconds, down to 0.001. */
+/** Time limits of a listener, in seconds down to 0.001. */
 export interface HaproxyTimeouts {
-  /**
-   * For opening a connection to a server; another server is tried after that.
-   * @default 1
-   */
+  /** Limit for opening a connection to a server. HAProxy then tries another server. @default 1 */
   readonly connectSeconds?: number;
   /**
    * A connection is closed when its client sends nothing for longer.
@@ -65,8 +62,9 @@ export interface HaproxyTimeouts {
    */
   readonly serverSeconds?: number;
   /**
-   * Replaces the two above once both sides are connected: a connection is closed when neither side sends for longer.
-   * @default none: the two above stay in force
+   * Replaces `clientSeconds` and `serverSeconds` once both sides are connected.
+   * A connection is closed when neither side sends for longer.
+   * @default none: `clientSeconds` and `serverSeconds` stay in force
    */
   readonly tunnelSeconds?: number;
 }
@@ -77,46 +75,44 @@ export type ResolvedTimeouts = Required<Omit<HaproxyTimeouts, 'tunnelSeconds'>> 
 
 /** One TCP port and the servers behind it. */
 export interface HaproxyListenerConfig {
-  /** Host-name like; unique. `health` and `statistics` are taken. */
+  /** A unique name in the form of a host name. `health` and `statistics` are taken. */
   readonly name: string;
   readonly port: number;
   readonly mode: 'tcp' | 'http';
   /** @default 'leastconn' for `tcp`, 'roundrobin' for `http` */
   readonly balance?: HaproxyBalance;
-  /** In the order in which they are rendered. */
+  /** The servers, in the order in which they are rendered. */
   readonly servers: readonly HaproxyServer[];
   readonly check?: HaproxyCheck;
   /**
-   * Whether the proxy begins each connection to a server with the PROXY protocol, version 2, which tells the address of the
-   * client. The servers must expect it: others close the connection.
+   * Begins each connection to a server with the PROXY protocol, version 2, which carries the client's
+   * address. A server that does not expect the protocol closes the connection.
    * @default false
    */
   readonly proxyProtocol?: boolean;
   readonly timeouts?: HaproxyTimeouts;
   /**
-   * Connections at a time; further ones wait in the kernel's queue.
+   * Most connections at a time. Further connections wait in the kernel's queue.
    * @default 4000 for `tcp`, 500 for `http`
    */
   readonly maxConnections?: number;
   /**
-   * Heartbeat of the protocol. An idle connection carries one frame in half of that time (AMQP 0-9-1), so a time-out
-   * below twice the heartbeat cuts healthy connections and is refused.
+   * Heartbeat of the protocol. In AMQP 0-9-1, an idle connection carries one frame every half heartbeat.
+   * A time-out below twice the heartbeat cuts healthy connections and is refused.
    * @default none: time-outs are not compared with a heartbeat
    */
   readonly heartbeatSeconds?: number;
-  /**
-   * Accept a time-out that cuts idle connections.
-   * @default false
-   */
+  /** Allows a time-out that cuts idle connections. @default false */
   readonly cutsIdleConnections?: boolean;
   /**
-   * Whether the proxy counts as unhealthy, and gives the floating address away, when no server of this listener lives.
+   * Makes the proxy unhealthy while no server of this listener lives.
+   * An unhealthy proxy gives up the floating address.
    * @default true
    */
   readonly essential?: boolean;
   /** Ports that the listener refuses to balance. @default none */
   readonly nodePorts?: readonly NodePorts[];
-  /** Lines of the `listen` section that come after all others, as they are. */
+  /** Lines that are added unchanged to the end of the `listen` section. */
   readonly extraLines?: readonly string[];
 }
 
@@ -130,7 +126,7 @@ export interface HaproxyStatistics {
   readonly user: string;
 }
 
-/** Where the proxy says whether it works. */
+/** The port on which the proxy reports its health. */
 export interface HaproxyHealth {
   readonly port: number;
   /** IPv4 addresses that may ask, besides the machine itself. */
@@ -144,48 +140,48 @@ export interface HaproxyConfig {
   /** @default no page */
   readonly statistics?: HaproxyStatistics;
   /**
-   * How long connections from before a reload may go on. Without a limit a reload cuts no connection: the old worker
-   * process stays until its last one is closed, but it no longer checks its servers.
+   * How long connections from before a reload may go on. Without a limit, a reload cuts no connection.
+   * The old worker then stays until its last connection closes, but no longer checks its servers.
    * @default no limit
    */
   readonly reloadDrainSeconds?: number;
-  /** Lines of the `global` section that come after all others, as they are. */
+  /** Lines that are added unchanged to the end of the `global` section. */
   readonly extraGlobalLines?: readonly string[];
-  /** Lines of the `defaults` section that come after all others, as they are. */
+  /** Lines that are added unchanged to the end of the `defaults` section. */
   readonly extraDefaultsLines?: readonly string[];
 }
 
-/** Environment variable that holds the password of the statistics page when HAProxy reads its configuration. */
+/** Environment variable from which HAProxy reads the password of the statistics page. */
 export const STATISTICS_PASSWORD_VARIABLE = 'STATISTICS_PASSWORD';
-/** Path of the health port that answers 200 while every essential listener has a living server, otherwise 503. */
+/** Path on the health port. Answers 200 while every essential listener has a living server, else 503. */
 export const HEALTH_PATH = '/alive';
-/** Path of the health port that always answers 200, with one line a listener that has no living server, or `ok`. */
+/** Path on the health port. Always answers 200: names a listener without a living server, or says `ok`. */
 export const LISTENERS_PATH = '/listeners';
-/** Path of the health port that answers the state of all servers, to the machine itself only; `;csv` after it for programs. */
+/** Path on the health port. Tells the state of all servers to the machine itself. Append `;csv` for CSV. */
 export const SERVERS_PATH = '/servers';
-/** Path of the health port that answers the process id of the worker: a new one after a reload. */
+/** Path on the health port. Answers the worker's process id, which a reload changes. */
 export const WORKER_PATH = '/worker';
 /** Sections that this renderer names itself. */
 export const RESERVED_SECTION_NAMES: readonly string[] = ['health', 'statistics'];
 /** Connections kept free for the health port and the statistics page, whatever clients do. */
 const RESERVED_CONNECTIONS = 100;
 
-/** Who the probe of `listener` logs in as; nothing where it does not. */
+/** Returns the login of the probe of `listener`, if the probe logs in. */
 export function probeLogin({ check }: HaproxyListenerConfig): HaproxyProbeLogin | undefined {
   return loginOf(check?.probe);
 }
 
-/** Connections that one listener takes at a time. */
+/** Returns how many connections one listener takes at a time. */
 export function maxConnections(listener: HaproxyListenerConfig): number {
   return listener.maxConnections ?? (listener.mode === 'tcp' ? 4000 : 500);
 }
 
-/** Connections that the whole proxy takes at a time. */
+/** Returns how many connections the whole proxy takes at a time. */
 export function totalConnections(config: Pick<HaproxyConfig, 'listeners'>): number {
   return config.listeners.reduce((sum, listener) => sum + maxConnections(listener), RESERVED_CONNECTIONS);
 }
 
-/** The time-outs of `listener` with their defaults. */
+/** Returns the time-outs of `listener` with their defaults. */
 export function timeoutsOf({ mode, timeouts }: HaproxyListenerConfig): ResolvedTimeouts {
   const idle = mode === 'tcp' ? 10_800 : 60;
   return withDefaults({ connectSeconds: 1, clientSeconds: idle, serverSeconds: idle }, timeouts);

@@ -4,7 +4,7 @@ import { assertExtraLines } from '../../core/config/extra-lines';
 import { HaproxyConfig, HaproxyListenerConfig } from './haproxy-config';
 import { noPlainSetting, unquoted } from './haproxy-validation';
 
-/** Settings that each server of ours has itself, so that none is taken from `default-server`. */
+/** Settings that each rendered server has itself, and so never takes from `default-server`. */
 const OF_EACH_SERVER = ['inter', 'rise', 'fall', 'on-marked-down'];
 /** First words that HAProxy ignores in a section of mode tcp, or takes for HTTP only. */
 const OF_HTTP = [
@@ -26,20 +26,20 @@ const OF_HTTP = [
   'redirect',
   'stats',
 ];
-/** The same, in two words. */
+/** Settings of two words that apply to HTTP only. */
 const OF_HTTP_OPTION =
   /^(?:option (?:accept-invalid-.*|forwardfor|forwarded|http-.*|httpclose|originalto)|timeout http-.*)$/;
-/** Settings that every section of ours has itself, so that none takes them from the defaults. */
+/** Settings that each rendered section has itself, and so never takes from `defaults`. */
 const OF_EACH_SECTION = ['mode', 'option httplog', 'option tcplog'];
 
-/** Whether a line sets what the servers after it have in common. */
+/** Tells whether a line sets defaults for the servers after it. */
 export function setsServerDefaults(line: string): boolean {
   return wordsOf(line)[0] === 'default-server';
 }
 
 /**
  * Checks the lines that a user adds to haproxy.cfg.
- * @throws ValidationError for a line that is no setting of its section, or that would do nothing where it is put
+ * @throws ValidationError for a line that is no setting of its section, or has no effect there
  */
 export function assertHaproxyExtra(config: HaproxyConfig): void {
   const check = (
@@ -104,7 +104,7 @@ function whyIdleForServers(line: string): string | undefined {
     : `every server sets ${own} itself; use the option check of its listener`;
 }
 
-/** Words after `no` or `default`, which take a setting back. */
+/** Splits a line into words. Drops a leading `no` or `default`, which takes a setting back. */
 function wordsOf(line: string): readonly string[] {
   const words = unquoted(line).trim().split(/\s+/);
   return words[0] === 'no' || words[0] === 'default' ? words.slice(1) : words;

@@ -8,7 +8,7 @@ import { OPTIONS } from '../options.generated';
 
 /** The user that a probe logs in as. */
 export interface HaproxyProbeLogin {
-  /** Letters, digits, `.`, `_` and `-`. In RabbitMQ the user needs the tag `monitoring` and no permissions. */
+  /** Letters, digits, `.`, `_` and `-`. A RabbitMQ user needs the tag `monitoring` and no permissions. */
   readonly user: string;
   readonly password: ISecret;
 }

@@ -15,7 +15,7 @@ import { assertPath, assertProbe, assertUser } from './haproxy-probe';
 import { assertInteger, assertIpv4, assertOneOf, assertSeconds } from '../../core/config/values';
 import { OPTIONS } from '../options.generated';
 
-/** First words that end our section, and `.if` and its like. */
+/** Matches a line that opens another section, or is a directive such as `.if`. */
 const SECTION =
   /^\s*(?:\.|(?:global|defaults|listen|frontend|backend|userlist|peers|mailers|resolvers|cache|ring|program|http-errors|fcgi-app|log-forward|log-profile|crt-store|traces|acme|namespace_list)(?:\s|$))/;
 const MODES: readonly HaproxyListenerConfig['mode'][] = ['tcp', 'http'];
@@ -164,12 +164,12 @@ function assertDistinct(subject: ErrorSubject, what: string, values: readonly st
   throw new ValidationError(subject, `${what}s must differ, got ${twice} twice: remove or rename one`);
 }
 
-/** HAProxy takes quotes and backslashes away before it looks at a keyword; see "Quoting and escaping" in its manual. */
+/** Removes quotes and backslashes, as HAProxy does before it reads a keyword ("Quoting and escaping"). */
 export function unquoted(line: string): string {
   return line.replace(/["'\\]/g, '');
 }
 
-/** Why a line is no setting of a section whose servers have `nodePorts`; nothing for one that is. */
+/** Returns the reason to refuse a line that opens a section or names one of `nodePorts`. */
 export function noPlainSetting(line: string, nodePorts: readonly NodePorts[] = []): string | undefined {
   if (SECTION.test(unquoted(line))) {
     return `extra line must not open a section, got "${line}": write only settings of this section`;

@@ -38,7 +38,7 @@ const WAYS_OF_GLOBAL = {
   maxconn: 'it is the sum of the listeners, use maxConnections of those',
   'hard-stop-after': 'use reloadDrainSeconds',
 };
-/** A listener's section may say otherwise. */
+/** The way out for a default that a listener's section may override. */
 const IN_A_LISTENER = 'write it in extraLines of a listener';
 const WAYS_OF_DEFAULTS = {
   retries: IN_A_LISTENER,
@@ -68,9 +68,8 @@ const WAYS_OF_LISTENER = {
 };
 
 /**
- * haproxy.cfg for `config`, for HAProxy 2.6 and later. Pure: equal input gives equal bytes.
- *
- * The password of the statistics page is not in it: a file that only root may read gives it to HAProxy.
+ * Renders `haproxy.cfg` for HAProxy 2.6 and later. Equal input gives equal bytes.
+ * The password of the statistics page comes from another file, which only root may read.
  * @throws ValidationError when `config` is not valid, e.g. when two listeners share a port
  */
 export function renderHaproxy(config: HaproxyConfig): string {
@@ -95,13 +94,13 @@ interface Section {
 }
 
 function sectionText({ head, lines, extraLines = [], ways = {} }: Section): string {
-  // Not always rendered, but ours to set: it decides whether idle connections are cut.
+  // `timeout tunnel` is reserved even where it is not rendered: it decides whether idle connections are cut.
   assertNoContradiction(`haproxy ${head}`, ['timeout tunnel', ...lines], extraLines, settingOf, ways);
   const extra = extraLines.length === 0 ? [] : ['# extra lines', ...extraLines];
   return [head, ...[...lines, ...extra].map((line) => `  ${line}`)].join('\n');
 }
 
-/** Name of what a line sets, so far as it can be set only once. */
+/** Names the setting of a line. Returns nothing for a setting that may stand several times. */
 function settingOf(line: string): string | undefined {
   const [first = '', second = ''] = unquoted(line)
     .replace(/^\s*(?:(?:no|default)\s+)?/, '')
@@ -204,7 +203,7 @@ function listenerSection(listener: HaproxyListenerConfig): Section {
     head: `listen ${listener.name}`,
     lines: [
       `mode ${mode}`,
-      // The last word lets a connection be closed properly after the floating address has moved to the other proxy.
+      // `transparent` lets a connection close properly after the floating address has moved away.
       `bind 0.0.0.0:${listener.port} transparent`,
       `maxconn ${maxConnections(listener)}`,
       ...(mode === 'tcp' ? ['option tcplog'] : ['option httplog', 'option forwardfor']),
@@ -216,7 +215,7 @@ function listenerSection(listener: HaproxyListenerConfig): Section {
       ...(tunnelSeconds === undefined ? [] : [`timeout tunnel ${time(tunnelSeconds)}`]),
       `balance ${listener.balance ?? (mode === 'tcp' ? 'leastconn' : 'roundrobin')}`,
       ...probeLines(listener.name, check?.probe ?? { kind: 'tcp' }, proxyProtocol),
-      // They count for the servers that come after them.
+      // `default-server` applies only to the servers after it.
       ...defaults,
       ...listener.servers.map((server) => serverLine(server, listener)),
     ],
@@ -225,7 +224,7 @@ function listenerSection(listener: HaproxyListenerConfig): Section {
   };
 }
 
-/** A peer that vanished without a word is noticed after 60 + 3 × 10 s, whatever the idle time-out. */
+/** Renders TCP keep-alive. It notices a vanished peer after 60 + 3 × 10 s, whatever the idle time-out. */
 function keepAlive(side: 'cli' | 'srv'): readonly string[] {
   return [`option ${side}tcpka`, `${side}tcpka-idle 60s`, `${side}tcpka-intvl 10s`, `${side}tcpka-cnt 3`];
 }
@@ -248,7 +247,7 @@ function serverLine(
   ].join(' ');
 }
 
-/** In the largest unit that keeps it whole: `10s`, `500ms`. */
+/** Renders a time in the largest unit that keeps it whole: `10s`, `500ms`. */
 function time(seconds: number): string {
   return Number.isInteger(seconds) ? `${seconds}s` : `${Math.round(seconds * 1000)}ms`;
 }

@@ -6,11 +6,11 @@ import { isUnresolved } from '../../core/model/unresolved';
 
 /** A program that exits 0 while this host may hold the floating address. */
 export interface KeepalivedCheck {
-  /** Absolute path, no symbolic link, and writable by root only: Keepalived refuses to run anything else. */
+  /** Absolute path. Keepalived refuses a symbolic link, and a file that others than root may write. */
   readonly path: string;
-  /** Plain words. */
+  /** Arguments that need no quoting. */
   readonly arguments?: readonly string[];
-  /** User that runs it. It exists in the image. */
+  /** User that runs the program. The image must have this user. */
   readonly user: string;
   /**
    * Whole seconds: Keepalived takes no fractions.
@@ -22,15 +22,9 @@ export interface KeepalivedCheck {
    * @default 2
    */
   readonly timeoutSeconds?: number;
-  /**
-   * Good runs in a row before the address may come.
-   * @default 2
-   */
+  /** Successful runs in a row before the host may take the address. @default 2 */
   readonly rise?: number;
-  /**
-   * Bad runs in a row before the address goes.
-   * @default 2
-   */
+  /** Failed runs in a row before the host gives up the address. @default 2 */
   readonly fall?: number;
 }
 
@@ -42,8 +36,8 @@ export interface VrrpTimers {
    */
   readonly advertSeconds?: number;
   /**
-   * Adverts that may fail to arrive before the other host takes the address, 1 to 100. With 0.1 s adverts the address
-   * moves 0.46 to 0.56 s after its holder died; a holder that stands still for less keeps it.
+   * Adverts that may be missed before the other host takes the address, 1 to 100. With 0.1 s adverts, the
+   * address moves 0.46 to 0.56 s after its holder died. A holder that pauses for less keeps the address.
    * @default 5
    */
   readonly missedAdverts?: number;
@@ -65,16 +59,16 @@ export interface KeepalivedConfig extends VrrpTimers {
   /** 1 to 255, the same on all hosts of the pair. */
   readonly virtualRouterId: number;
   /**
-   * 1 to 254, different on each host: decides who takes the address when several could. The higher it is, the sooner a
-   * host takes over from one that stops: after (256 - priority) / 256 of `advertSeconds`.
+   * Decides which host takes the address when several could: 1 to 254, different on each host.
+   * A host takes over from a stopping host after (256 - priority) / 256 of `advertSeconds`.
    */
   readonly priority: number;
   readonly check: KeepalivedCheck;
-  /** Lines of the `vrrp_instance` block that come after all others, as they are. No blocks. */
+  /** Lines that are added unchanged to the end of the `vrrp_instance` block. They may not open a block. */
   readonly extraLines?: readonly string[];
 }
 
-/** File on the host that says which network interface has the host's own address; `proxy-interface` writes it. */
+/** File that names the network interface with the host's own address. `proxy-interface` writes it. */
 export const INTERFACE_PATH = '/run/brokers/interface.conf';
 /** Options to use in the place of an extra line, by its first word. */
 const WAYS = {
@@ -90,11 +84,10 @@ const WORD = /^[A-Za-z0-9._:/=-]+$/;
 const USER = /^[a-z_][a-z0-9_-]*$/;
 
 /**
- * keepalived.conf for `config`, for Keepalived 2.2.7 to 2.3. Pure: equal input gives equal bytes.
- *
- * All hosts begin as backup and with `nopreempt`, so an address that has moved stays where it is. The check starts as
- * failed: a host whose proxy does not serve never takes the address, not even for a moment. The network interface is found
- * out on the host.
+ * Renders `keepalived.conf` for Keepalived 2.2.7 to 2.3. Equal input gives equal bytes.
+ * All hosts begin as backup and with `nopreempt`, so an address that has moved stays where it is.
+ * The check starts as failed, so a host never takes the address before its proxy serves.
+ * The host finds its network interface itself.
  * @throws ValidationError when `config` is not valid
  */
 export function renderKeepalived(config: KeepalivedConfig): string {
@@ -111,7 +104,7 @@ export function renderKeepalived(config: KeepalivedConfig): string {
     '  vrrp_version 3',
     '  enable_script_security',
     `  script_user ${check.user}`,
-    // No real-time scheduling, which would need a further capability, and no warning about that.
+    // Turns off real-time scheduling, which needs a further capability, and the warning about it.
     '  max_auto_priority -1',
     '}',
     '',
@@ -149,7 +142,7 @@ function instanceLines(config: KeepalivedConfig): readonly string[] {
     'garp_master_delay 1',
     'garp_master_repeat 3',
     'garp_master_refresh 10',
-    // After both held the address the one that keeps it announces itself again.
+    // After both hosts held the address, the host that keeps it announces itself again.
     'garp_lower_prio_repeat 3',
     'higher_prio_send_advert true',
     'virtual_ipaddress {',
@@ -161,7 +154,10 @@ function instanceLines(config: KeepalivedConfig): readonly string[] {
   ];
 }
 
-/** Word that a line sets, be it for one host only: `@proxy-1 priority 200`, see "Conditional configuration" in its manual. */
+/**
+ * Names the setting of a line. Skips a host's prefix, as in `@proxy-1 priority 200`; see "Conditional
+ * configuration" in Keepalived's manual.
+ */
 function settingOf(line: string): string {
   const [word = ''] = line
     .replace(/^\s*@\S*/, '')

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints what runs here and whether clients come here, for people who look at all hosts.
+# Prints the release of HAProxy, and whether this host holds the floating address.
 set -eu
 
 release=$(haproxy -v | sed -n 's/^HA-\{0,1\}Proxy version \([0-9.]*\).*/\1/p')

@@ -1,14 +1,14 @@
 #!/bin/sh
-# Main process of a proxy's container, under the engine's init: HAProxy and Keepalived live and die together. When one of
-# them ends the floating address is handed over and the container ends with a failure, so that the engine starts it anew.
+# Runs HAProxy and Keepalived as the main process of a proxy's container, under the engine's init.
+# When either ends, the floating address is handed over and the container fails. The engine then restarts it.
 set -eu
 
 runtime=/run/brokers
 secrets=$runtime/haproxy/secrets.cfg
 health="http://127.0.0.1:$HEALTH_PORT"
 
-# A stop before HAProxy runs: there is nothing to end. An engine sends the signal that the image names, which is SIGUSR1 in
-# HAProxy's own.
+# Before HAProxy runs, a stop has nothing to end.
+# The engine sends the image's stop signal, which is SIGUSR1 in HAProxy's own image.
 trap 'exit 0' TERM INT USR1
 
 say() {
@@ -33,7 +33,7 @@ answers() {
   timeout 1 wget -q -O /dev/null "$1" 2>/dev/null
 }
 
-# Tells this script when Keepalived ends. Keepalived is no direct child, since a POSIX shell waits for one child only.
+# Runs Keepalived and signals this script when it ends. A POSIX shell can wait for only one child at a time.
 run_keepalived() {
   keepalived --dont-fork --log-console --vrrp --dont-respawn \
     --pid "$runtime/keepalived-main.pid" --vrrp_pid "$runtime/keepalived-vrrp.pid" \
@@ -43,7 +43,7 @@ run_keepalived() {
   kill -USR2 $$
 }
 
-# Keepalived says farewell to the other proxy, which takes the address at once.
+# Stops Keepalived. Its last advert makes the other proxy take the address at once.
 hand_over() {
   [ -n "$keepalived_watch" ] || return 0
   kill -TERM "$(cat "$runtime/keepalived.pid")" 2>/dev/null || true
@@ -58,7 +58,7 @@ end_all() {
   wait "$haproxy" || true
 }
 
-# Open connections are closed only after the other proxy serves the address: their clients find it when they come back.
+# Closes open connections only after the other proxy serves the address, so that their clients can reconnect.
 # shellcheck disable=SC2317 # a trap runs it
 stop() {
   trap '' TERM INT USR1 USR2
@@ -70,7 +70,7 @@ stop() {
       tries=$((tries - 1))
       sleep 0.1
     done
-    # An answer comes at once, or after a second when the first packet was lost on the way of the address.
+    # The answer takes a second if the first packet was lost while the address moved.
     answers "http://$FLOATING_ADDRESS:$HEALTH_PORT/alive" || answers "http://$FLOATING_ADDRESS:$HEALTH_PORT/alive" ||
       say 'the other proxy does not answer on the floating address'
   else
@@ -94,12 +94,12 @@ fail() {
 rm -f "$runtime/unapplied"
 touch "$runtime/started"
 
-# What an earlier run of this container left behind: its process ids belong to other programs by now.
+# Process ids from an earlier run of this container belong to other programs by now.
 rm -f "$runtime"/*.pid
 mkdir -p "$runtime/haproxy"
 chmod 0700 "$runtime/haproxy"
 
-# Root alone may read them, and no process list, environment of another program or log has them.
+# Only root may read the passwords. They are in no process list, log or environment of another program.
 (umask 077 && /opt/brokers/bin/proxy-secrets >"$secrets")
 
 keepalived_watch=''

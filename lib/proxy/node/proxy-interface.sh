@@ -1,10 +1,10 @@
 #!/bin/sh
-# Tells Keepalived which network interface has this host's own address, the one that it sends its adverts from.
-# $1: folder below which its configuration is
+# Tells Keepalived which network interface has this host's own address, the source of its adverts.
+# $1: folder below which Keepalived's configuration lies
 set -eu
 
 own=$(sed -n 's/^ *unicast_src_ip //p' "${1:-}/etc/keepalived/keepalived.conf")
-# A file without it is not ours: Keepalived says what is wrong with it.
+# A file without that address was not rendered by this library. Keepalived reports its faults.
 [ -n "$own" ] || exit 0
 name=$(ip -o -4 address | awk -v own="$own" '{ split($4, address, "/") } address[1] == own { print $2; exit }')
 if [ -z "$name" ]; then

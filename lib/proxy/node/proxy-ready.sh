@@ -1,6 +1,6 @@
 #!/bin/sh
-# Exits 0 when this proxy serves: every listener has a living server, Keepalived runs, and this proxy or the other one
-# holds the floating address and answers there. Otherwise prints one sentence on standard error.
+# Exits 0 when this proxy serves. Otherwise prints one sentence on standard error.
+# Every listener needs a living server, Keepalived must run, and a proxy must answer on the floating address.
 set -eu
 
 fail() {
@@ -14,7 +14,7 @@ fetch() {
 
 state=$(fetch "http://127.0.0.1:$HEALTH_PORT/listeners") || fail 'haproxy does not answer'
 if [ "$state" != ok ]; then
-  # How its servers answered last, by the columns of HAProxy's statistics.
+  # Reads the last answers of the listener's servers from HAProxy's statistics.
   answers=$(fetch "http://127.0.0.1:$HEALTH_PORT/servers;csv" | awk -F , -v listener="$(echo "$state" | cut -d ' ' -f 2)" '
     /^#/ { sub(/^# /, ""); for (i = 1; i <= NF; i++) column[$i] = i; next }
     $1 == listener && $2 !~ /^(FRONT|BACK)END$/ {

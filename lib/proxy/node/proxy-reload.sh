@@ -1,7 +1,7 @@
 #!/bin/sh
-# Lets HAProxy and Keepalived read their changed files. A file that they refuse changes nothing: the old one stays in force.
+# Reloads the changed files of HAProxy and Keepalived. If they refuse a file, the old file stays in force.
 # Connections go on through a reload.
-#   --check FOLDER   only says whether they would take the files below FOLDER, where those have the paths that they will have
+#   --check FOLDER   only checks the files below FOLDER, which lie there under their final paths
 set -eu
 
 below=''
@@ -34,7 +34,7 @@ changed() {
   ! cmp -s "$1" "$2"
 }
 
-# Both are checked before either is touched.
+# Both files are checked before either is reloaded.
 if changed "$below/etc/haproxy/haproxy.cfg" "$runtime/haproxy.loaded"; then
   # To check the file any password will do.
   report=$(STATISTICS_PASSWORD=unknown haproxy -c -f "$below/etc/haproxy/haproxy.cfg" 2>&1) ||
@@ -44,7 +44,7 @@ if changed "$below/etc/keepalived/keepalived.conf" "$runtime/keepalived.loaded";
   "${0%/*}/proxy-interface" "$below"
   status=0
   report=$(keepalived -t -f "$below/etc/keepalived/keepalived.conf" 2>&1) || status=$?
-  # Version 2.2.7 ends its own test with SIGTERM (143) when checks run as another user than root, after it read the file.
+  # Keepalived 2.2.7 reads the file, then ends its test with SIGTERM (143) if checks do not run as root.
   if [ "$status" -ne 0 ] && { [ "$status" -ne 143 ] || [ -n "$report" ]; }; then
     fail "keepalived refuses its configuration: $(printf '%s\n' "$report" | head -n 1 | sed "s#$below/#/#")"
   fi
@@ -53,7 +53,7 @@ fi
 
 (umask 077 && "${0%/*}/proxy-secrets" >"$secrets")
 if changed "$secrets" "$secrets.loaded" || changed /etc/haproxy/haproxy.cfg "$runtime/haproxy.loaded"; then
-  # Unless the old worker is known, it passes for the new one.
+  # The old worker must be known first, or it would pass for the new worker.
   await_worker '' || fail 'haproxy does not answer'
   kill -USR2 "$(cat "$runtime/haproxy.pid")" || fail 'haproxy does not run'
   await_worker "$now" || fail 'haproxy kept its old configuration: its log says why'

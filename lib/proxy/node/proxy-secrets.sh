@@ -1,9 +1,9 @@
 #!/bin/sh
-# Prints the passwords as lines that HAProxy reads before its configuration, at its start and at each reload. As codes, so
-# that no character of a password is special.
+# Prints the passwords as lines that HAProxy reads before its configuration, at its start and at each reload.
+# Writes them as character codes, so that no character is special.
 set -eu
 
-# An empty one cannot be assigned, and need not be.
+# Sets variable $1 to the content of file $2. Skips an empty password, which HAProxy cannot assign.
 assign() {
   [ -s "$2" ] || return 0
   printf '  setenv %s ' "$1"
