@@ -9,41 +9,17 @@ import { Volume } from '@cdktf/provider-docker/lib/volume';
 import {
   App,
   AssetType,
-  Fn,
   ITerraformDependable,
   LocalExecProvisioner,
   TerraformAsset,
   TerraformDataSource,
   TerraformOutput,
   TerraformStack,
-  Token,
 } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { IMAGE_MARKER, type LiteralTexts } from './literal-texts';
-import { Data } from './terraform-data';
-
-interface Host {
-  readonly name: string;
-  readonly address: string;
-  readonly secrets: Readonly<Record<string, Data>>;
-  readonly entrypoint: string;
-  readonly environment: Readonly<Record<string, string>>;
-  readonly capabilities: readonly string[];
-  readonly health: readonly string[];
-  readonly startPeriodSeconds: number;
-  readonly stopSeconds: number;
-  readonly memoryMiB?: number;
-  readonly openFiles?: number;
-  readonly dataPath?: string;
-}
-
-/** A host with what Terraform has of it. */
-interface Placed {
-  readonly host: Host;
-  readonly files: Data;
-  readonly secrets: Data;
-}
+import type { LiteralTexts } from './literal-texts';
+import { Data, valueVariables } from './terraform-data';
 
 const texts = JSON.parse(readFileSync('texts.json', 'utf8')) as LiteralTexts;
 const app = new App();
@@ -122,45 +98,8 @@ const containerRemoval = new Data(stack, 'container-removal', {
     { ...local('remove-platform', { BROKERS_PLATFORM: texts.containerRemoval }), when: 'destroy' },
   ],
 });
-const brokers = group(
-  'rabbitmq',
-  rabbitmqImage,
-  [],
-  [1, 2, 3].map((number) => ({
-    name: `rabbitmq-${number}`,
-    address: `172.29.0.1${number}`,
-    secrets: { 'erlang-cookie': cookie, 'administrator-password': administratorPassword },
-    entrypoint: '/opt/brokers/bin/rabbitmq-entrypoint',
-    environment: {
-      RABBITMQ_NODENAME: `rabbit@rabbitmq-${number}`,
-      DECLARED_VERSION: '4.3',
-      REQUIRED_FLAG: 'rabbitmq_4.2.0',
-    },
-    capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
-    health: ['/opt/brokers/bin/rabbitmq-health'],
-    startPeriodSeconds: 60,
-    stopSeconds: 60,
-    memoryMiB: 1024,
-    dataPath: '/var/lib/rabbitmq',
-  })),
-);
-group(
-  'proxy',
-  proxyImage,
-  [brokers],
-  [1, 2].map((number) => ({
-    name: `proxy-${number}`,
-    address: `172.29.0.2${number}`,
-    secrets: { 'statistics-password': statisticsPassword },
-    entrypoint: '/opt/brokers/bin/proxy-entrypoint',
-    environment: { FLOATING_ADDRESS: '172.29.0.20', HEALTH_PORT: '8405' },
-    capabilities: ['KILL', 'NET_ADMIN', 'NET_RAW', 'SETGID', 'SETUID'],
-    health: ['/opt/brokers/bin/proxy-check', '8405'],
-    startPeriodSeconds: 30,
-    stopSeconds: 15,
-    openFiles: 10_200,
-  })),
-);
+const brokers = group('rabbitmq', rabbitmqImage, [], [cookie, administratorPassword]);
+group('proxy', proxyImage, [brokers], [statisticsPassword]);
 
 output('amqp_endpoint', '172.29.0.20:5672');
 output(
@@ -184,25 +123,18 @@ function output(name: string, value: unknown, sensitive = false): void {
 
 /** Resources that the containers of a group are made from, one that removes them, and the roll-out that makes and changes them. */
 function group(
-  name: string,
+  name: 'rabbitmq' | 'proxy',
   image: Image,
   after: readonly ITerraformDependable[],
-  hosts: readonly Host[],
+  secrets: readonly Data[],
 ): Data {
-  const text = texts.groups[name];
-  if (text === undefined) throw new Error(`texts.json has nothing for ${name}`);
-  const all = hosts.map((host) => placed(host, image));
+  const { request, shown } = texts.groups[name];
+  const hosts = (name === 'rabbitmq' ? [1, 2, 3] : [1, 2]).map((number) => `${name}-${number}`);
+  const members = { BROKERS_REQUEST: new TerraformAsset(stack, `${name}-request`, { path: request }).path };
   const environment = {
-    BROKERS_GROUP: text.group.replaceAll(IMAGE_MARKER, image.imageId),
-    BROKERS_SCRIPTS: text.scripts,
-    ...Object.fromEntries(
-      all.flatMap(({ host, files }, index) => [
-        [`BROKERS_FILES_${index}_0`, `\${base64gzip(jsonencode(${files.address}.triggers_replace.files))}`],
-        [`BROKERS_SECRETS_${index}_0`, encoded(host.secrets)],
-      ]),
-    ),
+    ...members,
+    ...valueVariables([image.imageId, ...secrets.map(({ encoded }) => encoded)]),
   };
-  const members = { BROKERS_GROUP: text.members };
   const own = name === 'rabbitmq' ? volumes : [];
   const firstStart = new Data(stack, `${name}-first-start`, {
     dependsOn: [...own, containerRemoval],
@@ -214,7 +146,7 @@ function group(
     provisioners: [{ ...local('remove', members), when: 'destroy' }],
   });
   const membership = new Data(stack, `${name}-members`, {
-    triggersReplace: { hosts: hosts.map((host) => host.name) },
+    triggersReplace: { hosts },
     dependsOn: [containers],
     provisioners: [
       {
@@ -226,58 +158,16 @@ function group(
       },
     ],
   });
-  const steps = [...all.flatMap(({ files, secrets }) => [files, secrets]), containers, membership];
+  const steps = [Data.digest(stack, `${name}-secrets`, secrets), containers, membership];
   return new Data(stack, `${name}-roll-out`, {
     triggersReplace: {
       follows: `\${sha256(join(" ", [${steps.map(({ address }) => `${address}.id`).join(', ')}]))}`,
-      containers: missing(
-        hosts.map((host) => host.name),
-        name,
-      ),
+      ...shown,
+      containers: missing(hosts, name),
     },
     dependsOn: [...steps, firstStart, ...after],
     provisioners: [local('roll-out', environment)],
   });
-}
-
-function placed(host: Host, image: Image): Placed {
-  const text = texts.hosts[host.name];
-  if (text === undefined) throw new Error(`texts.json has nothing for ${host.name}`);
-  const values = Object.values(host.secrets).map(({ value }) => value);
-  const secrets = new Data(stack, `${host.name}-secrets`, {
-    triggersReplace: Fn.sensitive(Fn.sha256(Fn.join('\n', values))),
-  });
-  const files = new Data(stack, `${host.name}-files`, {
-    triggersReplace: { container: settings(host, image), files: text.files, scripts: text.scripts },
-  });
-  return { host, files, secrets };
-}
-
-function settings(host: Host, image: Image): object {
-  return {
-    image: image.imageId,
-    command: [host.entrypoint],
-    environment: host.environment,
-    capabilities: host.capabilities,
-    volumes: host.dataPath === undefined ? {} : { [`${host.name}-data`]: host.dataPath },
-    healthCheck: {
-      command: host.health,
-      intervalSeconds: 5,
-      timeoutSeconds: 3,
-      retries: 3,
-      startPeriodSeconds: host.startPeriodSeconds,
-    },
-    stopTimeoutSeconds: host.stopSeconds,
-    ...(host.memoryMiB === undefined ? {} : { memoryMiB: host.memoryMiB }),
-    ...(host.openFiles === undefined ? {} : { openFiles: host.openFiles }),
-  };
-}
-
-/** Shown in no diff, since a variable of a process is not. */
-function encoded(secrets: Host['secrets']): string {
-  const values = Object.fromEntries(Object.entries(secrets).map(([name, { value }]) => [name, value]));
-  const json = Token.asString(Fn.jsonencode(values));
-  return Token.asString(Fn.nonsensitive(Fn.sensitive(Fn.base64encode(json))));
 }
 
 /** The same text whenever all containers are at work, and nothing that a plan knows while one is missing. */

@@ -34,7 +34,7 @@ import type { LiteralUserData, MachineTexts } from './literal-user-data';
 import { ROOT } from './names';
 import { releaseMachines } from './hand-written-releases';
 import { noteChange, removeOtherRules } from './hand-written-rules';
-import { Data } from './terraform-data';
+import { Data, valueVariables } from './terraform-data';
 
 /** What it needs of `environments/prod.yaml`. */
 interface Settings {
@@ -112,9 +112,10 @@ const agent = new TerraformAsset(stack, 'agent', {
   path: join(__dirname, '../lib/alicloud/agent'),
   type: AssetType.DIRECTORY,
 });
-releaseMachines(firewall, brokers, { group: texts.release, agent: agent.path });
+const { path: request } = new TerraformAsset(stack, 'request', { path: texts.rollOut.request });
+releaseMachines(firewall, brokers, { request, agent: agent.path });
 const serving = rollOut(brokers);
-removeOtherRules(firewall, rules, { region: settings.region, agent: agent.path, after: serving });
+removeOtherRules(firewall, rules, { request, agent: agent.path, after: serving });
 
 const balancer = new SlbLoadBalancer(stack, 'load-balancer', {
   loadBalancerName: 'prod',
@@ -223,7 +224,6 @@ function broker(name: string, address: string, zoneId: string, vswitchId: string
     tags: machineTags,
     lifecycle: { preventDestroy: true, ignoreChanges: ['encrypted', 'kms_key_id', 'snapshot_id', 'zone_id'] },
   });
-  const files = new Data(stack, `${name}-files`, { triggersReplace: text.shown });
   const document = userData(name, text, disk);
   const instance = new Instance(stack, name, {
     instanceName: name,
@@ -289,7 +289,7 @@ function broker(name: string, address: string, zoneId: string, vswitchId: string
     instanceId: instance.id,
     lifecycle: { preventDestroy: true },
   });
-  return { name, address, instance, disk, files, attachment };
+  return { name, address, instance, disk, attachment };
 }
 
 /** Takes the machines that go out of the cluster, and brings what changes to those that run. */
@@ -304,16 +304,7 @@ function rollOut(machines: readonly Machine[]): Data {
       { instanceId: instance.id, diskSerial: Fn.substr(disk.id, 2, -1) },
     ]),
   );
-  const digest = new Data(stack, 'secrets', {
-    triggersReplace: Fn.sensitive(
-      Fn.sha256(
-        Fn.join(
-          '\n',
-          Object.values(secrets).map(({ value }) => value),
-        ),
-      ),
-    ),
-  });
+  const digest = Data.digest(stack, 'secrets', Object.values(secrets));
   const hosts = new Data(stack, 'hosts', {
     triggersReplace: { hosts: machines.map(({ name }) => name) },
     input: { machines: placed },
@@ -324,7 +315,7 @@ function rollOut(machines: readonly Machine[]): Data {
         when: 'destroy',
         command: `node ${agent.path}/main.js leave`,
         environment: {
-          BROKERS_GROUP: texts.leave,
+          BROKERS_REQUEST: request,
           BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}',
           BROKERS_MACHINES: '${jsonencode(try(self.input.machines, {}))}',
           BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
@@ -332,7 +323,7 @@ function rollOut(machines: readonly Machine[]): Data {
       },
     ],
   });
-  const steps = [...machines.map(({ files }) => files), digest, hosts];
+  const steps = [digest, hosts];
   const follows = [
     ...steps.map(({ address }) => `${address}.id`),
     ...machines.map(({ instance }) => attribute(instance, 'id')),
@@ -345,7 +336,8 @@ function rollOut(machines: readonly Machine[]): Data {
   return new Data(stack, 'serving', {
     triggersReplace: {
       follows: `\${sha256(join(" ", [${follows.join(', ')}]))}`,
-      machines: `\${${[unfinished, ...changed].join(' || ')} ? (timestamp() == "" ? "" : "serve") : "serve"}`,
+      ...texts.rollOut.shown,
+      state: `\${${[unfinished, ...changed].join(' || ')} ? (timestamp() == "" ? "" : "serve") : "serve"}`,
     },
     dependsOn: [...steps, ...parts],
     provisioners: [
@@ -353,32 +345,15 @@ function rollOut(machines: readonly Machine[]): Data {
         type: 'local-exec',
         command: `node ${agent.path}/main.js roll-out`,
         environment: {
-          BROKERS_GROUP: texts.rollOut,
-          BROKERS_MACHINES: JSON.stringify(placed),
-          BROKERS_SCRIPTS: texts.scripts,
-          ...Object.fromEntries(machines.flatMap(deliveredTo)),
+          BROKERS_REQUEST: request,
+          ...valueVariables([
+            ...Object.values(placed).flatMap(({ instanceId, diskSerial }) => [instanceId, diskSerial]),
+            ...Object.values(secrets).map(({ encoded }) => encoded),
+          ]),
         },
       },
     ],
   });
-}
-
-/** Variables with what is delivered to one machine. */
-function deliveredTo({ files }: Machine, index: number): [string, string][] {
-  const shown = `${files.address}.triggers_replace.files`;
-  const own = `{ for path in ${texts.ownFiles} : path => ${shown}[path] }`;
-  const values = Object.entries(secrets).map(
-    ([name, { address }]) => `"${name}" = sensitive(${address}.triggers_replace)`,
-  );
-  return [
-    [`BROKERS_OWN_${index}`, `\${base64gzip(jsonencode(${own}))}`],
-    [`BROKERS_OWN_SECRETS_${index}`, Buffer.from('{}').toString('base64')],
-    [`BROKERS_FILES_${index}_0`, `\${base64gzip(jsonencode(${shown}))}`],
-    [
-      `BROKERS_SECRETS_${index}_0`,
-      `\${nonsensitive(sensitive(base64encode(jsonencode({${values.join(', ')}}))))}`,
-    ],
-  ];
 }
 
 function attribute({ terraformResourceType, friendlyUniqueId }: Instance, name: string): string {

@@ -10,14 +10,14 @@ const MOST_HOSTS = 9;
 export function releaseMachines(
   firewall: SecurityGroup,
   machines: readonly { readonly instance: Instance; readonly attachment: EcsDiskAttachment }[],
-  { group, agent }: { readonly group: string; readonly agent: string },
+  { request, agent }: { readonly request: string; readonly agent: string },
 ): void {
   const stack = TerraformStack.of(firewall);
   const atEnd = (action: string, variables: Record<string, string> = {}): LocalExecProvisioner => ({
     type: 'local-exec',
     when: 'destroy',
     command: `node ${agent}/main.js ${action}`,
-    environment: { BROKERS_GROUP: group, ...variables },
+    environment: { BROKERS_REQUEST: request, ...variables },
   });
   for (let index = 0; index < MOST_HOSTS; index += 1) {
     const host = `prod-rabbitmq-${index + 1}`;

@@ -17,7 +17,7 @@ export function noteChange(stack: TerraformStack, id: string, declared: readonly
 export function removeOtherRules(
   firewall: SecurityGroup,
   rules: readonly SecurityGroupRule[],
-  { region, agent, after }: { readonly region: string; readonly agent: string; readonly after: Data },
+  { request, agent, after }: { readonly request: string; readonly agent: string; readonly after: Data },
 ): void {
   const stack = TerraformStack.of(firewall);
   const found = new DataAlicloudSecurityGroupRules(stack, 'found', { groupId: firewall.id });
@@ -43,7 +43,7 @@ export function removeOtherRules(
         type: 'local-exec',
         command: `node ${agent}/main.js remove-rules`,
         environment: {
-          BROKERS_GROUP: JSON.stringify({ name: 'prod-rabbitmq', region }),
+          BROKERS_REQUEST: request,
           BROKERS_ROLE: 'null',
           BROKERS_SECURITY_GROUP: firewall.id,
           BROKERS_UNDECLARED: `\${${count}}`,

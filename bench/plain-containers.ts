@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { AgentHost, AgentRequest, AgentService, ContainerSettings } from '../lib/docker/agent/request';
+import { AgentGroup } from '../lib/docker/agent/request';
 import { BenchError } from './command';
 import { SynthesisedLocalStack } from './synthesised-stack';
+import { containerOptions, ContainerSettings } from '../lib/core/node/container-options';
+import { DeclaredHost, DeclaredService } from '../lib/rollout/agent/request';
 
 /** The folders of a container that get delivered files; they are mounted from the folder of the host. */
 const MOUNTED = ['/etc/brokers', '/opt/brokers'];
@@ -38,10 +40,10 @@ export function writePlainContainers(stack: SynthesisedLocalStack, directory: st
   const secrets = new Map<string, string>();
   const requests = stack.agentRequests();
   for (const request of requests) {
-    for (const host of request.group.hosts) {
+    for (const host of request.hosts) {
       for (const service of host.services) {
         const root = join(directory, 'hosts', host.name);
-        writeFiles(root, request, host, service, secrets);
+        writeFiles(root, request, service, secrets);
         writeWords(join(root, 'arguments'), [
           ...runOptions(host, service.settings, network.name),
           ...MOUNTED.map((path) => `--volume=${join(root, path)}:${path}`),
@@ -52,8 +54,8 @@ export function writePlainContainers(stack: SynthesisedLocalStack, directory: st
     }
   }
   // Brokers first: without living servers a proxy never serves.
-  const isFirst = ({ group }: AgentRequest): number => (group.joinedCommand === undefined ? 1 : 0);
-  for (const [index, { group }] of [...requests].sort((a, b) => isFirst(a) - isFirst(b)).entries()) {
+  const isFirst = (group: AgentGroup): number => (group.joinedCommand === undefined ? 1 : 0);
+  for (const [index, group] of [...requests].sort((a, b) => isFirst(a) - isFirst(b)).entries()) {
     const root = join(directory, 'groups', String(index));
     writeWords(join(root, 'name'), [group.name]);
     writeWords(
@@ -68,27 +70,18 @@ export function writePlainContainers(stack: SynthesisedLocalStack, directory: st
 /** The scripts, the delivered files and the secrets of a service, below the folder of its host. */
 function writeFiles(
   root: string,
-  request: AgentRequest,
-  host: AgentHost,
-  service: AgentService,
+  { unpack }: AgentGroup,
+  service: DeclaredService,
   secrets: Map<string, string>,
 ): void {
-  const script = (digest: string): string => request.scripts[digest] ?? '';
-  writeFile(join(root, UNPACK), script('unpack'), 0o755);
-  for (const [name, digest] of Object.entries(service.scripts))
-    writeFile(join(root, '/opt/brokers/bin', name), script(digest), 0o755);
-  const texts = request.files(host.name, service.name);
-  for (const { path, deliveredTo } of service.files) {
-    const text = texts[path];
-    if (text === undefined) throw new BenchError(`the local stack has no text for ${path} of ${host.name}`);
-    writeFile(join(root, deliveredTo), text, 0o644);
-  }
-  for (const [name, expression] of Object.entries(request.secrets(host.name, service.name)))
-    writeFile(join(root, '/etc/brokers/secrets', name), secretFor(secrets, expression), 0o644);
+  writeFile(join(root, UNPACK), unpack, 0o755);
+  for (const { name, text } of service.scripts) writeFile(join(root, '/opt/brokers/bin', name), text, 0o755);
+  for (const { deliveredTo, text } of service.files) writeFile(join(root, deliveredTo), text, 0o644);
+  for (const { name, value } of service.secrets)
+    writeFile(join(root, '/etc/brokers/secrets', name), secretFor(secrets, value), 0o644);
 }
 
-function runOptions(host: AgentHost, settings: ContainerSettings, network: string): string[] {
-  const { healthCheck, memoryMiB, openFiles } = settings;
+function runOptions(host: DeclaredHost, settings: ContainerSettings, network: string): string[] {
   return [
     `--name=${host.name}`,
     `--hostname=${host.name}`,
@@ -97,21 +90,10 @@ function runOptions(host: AgentHost, settings: ContainerSettings, network: strin
     '--init',
     '--restart=unless-stopped',
     `--entrypoint=${UNPACK}`,
-    `--stop-timeout=${settings.stopTimeoutSeconds}`,
     '--log-driver=json-file',
     '--log-opt=max-size=10m',
     '--log-opt=max-file=3',
-    ...Object.entries(settings.environment).map(([name, value]) => `--env=${name}=${value}`),
-    '--cap-drop=ALL',
-    ...settings.capabilities.map((name) => `--cap-add=${name}`),
-    ...(openFiles === undefined ? [] : [`--ulimit=nofile=${openFiles}:${openFiles}`]),
-    ...(memoryMiB === undefined ? [] : [`--memory=${memoryMiB}m`, `--memory-swap=${memoryMiB}m`]),
-    ...Object.entries(settings.volumes).map(([name, path]) => `--volume=${name}:${path}`),
-    `--health-cmd=${healthCheck.command.join(' ')}`,
-    `--health-interval=${healthCheck.intervalSeconds}s`,
-    `--health-timeout=${healthCheck.timeoutSeconds}s`,
-    `--health-start-period=${healthCheck.startPeriodSeconds}s`,
-    `--health-retries=${healthCheck.retries}`,
+    ...containerOptions(settings).map((option) => option.join('=')),
   ];
 }
 

@@ -79,12 +79,14 @@ async function planOfOneMore(directory: string, queues: number): Promise<number>
 
 /** The files of the hosts as the stack keeps them, without containers and without what would deliver them. */
 function writeDeliveries(output: string, directory: string): void {
-  const deliveries = new SynthesisedLocalStack(output).data.flatMap(({ triggers_replace }, index) => {
-    const { files } = Object(triggers_replace) as { readonly files?: unknown };
-    return files === undefined ? [] : [[`host-${index}`, { triggers_replace: { files } }]];
+  const { shown } = new SynthesisedLocalStack(output).rollOutTexts('rabbitmq');
+  const configuration = JSON.stringify({
+    resource: { terraform_data: { texts: { triggers_replace: shown } } },
   });
-  const configuration = { resource: { terraform_data: Object.fromEntries(deliveries) as object } };
-  writeFileSync(join(directory, 'main.tf.json'), JSON.stringify(configuration));
+  writeFileSync(
+    join(directory, 'main.tf.json'),
+    configuration.replace(/\$\{docker_image\.[^}]+\}/g, 'image'),
+  );
 }
 
 /** Resolves to the output folder. */

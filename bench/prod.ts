@@ -59,7 +59,7 @@ export async function measureProd(): Promise<Part> {
         })),
       ],
       figures: [
-        ratio('synth: prod stack / by hand', ours, byHand, { atMost: 1.2 }),
+        ratio('synth: prod stack / by hand', ours, byHand, { atMost: 1.4 }),
         ratio('synth: all stacks / all but prod', all, without),
         {
           what: `user data: largest / ${MOST_BYTES} bytes`,

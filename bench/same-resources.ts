@@ -1,4 +1,4 @@
-import { Resources } from '../lib/rollout/status/agent-environment';
+import { Resources } from './synthesised-stack';
 
 /** How two stacks differ in their resources. */
 export interface Difference {

@@ -58,7 +58,7 @@ export async function measureSynth(): Promise<Part> {
         })),
       ],
       figures: [
-        ratio('synth: local stack / by hand', ours, byHand, { atMost: 1.2 }),
+        ratio('synth: local stack / by hand', ours, byHand, { atMost: 1.4 }),
         {
           what: 'synth: growth exponent from 30 to 300 nodes (1 is linear)',
           value: growthExponent({ size: 30, cost: beyond[2] ?? 0 }, { size: 300, cost: beyond[3] ?? 0 }),

@@ -1,8 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AgentRequest } from '../lib/docker/agent/request';
-import { Resources } from '../lib/rollout/status/agent-environment';
-import { requestOf } from './agent-request';
+import { AgentGroup } from '../lib/docker/agent/request';
+import { DeclaredGroup, readRequest, REQUEST_VARIABLE } from '../lib/rollout/agent/request';
+
+/** Resources of a synthesised stack by type and by name. */
+export type Resources = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+
+/** The texts of a roll-out that nobody writes into code. */
+export interface RollOutTexts {
+  /** Path of its request. */
+  readonly request: string;
+  /** Texts that a plan shows. */
+  readonly shown: object;
+}
 
 /** A `terraform_data` of the stack. */
 export interface DataArguments {
@@ -16,15 +26,27 @@ export interface LocalExec {
   readonly environment: Readonly<Record<string, string>>;
 }
 
+/** Reads a request of the stack in `folder` as an agent does. Each value is its Terraform expression. */
+export function requestOf(folder: string, environment: LocalExec['environment']): DeclaredGroup {
+  const values = Object.entries(environment).map(([name, value]) => {
+    const secret = /^\$\{nonsensitive\(sensitive\(base64encode\((.*)\)\)\)\}$/s.exec(value)?.[1];
+    return [name, secret === undefined ? value : Buffer.from(secret).toString('base64')] as const;
+  });
+  const file = join(folder, environment[REQUEST_VARIABLE] ?? '');
+  return readRequest({ ...Object.fromEntries(values), [REQUEST_VARIABLE]: file }, true);
+}
+
 /** What `App.synth()` wrote for one stack. */
 export class SynthesisedStack {
+  public readonly folder: string;
   public readonly resources: Resources;
   /** Local values by name. */
   public readonly locals: Readonly<Record<string, string>>;
 
   /** @param directory the output folder of the app, e.g. `cdktf.out` */
   public constructor(directory: string, name: string) {
-    const text = readFileSync(join(directory, 'stacks', name, 'cdk.tf.json'), 'utf8');
+    this.folder = join(directory, 'stacks', name);
+    const text = readFileSync(join(this.folder, 'cdk.tf.json'), 'utf8');
     const { resource, locals = {} } = JSON.parse(text) as {
       readonly resource: Resources;
       readonly locals?: Readonly<Record<string, string>>;
@@ -40,6 +62,20 @@ export class SynthesisedStack {
 
   public get data(): readonly DataArguments[] {
     return this.all('terraform_data') as DataArguments[];
+  }
+
+  /** Takes the long texts out of the roll-out of `group`. */
+  public rollOutTexts(group: string): RollOutTexts {
+    for (const { provisioner = [], triggers_replace: triggers } of this.data) {
+      const { command = '', environment = {} } = provisioner[0]?.['local-exec'] ?? {};
+      if (!command.endsWith(' roll-out') || requestOf(this.folder, environment).name !== group) continue;
+      const { services, machines } = triggers as Readonly<Record<string, object>>;
+      return {
+        request: join(this.folder, environment[REQUEST_VARIABLE] ?? ''),
+        shown: { services, machines },
+      };
+    }
+    throw new Error(`the stack has no roll-out of ${group}`);
   }
 
   /** The local commands that run `action` of the agent, in the order of their resources. */
@@ -66,7 +102,9 @@ export class SynthesisedLocalStack extends SynthesisedStack {
   }
 
   /** The request that the agent gets for each group when it rolls it out. The value of a secret is its expression. */
-  public agentRequests(): readonly AgentRequest[] {
-    return this.agentCommands('roll-out').map(({ environment }) => requestOf(this.resources, environment));
+  public agentRequests(): readonly AgentGroup[] {
+    return this.agentCommands('roll-out').map(
+      ({ environment }) => requestOf(this.folder, environment) as AgentGroup,
+    );
   }
 }

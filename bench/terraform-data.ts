@@ -21,8 +21,19 @@ export class Data extends TerraformResource {
     });
   }
 
+  /** Changes whenever one of `secrets` does. */
+  public static digest(stack: TerraformStack, id: string, secrets: readonly Data[]): Data {
+    const values = secrets.map(({ value }) => value);
+    return new Data(stack, id, { triggersReplace: Fn.sensitive(Fn.sha256(Fn.join('\n', values))) });
+  }
+
   public get value(): string {
     return Token.asString(Fn.sensitive(this.getStringAttribute('triggers_replace')));
+  }
+
+  /** The value for a variable of a process whose output stays visible. */
+  public get encoded(): string {
+    return Token.asString(Fn.nonsensitive(Fn.sensitive(Fn.base64encode(this.value))));
   }
 
   public get address(): string {
@@ -32,4 +43,9 @@ export class Data extends TerraformResource {
   protected override synthesizeAttributes(): Record<string, unknown> {
     return { triggers_replace: this.config.triggersReplace, input: this.config.input };
   }
+}
+
+/** Gives each value of a request its variable. */
+export function valueVariables(values: readonly string[]): Record<string, string> {
+  return Object.fromEntries(values.map((value, number) => [`BROKERS_VALUE_${number}`, value]));
 }

@@ -9,18 +9,17 @@ import { Fn, ITerraformDependable, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections } from '../core/connections/connections';
 import { Port } from '../core/connections/port';
-import { SecretConditions } from '../rollout/delivery/secret-conditions';
+import { SecretConditions } from '../rollout/delivery/secrets';
 import { ValidationError } from '../core/model/errors';
-import { byService, GroupSpec, HostSpec, hostNamed, portsOf, secretsOf, volumesOf } from '../core/model/host';
+import { GroupSpec, HostSpec, hostNamed, portsOf, secretsOf, volumesOf } from '../core/model/host';
 import { distinctPorts } from '../core/model/ports';
 import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
-import { deliveredFiles, digestOf, scriptDigests } from '../core/node/bundle';
 import { IPlacedGroup } from '../core/platform';
 import { dependsOn } from '../core/terraform/dependencies';
 import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { shownFiles } from '../core/terraform/shown-files';
+import { Sections, shownFiles, shownOnce, shownServices } from '../rollout/delivery/shown-texts';
 import { DeclaredInstance } from './agent/instance';
 import { DiskSizes } from './disk-sizes';
 import { dataDiskId, keepFormerDisks } from './former-disks';
@@ -68,7 +67,7 @@ export interface EcsGroupProps {
   readonly deleteDisks: readonly string[];
   readonly httpTokens: HttpTokens;
   /** How the agent is started that brings changes; none where no machine can be reached. */
-  readonly rollOut?: Pick<MachineRollOutProps, 'region' | 'agentCommand'>;
+  readonly rollOut?: Pick<MachineRollOutProps, 'region' | 'agent'>;
   readonly keyPair?: string;
   readonly password?: ISecret;
   readonly ramRole?: string;
@@ -175,21 +174,32 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     members: readonly ITerraformDependable[],
   ): TerraformData {
     const { spec, after, rollOut } = this.props;
+    const delivered = (): GroupSpec => (rollOut === undefined ? this.onMachines(spec()) : spec());
+    const shown = {
+      services: Lazy.anyValue({ produce: () => shownServices(delivered().hosts) }),
+      machines: Lazy.anyValue({
+        produce: () =>
+          shownOnce(Object.fromEntries(this.machines.map((each) => [each.host, this.shown(each)]))),
+      }),
+    };
     if (rollOut !== undefined) {
-      const { ready } = new MachineRollOut(this, 'roll-out', {
+      const { ready, request } = new MachineRollOut(this, 'roll-out', {
         ...rollOut,
         spec,
         after,
         members,
         machines: this.machines,
+        shown,
+        tags: this.props.tags,
+        imageOf: this.props.userData.imageOf,
         possibleHosts: this.props.possibleHosts,
         firewall: firewall.securityGroupId,
       });
-      new UndeclaredRules(this, 'rules', { ...rollOut, name: spec().name, firewall, after: ready });
+      new UndeclaredRules(this, 'rules', { ...rollOut, request, name: spec().name, firewall, after: ready });
       return ready;
     }
     return new TerraformData(this, 'members', {
-      triggersReplace: { hosts: hosts.map((host) => host.name) },
+      triggersReplace: { hosts: hosts.map((host) => host.name), ...shown },
       dependsOn: [...members],
     });
   }
@@ -223,11 +233,10 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const diskSerial = disk === undefined ? {} : { diskSerial: Fn.substr(disk.id, 2, -1) };
     const userData = new UserData(this, `${host.name}-user-data`, {
       ...props.userData,
-      host: () => this.host(host.name),
+      host: () => hostNamed(this.onMachines(props.spec()), host.name),
       scripts,
       ...diskSerial,
     });
-    const files = this.createFilesText(host.name, userData);
     const declared: DeclaredMachine = {
       name: host.name,
       instanceType: machine.instanceType,
@@ -304,7 +313,6 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       instance,
       instanceTraits: this.traitsOf(machine),
       userData,
-      files,
       ...diskSerial,
       ...defined({ diskAttachment }),
     });
@@ -337,23 +345,11 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     });
   }
 
-  /** Text in the diff of all that a machine has, where its user data is one opaque value that is ignored. */
-  private createFilesText(name: string, userData: UserData): TerraformData {
-    const { imageId, systemDisk, dataDisk } = this.machineOf(name);
+  /** Shows a machine in the plan, which ignores the machine's user data. */
+  private shown({ host, userData, instanceTraits }: RolledMachine): Sections {
+    const { imageId, systemDisk, dataDisk } = this.machineOf(host);
     const { os, docker } = this.props.userData;
-    const host = (): HostSpec => (this.props.rollOut === undefined ? this.host(name) : this.hostNow(name));
-    const files = Lazy.anyValue({
-      produce: () => {
-        const delivered = byService(host(), (service) => shownFiles(deliveredFiles(host(), service)));
-        return { ...shownFiles(userData.machineFiles), ...delivered };
-      },
-    });
-    const scripts = Lazy.anyValue({
-      produce: () => ({
-        ...Object.fromEntries(userData.machineScripts.map(({ path, text }) => [path, digestOf(text)])),
-        ...byService(host(), scriptDigests),
-      }),
-    });
+    const scripts = userData.machineScripts.map(({ path: name, text }) => ({ name, text }));
     const machine = {
       image: imageId,
       os,
@@ -361,9 +357,9 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       systemDisk: encryptionOf(systemDisk),
       dataDisk: encryptionOf(dataDisk),
       // A roll-out changes them on machines that run, and follows this text.
-      ...(this.props.rollOut === undefined ? {} : { instance: this.traitsOf(this.machineOf(name)) }),
+      ...(this.props.rollOut === undefined ? {} : { instance: instanceTraits }),
     };
-    return new TerraformData(this, `${name}-files`, { triggersReplace: { files, scripts, machine } });
+    return { ...shownFiles(userData.machineFiles, scripts), machine };
   }
 
   private createHaVip(hosts: readonly HostSpec[], address: string): ITerraformDependable {
@@ -386,14 +382,5 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const machine = this.props.machines.get(name);
     if (machine === undefined) throw new Error(`host ${name} has no machine`);
     return machine;
-  }
-
-  /** The host as a new machine starts with it. */
-  private host(name: string): HostSpec {
-    return hostNamed(this.onMachines(this.props.spec()), name);
-  }
-
-  private hostNow(name: string): HostSpec {
-    return hostNamed(this.props.spec(), name);
   }
 }

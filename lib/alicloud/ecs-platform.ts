@@ -1,8 +1,5 @@
-import { AssetType, ITerraformDependable, TerraformAsset, TerraformStack } from 'cdktf';
+import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
-import { join } from 'node:path';
-import { ENGINE_SETTINGS } from './boot/engine-settings';
-import { LIBRARY_FOLDER } from '../core/folder';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, hostNamed, HostSpec, volumesOf } from '../core/model/host';
@@ -37,6 +34,8 @@ import { assertPublicImage } from './public-image';
 import { regionOfZone } from './region';
 import { assertTags, MOST_OF_MACHINE } from './tags';
 import { RegistryLogin } from './user-data';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { OPTIONS } from './options.generated';
 
 /** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
 const RESERVED_AT_END = 3;
@@ -57,7 +56,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   private readonly floating = new Map<string, string>();
   private readonly groups: EcsGroup[] = [];
   private readonly machines: MachineChoice;
-  private agent: TerraformAsset | undefined;
+  private agent: AgentProgram | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(
@@ -171,6 +170,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
         os: props.machineImage.os,
         docker: (props.docker ?? DockerInstallation.fromMirror()).source,
         engine: props.engine ?? {},
+        rolledOut: props.rollOut !== false,
         hasRole: props.ramRole !== undefined,
         imageOf: ({ software }) => this.containerImage(software),
         ...defined({ registryLogin: props.registryLogin, updates: props.systemUpdates }),
@@ -213,15 +213,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
 
   /** How the agent is started. */
   private rollOut(): EcsGroupProps['rollOut'] {
-    this.agent ??= new TerraformAsset(this, 'agent', {
-      path: join(LIBRARY_FOLDER, 'alicloud', 'agent'),
-      type: AssetType.DIRECTORY,
-    });
-    const { path } = this.agent;
-    return {
-      region: this.region,
-      agentCommand: (action) => `node ${path}/main.js ${action}`,
-    };
+    this.agent ??= new AgentProgram(this, 'agent', 'alicloud');
+    return { region: this.region, agent: this.agent };
   }
 
   private imageFor(instanceType: string): string {
@@ -293,7 +286,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     throw new ValidationError(
       this,
       `a disk belongs to one machine, got volume ${shared.name} of ${name}, which its group shares: let each host keep ` +
-        `its own data (a Warren with store 'independent'), or copy it (a RabbitMqCluster with nodes 3)`,
+        `its own data (a Warren with store 'independent'), or copy it (a RabbitMqCluster with hosts 3)`,
     );
   }
 
@@ -380,8 +373,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   /** Members of an option. */
   private assertNested(): void {
     const { registryLogin, engine } = this.props;
-    assertOptions(this, registryLogin, { server: true, username: true, password: true }, 'registryLogin');
-    assertOptions(this, engine, ENGINE_SETTINGS, 'engine');
+    assertOptions(this, registryLogin, OPTIONS.RegistryLogin, 'registryLogin');
+    assertOptions(this, engine, OPTIONS.EngineSettings, 'engine');
   }
 
   private assertLogin({ server, username, password }: RegistryLogin): void {

@@ -1,14 +1,29 @@
+import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
+import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { ITerraformDependable, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { terraformText } from '../core/terraform/text';
-import { ReleasingGroup } from './agent/release';
 import { ProviderIdentity } from './agent/credentials';
-import { MachineRollOutProps } from './machine-roll-out';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { RequestFile } from '../rollout/delivery/request-file';
+
+/** The machine of a host in Terraform. */
+export interface MemberMachine {
+  readonly host: string;
+  readonly instance: Instance;
+  readonly diskAttachment?: EcsDiskAttachment;
+}
 
 /** Settings of the `MachineMemberships` of a group. */
-export interface MachineMembershipsProps extends Omit<MachineRollOutProps, 'members' | 'after'> {
+export interface MachineMembershipsProps {
+  readonly machines: readonly MemberMachine[];
+  /** Names that hosts of the group have or may have had. */
+  readonly possibleHosts: readonly string[];
+  /** Id of the security group of all machines. */
+  readonly firewall: string;
+  readonly agent: AgentProgram;
+  readonly request: RequestFile;
   readonly role: () => ProviderIdentity | undefined;
 }
 
@@ -27,12 +42,11 @@ export class MachineMemberships extends Construct {
   ) {
     super(scope, id);
     const { machines } = props;
-    const group = Lazy.stringValue({ produce: () => terraformText(JSON.stringify(this.group())) });
     const present = machines.map(({ host }) => host);
     const names = [...new Set([...present, ...props.possibleHosts])];
     this.all = names.map((name) => {
-      const membership = this.createOne(name, group);
-      if (present.includes(name)) this.createDissolution(membership, group);
+      const membership = this.createOne(name);
+      if (present.includes(name)) this.createDissolution(membership);
       return membership;
     });
   }
@@ -41,22 +55,15 @@ export class MachineMemberships extends Construct {
    * Notes a destroy of the group before `membership` ends. Runs for a destroy alone: a replacement leaves this resource as it is, and a
    * former host has no block of it.
    */
-  private createDissolution(membership: TerraformData, group: string): void {
+  private createDissolution(membership: TerraformData): void {
     new TerraformData(this, `${membership.node.id}-dissolution`, {
       dependsOn: [membership],
-      provisioners: [
-        {
-          type: 'local-exec',
-          when: 'destroy',
-          command: this.props.agentCommand('dissolve'),
-          environment: { BROKERS_GROUP: group },
-        },
-      ],
+      provisioners: [this.props.agent.onDestroy('dissolve', this.props.request.withoutValues())],
     });
   }
 
-  private createOne(name: string, group: string): TerraformData {
-    const { machines, firewall, agentCommand, role } = this.props;
+  private createOne(name: string): TerraformData {
+    const { machines, firewall, request, role } = this.props;
     const machine = machines.find(({ host }) => host === name);
     const { instance, diskAttachment } = machine ?? {};
     return new TerraformData(this, name, {
@@ -64,36 +71,14 @@ export class MachineMemberships extends Construct {
       triggersReplace: { instance: instance?.id ?? '', ...defined({ disk: diskAttachment?.id }) },
       input: Lazy.anyValue({ produce: () => ({ host: name, firewall, ...defined({ role: role() }) }) }),
       provisioners: [
-        {
-          type: 'local-exec',
-          when: 'destroy',
-          command: agentCommand('release'),
-          environment: {
-            BROKERS_GROUP: group,
+        this.props.agent.onDestroy(
+          'release',
+          request.withoutValues({
             BROKERS_RELEASED: '${jsonencode(merge(self.input, self.triggers_replace))}',
             BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
-          },
-        },
+          }),
+        ),
       ],
     });
-  }
-
-  /** Tells the agent of the group. Has no value that is known in an apply alone: the end of a resource gets none. */
-  private group(): ReleasingGroup {
-    const { name, hosts, readyTimeoutSeconds, leaveCommand } = this.props.spec();
-    return {
-      name,
-      region: this.props.region,
-      readyTimeoutSeconds,
-      hosts: hosts.map((host) => ({
-        name: host.name,
-        services: host.services.map(({ name: service, operations, stopTimeoutSeconds }) => ({
-          name: service,
-          operations,
-          stopTimeoutSeconds,
-        })),
-      })),
-      ...defined({ leaveCommand }),
-    };
   }
 }

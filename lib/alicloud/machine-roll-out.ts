@@ -1,60 +1,45 @@
-import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
-import { Instance } from '@cdktf/provider-alicloud/lib/instance';
-import { ITerraformDependable, Lazy, TerraformResource, TerraformStack, Token } from 'cdktf';
+import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
-import { declaredService, scriptTexts, secretsWithValue } from '../rollout/delivery/declared-service';
-import { packedFiles } from '../rollout/delivery/packed-files';
-import { SecretExpressions } from '../rollout/delivery/secret-expressions';
-import { GroupSpec, HostSpec, severalServices } from '../core/model/host';
-import { keepingLast } from '../core/model/last-answer';
+import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/host';
 import { defined } from '../core/model/options';
-import { NamedSecret } from '../core/model/secret';
-import { deliveredFiles, digestOf } from '../core/node/bundle';
 import { nodeScript } from '../core/node/script';
 import { dependsOn } from '../core/terraform/dependencies';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { terraformLiteral, terraformText } from '../core/terraform/text';
+import { terraformText } from '../core/terraform/text';
 import { ProviderIdentity } from './agent/credentials';
 import { providerIdentity } from './provider-identity';
 import { DeclaredInstance } from './agent/instance';
 import { MachineAgentGroup, MachineAgentHost, PlacedMachine } from './agent/request';
 import { UNFINISHED_TAG } from './agent/unfinished';
-import { MachineMemberships } from './machine-memberships';
+import { MachineMemberships, MachineMembershipsProps, MemberMachine } from './machine-memberships';
 import { ServicePlace } from './service-place';
-import { UserData } from './user-data';
+import { UserData, UserDataProps } from './user-data';
+import { RequestFile } from '../rollout/delivery/request-file';
+import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
+import { secretsDigest } from '../rollout/delivery/secrets';
 
-/** No secret by name, as the agent takes it apart. */
-const NO_SECRETS = Buffer.from('{}').toString('base64');
-
-/** The machine of a host as Terraform has it. */
-export interface RolledMachine {
-  readonly host: string;
-  readonly instance: Instance;
-  /** How the disk of its data names itself, a token; none for a host without volumes. */
+/** A machine that a roll-out changes. */
+export interface RolledMachine extends MemberMachine {
+  /** Serial number of the data disk, a token. A host without volumes has none. */
   readonly diskSerial?: string;
-  readonly diskAttachment?: EcsDiskAttachment;
   readonly userData: UserData;
-  /** Has the texts of all files of the machine and its services. */
-  readonly files: TerraformData;
-  /** What the instance is to become. */
+  /** Declared traits of the instance. */
   readonly instanceTraits: DeclaredInstance;
 }
 
 /** Settings of a `MachineRollOut`. */
-export interface MachineRollOutProps {
+export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'request' | 'role'> {
   readonly spec: () => GroupSpec;
   readonly machines: readonly RolledMachine[];
-  /** Names that hosts of the group have or may have had. */
-  readonly possibleHosts: readonly string[];
-  /** Id of the security group that all of them are in. */
-  readonly firewall: string;
+  /** Texts that a plan shows. A change of one starts a roll-out. */
+  readonly shown: Readonly<Record<string, unknown>>;
   /** Disks, addresses and roles of the machines. */
   readonly members: readonly ITerraformDependable[];
-  /** What the hosts are to come after. */
+  /** Resources that must exist before the roll-out. */
   readonly after: readonly ITerraformDependable[];
   readonly region: string;
-  /** The shell command that runs `action` of the agent. */
-  readonly agentCommand: (action: string) => string;
+  readonly tags: Readonly<Record<string, string>>;
+  readonly imageOf: UserDataProps['imageOf'];
 }
 
 /**
@@ -63,8 +48,7 @@ export interface MachineRollOutProps {
  */
 export class MachineRollOut extends Construct {
   public readonly ready: TerraformData;
-  private readonly secrets = new SecretExpressions();
-  private readonly variablesOf = keepingLast((spec: GroupSpec) => this.workOut(spec));
+  public readonly request: RequestFile;
 
   public constructor(
     scope: Construct,
@@ -72,18 +56,21 @@ export class MachineRollOut extends Construct {
     private readonly props: MachineRollOutProps,
   ) {
     super(scope, id);
-    const { machines, members, after, agentCommand } = props;
-    const digest = new TerraformData(this, 'secrets', {
-      triggersReplace: Lazy.stringValue({ produce: () => this.digest() }),
-    });
+    this.request = new RequestFile(this, 'request', props.spec, (spec) => this.declare(spec));
+    const { spec, machines, members, after, agent, shown } = props;
+    const digest = secretsDigest(this, 'secrets', () => [
+      ...secretsOf(spec().hosts),
+      ...machines.flatMap(({ userData }) => userData.machineSecrets),
+    ]);
     const memberships = new MachineMemberships(this, 'machines', {
       ...props,
+      request: this.request,
       role: () => this.role(),
     });
     const hosts = this.createHosts([...members, ...memberships.all]);
-    const texts = [...machines.map(({ files }) => files), digest, hosts];
+    const steps = [digest, hosts];
     const follows = [
-      ...texts.map(({ address }) => `${address}.id`),
+      ...steps.map(({ address }) => `${address}.id`),
       // One that was replaced, or whose disk was.
       ...machines.flatMap(({ instance, diskAttachment }) =>
         [instance, ...(diskAttachment === undefined ? [] : [diskAttachment])].map((each) =>
@@ -94,12 +81,11 @@ export class MachineRollOut extends Construct {
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: {
         follows: `\${sha256(join(" ", [${follows.join(', ')}]))}`,
-        machines: this.triggerWhileUnfinished(),
+        state: this.triggerWhileUnfinished(),
+        ...shown,
       },
-      dependsOn: dependsOn(this, [...texts, ...members, ...after]),
-      provisioners: [
-        { type: 'local-exec', command: agentCommand('roll-out'), environment: this.variables() },
-      ],
+      dependsOn: dependsOn(this, [...steps, ...members, ...after]),
+      provisioners: [agent.onCreate('roll-out', this.request.withValues())],
     });
   }
 
@@ -109,13 +95,7 @@ export class MachineRollOut extends Construct {
    * tainted, in which case Terraform would skip that.
    */
   private createHosts(after: readonly ITerraformDependable[]): TerraformData {
-    const { spec, machines, region, agentCommand } = this.props;
-    const group = (): object => {
-      const { name, hosts, leaveCommand, readyTimeoutSeconds } = spec();
-      const services = (host: HostSpec): object[] => host.services.map((service) => ({ name: service.name }));
-      const named = hosts.map((host) => ({ name: host.name, services: services(host) }));
-      return { name, region, hosts: named, readyTimeoutSeconds, ...defined({ leaveCommand }) };
-    };
+    const { spec, machines, agent } = this.props;
     return new TerraformData(this, 'hosts', {
       triggersReplace: {
         hosts: machines.map(({ host }) => host),
@@ -127,18 +107,15 @@ export class MachineRollOut extends Construct {
       }),
       dependsOn: dependsOn(this, after),
       provisioners: [
-        {
-          type: 'local-exec',
-          when: 'destroy',
-          command: agentCommand('leave'),
-          environment: {
-            BROKERS_GROUP: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(group())) }),
+        agent.onDestroy(
+          'leave',
+          this.request.withoutValues({
             BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}',
             BROKERS_SERVICES: '${jsonencode(try(self.triggers_replace.services, {}))}',
             BROKERS_MACHINES: '${jsonencode(try(self.input.machines, {}))}',
             BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
-          },
-        },
+          }),
+        ),
       ],
     });
   }
@@ -171,101 +148,45 @@ export class MachineRollOut extends Construct {
     return `\${${[marked, ...differing].join(' || ')} ? (timestamp() == "" ? "" : "serve") : "serve"}`;
   }
 
-  private variables(): Record<string, string> {
-    return Token.asStringMap(Lazy.anyValue({ produce: () => this.variablesOf(this.props.spec()) }));
-  }
-
-  private workOut(spec: GroupSpec): Record<string, string> {
-    const { machines } = this.props;
-    const own = machines.flatMap(({ userData }) => userData.machineScripts);
-    const scripts = {
-      ...scriptTexts(spec.hosts.flatMap(({ services }) => services)),
-      ...Object.fromEntries(own.map(({ text }) => [digestOf(text), text])),
-      'first-boot': nodeScript('host-first-boot').text,
-      update: nodeScript('host-update').text,
-    };
-    const role = this.role();
+  private declare(spec: GroupSpec): MachineAgentGroup {
+    const { region, tags } = this.props;
     return {
-      BROKERS_GROUP: terraformText(JSON.stringify(this.group(spec))),
-      BROKERS_MACHINES: JSON.stringify(this.placed()),
-      ...(role === undefined ? {} : { BROKERS_ROLE: JSON.stringify(role) }),
-      BROKERS_SCRIPTS: `\${base64gzip(${terraformLiteral(JSON.stringify(scripts))})}`,
-      ...Object.fromEntries(spec.hosts.flatMap((host, index) => this.textsOf(host, index))),
+      ...declaredGroup(this.request, spec, (host) => this.declareHost(host)),
+      region,
+      ...defined({ identity: this.role() }),
+      tags: Object.entries(tags),
+      scripts: { firstBoot: nodeScript('host-first-boot').text, update: nodeScript('host-update').text },
     };
   }
 
-  /** Variables with the texts of one host. */
-  private textsOf(host: HostSpec, index: number): [string, string][] {
-    const { files, userData, instanceTraits } = this.machine(host.name);
-    const shown = `${files.address}.triggers_replace.files`;
-    const paths = JSON.stringify(userData.machineFiles.map(({ path }) => path));
-    const several = host.services.length > 1;
-    return [
-      [
-        `BROKERS_OWN_${index}`,
-        `\${base64gzip(jsonencode({ for path in ${paths} : path => ${shown}[path] }))}`,
-      ],
-      ...(instanceTraits.image === undefined
-        ? []
-        : [[`BROKERS_USER_DATA_${index}`, userData.shownBase64] as [string, string]]),
-      [`BROKERS_OWN_SECRETS_${index}`, this.packed(userData.machineSecrets)],
-      ...host.services.flatMap((service, place): [string, string][] => {
-        const within = several ? `${shown}[${JSON.stringify(service.name)}]` : shown;
-        return [
-          [`BROKERS_FILES_${index}_${place}`, packedFiles(host.name, deliveredFiles(host, service), within)],
-          [`BROKERS_SECRETS_${index}_${place}`, this.packed(secretsWithValue(service))],
-        ];
-      }),
-    ];
-  }
-
-  private group(spec: GroupSpec): MachineAgentGroup {
-    const { name, readyTimeoutSeconds, joinedCommand, leaveCommand, settleCommand, rollOut } = spec;
-    return {
-      name,
-      stack: TerraformStack.of(this).node.id,
-      region: this.props.region,
-      hosts: spec.hosts.map((host) => this.hostOf(host)),
-      readyTimeoutSeconds,
-      ...defined({ joinedCommand, leaveCommand, settleCommand, waves: rollOut?.waves }),
-    };
-  }
-
-  private hostOf(host: HostSpec): MachineAgentHost {
-    const { userData, instanceTraits: instance } = this.machine(host.name);
-    const secrets = userData.machineSecrets.map(({ name }) => [name, '0400']);
+  private declareHost(host: HostSpec): MachineAgentHost {
+    const { request, props } = this;
+    const { instance, diskSerial = '', userData, instanceTraits } = this.machine(host.name);
+    const { machineFiles, machineScripts, machineSecrets } = userData;
     return {
       name: host.name,
-      instance,
-      services: ServicePlace.allOn(host).map(({ service, folder }) => ({
-        ...declaredService(host, service),
-        ...defined({ folder }),
-        stopTimeoutSeconds: service.stopTimeoutSeconds,
+      address: host.address,
+      instanceId: instance.id,
+      diskSerial,
+      instance: instanceTraits,
+      services: ServicePlace.allOn(host).map((place) => ({
+        ...declaredService(request, host, place.service, place.settings(props.imageOf(place.service))),
+        ...defined({ folder: place.folder }),
       })),
-      files: Object.fromEntries([
-        ...userData.machineFiles.map(({ path, permissions }) => [path, permissions]),
-        ...secrets,
-      ]) as Record<string, string>,
-      scripts: Object.fromEntries(userData.machineScripts.map(({ path, text }) => [path, digestOf(text)])),
+      files: [
+        ...[...machineFiles, ...machineScripts].map(({ path: to, text, permissions }) => ({
+          to,
+          text,
+          mode: Number.parseInt(permissions, 8),
+        })),
+        ...machineSecrets.map(({ name: to, secret }) => ({
+          to,
+          text: request.secret(secret),
+          mode: 0o400,
+        })),
+      ],
+      userData: instanceTraits.image === undefined ? '' : request.secret({ value: userData.base64 }),
     };
-  }
-
-  /** Differs whenever the value of a secret does; no diff shows it. */
-  private digest(): string {
-    const { spec, machines } = this.props;
-    const services = spec().hosts.flatMap((host) => host.services);
-    const all = [
-      ...services.flatMap(secretsWithValue),
-      ...machines.flatMap(({ userData }) => userData.machineSecrets),
-    ];
-    const distinct = all.filter(
-      ({ secret }, index) => all.findIndex((other) => other.secret === secret) === index,
-    );
-    return distinct.length === 0 ? '' : this.secrets.digest(distinct);
-  }
-
-  private packed(secrets: readonly NamedSecret[]): string {
-    return secrets.length === 0 ? NO_SECRETS : this.secrets.packed(secrets);
   }
 
   private machine(host: string): RolledMachine {

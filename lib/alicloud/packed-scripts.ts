@@ -1,6 +1,7 @@
+import { Fn, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
+import { gzipSync } from 'node:zlib';
 import { terraformText } from '../core/terraform/text';
-import { packedEstimate, packedExpression } from './packed-text';
 
 /** A script as it stands in user data. */
 export interface PackedScript {
@@ -25,4 +26,15 @@ export class PackedScripts extends Construct {
     this.scripts.set(path, [...all, script]);
     return script;
   }
+}
+
+/** Terraform expression of the file at `path`, compressed and in base64; `text` is what Terraform reads, or a token of it. */
+export function packedExpression(scope: Construct, path: string, text: string): string {
+  const local = new TerraformLocal(scope, path.slice(1).replace(/\W+/g, '-'), text);
+  return Fn.base64gzip(local.asString);
+}
+
+/** Estimate of that: Terraform compresses a little differently. */
+export function packedEstimate(text: string): string {
+  return gzipSync(text).toString('base64');
 }

@@ -3,6 +3,7 @@ import { HostSpec } from '../core/model/host';
 import { ServiceSpec } from '../core/model/service';
 import { UNPACK_PATH } from '../core/node/bundle';
 import { DATA_DIRECTORY, HOST_DIRECTORY, serviceFolder } from '../core/node/machine-folders';
+import { containerSettings, ContainerSettings } from '../core/node/container-options';
 
 /** Folders of what belongs to containers: in them and, where a machine has one container, on the machine. */
 const CONFIGURATION = '/etc/brokers';
@@ -59,20 +60,26 @@ export class ServicePlace {
     return this.service.volumes.map(({ name }) => (this.alone ? name : `${this.service.name}/${name}`));
   }
 
+  /** Returns the settings of the service's container. */
+  public settings(image: string): ContainerSettings {
+    const { service, alone } = this;
+    const data = alone ? DATA_DIRECTORY : `${DATA_DIRECTORY}/${service.name}`;
+    return containerSettings(service, image, {
+      [this.pathOf(CONFIGURATION)]: CONFIGURATION,
+      [this.pathOf(PROGRAMS)]: PROGRAMS,
+      ...Object.fromEntries(service.volumes.map(({ name, mountPath }) => [`${data}/${name}`, mountPath])),
+    });
+  }
+
   /** Text of the unit that runs the container from `image`. */
-  public renderUnit(image: string): string {
+  public renderUnit(image: string, labelled: boolean): string {
     const { service, alone, previous } = this;
     return renderContainerUnit({
       name: service.name,
       description: `${service.software.kind} ${service.software.version} of ${this.hostName}`,
-      image,
-      service,
+      settings: this.settings(image),
+      labelled,
       entryPoint: UNPACK_PATH,
-      sharedDirectories: {
-        [this.pathOf(CONFIGURATION)]: CONFIGURATION,
-        [this.pathOf(PROGRAMS)]: PROGRAMS,
-      },
-      dataDirectory: alone ? DATA_DIRECTORY : `${DATA_DIRECTORY}/${service.name}`,
       before: [`${HOST_DIRECTORY}/prepare`, ...(alone ? [] : [service.name])],
       ...(previous === undefined ? {} : { after: [`${previous}.service`] }),
     });

@@ -3,12 +3,12 @@ import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-r
 import { ITerraformDependable, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { terraformText } from '../core/terraform/text';
 import { Undeclared } from '../core/terraform/undeclared';
 import { DECLARED_ELSEWHERE } from './agent/rule-removal';
 import { providerIdentity } from './provider-identity';
-import { MachineRollOutProps } from './machine-roll-out';
 import { SecurityGroup } from './security-group';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { RequestFile } from '../rollout/delivery/request-file';
 
 /** Expression for the traits that tell a rule `each` from others, as the cloud lists it. */
 const LISTED =
@@ -29,8 +29,9 @@ export interface RulesProps {
 }
 
 /** Settings of an `UndeclaredRules`. */
-export interface UndeclaredRulesProps
-  extends RulesProps, Pick<MachineRollOutProps, 'region' | 'agentCommand'> {
+export interface UndeclaredRulesProps extends RulesProps {
+  readonly agent: AgentProgram;
+  readonly request: RequestFile;
   /** Resource until which any rule may be needed, e.g. by a host that leaves. */
   readonly after: ITerraformDependable;
 }
@@ -42,7 +43,7 @@ export interface UndeclaredRulesProps
 export class UndeclaredRules extends Construct {
   public constructor(scope: Construct, id: string, props: UndeclaredRulesProps) {
     super(scope, id);
-    const { name, firewall, after, region, agentCommand } = props;
+    const { firewall, after, agent, request } = props;
     // Evaluated before the removal, also in the deploy that makes it: the words are true of both.
     const { found, texts } = warnOfRules(this, props, 'a deploy removes rules');
     new TerraformData(this, 'removal', {
@@ -50,11 +51,9 @@ export class UndeclaredRules extends Construct {
       triggersReplace: `\${length(${texts}) > 0 ? (timestamp() == "" ? "" : "none") : "none"}`,
       dependsOn: [after],
       provisioners: [
-        {
-          type: 'local-exec',
-          command: agentCommand('remove-rules'),
-          environment: {
-            BROKERS_GROUP: terraformText(JSON.stringify({ name, region })),
+        agent.onCreate(
+          'remove-rules',
+          request.withoutValues({
             // Which provider reads the rules is known only at synth.
             BROKERS_ROLE: Lazy.stringValue({
               produce: () => JSON.stringify(providerIdentity(found) ?? null),
@@ -64,8 +63,8 @@ export class UndeclaredRules extends Construct {
             BROKERS_RULES: Lazy.stringValue({
               produce: () => `\${jsonencode(${eachOf(rulesOf(props), 'each.security_group_rule_id')})}`,
             }),
-          },
-        },
+          }),
+        ),
       ],
     });
   }

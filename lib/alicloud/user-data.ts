@@ -1,4 +1,4 @@
-import { Fn, Lazy, TerraformLocal, Token } from 'cdktf';
+import { Fn, Lazy, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
 import {
   assertUserDataSize,
@@ -28,8 +28,7 @@ import {
 import { nodeScript, pythonScript } from '../core/node/script';
 import { fetchedSecrets, renderSecretReferences } from '../core/node/secret-references';
 import { terraformText } from '../core/terraform/text';
-import { PackedScript, PackedScripts } from './packed-scripts';
-import { packedEstimate, packedExpression } from './packed-text';
+import { packedEstimate, packedExpression, PackedScript, PackedScripts } from './packed-scripts';
 import { HOST_DIRECTORY, UPDATES } from '../core/node/machine-folders';
 import { ServicePlace } from './service-place';
 
@@ -38,6 +37,8 @@ const FETCH_PATH = `${HOST_DIRECTORY}/fetch-secrets`;
 /** The other scripts of the machine in one file, which is smaller than each for itself. */
 const HOST_BUNDLE_PATH = `${HOST_DIRECTORY}/bundle`;
 const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
+/** Terraform compresses a little differently than the estimate does. */
+const ESTIMATE_MARGIN_BYTES = 512;
 const DISK_TIMEOUT_SECONDS = 600;
 
 /** A registry that asks for a login. */
@@ -64,6 +65,8 @@ export interface UserDataProps {
   readonly updates?: string;
   /** Whether the machine has a RAM role, with which it can fetch secrets. */
   readonly hasRole: boolean;
+  /** Whether a roll-out follows the first boot. It brings services that are too large for the user data. */
+  readonly rolledOut: boolean;
   /** How the disk of the data names itself, usually a token; none for a host without volumes. */
   readonly diskSerial?: string;
 }
@@ -81,25 +84,25 @@ interface Part {
   readonly path: string;
   readonly permissions: string;
   readonly kind: 'plain' | 'packed' | 'script' | 'secret';
-  /** Makes what a Terraform expression for it is made of. */
-  readonly text: () => string;
+  readonly text: string;
+  /** Whether the part belongs to a service, so that a roll-out can bring it after the first boot. */
+  readonly ofService?: boolean;
 }
 
 /**
- * The user data of one machine: a cloud-init document with a unit for each service of the host, a bundle of their files, and what the
- * machine needs for them. It is put together by Terraform, since secrets are known only there.
+ * The user data of one machine: a cloud-init document with the units, files and secrets of its services.
+ * Terraform puts the document together, since only Terraform knows the secrets.
+ * Where the services do not fit, the machine boots without them and the roll-out brings them.
  */
 export class UserData extends Construct {
   /** Base64, as the instance wants it. */
   public readonly base64: string;
-  /** The same for a process that Terraform starts, whose output it would hide because of the secrets. */
-  public readonly shownBase64: string;
   /** Terraform's condition that the platform takes it. */
   public readonly fits: string;
-  /** Expressions by path, of secrets by value, made once: in the middle of a synth that is dear. */
-  private readonly expressions = new Map<string, string>();
-  /** Parts of the document for a host. */
+  /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
+  private readonly packed = new Map<string, string>();
   private readonly partsOf = keepingLast((host: HostSpec) => this.takeApart(host));
+  private readonly bootPartsOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
 
   public constructor(
     scope: Construct,
@@ -107,19 +110,18 @@ export class UserData extends Construct {
     private readonly props: UserDataProps,
   ) {
     super(scope, id);
-    for (const part of this.scriptParts()) this.expressions.set(part.path, this.script(part).expression);
+    for (const part of this.scriptParts()) this.packed.set(part.path, this.script(part).expression);
     for (const path of this.packedPaths()) {
-      const text = Lazy.stringValue({ produce: () => terraformText(this.textOf(path)) });
-      this.expressions.set(path, packedExpression(this, path, text));
+      const produce = (): string =>
+        terraformText(this.bootParts().find((part) => part.path === path)?.text ?? '');
+      this.packed.set(path, packedExpression(this, path, Lazy.stringValue({ produce })));
     }
-    for (const part of this.parts().filter(({ kind }) => kind === 'secret')) this.expression(part);
     const document = new TerraformLocal(
       this,
       'document',
-      Lazy.stringValue({ produce: () => this.render(this.parts(), (part) => this.expression(part)) }),
+      Lazy.stringValue({ produce: () => this.render(this.bootParts(), (part) => this.expression(part)) }),
     );
     this.base64 = Fn.base64encode(document.asString);
-    this.shownBase64 = Token.asString(Fn.nonsensitive(Fn.sensitive(this.base64)));
     this.fits = `\${length(local.${document.friendlyUniqueId}) <= ${USER_DATA_LIMIT_BYTES}}`;
     this.node.addValidation({
       validate: () => {
@@ -130,11 +132,6 @@ export class UserData extends Construct {
     });
   }
 
-  /** Size in bytes as far as it is known before Terraform runs; every secret counts as 64 characters. */
-  public get sizeBytes(): number {
-    return Buffer.byteLength(this.render(this.parts(), (part) => this.estimate(part)));
-  }
-
   /** Files of the machine itself, and of none of its services; without the disk, which only a deploy tells. */
   public get machineFiles(): readonly MachineFile[] {
     const files = this.parts().filter(
@@ -143,18 +140,14 @@ export class UserData extends Construct {
     return files.map(({ path, permissions, text }) => ({
       path,
       permissions,
-      text: path === SETTINGS_PATH ? this.settings(this.props.host(), '') : text(),
+      text: path === SETTINGS_PATH ? this.settings(this.props.host(), '') : text,
     }));
   }
 
   /** Scripts of the machine itself. */
   public get machineScripts(): readonly MachineFile[] {
     const others = this.parts().filter(({ kind, path }) => kind === 'script' && path !== HOST_BUNDLE_PATH);
-    return [...this.hostScripts(), ...others].map(({ path, permissions, text }) => ({
-      path,
-      permissions,
-      text: text(),
-    }));
+    return [...this.hostScripts(), ...others];
   }
 
   /** Secrets of the machine itself that Terraform knows, by the path of their files. */
@@ -187,14 +180,25 @@ export class UserData extends Construct {
   }
 
   private assertSize(): void {
-    const parts = this.parts();
-    const estimates = new Map(parts.map((part) => [part, this.estimate(part)]));
-    const total = Buffer.byteLength(this.render(parts, (part) => estimates.get(part) ?? ''));
+    const parts = this.bootParts();
     const shares = parts.map((part): UserDataPart => ({
       name: part.path,
-      bytes: estimates.get(part)?.length ?? 0,
+      bytes: this.estimate(part).length,
     }));
-    assertUserDataSize(this, total, shares);
+    assertUserDataSize(this, this.sizeOf(parts), shares);
+  }
+
+  /** Estimates the size of a document in bytes. Every secret counts as 64 characters. */
+  private sizeOf(parts: readonly Part[]): number {
+    return Buffer.byteLength(this.render(parts, (part) => this.estimate(part)));
+  }
+
+  /** Leaves out the services where they do not fit and a roll-out can bring them. */
+  private fitting(parts: readonly Part[]): readonly Part[] {
+    if (!this.props.rolledOut || this.sizeOf(parts) <= USER_DATA_LIMIT_BYTES - ESTIMATE_MARGIN_BYTES)
+      return parts;
+    const names = bundleOf([installFiles(), { path: HOSTS_PATH, text: hostNames(this.props.host()) }]);
+    return [...parts.filter(({ ofService }) => ofService !== true), packed(BUNDLE_PATH, '0600', names)];
   }
 
   private render(parts: readonly Part[], content: (part: Part) => string): string {
@@ -207,7 +211,7 @@ export class UserData extends Construct {
   /** The document with a marker in the place of each part that is no plain text. */
   private template(parts: readonly Part[]): string {
     const files = parts.map(({ path, permissions, kind, text }, index): CloudInitFile => {
-      if (kind === 'plain') return { path, permissions, content: text() };
+      if (kind === 'plain') return { path, permissions, content: text };
       const encoding = kind === 'secret' ? 'b64' : 'gz+b64';
       return { path, permissions, encoding, content: `@@content:${index}@@` };
     });
@@ -219,24 +223,21 @@ export class UserData extends Construct {
     return terraformText(renderCloudInit(this, document));
   }
 
-  private expression(part: Part): string {
-    const key = part.kind === 'secret' ? part.text() : part.path;
-    const expression = this.expressions.get(key) ?? Fn.base64encode(key);
-    this.expressions.set(key, expression);
-    return expression;
+  private expression({ path, text }: Part): string {
+    return this.packed.get(path) ?? Fn.base64encode(text);
   }
 
   private script({ path, text }: Part): PackedScript {
-    return this.props.scripts.pack(path, text());
+    return this.props.scripts.pack(path, text);
   }
 
   /** Text as long as a part will be, where its value is not known yet. */
   private estimate(part: Part): string {
     switch (part.kind) {
       case 'plain':
-        return part.text();
+        return part.text;
       case 'packed':
-        return packedEstimate(part.text());
+        return packedEstimate(part.text);
       case 'script':
         return this.script(part).estimate;
       case 'secret':
@@ -244,12 +245,8 @@ export class UserData extends Construct {
     }
   }
 
-  private textOf(path: string): string {
-    return (
-      this.parts()
-        .find((part) => part.path === path)
-        ?.text() ?? ''
-    );
+  private bootParts(): readonly Part[] {
+    return this.bootPartsOf(this.parts());
   }
 
   private parts(): readonly Part[] {
@@ -257,42 +254,41 @@ export class UserData extends Construct {
   }
 
   private takeApart(host: HostSpec): readonly Part[] {
-    const { engine, updates } = this.props;
+    const { engine, updates, imageOf, rolledOut } = this.props;
     const places = ServicePlace.allOn(host);
     return [
-      plain('/etc/docker/daemon.json', () => renderEngineSettings(this, engine)),
-      plain('/etc/sysctl.d/90-brokers.conf', () => SYSCTL),
-      ...places.map((place) =>
-        packed(`/etc/systemd/system/${place.unit}`, '0644', () =>
-          place.renderUnit(this.props.imageOf(place.service)),
+      plain('/etc/docker/daemon.json', renderEngineSettings(this, engine)),
+      plain('/etc/sysctl.d/90-brokers.conf', SYSCTL),
+      ...places.map((place) => ({
+        ...packed(
+          `/etc/systemd/system/${place.unit}`,
+          '0644',
+          place.renderUnit(imageOf(place.service), rolledOut),
         ),
-      ),
-      plain(SETTINGS_PATH, () => this.settings(host, this.props.diskSerial)),
-      ...(updates === undefined ? [] : [plain(UPDATES, () => `${updates}\n`)]),
-      { ...script(HOST_BUNDLE_PATH, () => this.hostBundle()), permissions: '0600' },
-      script(UNPACK_PATH, () => nodeScript('unpack').text),
-      packed(BUNDLE_PATH, '0600', () => machineBundle(host)),
+        ofService: true,
+      })),
+      plain(SETTINGS_PATH, this.settings(host, this.props.diskSerial)),
+      ...(updates === undefined ? [] : [plain(UPDATES, `${updates}\n`)]),
+      { ...script(HOST_BUNDLE_PATH, bundleOf(this.hostScripts())), permissions: '0600' },
+      script(UNPACK_PATH, nodeScript('unpack').text),
+      { ...packed(BUNDLE_PATH, '0600', machineBundle(host)), ofService: true },
       // Else they are in the one bundle.
-      ...(places.length === 1 ? [] : [plain(HOSTS_PATH, () => hostNames(host))]),
+      ...(places.length === 1 ? [] : [plain(HOSTS_PATH, hostNames(host))]),
       ...this.secretParts(places),
     ];
-  }
-
-  private hostBundle(): string {
-    return bundleOf(this.hostScripts().map(({ path, text }) => ({ path, text: text() })));
   }
 
   private hostScripts(): readonly Part[] {
     const { os, docker } = this.props;
     const hostScript = (name: string): Part =>
-      script(`${HOST_DIRECTORY}/${name}`, () => nodeScript(`host-${name}`).text);
+      script(`${HOST_DIRECTORY}/${name}`, nodeScript(`host-${name}`).text);
     const places = this.places();
     return [
       hostScript('bootstrap'),
       hostScript('prepare'),
       hostScript('python'),
       ...(volumesOf(this.props.host()).length === 0 ? [] : [hostScript('data-disk')]),
-      script(`${HOST_DIRECTORY}/install-docker`, () => renderDockerInstall(this, os, docker)),
+      script(`${HOST_DIRECTORY}/install-docker`, renderDockerInstall(this, os, docker)),
       ...(places.length === 1 ? [] : severalScripts(places)),
     ];
   }
@@ -317,14 +313,15 @@ export class UserData extends Construct {
       ...places.flatMap(({ secrets, directory, list }): Part[] => [
         ...(fetchedSecrets(secrets).length === 0
           ? []
-          : [packed(list, '0600', () => renderSecretReferences(secrets))]),
+          : [packed(list, '0600', renderSecretReferences(secrets))]),
         ...secrets
           .filter(({ secret }) => secret.reference === undefined)
           .map(({ name, secret }): Part => ({
             path: `${directory}/${name}`,
             permissions: '0400',
             kind: 'secret',
-            text: () => secret.value,
+            text: secret.value,
+            ofService: directory !== HOST_DIRECTORY,
           })),
       ]),
     ];
@@ -366,30 +363,25 @@ export class UserData extends Construct {
 
 /** Scripts for the machine that the only service of a host has in its bundle, and those that unpack each of several. */
 function severalScripts(places: readonly ServicePlace[]): readonly Part[] {
-  return [
-    script(`${SCRIPTS_DIRECTORY}/install-files`, () => nodeScript('install-files').text),
-    ...places.map(({ unpack }) => script(unpack, () => nodeScript('unpack').text)),
-  ];
+  return [installFiles(), ...places.map(({ unpack }) => script(unpack, nodeScript('unpack').text))];
 }
 
-function plain(path: string, text: () => string): Part {
-  return { path, permissions: '0644', kind: 'plain', text: once(text) };
+function plain(path: string, text: string): Part {
+  return { path, permissions: '0644', kind: 'plain', text };
 }
 
 function fetchProgram(): Part {
-  return script(FETCH_PATH, () => pythonScript('fetch-secrets').text);
+  return script(FETCH_PATH, pythonScript('fetch-secrets').text);
 }
 
-function script(path: string, text: () => string): Part {
-  return { path, permissions: '0755', kind: 'script', text: once(text) };
+function script(path: string, text: string): Part {
+  return { path, permissions: '0755', kind: 'script', text };
 }
 
-function packed(path: string, permissions: string, text: () => string): Part {
-  return { path, permissions, kind: 'packed', text: once(text) };
+function packed(path: string, permissions: string, text: string): Part {
+  return { path, permissions, kind: 'packed', text };
 }
 
-/** The diff, the user data and the check of its size ask for each text. */
-function once(make: () => string): () => string {
-  let text: string | undefined;
-  return () => (text ??= make());
+function installFiles(): Part {
+  return script(`${SCRIPTS_DIRECTORY}/install-files`, nodeScript('install-files').text);
 }

@@ -4,24 +4,26 @@ import { ITerraformDependable, Lazy, TerraformProvider } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections } from '../core/connections/connections';
 import { ValidationError } from '../core/model/errors';
-import { GroupSpec, HostSpec, hostNamed, secretsOf, serviceNamed, severalServices } from '../core/model/host';
+import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/host';
 import { ServiceSpec, SoftwareSpec } from '../core/model/service';
 import { describeReference } from '../core/model/secret-reference';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
-import { deliveredFiles, scriptDigests } from '../core/node/bundle';
 import { fetchedSecrets } from '../core/node/secret-references';
 import { IPlacedGroup } from '../core/platform';
 import { dependsOn } from '../core/terraform/dependencies';
 import { ForgottenResource } from '../core/terraform/forgotten-resource';
-import { shownFiles } from '../core/terraform/shown-files';
-import { terraformText } from '../core/terraform/text';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { containerName, starterName, unfinishedName } from './agent/container-name';
-import { agentGroup, agentMembers, containerSettings, leavingGroup, volumeName } from './agent-request';
-import { AgentVariables } from './agent-variables';
+import { containerName, containerNames, starterName, unfinishedName } from './agent/container-name';
 import { EngineContainers } from './engine-containers';
-import { SecretConditions } from '../rollout/delivery/secret-conditions';
-import { SecretExpressions } from '../rollout/delivery/secret-expressions';
+import { SecretConditions, secretsDigest } from '../rollout/delivery/secrets';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { RequestFile } from '../rollout/delivery/request-file';
+import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
+import { shownServices } from '../rollout/delivery/shown-texts';
+import { ContainerSettings, containerSettings } from '../core/node/container-options';
+import { nodeScript } from '../core/node/script';
+import { defined } from '../core/model/options';
+import { AgentGroup } from './agent/request';
 
 /** Parts of its platform that a `DockerGroup` needs. */
 export interface DockerGroupProps {
@@ -47,18 +49,9 @@ export interface DockerGroupProps {
   /** Tell to whom what is on an engine belongs. */
   readonly labels: Readonly<Record<string, string>>;
   readonly engine?: string;
-  /** The shell command that runs `action` of the agent. */
-  readonly agentCommand: (action: string) => string;
+  readonly agent: AgentProgram;
   /** Id of the image for a software, a token. */
   readonly imageId: (software: SoftwareSpec) => string;
-}
-
-/** A service of a host, with what Terraform has of it. */
-interface Placed {
-  readonly host: string;
-  readonly service: string;
-  readonly files: TerraformData;
-  readonly secrets: TerraformData;
 }
 
 /**
@@ -70,7 +63,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   /** A Docker network has no firewall. */
   public readonly connections = new Connections([]);
   private readonly volumes = new Map<string, Volume>();
-  private readonly secrets = new SecretExpressions();
+  private readonly request: RequestFile;
 
   public constructor(
     scope: Construct,
@@ -78,6 +71,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     private readonly props: DockerGroupProps,
   ) {
     super(scope, id);
+    this.request = new RequestFile(this, 'request', props.spec, (spec) => this.declare(spec));
     const { hosts } = props.spec();
     const [unreachable] = unreachableSecrets(hosts);
     if (unreachable !== undefined) throw new ValidationError(this, unreachable);
@@ -86,12 +80,19 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     // Terraform made the containers for a former version of this library. The roll-out makes them anew, one after the other.
     for (const { name, services } of hosts)
       if (services.length === 1) new ForgottenResource(this, name, 'docker_container');
-    const placed = hosts.flatMap((host) => host.services.map((service) => this.createTexts(host, service)));
-    const variables = this.variables(placed);
-    const firstStart = this.createFirstStart(variables);
-    const containers = this.createContainers(variables);
-    const members = this.createMembers(variables, hosts, containers);
-    const rollOut = this.createRollOut(variables, placed, firstStart, [containers, members]);
+    for (const host of hosts) {
+      // Makes images and volumes now: at synth it is too late for more resources.
+      const settings = host.services.map((service) => this.settingsOf(host, service));
+      for (const name of settings.flatMap(({ volumes }) => Object.keys(volumes))) this.addVolume(name);
+    }
+    const secrets = secretsDigest(this, 'secrets', () => secretsOf(props.spec().hosts));
+    const firstStart = this.createFirstStart();
+    const containers = this.createContainers();
+    const rollOut = this.createRollOut(firstStart, [
+      secrets,
+      containers,
+      this.createMembers(hosts, containers),
+    ]);
     new SecretConditions(this, 'secret-conditions', rollOut, () => secretsOf(this.props.spec().hosts));
     this.ready = rollOut;
   }
@@ -110,141 +111,93 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     };
   }
 
-  /** Settings and files that a service is made from, as text in the diff, and a digest of its secrets, which the diff does not show. */
-  private createTexts(host: HostSpec, service: ServiceSpec): Placed {
-    const id = containerName(host, service);
-    for (const volume of service.volumes) this.volume(volumeName(host, service, volume));
-    // Made here: at synth it is too late for one more resource.
-    const imageId = this.props.imageId(service.software);
-    const now = (): readonly [HostSpec, ServiceSpec] => {
-      const current = hostNamed(this.props.spec(), host.name);
-      return [current, serviceNamed(current, service.name)];
-    };
-    const secrets = new TerraformData(this, `${id}-secrets`, {
-      triggersReplace: Lazy.stringValue({
-        produce: () => this.secrets.digest(now()[1].secrets),
-      }),
-    });
-    const files = new TerraformData(this, `${id}-files`, {
-      triggersReplace: Lazy.anyValue({
-        produce: () => {
-          const [current, declared] = now();
-          return {
-            container: escaped(containerSettings(current, declared, imageId)),
-            files: shownFiles(deliveredFiles(current, declared)),
-            scripts: scriptDigests(declared),
-          };
-        },
-      }),
-    });
-    return { host: host.name, service: service.name, files, secrets };
+  private declare(spec: GroupSpec): AgentGroup {
+    const { networkName: network, labels, engine } = this.props;
+    const group = declaredGroup(this.request, spec, (host) => ({
+      name: host.name,
+      address: host.address,
+      services: host.services.map((service) =>
+        declaredService(this.request, host, service, this.settingsOf(host, service)),
+      ),
+    }));
+    return { ...group, network, labels, ...defined({ engine }), unpack: nodeScript('unpack').text };
+  }
+
+  private settingsOf(host: HostSpec, service: ServiceSpec): ContainerSettings {
+    const volumes = service.volumes.map(
+      ({ name, mountPath, shared = false }) =>
+        [shared ? name : `${containerName(host, service)}-${name}`, mountPath] as const,
+    );
+    return containerSettings(service, this.props.imageId(service.software), Object.fromEntries(volumes));
   }
 
   /**
-   * Makes the containers of a first deploy as soon as the engine has the network, which the provider tells 2 s later, and those of
-   * groups that wait for others beside them. Never again: what is missing later is made by the roll-out.
+   * Makes the containers of a first deploy, also in groups that wait for other groups. Begins as soon as the
+   * engine has the network, 2 s before the provider reports it. Later the roll-out makes missing containers.
    */
-  private createFirstStart(variables: AgentVariables): TerraformData {
-    const { agentCommand, containerRemoval, groups, state } = this.props;
+  private createFirstStart(): TerraformData {
+    const { agent, containerRemoval, groups, state } = this.props;
+    const environment = this.request.withValues({
+      BROKERS_DECLARED: Lazy.stringValue({ produce: () => JSON.stringify(groups()) }),
+      BROKERS_STATE: state,
+    });
     return new TerraformData(this, 'first-start', {
       dependsOn: [...this.volumes.values(), containerRemoval],
-      provisioners: [
-        {
-          type: 'local-exec',
-          command: agentCommand('first-start'),
-          environment: variables.all({
-            BROKERS_DECLARED: Lazy.stringValue({ produce: () => JSON.stringify(groups()) }),
-            BROKERS_STATE: state,
-          }),
-        },
-      ],
+      provisioners: [agent.onCreate('first-start', environment)],
     });
   }
 
-  /** Exists while the containers do: its end removes them, and so does that of the network, before that goes. */
-  private createContainers(variables: AgentVariables): TerraformData {
-    const { network, agentCommand, declaredGroups, containerRemoval, state } = this.props;
+  /** Removes the containers when the stack is destroyed, and before the network is replaced. */
+  private createContainers(): TerraformData {
+    const { network, agent, declaredGroups, containerRemoval, state } = this.props;
     return new TerraformData(this, 'containers', {
       input: state,
       triggersReplace: { network: network.id },
       dependsOn: [...this.volumes.values(), declaredGroups, containerRemoval],
-      provisioners: [
-        {
-          type: 'local-exec',
-          when: 'destroy',
-          command: agentCommand('remove'),
-          environment: variables.members(OWN_STATE),
-        },
-      ],
+      provisioners: [agent.onDestroy('remove', this.request.withoutValues(OWN_STATE))],
     });
   }
 
   /**
-   * Is replaced when hosts come or go: takes those that are no longer declared out of the group, while they still run. The same for
-   * services of a host with several. It makes nothing, so that no failure leaves it tainted, in which case Terraform would skip that.
+   * Takes hosts and services that are no longer declared out of the group, while they still run.
+   * Runs nothing at creation: a failure would taint the resource, and Terraform would skip its destroy step.
    */
-  private createMembers(
-    variables: AgentVariables,
-    hosts: readonly HostSpec[],
-    containers: TerraformData,
-  ): TerraformData {
+  private createMembers(hosts: readonly HostSpec[], containers: TerraformData): TerraformData {
+    // `self` has the hosts so far. The request has the hosts that stay.
+    const former = { BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}', ...OWN_STATE };
     return new TerraformData(this, 'members', {
       input: this.props.state,
-      triggersReplace: {
-        hosts: hosts.map(({ name }) => name),
-        ...severalServices(hosts),
-      },
+      triggersReplace: { hosts: hosts.map(({ name }) => name), ...severalServices(hosts) },
       dependsOn: [containers],
-      provisioners: [
-        {
-          type: 'local-exec',
-          when: 'destroy',
-          command: this.props.agentCommand('leave'),
-          // Only `self` and literals may stand here: `self` has the hosts so far, the literal those that stay.
-          environment: variables.members({
-            BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}',
-            ...OWN_STATE,
-          }),
-        },
-      ],
+      provisioners: [this.props.agent.onDestroy('leave', this.request.withoutValues(former))],
     });
   }
 
   /**
-   * Brings the containers to what is declared, and exists while the group serves. It keeps the ids of what it follows, so that the
-   * next deploy finishes one that was killed between a change of those and the roll-out: `replace_triggered_by` forgets that. One
-   * that was killed in the roll-out has left a mark on the engine.
+   * Brings the containers to the declared state, and shows that state in the plan as text.
+   * Keeps the ids of `steps`, so that the next deploy finishes a deploy that was killed after one of them.
+   * `replace_triggered_by` would forget that. A deploy killed within the roll-out leaves a mark on the engine.
    */
-  private createRollOut(
-    variables: AgentVariables,
-    placed: readonly Placed[],
-    firstStart: TerraformData,
-    steps: readonly TerraformData[],
-  ): TerraformData {
-    const { after, agentCommand, engineContainers } = this.props;
-    const texts = placed.flatMap(({ files, secrets }) => [files, secrets]);
-    const ids = [...texts, ...steps].map(({ address }) => `${address}.id`);
+  private createRollOut(firstStart: TerraformData, steps: readonly TerraformData[]): TerraformData {
+    const { spec, after, agent, engineContainers } = this.props;
+    const produce = (): object => ({
+      follows: `\${sha256(join(" ", [${steps.map(({ address }) => `${address}.id`).join(', ')}]))}`,
+      containers: engineContainers.triggerWhileMissing(containersOf(spec()), unfinishedName(spec().name)),
+      services: shownServices(spec().hosts, (host, service) => ({
+        container: { ...this.settingsOf(host, service) },
+      })),
+    });
     return new TerraformData(this, 'roll-out', {
-      triggersReplace: {
-        follows: `\${sha256(join(" ", [${ids.join(', ')}]))}`,
-        containers: Lazy.stringValue({
-          produce: () =>
-            engineContainers.triggerWhileMissing(
-              containersOf(this.props.spec()),
-              unfinishedName(this.props.spec().name),
-            ),
-        }),
-      },
-      dependsOn: [...texts, firstStart, ...steps, ...dependsOn(this, after)],
-      provisioners: [{ type: 'local-exec', command: agentCommand('roll-out'), environment: variables.all() }],
+      triggersReplace: Lazy.anyValue({ produce }),
+      dependsOn: [firstStart, ...steps, ...dependsOn(this, after)],
+      provisioners: [agent.onCreate('roll-out', this.request.withValues())],
     });
   }
 
-  /** The volume `name`, made for the first host that asks. */
-  private volume(name: string): Volume {
+  /** Adds a volume once, however many hosts mount it. */
+  private addVolume(name: string): void {
+    if (this.volumes.has(name)) return;
     const { provider, labels, preflight, declaredGroups, containerRemoval } = this.props;
-    const made = this.volumes.get(name);
-    if (made !== undefined) return made;
     const volume = new Volume(this, name, {
       name,
       provider,
@@ -254,26 +207,13 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     this.volumes.set(name, volume);
     declaredGroups.addDependency(volume);
     containerRemoval.addDependency(volume);
-    return volume;
-  }
-
-  private variables(placed: readonly Placed[]): AgentVariables {
-    const { spec, networkName, labels, engine, imageId } = this.props;
-    return new AgentVariables({
-      spec,
-      group: (now) => agentGroup(now, { network: networkName, labels, engine, imageId }),
-      members: (now) => leavingGroup(now, { engine, labels }),
-      texts: (host, service) =>
-        placed.find((each) => each.host === host && each.service === service)?.files.address ?? '',
-      secrets: this.secrets,
-    });
   }
 }
 
 /** Names of all containers that a group has while it is at work. */
 function containersOf(group: GroupSpec): readonly string[] {
   const several = group.hosts.some(({ services }) => services.length > 1);
-  const members = agentMembers(group).flatMap(({ containers }) => containers);
+  const members = group.hosts.flatMap(containerNames);
   return several ? [...members, starterName(group.name)] : members;
 }
 
@@ -283,16 +223,6 @@ export const OWN_STATE = { BROKERS_STATE: '${self.input == null ? "" : self.inpu
 /** `labels` as the provider wants them of a resource. */
 export function resourceLabels(labels: DockerGroupProps['labels']): { label: string; value: string }[] {
   return Object.entries(labels).map(([label, value]) => ({ label, value }));
-}
-
-/** `value` with all of its texts as Terraform has to read them. */
-function escaped(value: unknown): unknown {
-  if (typeof value === 'string') return terraformText(value);
-  if (Array.isArray(value)) return value.map(escaped);
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([name, each]) => [terraformText(name), escaped(each)]),
-  );
 }
 
 /** Problems with the secrets of `hosts`: a container has no RAM role to fetch one with. */

@@ -1,17 +1,8 @@
 import { Image } from '@cdktf/provider-docker/lib/image';
 import { Network } from '@cdktf/provider-docker/lib/network';
 import { DockerProvider } from '@cdktf/provider-docker/lib/provider';
-import {
-  AssetType,
-  ITerraformDependable,
-  Lazy,
-  TerraformAsset,
-  TerraformProvider,
-  TerraformStack,
-} from 'cdktf';
+import { ITerraformDependable, Lazy, TerraformProvider, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { join } from 'node:path';
-import { LIBRARY_FOLDER } from '../core/folder';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
@@ -23,9 +14,8 @@ import {
 } from '../core/model/single-container';
 import { SoftwareSpec } from '../core/model/service';
 import { assertServices } from '../core/model/services';
-import { having, IMAGES, TEXT } from '../core/model/option-kinds';
+import { having } from '../core/model/option-kinds';
 import { assertOptions, defined, OptionNames } from '../core/model/options';
-import { describeText } from '../core/model/unresolved';
 import { ITopologySource, Topology } from '../core/model/topology';
 import {
   AddressRequest,
@@ -40,11 +30,14 @@ import { Beginning } from './agent/ownership';
 import { NETWORK_LABEL, STACK_LABEL, STATE_LABEL } from './agent/labels';
 import { Preflight } from './agent/preflight';
 import { AgentGroups, AgentPlatform } from './agent/request';
-import { agentMembers } from './agent-request';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { EngineContainers } from './engine-containers';
 import { IImageSource } from '../core/images';
 import { assertIdentifiers } from '../core/terraform/identifiers';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { containerNames } from './agent/container-name';
+import { describeValue } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 /** The first release with the data source `docker_containers`, and the end of that major line. */
 const PROVIDER_VERSION = '>= 4.1.0, < 5.0.0';
@@ -76,10 +69,7 @@ export interface DockerPlatformProps {
 const PREDEFINED_NETWORKS: readonly string[] = ['bridge', 'host', 'none'];
 
 const DOCKER_PLATFORM_PROPS: OptionNames<DockerPlatformProps> = {
-  subnet: true,
-  images: IMAGES,
-  networkName: TEXT,
-  engine: true,
+  ...OPTIONS.DockerPlatformProps,
   provider: having('toTerraform', 'a DockerProvider', false),
 };
 
@@ -97,7 +87,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private readonly network: Network;
   private readonly declaredGroups: TerraformData;
   private readonly containerRemoval: TerraformData;
-  private readonly agent: TerraformAsset;
+  private readonly agent: AgentProgram;
   private readonly engineContainers: EngineContainers;
   /** Ids of images by name. */
   private readonly images = new Map<string, string>();
@@ -116,10 +106,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.assertApart(stack);
     this.provider = props.provider ?? this.providerIn(stack);
     stack.addOverride('terraform.required_providers.docker.version', PROVIDER_VERSION);
-    this.agent = new TerraformAsset(this, 'agent', {
-      path: join(LIBRARY_FOLDER, 'docker', 'agent'),
-      type: AssetType.DIRECTORY,
-    });
+    this.agent = new AgentProgram(this, 'agent', 'docker');
     this.networkName = props.networkName ?? `${stack.node.id}-${id}`;
     this.assertNames();
     this.beginning = this.createBeginning();
@@ -155,13 +142,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
         `name must differ from the parts of the platform and its groups, got "${shape.name}": choose another name`,
       );
     }
-    for (const { name, containers } of agentMembers(shape)) {
-      for (const container of containers) {
-        if (this.hostNames.has(container))
-          throw new ValidationError(this, `host name ${container} is used twice: rename one group`);
-        this.hostNames.add(container);
-      }
-      this.hostNames.add(name);
+    for (const container of shape.hosts.flatMap(containerNames)) {
+      if (this.hostNames.has(container))
+        throw new ValidationError(this, `host name ${container} is used twice: rename one group`);
+      this.hostNames.add(container);
     }
     return new DockerGroup(this, shape.name, {
       spec,
@@ -176,7 +160,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       area: this.node.path,
       provider: this.provider,
       engineContainers: this.engineContainers,
-      agentCommand: (action) => this.agentCommand(action),
+      agent: this.agent,
       imageId: (software) => this.imageIdFor(software),
       labels: this.labels,
       ...defined({ engine: this.props.engine }),
@@ -240,7 +224,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     if (engine !== undefined && !/^(unix|tcp|ssh|npipe|https?):\/\/./.test(engine)) {
       throw new ValidationError(
         this,
-        `engine must be an address as in DOCKER_HOST, got "${describeText(engine)}": begin it with unix://, tcp:// or ssh://`,
+        `engine must be an address as in DOCKER_HOST, got "${describeValue(engine)}": begin it with unix://, tcp:// or ssh://`,
       );
     }
     if (this.networkName.trim() === '' || PREDEFINED_NETWORKS.includes(this.networkName)) {
@@ -249,10 +233,6 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
         `networkName must be a name of its own, got "${this.networkName}": use neither ${PREDEFINED_NETWORKS.join(', ')} nor nothing`,
       );
     }
-  }
-
-  private agentCommand(action: string): string {
-    return `node ${this.agent.path}/main.js ${action}`;
   }
 
   /**
@@ -268,11 +248,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return new TerraformData(this, 'preflight', {
       lifecycle: { ignoreChanges: ['triggers_replace'] },
       provisioners: [
-        {
-          type: 'local-exec',
-          command: this.agentCommand('begin'),
-          environment: { BROKERS_BEGINNING: terraformText(JSON.stringify(request)) },
-        },
+        this.agent.onCreate('begin', { BROKERS_BEGINNING: terraformText(JSON.stringify(request)) }),
       ],
     });
   }
@@ -290,13 +266,9 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       triggersReplace: Lazy.anyValue({ produce: request }),
       dependsOn: [this.beginning],
       provisioners: [
-        {
-          type: 'local-exec',
-          command: this.agentCommand('preflight'),
-          environment: {
-            BROKERS_PREFLIGHT: Lazy.stringValue({ produce: () => JSON.stringify(request()) }),
-          },
-        },
+        this.agent.onCreate('preflight', {
+          BROKERS_PREFLIGHT: Lazy.stringValue({ produce: () => JSON.stringify(request()) }),
+        }),
       ],
     });
   }
@@ -332,15 +304,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       triggersReplace: Lazy.anyValue({ produce: () => ({ groups: this.groupNames }) }),
       dependsOn: [this.network],
       provisioners: [
-        {
-          type: 'local-exec',
-          when: 'destroy',
-          command: this.agentCommand('remove-others'),
-          environment: {
-            BROKERS_GROUPS: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(request())) }),
-            ...OWN_STATE,
-          },
-        },
+        this.agent.onDestroy('remove-others', {
+          BROKERS_GROUPS: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(request())) }),
+          ...OWN_STATE,
+        }),
       ],
     });
   }
@@ -357,15 +324,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       input: this.beginning.id,
       dependsOn: [this.preflight],
       provisioners: [
-        {
-          type: 'local-exec',
-          when: 'destroy',
-          command: this.agentCommand('remove-platform'),
-          environment: {
-            BROKERS_PLATFORM: terraformText(JSON.stringify(request)),
-            ...OWN_STATE,
-          },
-        },
+        this.agent.onDestroy('remove-platform', {
+          BROKERS_PLATFORM: terraformText(JSON.stringify(request)),
+          ...OWN_STATE,
+        }),
       ],
     });
   }

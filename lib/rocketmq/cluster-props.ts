@@ -1,8 +1,9 @@
 import { HostGroupProps } from '../core/host-group';
-import { FLAG, having, LIST, OBJECT, PLATFORM } from '../core/model/option-kinds';
+import { having } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { RocketMqVersion } from './version';
+import { OPTIONS } from './options.generated';
 
 /**
  * Way in which the brokers of a group share its messages:
@@ -31,9 +32,9 @@ export interface RocketMqTls {
   readonly key: ISecret;
 }
 
-export const ROCKETMQ_TLS: OptionNames<RocketMqTls> = { certificate: true, key: true };
+export const ROCKETMQ_TLS: OptionNames<RocketMqTls> = OPTIONS.RocketMqTls;
 
-export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = { nameServer: true, broker: true, proxy: true };
+export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = OPTIONS.RocketMqMemory;
 
 /** Settings of a `RocketMqCluster`. */
 export interface RocketMqClusterProps extends HostGroupProps {
@@ -85,24 +86,6 @@ export interface RocketMqClusterProps extends HostGroupProps {
 }
 
 export const ROCKETMQ_CLUSTER_PROPS: OptionNames<RocketMqClusterProps> = {
-  platform: PLATFORM,
+  ...OPTIONS.RocketMqClusterProps,
   version: having('isKnown', 'a RocketMqVersion, e.g. RocketMqVersion.V5_5', false),
-  name: true,
-  hosts: true,
-  groups: true,
-  copies: true,
-  replication: true,
-  slaveActingMaster: FLAG,
-  retentionHours: true,
-  administratorPassword: true,
-  innerPassword: true,
-  tls: OBJECT,
-  memoryMiB: true,
-  metrics: FLAG,
-  openFiles: true,
-  extraBrokerLines: LIST,
-  extraProxyLines: LIST,
-  addresses: LIST,
-  readyTimeoutSeconds: true,
-  after: LIST,
 };

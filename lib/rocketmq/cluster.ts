@@ -1,4 +1,4 @@
-import { Annotations, Aspects, Token } from 'cdktf';
+import { Annotations, Aspects } from 'cdktf';
 import { Construct } from 'constructs';
 import { HostGroup } from '../core/host-group';
 import { assertLimits } from '../core/config/limits';
@@ -33,6 +33,7 @@ import { placeGroups } from './placement';
 import { directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ_KIND } from './services';
 import { RocketMqVersion } from './version';
+import { isUnresolved } from '../core/model/unresolved';
 
 const ADMINISTRATOR = 'administrator';
 /** An odd number, of which two are a majority. */
@@ -260,8 +261,7 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     if (tls === undefined) return undefined;
     assertOptions(this, tls, ROCKETMQ_TLS, 'tls');
     assertSecret(this, 'tls.key', tls.key);
-    if (Token.isUnresolved(tls.certificate) || /^-----BEGIN CERTIFICATE-----$/m.test(tls.certificate))
-      return tls;
+    if (isUnresolved(tls.certificate) || /^-----BEGIN CERTIFICATE-----$/m.test(tls.certificate)) return tls;
     throw new ValidationError(
       this,
       'tls.certificate must be the text of a certificate as PEM: read its file',

@@ -9,6 +9,7 @@ import { Secret } from '../../lib/core/secret';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { Arguments, ofType, Resources, resourcesOf, stackOf } from './synthesis';
+import { shownMachine, shownService } from '../rollout/requests';
 
 const INSTANCE = 'alicloud_instance.ecs/rabbitmq/rabbitmq-1';
 const DISK = 'alicloud_ecs_disk.ecs/rabbitmq/rabbitmq-1-data';
@@ -133,11 +134,8 @@ describe('a broker', () => {
   });
 
   it('shows its files as text and its scripts by digest in a diff, without a secret', () => {
-    const { files, scripts } = (made['terraform_data.ecs/rabbitmq/rabbitmq-1-files']?.['triggers_replace'] ??
-      {}) as {
-      files: Readonly<Record<string, string>>;
-      scripts: Readonly<Record<string, string>>;
-    };
+    const { files = {}, scripts: own } = shownService(made, 'rabbitmq-1');
+    const scripts = { ...own, ...shownMachine(made, 'rabbitmq-1')['scripts'] } as Record<string, string>;
     expect(files['/etc/hosts']).toBe('10.0.0.11 rabbitmq-1\n10.0.1.12 rabbitmq-2\n10.0.2.13 rabbitmq-3\n');
     expect(Object.values(files).join()).toContain('@@secret:erlang-cookie@@');
     expect(Object.keys(scripts)).toContain('rabbitmq-ready');

@@ -7,6 +7,7 @@ import { Secret } from '../../lib/core/secret';
 import { blockOf, interruptionOf } from '../../simulator/lib';
 import { BROKER, platformIn, PROXY, topology } from './ecs-fixture';
 import { Arguments, ofType, resourcesOf, stackOf } from './synthesis';
+import { shownMachine } from '../rollout/requests';
 
 type Props = (stack: TerraformStack) => Partial<EcsPlatformProps>;
 const STOPPED = { rollOut: false, mayStop: 'rabbitmq-2' };
@@ -92,7 +93,7 @@ describe('the diff', () => {
     const made = resourcesOf((stack) => {
       topology(stack, platformIn(stack, props(stack)));
     });
-    return JSON.stringify(made['terraform_data.ecs/rabbitmq/rabbitmq-1-files'], undefined, 1);
+    return JSON.stringify(shownMachine(made, 'rabbitmq-1'), undefined, 1);
   }
 
   const before = textOf(() => ({})).split('\n');
@@ -139,8 +140,8 @@ describe('the diff', () => {
     const { resource } = JSON.parse(Testing.synth(stack, true)) as {
       readonly resource: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
     };
-    const texts = Object.entries(resource['terraform_data'] ?? {}).filter(([id]) => id.includes('-files_'));
-    expect(texts).toHaveLength(5);
+    const texts = ['rabbitmq-1', 'proxy-2'].map((host) => shownMachine(resource['terraform_data'], host));
+    expect(JSON.stringify(texts)).toContain('robot');
     expect(JSON.stringify(texts)).not.toMatch(/terraform_data\.registry|sensitive/);
   });
 });

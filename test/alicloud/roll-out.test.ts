@@ -7,6 +7,8 @@ import { useProvider } from '../../lib/alicloud/provider-scope';
 import { Secret } from '../../lib/core/secret';
 import { BROKER, platformIn, PROXY, topology } from './ecs-fixture';
 import { ofType, Resources, resourcesOf } from './synthesis';
+import { REQUESTS } from '../rollout/requests';
+import { requestOf } from '../../bench/synthesised-stack';
 
 type Props = (stack: TerraformStack) => Partial<EcsPlatformProps>;
 type Command = Readonly<Record<'command' | 'when', string>> & {
@@ -25,7 +27,7 @@ function commandOf(made: Resources, name: 'hosts' | 'hosts-serve'): Command {
 }
 
 function groupOf(made: Resources): MachineAgentGroup {
-  return JSON.parse(commandOf(made, 'hosts-serve').environment['BROKERS_GROUP'] ?? '') as MachineAgentGroup;
+  return requestOf(REQUESTS, commandOf(made, 'hosts-serve').environment) as MachineAgentGroup;
 }
 
 function triggersOf(made: Resources): string {
@@ -35,23 +37,19 @@ function triggersOf(made: Resources): string {
 describe('the roll-out of a group of machines', () => {
   const made = build();
 
-  it('is run by the agent, after the files, the secrets and what belongs to the machines', () => {
+  it('is run by the agent, after the secrets and what belongs to the machines', () => {
     expect(commandOf(made, 'hosts-serve').command).toMatch(
       /^node assets\/ecs_agent_\w+\/\w+\/main\.js roll-out$/,
     );
     const after = made['terraform_data.ecs/rabbitmq/roll-out/hosts-serve']?.['depends_on'] as string[];
-    for (const part of [
-      'rabbitmq-3-files',
-      'roll-out_secrets',
-      'roll-out_hosts',
-      'rabbitmq-3-data-attachment',
-    ])
+    for (const part of ['roll-out_secrets', 'roll-out_hosts', 'rabbitmq-3-data-attachment'])
       expect(after).toContainEqual(expect.stringContaining(part));
   });
 
   it('follows each file, secret and machine, and a deploy that was killed', () => {
     const triggers = triggersOf(made);
-    for (const part of ['rabbitmq-1-files', 'roll-out_secrets', 'roll-out_hosts'])
+    expect(triggers).toContain('/etc/rabbitmq/definitions.json');
+    for (const part of ['roll-out_secrets', 'roll-out_hosts'])
       expect(triggers).toMatch(new RegExp(`terraform_data\\.\\S*${part}_\\w+\\.id`));
     expect(triggers).toMatch(/alicloud_instance\.\S+\.id/);
     expect(triggers).toContain('cdktf-brokers.roll-out');
@@ -80,8 +78,8 @@ describe('the roll-out of a group of machines', () => {
     ['image that is for all', () => ({ renewSystemDisks: true })],
     ['updates', () => ({ systemUpdates: '2026-12' })],
   ])('has another text to follow for another %s', (_, props) => {
-    const text = 'terraform_data.ecs/rabbitmq/rabbitmq-1-files';
-    expect(build(props)[text]).not.toEqual(made[text]);
+    const machines = (of: Resources) => (JSON.parse(triggersOf(of)) as { machines: object }).machines;
+    expect(machines(build(props))).not.toEqual(machines(made));
   });
 
   it('brings machines another image only when that is asked for', () => {
@@ -92,7 +90,7 @@ describe('the roll-out of a group of machines', () => {
       sizeGiB: 40,
       encrypted: true,
     });
-    expect(commandOf(renewing, 'hosts-serve').environment).toHaveProperty('BROKERS_USER_DATA_0');
+    expect(groupOf(renewing).hosts[0]?.userData).toMatch(/^sensitive\(base64encode\(local\./);
   });
 
   it('goes as the role that the provider of the machines takes on', () => {
@@ -102,11 +100,11 @@ describe('the roll-out of a group of machines', () => {
       useProvider(stack, new AlibabaCloudProvider(stack, 'other', other));
       topology(stack, platformIn(stack));
     });
-    expect(commandOf(assumed, 'hosts-serve').environment['BROKERS_ROLE']).toContain(roleArn);
+    expect(groupOf(assumed).identity).toMatchObject({ roleArn });
     expect(JSON.stringify(assumed['terraform_data.ecs/rabbitmq/roll-out/hosts']?.['input'])).toContain(
       roleArn,
     );
-    expect(commandOf(made, 'hosts-serve').environment).not.toHaveProperty('BROKERS_ROLE');
+    expect(groupOf(made)).not.toHaveProperty('identity');
   });
 
   it('goes as whom the block of the provider names, without its keys', () => {
@@ -115,7 +113,7 @@ describe('the roll-out of a group of machines', () => {
       useProvider(stack, new AlicloudProvider(stack, 'other', other));
       topology(stack, platformIn(stack));
     });
-    expect(commandOf(named, 'hosts-serve').environment['BROKERS_ROLE']).toBe('{"profile":"prod"}');
+    expect(groupOf(named).identity).toEqual({ profile: 'prod' });
   });
 
   it('has no secret but in variables that no state and no diff shows', () => {
@@ -127,11 +125,12 @@ describe('the roll-out of a group of machines', () => {
       },
     }));
     const { environment } = commandOf(withLogin, 'hosts-serve');
-    const naming = Object.entries(environment).filter(([, text]) => text.includes('sensitive('));
-    expect(naming.map(([name]) => name.replace(/_\d.*$/, ''))).toEqual(
-      expect.arrayContaining(['BROKERS_SECRETS', 'BROKERS_OWN_SECRETS']),
-    );
-    expect(new Set(naming.map(([name]) => name.replace(/_\d.*$/, ''))).size).toBe(2);
+    expect(Object.values(environment).filter((text) => text.includes('sensitive('))).toHaveLength(3);
+    expect(groupOf(withLogin).hosts[0]?.files).toContainEqual({
+      to: '/opt/brokers/host/registry-password',
+      text: 'sensitive(terraform_data.registry.triggers_replace)',
+      mode: 0o400,
+    });
     expect(triggersOf(withLogin)).not.toContain('sensitive(');
   });
 

@@ -15,6 +15,7 @@ import { TwoServices } from '../e2e/support/two-services';
 import { BROKER, platformIn } from './ecs-fixture';
 import { ofType, Resources, resourcesOf, stackOf } from './synthesis';
 import { userDataOf } from './user-data-document';
+import { shownMachine, shownService } from '../rollout/requests';
 
 const IMAGES = { page: 'registry.example.com/page:1', store: 'registry.example.com/store:7' };
 
@@ -149,23 +150,19 @@ describe('the user data of a host with two services', () => {
 
 describe('what shows a host with two services', () => {
   it('shows files and scripts in a diff by the name of the service', () => {
-    const shown = resourcesOf(build)['terraform_data.ecs/two/two-1-files']?.['triggers_replace'] as Record<
-      'files' | 'scripts',
-      Record<string, Record<string, string>>
-    >;
-    expect(shown.files['page']?.['/etc/page/text']).toBe('hello @@secret:password@@\n');
-    expect(shown.files['store']?.['/etc/brokers/manifest']).toContain(' /etc/store/redis.conf\n');
-    expect(Object.keys(shown.files)).toEqual([
+    const made = resourcesOf(build);
+    const shown = (service: string) => shownService(made, 'two-1', service);
+    expect(shown('page')['files']?.['/etc/page/text']).toBe('hello @@secret:password@@\n');
+    expect(shown('store')['files']?.['/etc/brokers/manifest']).toContain(' /etc/store/redis.conf\n');
+    expect(Object.keys(shownMachine(made, 'two-1')['files'] ?? {}).sort()).toEqual([
       '/etc/brokers/hosts',
       '/etc/docker/daemon.json',
       '/etc/sysctl.d/90-brokers.conf',
       '/etc/systemd/system/page.service',
       '/etc/systemd/system/store.service',
       '/opt/brokers/host/settings',
-      'page',
-      'store',
     ]);
-    expect(Object.keys(shown.scripts['store'] ?? {})).toEqual([
+    expect(Object.keys(shown('store')['scripts'] ?? {})).toEqual([
       'install-files',
       'store-entrypoint',
       'store-ready',

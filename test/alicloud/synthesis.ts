@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
-import { App, TerraformResource, TerraformStack, Testing } from 'cdktf';
+import { App, TerraformResource, TerraformStack } from 'cdktf';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
+import { synthWithRequests } from '../rollout/requests';
 
 /** Arguments of a resource, by their Terraform names. */
 export type Arguments = Readonly<Record<string, unknown>>;
@@ -23,7 +24,7 @@ export function stackOf(build: (stack: TerraformStack) => void): TerraformStack 
 /** Synthesises the stack, holds it against the provider's schema and values and returns its resources. */
 export function resourcesOf(build: (stack: TerraformStack) => void): Resources {
   const stack = stackOf(build);
-  const synthesised = JSON.parse(Testing.synth(stack, true)) as Synthesised;
+  const synthesised = JSON.parse(synthWithRequests(stack)) as Synthesised;
   expect([...checkAgainstSchema(synthesised), ...checkValues(synthesised)]).toEqual([]);
   const resources = stack.node.findAll().filter((construct) => construct instanceof TerraformResource);
   return Object.fromEntries(

@@ -1,7 +1,7 @@
+import { gzipSync } from 'node:zlib';
 import { TerraformStack, Testing } from 'cdktf';
 import { parse } from 'yaml';
-import { UserData } from '../../lib/alicloud/user-data';
-import { plain } from '../../lib/rollout/status/plain-text';
+import { plain } from '../core/terraform/plain-text';
 
 /** A file that cloud-init writes on a machine. */
 export interface WrittenFile {
@@ -47,9 +47,12 @@ export function userDataOf(stack: TerraformStack, host: string): UserDataDocumen
   return { hostname, commands: runcmd, files: Object.fromEntries(resolved) };
 }
 
-/** Bytes of the user data of each machine in `stack`. */
+/** Estimates the bytes of the user data of each machine in `stack`, with secrets of 64 characters. */
 export function userDataSizes(stack: TerraformStack): readonly number[] {
-  return stack.node
-    .findAll()
-    .flatMap((construct) => (construct instanceof UserData ? construct.sizeBytes : []));
+  const { locals } = JSON.parse(Testing.synth(stack, true)) as { locals: Record<string, string> };
+  const packed = (_: string, name: string): string => gzipSync(plain(locals[name] ?? '')).toString('base64');
+  return Object.entries(locals)
+    .filter(([name]) => name.includes('-user-data_document_'))
+    .map(([, text]) => plain(text).replace(/\$\{base64gzip\(local\.([\w-]+)\)\}/g, packed))
+    .map((text) => Buffer.byteLength(text.replace(/\$\{base64encode\([^}]+\}/g, '_'.repeat(88))));
 }

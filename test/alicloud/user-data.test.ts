@@ -211,9 +211,9 @@ describe('a secret', () => {
 
 describe('user data that is too large', () => {
   /** Queues with names that do not compress. */
-  function cluster(queues: number): void {
-    resourcesOf((stack) => {
-      const { cluster: made } = topology(stack, platformIn(stack));
+  function files(queues: number, rollOut = true) {
+    const built = stackOf((stack) => {
+      const { cluster: made } = topology(stack, platformIn(stack, { rollOut }));
       for (let index = 0; index < queues; index += 1) {
         const name = Array.from({ length: 5 }, (_, part) => Math.imul(index * 5 + part + 1, 0x9e3779b1) >>> 0)
           .map((word) => word.toString(36))
@@ -221,20 +221,28 @@ describe('user data that is too large', () => {
         made.addQueue(name);
       }
     });
+    return userDataOf(built, 'rabbitmq-1').files;
   }
 
-  it('is refused, with its biggest parts', () => {
+  it('leaves the services to the roll-out, and brings the names of the hosts', () => {
+    const written = files(900);
+    expect(Object.keys(written).filter((path) => /\.service$|\/secrets\//.test(path))).toEqual([]);
+    expect(written['/opt/brokers/bundle']?.text.match(/^@@file .*/gm)).toEqual([
+      '@@file /opt/brokers/bin/install-files',
+      '@@file /etc/brokers/hosts',
+    ]);
+  });
+
+  it('is refused without a roll-out, with its biggest parts', () => {
     expect(() => {
-      cluster(900);
+      files(900, false);
     }).toThrow(
       /rabbitmq-1-user-data: user data must fit in 32768 bytes, got \d{5}; its biggest parts in bytes: \/opt\/brokers\/bundle \d{5}, \/[\w/.-]+ \d+, \/[\w/.-]+ \d+\. Declare fewer objects/,
     );
   });
 
   it('is not that of a cluster with a hundred queues', () => {
-    expect(() => {
-      cluster(100);
-    }).not.toThrow();
+    expect(Object.keys(files(100))).toContain('/etc/systemd/system/rabbitmq.service');
   });
 });
 

@@ -1,5 +1,5 @@
-import { App, Testing } from 'cdktf';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { App } from 'cdktf';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { literalUserData } from '../../bench/literal-user-data';
@@ -20,24 +20,20 @@ describe('literalUserData', () => {
   it('takes what Terraform puts in out of the user data of each machine, and nothing else', () => {
     const [prod] = readEnvironments(join(ROOT, 'environments'), {});
     if (prod === undefined || !('settings' in prod)) throw new Error('no environment of one network');
-    const text = Testing.synth(new ProdStack(new App(), 'prod', prod.settings), true);
-    mkdirSync(join(directory, 'stacks/prod'), { recursive: true });
-    writeFileSync(join(directory, 'stacks/prod/cdk.tf.json'), text);
-    const { machines, rollOut, leave, ownFiles, scripts } = literalUserData(
-      new SynthesisedStack(directory, 'prod'),
-    );
-    for (const group of [rollOut, leave]) expect(JSON.parse(group)).toMatchObject({ name: 'prod-rabbitmq' });
-    expect(JSON.parse(ownFiles)).toContain('/etc/docker/daemon.json');
-    expect(scripts).toMatch(/^\$\{base64gzip\("\{.*"\)\}$/);
+    const app = new App({ outdir: directory });
+    new ProdStack(app, 'prod', prod.settings);
+    app.synth();
+    const { machines, rollOut } = literalUserData(new SynthesisedStack(directory, 'prod'));
+    expect(JSON.parse(readFileSync(rollOut.request, 'utf8'))).toMatchObject({ name: 'prod-rabbitmq' });
+    expect(JSON.stringify(rollOut.shown)).toContain('/etc/rabbitmq/definitions.json');
     expect(Object.keys(machines)).toEqual(['prod-rabbitmq-1', 'prod-rabbitmq-2', 'prod-rabbitmq-3']);
-    for (const { document, packed, shown } of Object.values(machines)) {
+    for (const { document, packed } of Object.values(machines)) {
       expect(document).toContain('@@secret:erlang-cookie@@');
       expect(document).toContain("DISK_SERIAL='@@disk@@'");
       expect(document).not.toContain('${');
       const markers = [...document.matchAll(/@@packed:([\w-]+)@@/g)].map(([, name]) => name);
       expect(markers.length).toBeGreaterThan(0);
       expect(markers).toEqual(Object.keys(packed));
-      expect(Object.keys(shown.files)).toContain('/etc/rabbitmq/definitions.json');
     }
   });
 });

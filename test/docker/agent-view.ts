@@ -1,11 +1,13 @@
 import { text } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
-import { requestOf } from '../../bench/agent-request';
+import { requestOf } from '../../bench/synthesised-stack';
 import { Turns } from '../../lib/rollout/agent/turns';
 import { DockerService } from '../../lib/docker/agent/docker-service';
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
-import { AgentHost, AgentRequest, AgentService } from '../../lib/docker/agent/request';
+import { AgentGroup } from '../../lib/docker/agent/request';
 import { one, Resources } from './fixture';
+import { DeclaredHost, DeclaredService } from '../../lib/rollout/agent/request';
+import { REQUESTS } from '../rollout/requests';
 
 /** A provisioner of a synthesised resource. */
 export interface Provisioner {
@@ -15,8 +17,8 @@ export interface Provisioner {
 }
 
 /** What the agent knows of a service of a host when a roll-out begins. */
-export interface AgentView extends AgentService {
-  readonly host: AgentHost;
+export interface AgentView extends DeclaredService {
+  readonly host: DeclaredHost;
   /** Texts by where they are delivered to. */
   readonly delivered: Readonly<Record<string, string>>;
   /** Texts of its scripts by name. */
@@ -44,17 +46,17 @@ export function provisionersOf(resources: Resources, part: string): readonly Pro
 }
 
 /** What the agent is told of each group, by its roll-out. */
-export function agentRequests(resources: Resources): readonly AgentRequest[] {
+export function agentRequests(resources: Resources, folder = REQUESTS): readonly AgentGroup[] {
   return Object.keys(resources['terraform_data'] ?? {})
     .filter((id) => id.includes('_roll-out_'))
     .flatMap((id) => provisionersOf(resources, id))
-    .map(({ environment }) => requestOf(resources, environment));
+    .map(({ environment }) => requestOf(folder, environment) as AgentGroup);
 }
 
 /** All containers of all groups, in their order. */
-export function agentServices(resources: Resources): readonly AgentView[] {
-  return agentRequests(resources).flatMap((request) =>
-    request.group.hosts.flatMap((host) => host.services.map((service) => viewOf(request, host, service))),
+export function agentServices(resources: Resources, folder = REQUESTS): readonly AgentView[] {
+  return agentRequests(resources, folder).flatMap((request) =>
+    request.hosts.flatMap((host) => host.services.map((service) => viewOf(host, service))),
   );
 }
 
@@ -75,7 +77,7 @@ export async function madeContainer(
   name?: string,
 ): Promise<MadeContainer> {
   const { host: placed, ...service } = agentService(resources, host, name);
-  const request = agentRequests(resources).find(({ group }) => group.hosts.some(({ name }) => name === host));
+  const request = agentRequests(resources).find((group) => group.hosts.some(({ name }) => name === host));
   if (request === undefined) throw new Error(`no group has ${host}`);
   const engine = new NotingEngine();
   await new DockerService(engine, request, placed, service, new Turns()).replace();
@@ -110,17 +112,12 @@ async function filesIn(archive: string | Buffer): Promise<MadeContainer['files']
   return files;
 }
 
-function viewOf(request: AgentRequest, host: AgentHost, service: AgentService): AgentView {
-  const texts = request.files(host.name, service.name);
+function viewOf(host: DeclaredHost, service: DeclaredService): AgentView {
   return {
     ...service,
     host,
-    delivered: Object.fromEntries(
-      service.files.map(({ path, deliveredTo }) => [deliveredTo, texts[path] ?? '']),
-    ),
-    scriptTexts: Object.fromEntries(
-      Object.entries(service.scripts).map(([name, digest]) => [name, request.scripts[digest] ?? '']),
-    ),
-    secretValues: request.secrets(host.name, service.name),
+    delivered: Object.fromEntries(service.files.map(({ deliveredTo, text }) => [deliveredTo, text])),
+    scriptTexts: Object.fromEntries(service.scripts.map(({ name, text }) => [name, text])),
+    secretValues: Object.fromEntries(service.secrets.map(({ name, value }) => [name, value])),
   };
 }

@@ -1,11 +1,10 @@
-import { differingSettings } from '../../lib/docker/agent/container';
+import { ContainerSettings, differingSettings } from '../../lib/core/node/container-options';
 import {
   removeHosts,
   removeOtherGroups,
   removePlatform,
   createMissing,
 } from '../../lib/docker/agent/docker-hosts';
-import { ContainerSettings } from '../../lib/docker/agent/request';
 import { AGENT_GROUP as GROUP, AGENT_SETTINGS as SETTINGS, FakeEngine } from './fake-engine';
 
 describe('the settings of a container', () => {
@@ -98,19 +97,12 @@ describe('the containers of a group', () => {
       if (line.startsWith('inspect')) return { code: 1, stderr: 'No such container' };
       return line.startsWith('create --name=app-1 ') ? { code: 1, stderr: 'address in use' } : undefined;
     });
-    const request = {
-      group: GROUP,
-      scripts: { unpack: '#!/bin/sh\n' },
-      files: () => ({}),
-      secrets: () => ({}),
-    };
-    await expect(createMissing(engine, request)).rejects.toThrow(
+    await expect(createMissing(engine, GROUP)).rejects.toThrow(
       'app-1: the container cannot be made: address in use',
     );
     expect(engine.with('start')).toEqual(['start app-2']);
   });
 
-  const request = { group: GROUP, scripts: { unpack: '' }, files: () => ({}), secrets: () => ({}) };
   const refusing = (reason: string): FakeEngine =>
     new FakeEngine((line) => {
       if (line.startsWith('inspect')) return { code: 1, stderr: 'No such container' };
@@ -124,13 +116,13 @@ describe('the containers of a group', () => {
     });
 
   it('name what the engine itself says when one does not start', async () => {
-    await expect(createMissing(refusing('no such device'), request)).rejects.toThrow(
+    await expect(createMissing(refusing('no such device'), GROUP)).rejects.toThrow(
       /^app-1: the container does not start: no such device$/,
     );
   });
 
   it('name who has the address of one', async () => {
-    await expect(createMissing(refusing('Address already in use'), request)).rejects.toThrow(
+    await expect(createMissing(refusing('Address already in use'), GROUP)).rejects.toThrow(
       /^app-1: address 172\.29\.0\.11 is taken: container other has it in network net; remove that one$/,
     );
   });

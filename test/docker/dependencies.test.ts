@@ -1,6 +1,9 @@
+import { join } from 'node:path';
 import { GroupSpec } from '../../lib/core/model/host';
 import { provisionersOf } from './agent-view';
 import { addressOf, group, host, platformIn, Resources, resourcesOf, stack } from './fixture';
+import { REQUESTS } from '../rollout/requests';
+import { readRequest } from '../../lib/rollout/agent/request';
 
 const FIRST: GroupSpec = { ...group(host('one-1'), host('one-2', { address: '172.29.0.12' })), name: 'one' };
 const SECOND: GroupSpec = { ...group(host('two-1', { address: '172.29.0.21' })), name: 'two' };
@@ -93,8 +96,11 @@ describe('the resources of a group', () => {
 
   it('tell who stays to those that leave, and only there', () => {
     const [leave] = provisionersOf(resources, 'one_members');
-    const stays = JSON.parse(leave?.environment['BROKERS_GROUP'] ?? '') as object;
-    expect(stays).toEqual({
+    const stays = readRequest(
+      { BROKERS_REQUEST: join(REQUESTS, leave?.environment['BROKERS_REQUEST'] ?? '') },
+      false,
+    );
+    expect(stays).toMatchObject({
       name: 'one',
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
       hosts: ['one-1', 'one-2'].map((name) => ({ name, services: [{ name: 'app' }] })),

@@ -5,10 +5,22 @@ import { ValidationError } from '../../lib/core/model/errors';
 import { NamedSecret } from '../../lib/core/model/secret';
 import { Secret } from '../../lib/core/secret';
 import { nodeScript } from '../../lib/core/node/script';
-import { unpack } from '../../lib/rollout/agent/environment';
-import { applied } from '../core/terraform/applied';
 import { agentRequests, agentService, agentServices, madeContainer, provisionersOf } from './agent-view';
-import { IMAGES, addressOf, group, host, one, platformIn, resourcesOf, service, stack } from './fixture';
+import {
+  addressOf,
+  group,
+  host,
+  IMAGES,
+  one,
+  platformIn,
+  Resources,
+  resourcesOf,
+  service,
+  stack,
+} from './fixture';
+import { shownService } from '../rollout/requests';
+
+const shown = (resources: Resources) => shownService(resources['terraform_data'], 'app-1');
 
 describe('DockerPlatform', () => {
   it('makes a container with a fixed address, a volume and only the capabilities asked for', async () => {
@@ -31,20 +43,20 @@ describe('DockerPlatform', () => {
       '--log-driver=json-file',
       '--log-opt=max-size=10m',
       '--log-opt=max-file=3',
+      '--stop-timeout=30',
       '--cap-drop=ALL',
       '--cap-add=CHOWN',
-      '--volume=app-1-data:/data',
-      '--env=A=b c',
-      '--stop-timeout=30',
+      '--ulimit=nofile=2048:2048',
       '--memory=512m',
       '--memory-swap=512m',
-      '--ulimit=nofile=2048:2048',
+      '--env=A=b c',
+      '--volume=app-1-data:/data',
       // The engine hands it to a shell.
       "--health-cmd=check 'it'\\''s' '$HOME'",
       '--health-interval=5s',
       '--health-timeout=2s',
-      '--health-retries=3',
       '--health-start-period=90s',
+      '--health-retries=3',
       '--entrypoint=/opt/brokers/unpack',
       `\${docker_image.${image}.image_id}`,
       '/opt/brokers/bin/start',
@@ -100,27 +112,15 @@ describe('DockerPlatform', () => {
     ];
     platformIn(s).place(() => group(host('app-1', { files })));
     const resources = resourcesOf(s);
-    const { files: shown } = one(resources, 'terraform_data', 'app-1-files')['triggers_replace'] as {
-      files: Record<string, unknown>;
-    };
-    expect(shown['/etc/long']).toEqual({ 'a $${b}': '1', c: '2' });
-    const [rollOut] = provisionersOf(resources, 'roll-out');
-    const packed = rollOut?.environment['BROKERS_FILES_0_0'] ?? '';
-    const [delivered = ''] = applied({
-      locals: { files: shown },
-      output: {
-        texts: { value: [packed.replace(/terraform_data\.[\w-]+\.triggers_replace\.files/, 'local.files')] },
-      },
-    });
+    expect(shown(resources)['files']?.['/etc/long']).toEqual({ 'a $${b}': '1', c: '2' });
     const texts = { '/etc/long': `${text}\n`, '/etc/app.conf': 'motd = ${x} %{y}\n' };
-    expect(unpack(delivered)).toMatchObject(texts);
     expect(agentService(resources, 'app-1').delivered).toMatchObject({
       '/etc/brokers/delivered/etc/long': texts['/etc/long'],
       '/etc/brokers/delivered/etc/app.conf': texts['/etc/app.conf'],
     });
   });
 
-  it('refuses files that no variable of a process holds', () => {
+  it('delivers files that no variable of a process holds', () => {
     const s = stack();
     const text = randomBytes(120_000).toString('hex');
     const file = {
@@ -132,8 +132,8 @@ describe('DockerPlatform', () => {
       onChange: 'none' as const,
     };
     platformIn(s).place(() => group(host('app-1', { files: [file] })));
-    expect(() => resourcesOf(s)).toThrow(
-      /files of a host must be at most 125000 bytes when they are compressed, got 1\d{5}: declare fewer/,
+    expect(agentService(resourcesOf(s), 'app-1').delivered['/etc/brokers/delivered/etc/long']).toBe(
+      `${text}\n`,
     );
   });
 
@@ -141,11 +141,9 @@ describe('DockerPlatform', () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1', { environment: { MOTD: '${x}' } })));
     const resources = resourcesOf(s);
-    expect(one(resources, 'terraform_data', 'app-1-files')).toMatchObject({
-      triggers_replace: {
-        container: { environment: { MOTD: '$${x}' } },
-        files: { '/etc/app.conf': 'motd = $${x} %%{y}\n' },
-      },
+    expect(shown(resources)).toMatchObject({
+      container: { environment: { MOTD: '$${x}' } },
+      files: { '/etc/app.conf': 'motd = $${x} %%{y}\n' },
     });
     expect(agentService(resources, 'app-1').settings.environment).toEqual({ MOTD: '${x}' });
     const { files } = await madeContainer(resources, 'app-1');
@@ -173,9 +171,7 @@ describe('DockerPlatform', () => {
     const resources = resourcesOf(s);
     const { files } = await madeContainer(resources, 'app-1');
     expect(files['/opt/brokers/bundle']?.text).toMatch(/no end\n$/);
-    expect(one(resources, 'terraform_data', 'app-1-files')).toMatchObject({
-      triggers_replace: { files: { '/etc/open.conf': 'no end\n' } },
-    });
+    expect(shown(resources)).toMatchObject({ files: { '/etc/open.conf': 'no end\n' } });
   });
 
   it('labels all it makes with the stack and the network', async () => {
@@ -233,9 +229,7 @@ describe('DockerPlatform', () => {
     const late = { path: '/etc/app.conf', mode: '0644', owner: 'root', onChange: 'none' } as const;
     platformIn(s).place(() => group(host('app-1', { files: [{ ...late, text }] })));
     text = 'late\n';
-    expect(one(resourcesOf(s), 'terraform_data', 'app-1-files')).toMatchObject({
-      triggers_replace: { files: { '/etc/app.conf': 'late\n' } },
-    });
+    expect(shown(resourcesOf(s))).toMatchObject({ files: { '/etc/app.conf': 'late\n' } });
   });
 
   it('refuses secrets that only an ECS node can fetch, also those that come later', () => {
@@ -267,16 +261,10 @@ describe('DockerPlatform', () => {
       .filter(([, content]) => JSON.stringify(content).includes('terraform_data.cookie.'))
       .map(([id]) => id.replace(/_[0-9A-F]{8}$/, ''));
     // The hash says when there is something to roll out.
-    expect(having.sort()).toEqual([
-      'docker_app_app-1-secrets',
-      'docker_app_first-start',
-      'docker_app_roll-out',
-    ]);
+    expect(having.sort()).toEqual(['docker_app_first-start', 'docker_app_roll-out', 'docker_app_secrets']);
     const [rollOut] = provisionersOf(resources, 'roll-out');
     const naming = Object.entries(rollOut?.environment ?? {}).filter(([, text]) => text.includes('cookie.'));
-    expect(naming).toEqual([
-      ['BROKERS_SECRETS_0_0', `\${nonsensitive(sensitive(base64encode(jsonencode({"cookie" = ${value}}))))}`],
-    ]);
+    expect(naming).toEqual([['BROKERS_VALUE_1', `\${nonsensitive(sensitive(base64encode(${value})))}`]]);
   });
 
   it('rolls out when the value of a secret changes, of which the diff shows nothing', () => {
@@ -284,12 +272,12 @@ describe('DockerPlatform', () => {
     const secrets: NamedSecret[] = [{ name: 'cookie', secret: Secret.generate(s, 'cookie') }];
     platformIn(s).place(() => group(host('app-1', { secrets })));
     const resources = resourcesOf(s);
-    expect(one(resources, 'terraform_data', 'app-1-secrets')['triggers_replace']).toMatch(
+    expect(one(resources, 'terraform_data', 'app_secrets')['triggers_replace']).toMatch(
       /^\$\{sensitive\(sha256\(join\(.*terraform_data\.cookie\./,
     );
     expect(one(resources, 'terraform_data', 'roll-out')).toMatchObject({
       triggers_replace: {
-        follows: expect.stringContaining(`${addressOf(resources, 'app-1-secrets')}.id`) as unknown,
+        follows: expect.stringContaining(`${addressOf(resources, 'app_secrets')}.id`) as unknown,
       },
     });
   });
@@ -298,16 +286,14 @@ describe('DockerPlatform', () => {
     const s = stack();
     platformIn(s).place(() => group(host('app-1'), host('app-2', { address: '172.29.0.12' })));
     const resources = resourcesOf(s);
-    const steps = [
-      ...['app-1-files', 'app-1-secrets', 'app-2-files', 'app-2-secrets', 'app_containers', 'app_members'],
-    ].map((part) => addressOf(resources, part));
+    const steps = ['app_secrets', 'app_containers', 'app_members'].map((part) => addressOf(resources, part));
     expect(one(resources, 'terraform_data', 'roll-out')).toMatchObject({
-      depends_on: [...steps.slice(0, 4), addressOf(resources, 'first-start'), ...steps.slice(4)],
+      depends_on: [addressOf(resources, 'first-start'), ...steps],
       triggers_replace: {
         follows: `\${sha256(join(" ", [${steps.map((step) => `${step}.id`).join(', ')}]))}`,
       },
     });
-    expect(agentRequests(resources)[0]?.group.hosts.map(({ name }) => name)).toEqual(['app-1', 'app-2']);
+    expect(agentRequests(resources)[0]?.hosts.map(({ name }) => name)).toEqual(['app-1', 'app-2']);
     expect(one(resources, 'terraform_data', 'app_members')).toMatchObject({
       depends_on: [addressOf(resources, 'app_containers')],
       triggers_replace: { hosts: ['app-1', 'app-2'] },

@@ -1,16 +1,15 @@
 import { groupControl } from '../../lib/docker/agent/docker-hosts';
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
 import { IServiceControl } from '../../lib/rollout/rules/control';
-import { AgentHost } from '../../lib/docker/agent/request';
+import { DeclaredHost } from '../../lib/rollout/agent/request';
 import { AGENT_GROUP, AGENT_SETTINGS, FakeEngine } from './fake-engine';
 
 const NOT_THERE = { code: 1, stderr: 'Error: No such container: app-1\n' };
 const NO_ANSWER = { code: 1, stderr: 'Cannot connect to the Docker daemon. Is it running?\n' };
 
-function serviceOn(engine: Engine, ...hosts: readonly AgentHost[]): IServiceControl {
+function serviceOn(engine: Engine, ...hosts: readonly DeclaredHost[]): IServiceControl {
   const group = hosts.length === 0 ? AGENT_GROUP : { ...AGENT_GROUP, hosts };
-  const request = { group, scripts: {}, files: () => ({}), secrets: () => ({}) };
-  const service = groupControl(engine, request).hosts[0]?.services[0];
+  const service = groupControl(engine, group).hosts[0]?.services[0];
   if (service === undefined) throw new Error('the group has no service');
   return service;
 }

@@ -1,6 +1,7 @@
 import { CommandResult, Engine } from '../../lib/rollout/agent/engine';
-import { AgentGroup, ContainerSettings } from '../../lib/docker/agent/request';
+import { AgentGroup } from '../../lib/docker/agent/request';
 import { service } from './fixture';
+import { ContainerSettings } from '../../lib/core/node/container-options';
 
 /** Settings of the container of `AGENT_GROUP`'s services. */
 export const AGENT_SETTINGS: ContainerSettings = {
@@ -17,6 +18,9 @@ export const AGENT_SETTINGS: ContainerSettings = {
 /** Two hosts with one service each. */
 export const AGENT_GROUP: AgentGroup = {
   name: 'app',
+  stack: 'stack',
+  commandService: 'app',
+  unpack: '',
   network: 'net',
   labels: { 'cdktf-brokers.stack': 'stack' },
   hosts: ['app-1', 'app-2'].map((name, index) => ({
@@ -27,8 +31,8 @@ export const AGENT_GROUP: AgentGroup = {
         name: 'app',
         settings: AGENT_SETTINGS,
         files: [],
-        scripts: {},
-        secrets: {},
+        scripts: [],
+        secrets: [],
         operations: { ready: ['ready'], mayStop: ['may-stop'] },
       },
     ],

@@ -2,7 +2,6 @@ import { startFirst } from '../../lib/docker/agent/first-start';
 import { CommandResult } from '../../lib/rollout/agent/engine';
 import { AGENT_GROUP as GROUP, FakeEngine } from './fake-engine';
 
-const request = { group: GROUP, scripts: { unpack: '' }, files: () => ({}), secrets: () => ({}) };
 const DECLARED = ['app', 'other'];
 
 /** An engine with `containers`, whose network is there from the second question on, after that of another state. */
@@ -23,7 +22,7 @@ function engineWith(
 describe('the first start of a group', () => {
   it('makes its containers as soon as its own network is there, beside those of other groups', async () => {
     const engine = engineWith('other-1 other-1 other\n');
-    await startFirst(engine, request, DECLARED, 'state-1');
+    await startFirst(engine, GROUP, DECLARED, 'state-1');
     expect(engine.with('network')).toEqual(
       Array(2).fill(
         'network ls --filter=label=cdktf-brokers.stack=stack --format {{.Name}} {{.Label "cdktf-brokers.state"}}',
@@ -38,7 +37,7 @@ describe('the first start of a group', () => {
     ['one of a former version of this library, which the roll-out makes anew', 'app-1  \n'],
   ])('does nothing on an engine with %s', async (_, containers) => {
     const engine = engineWith(containers);
-    await startFirst(engine, request, DECLARED, 'state-1');
+    await startFirst(engine, GROUP, DECLARED, 'state-1');
     expect(engine.asked).toHaveLength(1);
   });
 
@@ -47,7 +46,7 @@ describe('the first start of a group', () => {
     const engine = engineWith('', (line) =>
       line.startsWith('create --name=app-1 ') ? { code: 1, stderr: 'address in use' } : undefined,
     );
-    await startFirst(engine, request, DECLARED, 'state-1');
+    await startFirst(engine, GROUP, DECLARED, 'state-1');
     expect(engine.with('start')).toEqual(['start app-2']);
     expect(print.mock.calls).toEqual([
       ['app-2: made'],
@@ -59,7 +58,7 @@ describe('the first start of a group', () => {
   it('does not wait for a network for ever', async () => {
     vi.useFakeTimers();
     const engine = new FakeEngine(() => undefined);
-    const done = startFirst(engine, request, DECLARED, 'state-1');
+    const done = startFirst(engine, GROUP, DECLARED, 'state-1');
     await vi.advanceTimersByTimeAsync(11_000);
     await done;
     vi.useRealTimers();

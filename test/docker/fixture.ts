@@ -1,8 +1,9 @@
-import { App, TerraformStack, Testing } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { Images } from '../../lib/core/images';
 import { GroupSpec, HostSpec } from '../../lib/core/model/host';
 import { ServiceSpec } from '../../lib/core/model/service';
+import { synthWithRequests } from '../rollout/requests';
 
 /** Synthesised resources by type and logical id. */
 export type Resources = Record<string, Record<string, Record<string, unknown>>>;
@@ -74,7 +75,7 @@ export function stack(): TerraformStack {
 }
 
 export function resourcesOf(of: TerraformStack): Resources {
-  return (JSON.parse(Testing.synth(of, true)) as { resource: Resources }).resource;
+  return (JSON.parse(synthWithRequests(of)) as { resource: Resources }).resource;
 }
 
 /** The only resource of `type` whose logical id is `part`, or contains it. */

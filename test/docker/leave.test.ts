@@ -72,7 +72,7 @@ describe('services that a host has not any more', () => {
   const [service] = one?.services ?? [];
   if (one === undefined || two === undefined || service === undefined) throw new Error('no hosts');
   const several = { ...one, services: ['a', 'b'].map((name) => ({ ...service, name })) };
-  const group = { ...GROUP, hosts: [several, two] };
+  const group = { ...GROUP, commandService: 'a', hosts: [several, two] };
   const found = ['app-1', 'app-1-a', 'app-1-b', 'app-1-c', 'app-1-d', 'app-2', 'app-3-c'];
   const listing = found.map((name) => `${name} ${name.slice(0, 5)} app\n`).join('');
   const engineAnswering = (answer: Partial<CommandResult>): FakeEngine =>
@@ -87,6 +87,15 @@ describe('services that a host has not any more', () => {
     await leave(engine, group, ['app-1', 'app-2']);
     expect(engine.with('exec')).toEqual(['exec app-1-a leave app-1/c app-1/d']);
     expect(engine.with('rm')).toEqual(['rm --force --volumes app-1-c', 'rm --force --volumes app-1-d']);
+  });
+
+  it.each([
+    ['b', 'app-1-b'],
+    ['app', 'app-2'],
+  ])('are asked about in service %s, on the first host that has it', async (commandService, container) => {
+    const engine = engineAnswering({});
+    await leave(engine, { ...group, commandService }, ['app-1', 'app-2']);
+    expect(engine.with('exec')).toEqual([`exec ${container} leave app-1/c app-1/d`]);
   });
 
   it('are told of, and nobody is asked, where the group has nothing to say', async () => {

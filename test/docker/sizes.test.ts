@@ -1,12 +1,12 @@
-import { TerraformStack } from 'cdktf';
+import { Lazy, TerraformStack } from 'cdktf';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { Images } from '../../lib/core/images';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
-import { Secret } from '../../lib/core/secret';
 import { refusalOf } from '../refusal';
-import { resourcesOf, stack } from './fixture';
+import { group, host, resourcesOf, stack } from './fixture';
+import { agentServices } from './agent-view';
 
 const images = Images.onEngine({ rabbitmq: 'rabbitmq:test', rocketmq: 'rocketmq:test' });
 const platformOf = (scope: TerraformStack): DockerPlatform =>
@@ -19,12 +19,6 @@ function brokers(fill: (cluster: RabbitMqCluster, scope: TerraformStack) => void
   return scope;
 }
 
-const withUsers = (count: number): TerraformStack =>
-  brokers((cluster, scope) => {
-    const password = Secret.generate(scope, 'password');
-    for (let user = 1; user <= count; user += 1) cluster.addUser(`user-${user}`, { password });
-  });
-
 const withTopics = (count: number): TerraformStack => {
   const scope = stack();
   const cluster = new RocketMqCluster(scope, 'mq', { platform: platformOf(scope) });
@@ -33,19 +27,20 @@ const withTopics = (count: number): TerraformStack => {
 };
 
 describe('the size of a stack on Docker', () => {
-  it('ends where the passwords of a host do not fit into a variable of the deploy', () => {
-    // A variable of 128 KiB takes 1,166 of these.
-    expect(resourcesOf(withUsers(1150))).toHaveProperty('terraform_data');
-    const message = refusalOf(() => resourcesOf(withUsers(1200)));
-    expect(message).toMatch(
-      /^ValidationError: mq-1: secrets must be at most 98286 bytes together, names included, got \d+ of 1202: declare fewer users with a password$/,
+  it('ends where the values of a group do not fit into the variables of a process', () => {
+    const scope = stack();
+    const tokens = Array.from({ length: 15_000 }, (_, index) =>
+      Lazy.stringValue({ produce: () => `\${var.all[${index}]}` }),
+    );
+    platformOf(scope).place(() => group(host('app-1', { operations: { ready: tokens } })));
+    expect(refusalOf(() => resourcesOf(scope))).toBe(
+      'ValidationError: app: a group takes at most 15000 different secrets and Terraform expressions, got 15001: declare fewer users with a password of their own',
     );
   });
 
-  it('ends where the topics of RocketMQ do not fit', () => {
-    expect(refusalOf(() => resourcesOf(withTopics(40_000)))).toMatch(
-      /^ValidationError: mq-1: files of a host must be at most 125000 bytes when they are compressed, got \d+: declare fewer .*topics/,
-    );
+  it('has room for 40,000 topics of RocketMQ', () => {
+    const texts = agentServices(resourcesOf(withTopics(40_000))).flatMap(({ files }) => files);
+    expect(texts.some(({ text }) => text.includes('"topic-40000"'))).toBe(true);
   });
 
   it('is refused at once where no names would fit', () => {

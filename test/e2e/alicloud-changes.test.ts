@@ -83,13 +83,20 @@ async function planned(changes: object): Promise<Outcome> {
     harm: cloud.flatMap(harmOf).sort(),
     made: types('create'),
     updated: types('update'),
-    text: all.some(({ address }) => /-files_\w+$/.test(address)),
+    text: all.some(({ change }) => textsOf(change.before) !== textsOf(change.after)),
     warned: [
       ...new Set(
         [...output.replace(/\s+/g, ' ').matchAll(/machine (\S+) is yet to/g)].map(([, name = '']) => name),
       ),
     ],
   };
+}
+
+/** The texts by which a resource shows machines and their services. */
+function textsOf(resource: unknown): string {
+  const { triggers_replace: triggers } = Object(resource) as { triggers_replace?: unknown };
+  const { services, machines } = Object(triggers) as Record<string, unknown>;
+  return JSON.stringify({ services, machines });
 }
 
 function typeOf({ address }: PlannedChange): string {

@@ -54,7 +54,7 @@ describe('services that share the address of a host', () => {
       hosts: AGENT_GROUP.hosts.map((host) => ({
         ...host,
         services: SERVICES.map((name) => ({
-          ...{ name, files: [], scripts: {}, secrets: {}, operations: { ready: ['true'] } },
+          ...{ name, files: [], scripts: [], secrets: [], operations: { ready: ['true'] } },
           settings: { ...AGENT_SETTINGS, image },
         })),
       })),

@@ -157,7 +157,7 @@ describe('an application in another project', () => {
     const { resource } = JSON.parse(readFileSync(join(stack, 'cdk.tf.json'), 'utf8')) as {
       resource: Resources;
     };
-    const services = agentServices(resource);
+    const services = agentServices(resource, stack);
     expect(services.map(({ host }) => host.name).sort()).toEqual([
       'front-1',
       'front-2',
@@ -169,7 +169,7 @@ describe('an application in another project', () => {
     for (const { scriptTexts } of services) {
       expect(scriptTexts['install-files']).toMatch(/^#!\/bin\/sh\n/);
     }
-    expect(agentRequests(resource).map(({ scripts }) => scripts['unpack']?.split('\n')[0])).toEqual([
+    expect(agentRequests(resource, stack).map(({ unpack }) => unpack.split('\n')[0])).toEqual([
       '#!/bin/sh',
       '#!/bin/sh',
     ]);
@@ -192,7 +192,7 @@ describe('an application in another project', () => {
       execute(process.execPath, [join(stack, agent ?? ''), 'roll-out'], { cwd: alone, env: {} }),
     ).rejects.toMatchObject({
       code: 1,
-      stderr: 'the agent is started by Terraform: BROKERS_GROUP is not set\n',
+      stderr: 'the agent is started by Terraform: BROKERS_REQUEST is not set\n',
     });
   });
 });

@@ -2,7 +2,7 @@ import { groupControl } from '../../lib/docker/agent/docker-hosts';
 import { CommandResult, Engine, pause } from '../../lib/rollout/agent/engine';
 import { DockerCommand } from '../../lib/docker/agent/docker-command';
 import { leave } from '../../lib/docker/agent/leave';
-import { AgentRequest } from '../../lib/docker/agent/request';
+import { AgentGroup } from '../../lib/docker/agent/request';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { rollOut } from '../../lib/rollout/rules/roll-out';
@@ -24,21 +24,25 @@ const { rabbitmq: IMAGE, rabbitmqVersion: SERIES } = engineImages();
 const EARLIER = { image: `${NAME}:4.2`, series: '4.2' };
 
 /** A cluster of so many nodes as the agent is told of it, with an image of this engine and secrets that all runs know. */
-function declared(nodes: number, { image, series } = { image: IMAGE, series: SERIES }): AgentRequest {
+function declared(nodes: number, { image, series } = { image: IMAGE, series: SERIES }): AgentGroup {
   const synthesised = stack();
   const platform = platformIn(synthesised, SUBNET);
   new RabbitMqCluster(synthesised, NAME, { platform, hosts: nodes, version: RabbitMqVersion.of(series) });
   const [request] = agentRequests(resourcesOf(synthesised));
   if (request === undefined) throw new Error('there is no group');
-  const hosts = request.group.hosts.map((host) => ({
+  const hosts = request.hosts.map((host) => ({
     ...host,
-    services: host.services.map((each) => ({ ...each, settings: { ...each.settings, image } })),
+    services: host.services.map((each) => ({
+      ...each,
+      settings: { ...each.settings, image },
+      secrets: each.secrets.map((secret) => ({ ...secret, value: `test-${secret.name}` })),
+    })),
   }));
   return {
     ...request,
-    group: { ...request.group, hosts, network: NAME, labels: { [NAME]: 'test' } },
-    secrets: (host, service) =>
-      Object.fromEntries(Object.keys(request.secrets(host, service)).map((name) => [name, `test-${name}`])),
+    hosts,
+    network: NAME,
+    labels: { [NAME]: 'test' },
   };
 }
 
@@ -55,8 +59,7 @@ async function rolledOut(what?: typeof EARLIER): Promise<string> {
 }
 
 /** Takes all but the first node out, as a deploy of one node does. */
-const shrink = (engine: Engine = new DockerCommand()): Promise<void> =>
-  leave(engine, declared(1).group, NODES);
+const shrink = (engine: Engine = new DockerCommand()): Promise<void> => leave(engine, declared(1), NODES);
 
 /** Ends before containers are removed, as a deploy that is killed. */
 class KilledAfterLeaving extends DockerCommand {

@@ -3,10 +3,13 @@ import { createMissing } from '../../lib/docker/agent/docker-hosts';
 import { DockerService } from '../../lib/docker/agent/docker-service';
 import { CommandResult } from '../../lib/rollout/agent/engine';
 import { DockerCommand } from '../../lib/docker/agent/docker-command';
-import { AgentGroup, AgentRequest, AgentService, ContainerSettings } from '../../lib/docker/agent/request';
+import { AgentGroup } from '../../lib/docker/agent/request';
 import { nodeScript } from '../../lib/core/node/script';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
+import { ContainerSettings } from '../../lib/core/node/container-options';
+import { DeclaredSecret, DeclaredService } from '../../lib/rollout/agent/request';
+import { FIRST_ALERT } from '../../lib/proxy/proxy-service';
 
 export const NAME = `e2e-service-${process.pid}`;
 const ADDRESS = '172.31.82.2';
@@ -42,10 +45,10 @@ export interface Declared {
   readonly scripts?: Readonly<Record<string, string>>;
   /** Values and what a change of them asks for. */
   readonly secrets?: Readonly<
-    Record<string, { readonly value: string; readonly effect: AgentService['secrets'][string] }>
+    Record<string, { readonly value: string; readonly effect: DeclaredSecret['onChange'] }>
   >;
   readonly settings?: Partial<ContainerSettings>;
-  readonly operations?: Partial<AgentService['operations']>;
+  readonly operations?: Partial<DeclaredService['operations']>;
   /** Names of the services of the host. */
   readonly services?: readonly string[];
 }
@@ -58,7 +61,7 @@ export const conf = (text: string): Readonly<Record<string, DeclaredFile>> => ({
 /** The service as one run of the agent has it, which knows nothing of an earlier one. */
 export function declared(what: Declared = {}, name = 'app'): DockerService {
   const request = requestOf(what);
-  const [host] = request.group.hosts;
+  const [host] = request.hosts;
   const service = host?.services.find((each) => each.name === name);
   if (host === undefined || service === undefined) throw new Error(`there is no service ${name}`);
   return new DockerService(new DockerCommand(), request, host, service, new Turns());
@@ -135,14 +138,14 @@ function requestOf({
   settings = {},
   operations = {},
   services = ['app'],
-}: Declared): AgentRequest {
+}: Declared): AgentGroup {
   const all = { ...SCRIPTS, ...scripts };
   const manifest = [
     ...Object.entries(files).map(([path, { effect }]) => `0644 root ${effect} ${path}\n`),
     ...Object.keys(secrets).map((name) => `0400 root none /etc/brokers/secrets/${name}\n`),
   ].join('');
   const list = '/etc/brokers/manifest';
-  const service = (name: string): AgentService => ({
+  const service = (name: string): DeclaredService => ({
     name,
     settings: {
       image: IMAGE,
@@ -161,31 +164,30 @@ function requestOf({
       ...settings,
     },
     files: [
-      { path: list, deliveredTo: list, effect: 'none' },
-      ...Object.entries(files).map(([path, { effect }]) => ({
+      { path: list, deliveredTo: list, text: manifest, onChange: 'none' },
+      ...Object.entries(files).map(([path, { text, effect }]) => ({
         path,
         deliveredTo: `/etc/brokers/delivered${path}`,
-        effect,
+        text,
+        onChange: effect,
       })),
     ],
-    scripts: Object.fromEntries(Object.keys(all).map((each) => [each, each])),
-    secrets: Object.fromEntries(Object.entries(secrets).map(([each, { effect }]) => [each, effect])),
-    operations: { ready: ['true'], ...operations },
+    scripts: Object.entries(all).map(([each, text]) => ({ name: each, text })),
+    secrets: Object.entries(secrets).map(([each, { value, effect }]) => ({
+      name: each,
+      value,
+      onChange: effect,
+    })),
+    operations: { ready: ['true'], failures: [FIRST_ALERT], ...operations },
   });
-  const group: AgentGroup = {
+  return {
+    stack: 'stack',
+    commandService: 'app',
+    unpack: nodeScript('unpack').text,
     name: 'group',
     network: NAME,
     labels: {},
     hosts: [{ name: NAME, address: ADDRESS, services: services.map(service) }],
     readyTimeoutSeconds: 10,
-  };
-  return {
-    group,
-    scripts: { ...all, unpack: nodeScript('unpack').text },
-    files: () => ({
-      [list]: manifest,
-      ...Object.fromEntries(Object.entries(files).map(([path, { text }]) => [path, text])),
-    }),
-    secrets: () => Object.fromEntries(Object.entries(secrets).map(([each, { value }]) => [each, value])),
   };
 }

@@ -123,15 +123,15 @@ describe('systemd', () => {
         fc.array(fc.oneof(word, fc.constantFrom(...hard)), { maxLength: 100 }),
         async (words) => {
           const environment = Object.fromEntries(words.map((value, index) => [`NAME_${index}`, value]));
-          const { healthCheck } = SMALL.service;
+          const { healthCheck } = SMALL.settings;
           await start({
             ...SMALL,
-            service: { ...SMALL.service, environment, command: words, healthCheck },
+            settings: { ...SMALL.settings, environment, command: words, healthCheck },
           });
           const got = await called('run');
           const assignments = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
           expect(got.filter((_, index) => got[index - 1] === '--env')).toEqual(assignments);
-          expect(got.slice(got.indexOf(SMALL.image) + 1)).toEqual(words);
+          expect(got.slice(got.indexOf(SMALL.settings.image) + 1)).toEqual(words);
         },
       ),
       { numRuns: 8, examples: [[hard]] },
@@ -140,8 +140,8 @@ describe('systemd', () => {
 
   it('passes the words of a health check on to a shell, which takes them apart again', async () => {
     const command = ['printf', '%s,', "it's", 'two words', '$HOME', '`id`', '\\', '"', ''];
-    const { healthCheck } = SMALL.service;
-    await start({ ...SMALL, service: { ...SMALL.service, healthCheck: { ...healthCheck, command } } });
+    const { healthCheck } = SMALL.settings;
+    await start({ ...SMALL, settings: { ...SMALL.settings, healthCheck: { ...healthCheck, command } } });
     const got = await called('run');
     await machine.put({ '/var/tmp/health': got[got.indexOf('--health-cmd') + 1] ?? '' });
     expect(await machine.must('sh /var/tmp/health')).toBe(command.slice(2).join(',') + ',');

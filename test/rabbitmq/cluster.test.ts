@@ -7,8 +7,9 @@ import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
 import { agentService, agentServices, AgentView } from '../docker/agent-view';
-import { one, platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
+import { platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
 import { FakePlatform } from '../proxy/fake-platform';
+import { shownService } from '../rollout/requests';
 
 function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
   return new RabbitMqCluster(s, 'orders', {
@@ -23,7 +24,7 @@ const formerly = (props: object): Partial<RabbitMqClusterProps> => props;
 
 /** A file of a node as it stands in the diff. */
 function file(resources: Resources, node: string, path: string): string {
-  const { files } = one(resources, 'terraform_data', `${node}-files`)['triggers_replace'] as {
+  const { files } = shownService(resources['terraform_data'], node) as {
     files: Record<string, string>;
   };
   const text = files[path];
@@ -94,7 +95,7 @@ describe('RabbitMqCluster', () => {
       brokers.addQueue(`q${number}`);
       brokers.addBinding({ source: 'amq.topic', destination: `q${number}`, routingKey: 'k' });
     }
-    const files = one(resourcesOf(s), 'terraform_data', 'orders-1-files')['triggers_replace'] as {
+    const files = shownService(resourcesOf(s)['terraform_data'], 'orders-1') as {
       files: Record<string, Record<string, string>>;
     };
     const shown = files.files['/etc/rabbitmq/definitions.json'] ?? {};
@@ -214,9 +215,9 @@ describe('RabbitMqCluster', () => {
     expect(before).toHaveLength(3);
     const after = containers(5).slice(0, 3);
     const alike = ({ delivered, files, ...others }: AgentView): object => {
-      const effects = files.map(({ deliveredTo, effect }): [string, string] => [deliveredTo, effect]);
+      const effects = files.map(({ deliveredTo, onChange }): [string, string] => [deliveredTo, onChange]);
       const acted = effects.filter(([, effect]) => effect !== 'none').map(([to]) => [to, delivered[to]]);
-      return { ...others, files, acted };
+      return { ...others, host: others.host.address, effects, acted };
     };
     expect(after.map(alike)).toEqual(before.map(alike));
     expect(after.map(({ delivered }) => delivered)).not.toEqual(before.map(({ delivered }) => delivered));

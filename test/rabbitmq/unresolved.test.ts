@@ -3,7 +3,8 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
-import { one, platformIn, resourcesOf, stack } from '../docker/fixture';
+import { platformIn, resourcesOf, stack } from '../docker/fixture';
+import { shownService } from '../rollout/requests';
 
 const PATTERN = '${trimsuffix(trimprefix(jsonencode("${var.pattern}"), "\\""), "\\"")}';
 
@@ -11,7 +12,7 @@ function declared(declare: (cluster: RabbitMqCluster, s: TerraformStack) => void
   const s = stack();
   const version = RabbitMqVersion.V4_3;
   declare(new RabbitMqCluster(s, 'orders', { platform: platformIn(s), hosts: 1, version }), s);
-  const { files } = one(resourcesOf(s), 'terraform_data', 'orders-1-files')['triggers_replace'] as {
+  const { files } = shownService(resourcesOf(s)['terraform_data'], 'orders-1') as {
     files: Record<string, string>;
   };
   const text = files['/etc/rabbitmq/definitions.json'];

@@ -8,7 +8,8 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { HandBack, Warren, WarrenProps, WarrenStore } from '../../lib/rabbitmq/warren';
 import { Secret } from '../../lib/core/secret';
 import { agentRequests, agentService } from '../docker/agent-view';
-import { one, platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
+import { platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
+import { shownService } from '../rollout/requests';
 
 function warren(s: TerraformStack, props: Partial<WarrenProps> = {}): Warren {
   return new Warren(s, 'orders', { platform: platformIn(s), version: RabbitMqVersion.V4_3, ...props });
@@ -22,7 +23,7 @@ function resources(props: Partial<WarrenProps> = {}): Resources {
 
 /** A file of a host as it stands in the diff. */
 function file(found: Resources, host: string, path: string): string {
-  const { files } = one(found, 'terraform_data', `${host}-files`)['triggers_replace'] as {
+  const { files } = shownService(found['terraform_data'], host) as {
     files: Record<string, string>;
   };
   const text = files[path];
@@ -72,7 +73,7 @@ describe('a Warren with independent stores', () => {
 
   it('has no command for a membership that it has not', () => {
     const commands = (found: Resources): (readonly string[])[] =>
-      agentRequests(found).map(({ group: { joinedCommand, leaveCommand, settleCommand, hosts } }) =>
+      agentRequests(found).map(({ joinedCommand, leaveCommand, settleCommand, hosts }) =>
         [
           joinedCommand,
           leaveCommand,

@@ -7,6 +7,7 @@ import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../stacks/settings';
 import { agentServices } from '../docker/agent-view';
 import { Resources } from '../docker/fixture';
+import { shownService, synthWithRequests } from '../rollout/requests';
 
 const IMAGES = { rabbitmq: { '3.10': 'rabbitmq:3.10', '4.3': 'rabbitmq:4.3' }, proxy: 'proxy:test' };
 const SETTINGS = {
@@ -28,7 +29,7 @@ interface Synthesised {
 function local(architecture: ArchitectureName, props: Partial<LocalStackProps> = {}): Synthesised {
   const images = Images.onEngine(IMAGES);
   const stack = new LocalStack(new App(), 'stack', { images, architecture, ...props });
-  return JSON.parse(Testing.synth(stack, true)) as Synthesised;
+  return JSON.parse(synthWithRequests(stack)) as Synthesised;
 }
 
 function prod(settings: object): string {
@@ -40,12 +41,8 @@ function prod(settings: object): string {
 
 /** The definitions that the first broker imports. */
 function definitions({ resource }: Synthesised): Record<string, readonly Record<string, unknown>[]> {
-  for (const [id, data] of Object.entries(resource['terraform_data'] ?? {})) {
-    if (!id.includes('rabbitmq-1-files')) continue;
-    const { files } = data['triggers_replace'] as { readonly files: Readonly<Record<string, string>> };
-    return JSON.parse(files['/etc/rabbitmq/definitions.json'] ?? '') as never;
-  }
-  throw new Error('no broker has definitions');
+  const { files } = shownService(resource['terraform_data'], 'rabbitmq-1');
+  return JSON.parse(files?.['/etc/rabbitmq/definitions.json'] as string) as never;
 }
 
 const imagesIn = ({ resource }: Synthesised): unknown[] =>
@@ -175,7 +172,7 @@ describe('architectures', () => {
     expect(volumes.map(({ name }) => name)).toContain('rabbitmq-store');
     expect(() => prod({ architecture: 'warren-moving-store' })).toThrow(
       'prod/ecs: a disk belongs to one machine, got volume prod-rabbitmq-store of prod-rabbitmq-1, which its group shares: ' +
-        "let each host keep its own data (a Warren with store 'independent'), or copy it (a RabbitMqCluster with nodes 3)",
+        "let each host keep its own data (a Warren with store 'independent'), or copy it (a RabbitMqCluster with hosts 3)",
     );
   });
 

@@ -44,6 +44,8 @@ function changes(before: object, after: object): { readonly changed: string[]; r
   const [old, fresh] = [argumentsOf(before), argumentsOf(after)];
   return {
     changed: Object.keys(old)
+      // No plan shows a provisioner.
+      .filter((name) => !name.endsWith(' provisioner'))
       .filter((name) => JSON.stringify(old[name]) !== JSON.stringify(fresh[name]))
       .sort(),
     added: [
@@ -58,16 +60,14 @@ function changes(before: object, after: object): { readonly changed: string[]; r
 
 /** The text in the diff and the bundle of new machines; the user data of a running one is ignored. */
 function filesOf(group: string, hosts: readonly number[]): string[] {
-  return hosts.flatMap((number) => [
-    `local.ecs_prod-${group}_prod-${group}-${number}-user-data_opt-brokers-bundle`,
-    `terraform_data.ecs_prod-${group}_prod-${group}-${number}-files triggers_replace`,
-  ]);
+  return [
+    ...hosts.map((number) => `local.ecs_prod-${group}_prod-${group}-${number}-user-data_opt-brokers-bundle`),
+    `terraform_data.ecs_prod-${group}_roll-out_hosts-serve triggers_replace`,
+  ];
 }
 
-/** What runs before a machine goes knows who stays. */
+/** What runs before a machine goes. */
 const ENDS = [
-  ...[1, 2, 3].map((number) => `prod-rabbitmq-${number}-dissolution provisioner`),
-  ...Array.from({ length: 9 }, (_, index) => `prod-rabbitmq-${index + 1} provisioner`),
   ...[4, 5].flatMap((number) =>
     ['count', 'triggers_replace'].map((name) => `prod-rabbitmq-${number} ${name}`),
   ),
@@ -76,12 +76,10 @@ const ENDS = [
 const MEMBERS = [
   ...ENDS,
   'terraform_data.deletionProtection for_each',
-  ...['depends_on', 'input', 'provisioner', 'triggers_replace'].map(
+  ...['depends_on', 'input', 'triggers_replace'].map(
     (argument) => `terraform_data.ecs_prod-rabbitmq_roll-out_hosts ${argument}`,
   ),
-  ...['depends_on', 'provisioner', 'triggers_replace'].map(
-    (argument) => `terraform_data.ecs_prod-rabbitmq_roll-out_hosts-serve ${argument}`,
-  ),
+  'terraform_data.ecs_prod-rabbitmq_roll-out_hosts-serve depends_on',
 ];
 
 describe('two brokers more', () => {
@@ -115,7 +113,6 @@ describe('a zone more at the end', () => {
         'alicloud_nlb_load_balancer.load-balancer zone_mappings',
         // Which rules are declared.
         'local.ecs_prod-rabbitmq_rules_undeclared_texts',
-        'terraform_data.ecs_prod-rabbitmq_rules_removal provisioner',
         'terraform_data.ecs_prod-rabbitmq_rules_undeclared_changed triggers_replace',
       ],
       // It sends from an address in each of its vSwitches.
@@ -141,13 +138,10 @@ it('a queue more is a changed file of the brokers', () => {
 describe('what is on a machine is in the diff as text, and only the roll-out changes it there', () => {
   it.each(Object.entries(ROLLED_SETTINGS))('%s', (setting, value) => {
     const { changed, added } = changes({ queues: [] }, { queues: [], [setting]: value });
-    const texts = [1, 2, 3].map(
-      (number) => `terraform_data.ecs_prod-rabbitmq_prod-rabbitmq-${number}-files triggers_replace`,
-    );
-    expect(changed).toEqual(expect.arrayContaining(texts));
+    expect(changed).toContain('terraform_data.ecs_prod-rabbitmq_roll-out_hosts-serve triggers_replace');
     // Terraform is told to ignore another image_id.
     const running = changed.filter((name) => !/^local\.|_roll-out_| image_id$/.test(name));
-    expect(running.sort()).toEqual(texts);
+    expect(running).toEqual([]);
     expect(added).toEqual([]);
   });
 });

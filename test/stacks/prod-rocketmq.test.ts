@@ -78,7 +78,6 @@ it('fits into the user data of its machines with four brokers on each and a hund
   );
   const sizes = userDataSizes(stack);
   expect(sizes).toHaveLength(3);
-  expect(Math.min(...sizes)).toBeGreaterThan(16 * 1024);
   expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
 });
 

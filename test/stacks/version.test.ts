@@ -1,18 +1,19 @@
-import { App, Testing } from 'cdktf';
+import { App } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../stacks/settings';
 import { ROOT } from '../docs/repository';
+import { REQUESTS, synthWithRequests } from '../rollout/requests';
 
 const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
 
+/** Returns the text of the brokers' request. */
 function prod(changes: object): string {
-  return Testing.synth(
-    new ProdStack(new App(), 'prod', parseSettings('test', { ...FILE, ...changes })),
-    true,
-  );
+  const stack = new ProdStack(new App(), 'prod', parseSettings('test', { ...FILE, ...changes }));
+  const [path = ''] = /requests\/[\w-]+\.json/.exec(synthWithRequests(stack)) ?? [];
+  return readFileSync(join(REQUESTS, path), 'utf8');
 }
 
 describe('the series of RabbitMQ that an environment runs', () => {

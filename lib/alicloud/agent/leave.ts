@@ -1,5 +1,4 @@
 import { Member, takeOut } from '../../rollout/agent/leave';
-import { defined } from '../../core/model/options';
 import { DATA_DIRECTORY } from '../../core/node/machine-folders';
 import { CloudAssistant } from './cloud-assistant';
 import { Machine } from './machine';
@@ -12,12 +11,6 @@ interface MachineMember extends Member {
   readonly machine: Machine;
 }
 
-/** A host and its services by their names. */
-interface NamedHost {
-  readonly name: string;
-  readonly services: readonly { readonly name: string }[];
-}
-
 /**
  * Takes the hosts that are members but no longer declared out of the group, and services of others, while they still run, and stops them,
  * so that none comes back.
@@ -27,20 +20,18 @@ interface NamedHost {
  */
 export async function leave(
   assistant: CloudAssistant,
-  group: Pick<MachineAgentGroup, 'name' | 'leaveCommand'> & { readonly hosts: readonly NamedHost[] },
+  group: MachineAgentGroup,
   machines: Readonly<Record<string, PlacedMachine>>,
   before: Readonly<Record<string, readonly string[]>>,
 ): Promise<void> {
-  const { name, hosts, leaveCommand } = group;
-  const [speaking] = hosts[0]?.services ?? [];
-  if (speaking === undefined) return;
+  const { hosts, commandService: container } = group;
   const declared = new Map(hosts.map((host) => [host.name, host.services.map((service) => service.name)]));
   const members = await Promise.all(
     Object.entries(machines).map(async ([host, { instanceId }]): Promise<MachineMember> => {
       const machine = new Machine(assistant, host, instanceId);
       const engine = new MachineEngine(machine);
       const isUnreachable = !(await machine.answers(0));
-      return { host, service: speaking.name, container: speaking.name, engine, machine, isUnreachable };
+      return { host, container, engine, machine, isUnreachable };
     }),
   );
   const memberOf = (host: string): MachineMember[] => members.filter((member) => member.host === host);
@@ -48,11 +39,11 @@ export async function leave(
     const ended = services.filter((service) => declared.get(host)?.includes(service) !== true);
     return ended.length === 0 ? [] : memberOf(host).map((member) => ({ ...member, ended }));
   });
-  const left = { name, staying: [...declared.keys()].flatMap(memberOf), ...defined({ leaveCommand }) };
   const gone = former.filter(({ host }) => !declared.has(host));
   const reduced = former.filter(({ host }) => declared.has(host));
   await takeOut(
-    left,
+    group,
+    members,
     gone,
     reduced.flatMap(({ host, ended }) => ended.map((service) => `${host}/${service}`)),
   );

@@ -1,7 +1,8 @@
 import { AgentError, CommandResult, Engine } from '../../rollout/agent/engine';
 import { failedStartIn, reasonIn } from '../../rollout/agent/reason';
-import { Machine, quoted } from './machine';
+import { Machine } from './machine';
 import { FailurePattern } from '../../core/model/service';
+import { shellWord } from '../../core/node/container-options';
 
 /** Most lines of a journal that are looked through. */
 const MOST_LINES = 500;
@@ -32,7 +33,7 @@ export class MachineEngine extends Engine {
     input?: string | Buffer,
     limitSeconds?: number,
   ): Promise<CommandResult> {
-    return this.machine.exec(['docker', ...args].map(quoted).join(' '), {
+    return this.machine.exec(['docker', ...args].map(shellWord).join(' '), {
       ...(input === undefined ? {} : { input }),
       ...(limitSeconds === undefined ? {} : { limitSeconds }),
     });

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
-import { archiveOf } from '../../rollout/agent/archive';
-import { Copy } from '../../rollout/agent/copies';
+import { archiveOf, Copy } from '../../rollout/agent/copies';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
 import { Turns } from '../../rollout/agent/turns';
 import { HOST_DIRECTORY, UPDATES } from '../../core/node/machine-folders';
 import { Instance } from './instance';
-import { Machine, quoted } from './machine';
-import { Deliveries, MachineAgentHost } from './request';
-import { differingOptions, movedData } from './unit-options';
+import { Machine } from './machine';
+import { MachineAgentHost } from './request';
+import { movedData, unitChanges } from './unit-changes';
+import { ContainerSettings, shellWord } from '../../core/node/container-options';
 
 const UNITS = '/etc/systemd/system/';
 const unitPath = (service: string): string => `${UNITS}${service}.service`;
@@ -44,23 +44,14 @@ export class MachineHost {
     public readonly machine: Machine,
     private readonly instance: Instance,
     private readonly host: MachineAgentHost,
-    private readonly request: Deliveries,
+    private readonly updateScript: string,
     private readonly boot: () => Promise<void>,
   ) {
-    const texts = request.own(host.name);
-    const { diskSerial = '' } = request.machines[host.name] ?? {};
-    const files = Object.entries(host.files).map(([to, mode]) => ({
-      to,
-      // The disk is known only when it is there.
-      text: (texts[to] ?? '').replace(/^DISK_SERIAL=''$/m, `DISK_SERIAL='${diskSerial}'`),
-      mode: Number.parseInt(mode, 8),
+    this.own = host.files.map((file) => ({
+      ...file,
+      // The serial number is known only once the disk exists.
+      text: file.text.replace(/^DISK_SERIAL=''$/m, `DISK_SERIAL='${host.diskSerial}'`),
     }));
-    const scripts = Object.entries(host.scripts).map(([to, digest]) => ({
-      to,
-      text: request.scripts[digest] ?? '',
-      mode: 0o755,
-    }));
-    this.own = [...files, ...scripts];
   }
 
   /** Brings the machine what stops nothing, once, and tells what else differs. */
@@ -92,10 +83,8 @@ export class MachineHost {
    */
   public renew(service: string, copies: readonly Copy[]): Promise<void> {
     return this.turns.take(async () => {
-      const unit = quoted(`${service}.service`);
-      // A service that is to come has none yet.
-      const stop = `[ ! -f ${quoted(unitPath(service))} ] || systemctl stop ${unit}`;
-      await this.require(stop, 'the service does not stop', DELIVERY_SECONDS);
+      const unit = shellWord(`${service}.service`);
+      await this.stop([service], 'the service does not stop');
       try {
         await this.renewStopped(service, copies);
       } catch (error) {
@@ -118,6 +107,16 @@ export class MachineHost {
     return stdout;
   }
 
+  /** Stops `services` together. Skips a service that has no unit yet. */
+  private async stop(services: readonly string[], failure: string): Promise<void> {
+    const units = services.map((name) => shellWord(`${name}.service`)).join(' ');
+    await this.require(
+      `cd ${UNITS} && ls ${units} 2>/dev/null | xargs -r systemctl stop`,
+      failure,
+      DELIVERY_SECONDS,
+    );
+  }
+
   private async prepareNow(): Promise<void> {
     const { settings } = await this.compare();
     const names = [...settings.values()].flat();
@@ -133,8 +132,8 @@ export class MachineHost {
     const lost = pending.includes('system disk');
     if (!lost) await this.deliver([...copies, ...stopping]);
     if (pending.length > 0) await this.renewMachine(pending);
-    // A new system disk has booted with what the user data brings, which lacks the scripts of a roll-out alone.
-    if (lost) await this.deliver(copies.filter(({ mode }) => mode === 0o755));
+    // A new system disk has only the user data. That lacks some scripts, and services that are too large.
+    if (lost) await this.deliver([...copies, ...stopping]);
     await this.bootstrap('the service cannot be started');
   }
 
@@ -144,8 +143,10 @@ export class MachineHost {
     // First, since updates are for the new one.
     if (lost) await this.renewInstance();
     if (updates) {
-      const units = this.host.services.map(({ name }) => quoted(`${name}.service`)).join(' ');
-      await this.require(`systemctl stop ${units}`, 'the services do not stop', DELIVERY_SECONDS);
+      await this.stop(
+        this.host.services.map(({ name }) => name),
+        'the services do not stop',
+      );
       await this.update('install');
     }
     if (updates || !lost) await this.renewInstance();
@@ -154,12 +155,12 @@ export class MachineHost {
   }
 
   private async renewInstance(): Promise<void> {
-    await this.instance.renew(this.host.instance, this.request.userData(this.host.name));
+    await this.instance.renew(this.host.instance, this.host.userData);
     await this.boot();
   }
 
   private async update(action: 'download' | 'install'): Promise<void> {
-    const script = `set -- ${action}\n${this.request.scripts['update'] ?? ''}`;
+    const script = `set -- ${action}\n${this.updateScript}`;
     await this.require(script, `updates of the system: ${action} fails`, UPDATE_SECONDS);
   }
 
@@ -171,9 +172,9 @@ export class MachineHost {
   private async compareNow(): Promise<MachineDifference> {
     const paths = await this.differing();
     const own = await Promise.all(
-      this.host.services.map(async ({ name }): Promise<[string, readonly string[]]> => {
+      this.host.services.map(async ({ name, settings }): Promise<[string, readonly string[]]> => {
         const unit = unitPath(name);
-        return [name, paths.includes(unit) ? await this.differingOptions(unit) : []];
+        return [name, paths.includes(unit) ? await this.changesOf(unit, settings) : []];
       }),
     );
     const loud = own.flatMap(([name, options]) => (options.length === 0 ? [] : [unitPath(name)]));
@@ -192,8 +193,7 @@ export class MachineHost {
 
   /** Whether the data disk was replaced, or detached and attached again, while services had it. */
   private async hasAnotherDisk(): Promise<boolean> {
-    const { diskSerial = '' } = this.request.machines[this.host.name] ?? {};
-    if (diskSerial === '') return false;
+    if (this.host.diskSerial === '') return false;
     const answer = await this.require(`${HOST_DIRECTORY}/data-disk changed`, 'the data disk cannot be found');
     return answer.trim() !== '';
   }
@@ -225,11 +225,11 @@ export class MachineHost {
     return stdout.split('\n').filter((line) => line !== '');
   }
 
-  private async differingOptions(unit: string): Promise<readonly string[]> {
-    const before = await this.require(`cat ${quoted(unit)} 2>/dev/null || :`, 'the unit cannot be read');
+  private async changesOf(unit: string, settings: ContainerSettings): Promise<readonly string[]> {
+    const before = await this.require(`cat ${shellWord(unit)} 2>/dev/null || :`, 'the unit cannot be read');
     const after = this.own.find(({ to }) => to === unit)?.text ?? '';
-    const moved = movedData(before, after);
-    if (moved === undefined) return differingOptions(before, after);
+    const moved = movedData(before, settings);
+    if (moved === undefined) return unitChanges(before, after, settings);
     throw new AgentError(
       `has its data in ${moved}, where it would not look any more, as the host has had one service and now has several, or the ` +
         'reverse: give the group another name, which makes it anew, or leave its services as they were',

@@ -3,8 +3,8 @@ import { ServiceState } from '../../rollout/rules/control';
 import { serviceFolder } from '../../core/node/machine-folders';
 import { MachineEngine } from './machine-engine';
 import { MachineHost } from './machine-host';
-import { NEW_UNIT } from './unit-options';
-import { Deliveries, MachineAgentHost, MachineAgentService } from './request';
+import { NEW_UNIT } from './unit-changes';
+import { MachineAgentService } from './request';
 
 /** Beyond the time that a service takes to stop. */
 const RESTART_MARGIN_SECONDS = 120;
@@ -15,11 +15,9 @@ export class MachineService extends ContainerService {
 
   public constructor(
     private readonly host: MachineHost,
-    request: Deliveries,
-    { name: hostName }: MachineAgentHost,
     private readonly service: MachineAgentService,
   ) {
-    super(new MachineEngine(host.machine), service.name, service, request.texts(hostName, service.name));
+    super(new MachineEngine(host.machine), service.name, service);
     this.unit = `${service.name}.service`;
   }
 
@@ -47,13 +45,13 @@ export class MachineService extends ContainerService {
   }
 
   public override async restart(): Promise<void> {
-    const seconds = this.service.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
+    const seconds = this.service.settings.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
     await this.host.require(`systemctl restart ${this.unit}`, 'the service cannot be restarted', seconds);
     await this.awaitStart();
   }
 
   public override async replace(): Promise<void> {
-    const copies = [...this.scripts, ...this.delivered, ...this.secrets].map((copy) => ({
+    const copies = this.copies.map((copy) => ({
       ...copy,
       to: serviceFolder(copy.to, this.service.folder),
     }));
@@ -61,7 +59,7 @@ export class MachineService extends ContainerService {
   }
 
   public override async stop(): Promise<void> {
-    const seconds = this.service.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
+    const seconds = this.service.settings.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
     await this.host.require(`systemctl stop ${this.unit}`, 'the service cannot be stopped', seconds);
     this.host.note(this.name, false);
   }

@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../rollout/agent/engine';
 import { CloudAssistant, Execution, MOST_CONTENT } from './cloud-assistant';
 import { PRINT_KEY, seal, Sealed, UNSEAL } from './sealing';
+import { shellWord } from '../../core/node/container-options';
 
 /** Most bytes of an input that one command takes along: they are in Base64 in a script that is so itself. */
 const PART_BYTES = 8192;
@@ -10,6 +11,8 @@ const PART_BYTES = 8192;
 const MOST_OUTPUT = 100_000;
 /** Most characters that each may be packed to: the cloud keeps the last 24,576 of both, and the exit code is in front of them. */
 const MOST_PACKED = { out: 16_000, err: 8000 };
+/** Parts that are on their way together. The cloud throttles callers of hundreds of commands. */
+const PARTS_AT_ONCE = 8;
 const SHORT_SECONDS = 60;
 const POLL_MILLISECONDS = 3000;
 const PUBLIC_KEY = /^-----BEGIN PUBLIC KEY-----$[^-]+^-----END PUBLIC KEY-----$/m;
@@ -123,9 +126,13 @@ export class Machine {
     if (Buffer.from(within).toString('base64').length <= MOST_CONTENT) return within;
     const id = randomUUID();
     const count = Math.ceil(sealed.data.length / PART_BYTES);
-    const names = Array.from({ length: count }, (_, index) => `"$box/${id}.${index}"`);
-    await Promise.all(
-      names.map(async (name, index) => {
+    const names = Array.from(
+      { length: count },
+      (_, index) => `"$box/${id}.${String(index).padStart(6, '0')}"`,
+    );
+    const waiting = names.entries();
+    const sendParts = async (): Promise<void> => {
+      for (const [index, name] of waiting) {
         const part = sealed.data.subarray(index * PART_BYTES, (index + 1) * PART_BYTES).toString('base64');
         const script = `#!/bin/sh\numask 077\nbox=/run/brokers-agent\nmkdir -p "$box"\nbase64 -d >${name} <<'END'\n${part}\nEND\n`;
         const { status, output, problem } = await this.run(
@@ -135,9 +142,11 @@ export class Machine {
         );
         if (status !== 'Success')
           throw new AgentError(`the machine does not take files: ${problem || output.trim()}`);
-      }),
-    );
-    const join = `cat ${names.join(' ')} >"$work/sealed"; rm -f ${names.join(' ')}`;
+      }
+    };
+    await Promise.all(Array.from({ length: PARTS_AT_ONCE }, sendParts));
+    // By a pattern: the names of hundreds of parts would not fit a command.
+    const join = `cat "$box/${id}".* >"$work/sealed"; rm -f "$box/${id}".*`;
     return framed(command, seconds, unsealing(sealed, join));
   }
 }
@@ -166,7 +175,7 @@ function framed(command: string, seconds: number, input: readonly string[]): str
     `trap 'rm -rf "$work"' EXIT`,
     ...input,
     'umask 022',
-    `timeout --kill-after=10 ${seconds} sh -c ${quoted(command)} <"$input" >"$work/out" 2>"$work/err"`,
+    `timeout --kill-after=10 ${seconds} sh -c ${shellWord(command)} <"$input" >"$work/out" 2>"$work/err"`,
     'echo $?',
     // The end of what does not fit says more than its beginning.
     'pack() {',
@@ -196,9 +205,4 @@ function resultOf(output: string): CommandResult {
 
 function late(title: string, seconds: number): string {
   return `"${title}" has not ended after ${seconds} s`;
-}
-
-/** `text` as one word of a shell. */
-export function quoted(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

@@ -4,50 +4,61 @@
  * synthesised stack.
  */
 import { AgentError } from '../../rollout/agent/engine';
-import { variable } from '../../rollout/agent/environment';
-import { fail } from '../../rollout/agent/failure';
+import { readRequest, variable } from '../../rollout/agent/request';
+import { fail, IO } from '../../rollout/agent/console';
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { RollOutError } from '../../rollout/rules/control';
 import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, sideBySide } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
-import { provenCredentials } from './credentials';
+import { provenCredentials, ProviderIdentity } from './credentials';
 import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { Instance } from './instance';
 import { leave } from './leave';
 import { Machine } from './machine';
-import { IO, placedHost } from './placed-host';
-import { groupOf, identityOf, MachineAgentRequest, machinesOf, servicesBefore, takeRequest } from './request';
+import { placedHost } from './placed-host';
+import { MachineAgentGroup, PlacedMachine } from './request';
 import { release, ReleasedMachine } from './release';
 import { removeUndeclaredRules } from './rule-removal';
 import { machineStatuses } from './status';
 import { noteDeployed, noteDissolved } from './run-notes';
 import { taggedUntilDone } from './unfinished';
 
+/** Parses a variable with values from Terraform's state. */
+function stored(name: string): unknown {
+  return JSON.parse(variable(process.env, name));
+}
+
 async function main(action: string | undefined): Promise<void> {
-  const { region, ...group } = groupOf(process.env);
+  const group = readRequest(process.env, action === 'roll-out') as MachineAgentGroup;
+  await act(action, group).catch((error: unknown) => {
+    fail(error, action === 'roll-out' ? group.stack : undefined);
+  });
+}
+
+async function act(action: string | undefined, group: MachineAgentGroup): Promise<void> {
   if (action === 'dissolve') {
     noteDissolved(group.name);
     return;
   }
-  const credential = await provenCredentials(process.env, region, identityOf(process.env));
-  const api = new EcsApi(region, credential, process.env);
+  // An action without the request's values gets the identity from the state.
+  const identity =
+    'BROKERS_ROLE' in process.env ? (stored('BROKERS_ROLE') as ProviderIdentity | null) : group.identity;
+  const credential = await provenCredentials(process.env, group.region, identity ?? undefined);
+  const api = new EcsApi(group.region, credential, process.env);
   const assistant = new CloudAssistant(api);
   switch (action) {
     case 'roll-out':
-      await rollOutMachines(api, assistant, takeRequest(process.env));
+      await rollOutMachines(api, assistant, group);
       return;
-    case 'status': {
-      const request = takeRequest(process.env);
-      const tags = JSON.parse(variable(process.env, 'BROKERS_TAGS')) as Record<string, string>;
-      console.log(JSON.stringify(await machineStatuses(api, assistant, request, tags)));
+    case 'status':
+      console.log(JSON.stringify({ name: group.name, hosts: await machineStatuses(api, assistant, group) }));
       return;
-    }
     case 'remove-rules': {
       // As on a first deploy.
       if (variable(process.env, 'BROKERS_UNDECLARED') === '0') return;
-      const declared = JSON.parse(variable(process.env, 'BROKERS_RULES')) as string[];
+      const declared = stored('BROKERS_RULES') as string[];
       const removed = await removeUndeclaredRules(
         api,
         variable(process.env, 'BROKERS_SECURITY_GROUP'),
@@ -57,12 +68,18 @@ async function main(action: string | undefined): Promise<void> {
       return;
     }
     case 'release': {
-      const released = JSON.parse(variable(process.env, 'BROKERS_RELEASED')) as ReleasedMachine;
+      const released = stored('BROKERS_RELEASED') as ReleasedMachine;
       await release(api, assistant, group, released);
       return;
     }
     case 'leave': {
-      await leave(assistant, group, machinesOf(process.env), servicesBefore(process.env));
+      const several = stored('BROKERS_SERVICES') as Record<string, readonly string[]>;
+      const names = group.hosts[0]?.services.map(({ name }) => name) ?? [];
+      const before = (stored('BROKERS_MEMBERS') as string[]).map(
+        (host) => [host, several[host] ?? names] as const,
+      );
+      const machines = stored('BROKERS_MACHINES') as Record<string, PlacedMachine>;
+      await leave(assistant, group, machines, Object.fromEntries(before));
       return;
     }
     default:
@@ -75,22 +92,18 @@ async function main(action: string | undefined): Promise<void> {
 async function rollOutMachines(
   api: EcsApi,
   assistant: CloudAssistant,
-  request: MachineAgentRequest,
+  group: MachineAgentGroup,
 ): Promise<void> {
-  const { group, machines, scripts } = request;
   noteDeployed(group.name);
-  const hosts = group.hosts.map((host) => {
-    const machine = new Machine(assistant, host.name, machines[host.name]?.instanceId ?? '');
-    return { ...host, machine };
-  });
-  const instances = Object.values(machines).map(({ instanceId }) => instanceId);
+  const instances = group.hosts.map(({ instanceId }) => instanceId);
   await taggedUntilDone(api, instances, async (resumed) => {
-    const controls = await sideBySide(hosts, async ({ machine, ...host }) => {
-      const placed = placedHost(api, request, host, machine);
+    const controls = await sideBySide(group.hosts, async (host) => {
+      const machine = new Machine(assistant, host.name, host.instanceId);
+      const placed = placedHost(api, group, host, machine);
       try {
         if (await labelled(host.name, () => new Instance(api, machine.instanceId).start()))
           IO.print(`${host.name}: its machine is started`);
-        await awaitFirstBoot(machine, scripts['first-boot'] ?? '', IO);
+        await awaitFirstBoot(machine, group.scripts.firstBoot, IO);
         return placed;
       } catch (error) {
         if (!(error instanceof RollOutError)) throw error;
@@ -101,7 +114,4 @@ async function rollOutMachines(
   });
 }
 
-main(process.argv[2]).catch((error: unknown) => {
-  const rolling = process.argv[2] === 'roll-out' && process.env['BROKERS_GROUP'] !== undefined;
-  fail(error, rolling ? groupOf(process.env).stack : undefined);
-});
+main(process.argv[2]).catch(fail);

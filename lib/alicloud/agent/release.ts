@@ -1,6 +1,5 @@
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { AgentError } from '../../rollout/agent/engine';
-import { ServiceOperations } from '../../core/model/service';
 import { RollOutError } from '../../rollout/rules/control';
 import { passGates } from '../../rollout/rules/gates';
 import { brokenOf } from '../../rollout/rules/order';
@@ -10,27 +9,13 @@ import { IEcsApi } from './ecs-api';
 import { findInstances, FoundInstance } from './instance';
 import { leave, stopServices } from './leave';
 import { Machine } from './machine';
-import { IO, placedHost } from './placed-host';
-import { Deliveries, MachineAgentGroup } from './request';
+import { placedHost } from './placed-host';
+import { MachineAgentGroup } from './request';
 import { isDissolved, oneAtATime } from './run-notes';
+import { IO } from '../../rollout/agent/console';
 
 /** Covers a moment of trouble of other hosts. A machine that the same run replaces serves only after the roll-out, which comes later. */
 const OTHERS_SECONDS = 60;
-
-/** A service, as far as its end concerns it. */
-interface EndingService {
-  readonly name: string;
-  readonly operations: ServiceOperations;
-  readonly stopTimeoutSeconds: number;
-}
-
-/** Contents of `BROKERS_GROUP` when a machine is released: the group as it is declared. */
-export interface ReleasingGroup extends Pick<
-  MachineAgentGroup,
-  'name' | 'region' | 'readyTimeoutSeconds' | 'leaveCommand'
-> {
-  readonly hosts: readonly { readonly name: string; readonly services: readonly EndingService[] }[];
-}
 
 /** Contents of `BROKERS_RELEASED`: a machine that is to go. */
 export interface ReleasedMachine {
@@ -49,7 +34,7 @@ export interface ReleasedMachine {
 export async function release(
   api: IEcsApi,
   assistant: CloudAssistant,
-  group: Omit<ReleasingGroup, 'region'>,
+  group: MachineAgentGroup,
   { host, instance, firewall }: ReleasedMachine,
 ): Promise<void> {
   if (isDissolved(group.name)) return;
@@ -71,7 +56,7 @@ export async function release(
 /** Takes a host out where that has not been done together with others that leave, as after a deploy that failed while the group grew. */
 async function takeOutUndeclared(
   assistant: CloudAssistant,
-  group: Omit<ReleasingGroup, 'region'>,
+  group: MachineAgentGroup,
   { name: host }: Machine,
   found: ReadonlyMap<string, FoundInstance>,
 ): Promise<void> {
@@ -86,16 +71,13 @@ async function takeOutUndeclared(
 async function standDown(
   api: IEcsApi,
   assistant: CloudAssistant,
-  group: Omit<ReleasingGroup, 'region'>,
+  group: MachineAgentGroup,
   machine: Machine,
   found: ReadonlyMap<string, FoundInstance>,
 ): Promise<void> {
-  const hosts = group.hosts.map(({ name, services }) => {
-    const declared = services.map((service) => ({ ...service, files: [], scripts: {}, secrets: {} }));
-    const { id } = found.get(name) ?? { id: '' };
-    const host = { name, services: declared, instance: { type: '' }, files: {}, scripts: {} };
-    return placedHost(api, NOTHING_DELIVERED, host, new Machine(assistant, name, id));
-  });
+  const hosts = group.hosts.map((host) =>
+    placedHost(api, group, host, new Machine(assistant, host.name, found.get(host.name)?.id ?? '')),
+  );
   const run = { group: groupControlOf({ ...group, readyTimeoutSeconds: OTHERS_SECONDS }, hosts), io: IO };
   const all = targetsOf(run.group);
   const own = all.filter(({ host }) => host === machine.name);
@@ -116,12 +98,3 @@ async function standDown(
     { forGood: false, disk: true },
   );
 }
-
-/** A request that brings machines nothing. */
-const NOTHING_DELIVERED: Deliveries = {
-  machines: {},
-  scripts: {},
-  texts: () => ({ files: {}, scripts: {}, secrets: {} }),
-  own: () => ({}),
-  userData: () => '',
-};

@@ -4,30 +4,29 @@ import { IEcsApi } from './ecs-api';
 import { findInstances } from './instance';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
-import { MachineAgentHost, MachineAgentRequest } from './request';
+import { MachineAgentHost, MachineAgentGroup } from './request';
+import { UNKNOWN } from '../../rollout/agent/request';
 
 /**
  * How the hosts of a group stand, in their order; also where their machines are off or gone.
- * @param tags of the machines, by which they are found: what Terraform knows of them is not asked
  * @throws AgentError when the cloud does not answer
  */
 export async function machineStatuses(
   api: IEcsApi,
   assistant: CloudAssistant,
-  request: MachineAgentRequest,
-  tags: Readonly<Record<string, string>>,
+  group: MachineAgentGroup,
 ): Promise<readonly HostStatus[]> {
   const instances = await findInstances(api, {
-    Tag: Object.entries(tags).map(([Key, Value]) => ({ Key, Value })),
+    Tag: group.tags.filter((tag) => !tag.join().includes(UNKNOWN)).map(([Key, Value]) => ({ Key, Value })),
   });
   const asked = await Promise.all(
-    request.group.hosts.map(async (host) => {
+    group.hosts.map(async (host) => {
       const found = instances.get(host.name);
       if (found === undefined) return down(host, 'has no machine: deploy');
       if (found.status !== 'Running')
         return down(host, `its machine is ${found.status.toLowerCase()}: deploy`);
       const machine = new Machine(assistant, host.name, found.id);
-      if (await machine.answers(0)) return placedHost(api, request, host, machine);
+      if (await machine.answers(0)) return placedHost(api, group, host, machine);
       return down(host, 'its agent of Cloud Assistant does not answer: look at its console');
     }),
   );
@@ -35,7 +34,7 @@ export async function machineStatuses(
   const gone = asked.flatMap((each) => ('services' in each ? [] : each));
   const names = [...new Set(gone.map(({ host }) => host))];
   const statuses = [...gone, ...(await hostStatuses(reached, names))];
-  return request.group.hosts.flatMap(({ name }) => statuses.filter(({ host }) => host === name));
+  return group.hosts.flatMap(({ name }) => statuses.filter(({ host }) => host === name));
 }
 
 function down({ name, services }: MachineAgentHost, problem: string): readonly HostStatus[] {

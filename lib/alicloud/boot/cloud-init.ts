@@ -38,14 +38,15 @@ const UNREADABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
  * @throws ValidationError for a path that is not absolute, or two files with one path
  */
 export function renderCloudInit(subject: ErrorSubject, document: CloudInitDocument): string {
-  const paths = document.files.map(({ path }) => path);
-  for (const path of paths) {
+  const paths = new Set<string>();
+  for (const { path } of document.files) {
     if (!path.startsWith('/')) {
       throw new ValidationError(subject, `path of a file must be absolute, got ${path}: write /${path}`);
     }
-    if (paths.indexOf(path) !== paths.lastIndexOf(path)) {
+    if (paths.has(path)) {
       throw new ValidationError(subject, `file ${path} is written twice: remove one`);
     }
+    paths.add(path);
   }
   const config = {
     hostname: document.hostname,

@@ -1,6 +1,4 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { LIST } from '../../core/model/option-kinds';
-import { OptionNames } from '../../core/model/options';
 
 /** Settings of the Docker engine of a node. */
 export interface EngineSettings {
@@ -25,13 +23,6 @@ export interface EngineSettings {
    */
   readonly insecureRegistries?: readonly string[];
 }
-
-export const ENGINE_SETTINGS: OptionNames<EngineSettings> = {
-  logFileMiB: true,
-  logFiles: true,
-  registryMirrors: LIST,
-  insecureRegistries: LIST,
-};
 
 /** `/etc/docker/daemon.json`. @throws ValidationError for a number out of range, or an address that is none */
 export function renderEngineSettings(subject: ErrorSubject, settings: EngineSettings): string {

@@ -80,9 +80,9 @@ systemctl daemon-reload
 units=
 for unit in $SERVICE; do [ ! -f "/etc/systemd/system/$unit" ] || units="$units $unit"; done
 # shellcheck disable=SC2086
-systemctl --quiet enable $units
+[ -z "$units" ] || systemctl --quiet enable $units
 # All at once: one that does not start keeps none from it.
 # shellcheck disable=SC2086
-systemctl start $units
+[ -z "$units" ] || systemctl start $units
 touch "$here/booted"
 stage 'service started'

@@ -1,30 +1,15 @@
-import { healthCommand } from '../../core/model/health-check';
-import { ServiceSpec } from '../../core/model/service';
+import { containerOptions, ContainerSettings, settingsLabel } from '../../core/node/container-options';
 
 /** A container as a service of systemd. */
 export interface ContainerUnit {
   /** Name of the container, e.g. `rabbitmq`. */
   readonly name: string;
   readonly description: string;
-  /** Image with its registry and tag. */
-  readonly image: string;
-  readonly service: Pick<
-    ServiceSpec,
-    | 'command'
-    | 'environment'
-    | 'capabilities'
-    | 'volumes'
-    | 'healthCheck'
-    | 'stopTimeoutSeconds'
-    | 'memoryMiB'
-    | 'openFiles'
-  >;
+  readonly settings: ContainerSettings;
+  /** Whether the container gets the label that a roll-out compares. The label takes room in the user data. */
+  readonly labelled: boolean;
   /** Absolute path of the program that the container starts with; it gets the container's command as arguments. */
   readonly entryPoint: string;
-  /** Folders of the host, and the container's path of each. */
-  readonly sharedDirectories: Readonly<Record<string, string>>;
-  /** Folder of the host that holds one folder a volume. */
-  readonly dataDirectory: string;
   /** Command of the host that must succeed before each start. */
   readonly before?: readonly string[];
   /** Units that start before this one, where they start together. @default none */
@@ -37,8 +22,8 @@ export interface ContainerUnit {
  * and what it prints in the journal.
  */
 export function renderContainerUnit(unit: ContainerUnit): string {
-  const { name, service } = unit;
-  const stop = service.stopTimeoutSeconds;
+  const { name, settings } = unit;
+  const stop = settings.stopTimeoutSeconds;
   return [
     '[Unit]',
     `Description=${unit.description}`,
@@ -70,40 +55,14 @@ export function renderContainerUnit(unit: ContainerUnit): string {
   ].join('\n');
 }
 
-function runArguments({
-  name,
-  image,
-  service,
-  entryPoint,
-  sharedDirectories,
-  dataDirectory,
-}: ContainerUnit): string[] {
-  const { healthCheck } = service;
+function runArguments({ name, settings, labelled, entryPoint }: ContainerUnit): string[] {
   return [
     ...['--name', name, '--rm', '--init', '--network', 'host', '--pull', 'never'],
-    ...['--stop-timeout', String(service.stopTimeoutSeconds)],
-    ...['--cap-drop', 'ALL'],
-    ...service.capabilities.flatMap((capability) => ['--cap-add', capability]),
-    ...(service.openFiles === undefined
-      ? []
-      : ['--ulimit', `nofile=${service.openFiles}:${service.openFiles}`]),
-    ...(service.memoryMiB === undefined
-      ? []
-      : ['--memory', `${service.memoryMiB}m`, '--memory-swap', `${service.memoryMiB}m`]),
-    ...Object.entries(service.environment).flatMap(([key, value]) => ['--env', `${key}=${value}`]),
-    ...Object.entries(sharedDirectories).flatMap(([path, inside]) => ['--volume', `${path}:${inside}`]),
-    ...service.volumes.flatMap((volume) => [
-      '--volume',
-      `${dataDirectory}/${volume.name}:${volume.mountPath}`,
-    ]),
-    ...['--health-cmd', healthCommand(healthCheck)],
-    ...['--health-interval', `${healthCheck.intervalSeconds}s`],
-    ...['--health-timeout', `${healthCheck.timeoutSeconds}s`],
-    ...['--health-start-period', `${healthCheck.startPeriodSeconds}s`],
-    ...['--health-retries', String(healthCheck.retries)],
+    ...containerOptions(settings).flat(),
+    ...(labelled ? settingsLabel(settings) : []),
     ...['--entrypoint', entryPoint],
-    image,
-    ...service.command,
+    settings.image,
+    ...settings.command,
   ];
 }
 

@@ -179,6 +179,18 @@ export interface ServiceSpec {
   readonly operations: ServiceOperations;
 }
 
+/** Settings of a container that its service declares. */
+export type ServiceSettings = Pick<
+  ServiceSpec,
+  | 'command'
+  | 'environment'
+  | 'capabilities'
+  | 'healthCheck'
+  | 'stopTimeoutSeconds'
+  | 'memoryMiB'
+  | 'openFiles'
+>;
+
 /** A secret as the container of a service has it, a file under `SECRETS_DIRECTORY`. */
 export interface ServiceSecret extends NamedSecret {
   /**

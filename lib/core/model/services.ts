@@ -14,7 +14,13 @@ interface ListeningPort {
  * @throws ValidationError for a host without services, a name of a service that is no host name or is used twice on a host,
  *   and for ports of two services of one host that overlap, since they share its address
  */
-export function assertServices(subject: ErrorSubject, { hosts }: GroupSpec): void {
+export function assertServices(subject: ErrorSubject, { hosts, commandService }: GroupSpec): void {
+  const all = new Set(hosts.flatMap(({ services }) => services.map(({ name }) => name)));
+  if (commandService !== undefined && !all.has(commandService))
+    throw new ValidationError(
+      subject,
+      `commandService must name a service of the group, got ${commandService}: use ${[...all].join(', ')}`,
+    );
   for (const host of hosts) {
     if (host.services.length === 0)
       throw new ValidationError(subject, `a host must have at least one service, got none on ${host.name}`);

@@ -1,7 +1,15 @@
 import type { GroupSpec, HostSpec } from './host';
 import { keepingLast } from './last-answer';
 import type { NamedSecret } from './secret';
-import type { Command, FileSpec, PortSpec, ScriptSpec, ServiceSpec, SoftwareSpec } from './service';
+import type {
+  Command,
+  FileSpec,
+  PortSpec,
+  ScriptSpec,
+  ServiceSettings,
+  ServiceSpec,
+  SoftwareSpec,
+} from './service';
 import type { TopologyHost } from './topology';
 
 // Hosts as they were described while each had one container. Programs from then are answered in their words.
@@ -15,17 +23,7 @@ export interface ImageSpec extends Pick<SoftwareSpec, 'kind' | 'version'> {
 }
 
 /** The one container of a host. */
-export interface ContainerSpec extends Pick<
-  ServiceSpec,
-  | 'command'
-  | 'environment'
-  | 'capabilities'
-  | 'volumes'
-  | 'healthCheck'
-  | 'stopTimeoutSeconds'
-  | 'memoryMiB'
-  | 'openFiles'
-> {
+export interface ContainerSpec extends ServiceSettings, Pick<ServiceSpec, 'volumes'> {
   readonly image: Pick<ImageSpec, 'role' | 'version'>;
   readonly reloadCommand?: Command;
 }

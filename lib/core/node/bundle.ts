@@ -1,22 +1,25 @@
-import { createHash } from 'node:crypto';
 import { ValidationError } from '../model/errors';
 import { HostSpec } from '../model/host';
-import { DELIVERY_DIRECTORY, SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceSpec } from '../model/service';
+import {
+  ChangeEffect,
+  DELIVERY_DIRECTORY,
+  SCRIPTS_DIRECTORY,
+  SECRETS_DIRECTORY,
+  ServiceSpec,
+} from '../model/service';
 import { defined } from '../model/options';
 import { serviceFolder } from './machine-folders';
 
-/** Root of what `install-files` reads beside the delivered files themselves. */
-const BROKERS_DIRECTORY = '/etc/brokers';
-
+const MANIFEST_PATH = '/etc/brokers/manifest';
 /** Where `install-files` finds the lines of `/etc/hosts`. */
-export const HOSTS_PATH = `${BROKERS_DIRECTORY}/hosts`;
+export const HOSTS_PATH = '/etc/brokers/hosts';
 
 /** Where a new container finds its bundle, and the script that takes it apart before the container's command starts. */
 export const BUNDLE_PATH = '/opt/brokers/bundle';
 export const UNPACK_PATH = '/opt/brokers/unpack';
 
-/** Digests of scripts that were asked for: there are few, and each is on many hosts. */
-const DIGESTS = new Map<string, string>();
+/** Longest manifest that a diff shows as text: Terraform compares texts in the square of their lines. */
+const MOST_SHOWN_LINES = 500;
 
 /** A file as it lands in the container, before secrets are put in. */
 export interface DeliveredFile {
@@ -25,6 +28,7 @@ export interface DeliveredFile {
   /** Where the platform writes it. */
   readonly deliveredTo: string;
   readonly text: string;
+  readonly onChange: ChangeEffect;
   /** Parts by name that a diff shows in place of the text. */
   readonly shownAs?: Readonly<Record<string, string>>;
 }
@@ -36,26 +40,40 @@ export function hostNames({ aliases }: HostSpec): string {
 
 /** All files of `service` on `host` in a fixed order: the manifest, the host names, then the files as declared. */
 export function deliveredFiles(host: HostSpec, service: ServiceSpec): readonly DeliveredFile[] {
-  const manifest = [
-    ...service.files.map(({ mode, owner, onChange, path }) => `${mode} ${owner} ${onChange} ${path}\n`),
-    // Named, so that one that is not declared any more goes away.
-    ...service.secrets.map(
-      ({ name, onChange = 'none' }) =>
-        `0400 root ${onChange === 'full-stop' ? 'restart' : onChange} ${SECRETS_DIRECTORY}/${name}\n`,
-    ),
-  ].join('');
   const files: DeliveredFile[] = [
-    { path: `${BROKERS_DIRECTORY}/manifest`, deliveredTo: `${BROKERS_DIRECTORY}/manifest`, text: manifest },
-    { path: '/etc/hosts', deliveredTo: HOSTS_PATH, text: hostNames(host) },
-    ...service.files.map(({ path, text, shownAs }) => ({
+    manifestOf(service),
+    { path: '/etc/hosts', deliveredTo: HOSTS_PATH, text: hostNames(host), onChange: 'none' },
+    ...service.files.map(({ path, text, onChange, shownAs }) => ({
       path,
       deliveredTo: DELIVERY_DIRECTORY + path,
       text,
+      onChange,
       ...defined({ shownAs }),
     })),
   ];
   // A bundle is made of whole lines, and an empty line means nothing in every format used here.
   return files.map((file) => (file.text.endsWith('\n') ? file : { ...file, text: `${file.text}\n` }));
+}
+
+/** Lists mode, owner, effect and path of each file and secret. `install-files` removes all others. */
+function manifestOf({ files, secrets }: ServiceSpec): DeliveredFile {
+  const lines = [
+    ...files.map(({ mode, owner, onChange, path }) => [path, `${mode} ${owner} ${onChange}`] as const),
+    ...secrets.map(
+      ({ name, onChange = 'none' }) =>
+        [
+          `${SECRETS_DIRECTORY}/${name}`,
+          `0400 root ${onChange === 'full-stop' ? 'restart' : onChange}`,
+        ] as const,
+    ),
+  ];
+  return {
+    path: MANIFEST_PATH,
+    deliveredTo: MANIFEST_PATH,
+    text: lines.map(([path, traits]) => `${traits} ${path}\n`).join(''),
+    onChange: 'none',
+    ...(lines.length > MOST_SHOWN_LINES ? { shownAs: Object.fromEntries(lines) } : {}),
+  };
 }
 
 /**
@@ -109,18 +127,4 @@ function bundledFiles(
 /** Files in one text, as `unpack` takes it apart: each after a line with its path. Texts are whole lines. */
 export function bundleOf(files: readonly { readonly path: string; readonly text: string }[]): string {
   return files.map(({ path, text }) => `@@file ${path}\n${text}`).join('');
-}
-
-/** Short digest of each script by name: enough to see in a diff that one changed. */
-export function scriptDigests(service: ServiceSpec): Record<string, string> {
-  return Object.fromEntries(service.scripts.map(({ name, text }) => [name, digestOf(text)]));
-}
-
-/** The digest of one script. */
-export function digestOf(text: string): string {
-  const known = DIGESTS.get(text);
-  if (known !== undefined) return known;
-  const digest = createHash('sha256').update(text).digest('hex').slice(0, 12);
-  DIGESTS.set(text, digest);
-  return digest;
 }

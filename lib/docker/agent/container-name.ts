@@ -6,6 +6,14 @@ export function containerName(
   return host.services.length > 1 ? `${host.name}-${service.name}` : host.name;
 }
 
+/** Names the containers of a host. Several services have one more, which holds their address. */
+export function containerNames(host: {
+  readonly name: string;
+  readonly services: readonly { readonly name: string }[];
+}): readonly string[] {
+  return [...new Set([host.name, ...host.services.map((service) => containerName(host, service))])];
+}
+
 /**
  * Name of the container that stands for a roll-out of `group` that has not come to its end. It never runs. Terraform has a resource in
  * its state before the provisioner of that has ended: after a kill the engine alone knows.

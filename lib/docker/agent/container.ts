@@ -1,9 +1,10 @@
-import { healthCommand } from '../../core/model/health-check';
 import { UNPACK_PATH } from '../../core/node/bundle';
 import { Copy, copyInto } from '../../rollout/agent/copies';
 import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
-import { GROUP_LABEL, HOST_LABEL, SETTINGS_LABEL } from './labels';
-import { AgentGroup, AgentHost, ContainerSettings } from './request';
+import { GROUP_LABEL, HOST_LABEL } from './labels';
+import { AgentGroup } from './request';
+import { DeclaredHost } from '../../rollout/agent/request';
+import { ContainerSettings, containerOptions, settingsLabel } from '../../core/node/container-options';
 
 /** Format of `docker inspect` for the value of a label, empty without it. Some formats would have `<no value>` for it. */
 export function valueOf(label: string): string {
@@ -33,15 +34,10 @@ export interface NewContainer {
 export async function createContainer(
   engine: Engine,
   group: AgentGroup,
-  host: AgentHost,
+  host: DeclaredHost,
   { name, place, settings, copies }: NewContainer,
 ): Promise<void> {
-  const labels = {
-    ...group.labels,
-    [GROUP_LABEL]: group.name,
-    [HOST_LABEL]: host.name,
-    [SETTINGS_LABEL]: JSON.stringify(settings),
-  };
+  const labels = { ...group.labels, [GROUP_LABEL]: group.name, [HOST_LABEL]: host.name };
   await engine.require(
     [
       'create',
@@ -54,7 +50,7 @@ export async function createContainer(
       '--pull=never',
       ...Object.entries(labels).map(([label, value]) => `--label=${label}=${value}`),
       ...LOG_OPTIONS,
-      ...optionsOf(settings),
+      ...[...containerOptions(settings), settingsLabel(settings)].map((option) => option.join('=')),
       `--entrypoint=${UNPACK_PATH}`,
       settings.image,
       ...settings.command,
@@ -80,7 +76,11 @@ export function helperOptions(name: string, labels: Readonly<Record<string, stri
  * The container that holds the address of a host with several services, whose containers share its network. It does nothing.
  * @throws AgentError when the engine refuses
  */
-export async function createNetworkHolder(engine: Engine, group: AgentGroup, host: AgentHost): Promise<void> {
+export async function createNetworkHolder(
+  engine: Engine,
+  group: AgentGroup,
+  host: DeclaredHost,
+): Promise<void> {
   const image = host.services[0]?.settings.image ?? '';
   const labels = { ...group.labels, [GROUP_LABEL]: group.name, [HOST_LABEL]: host.name };
   const run = [
@@ -97,7 +97,7 @@ export async function createNetworkHolder(engine: Engine, group: AgentGroup, hos
 async function atItsAddress<T>(
   engine: Engine,
   { network }: AgentGroup,
-  { address }: AgentHost,
+  { address }: DeclaredHost,
   start: () => Promise<T>,
 ): Promise<T> {
   try {
@@ -136,39 +136,4 @@ export async function stopContainer(engine: Engine, name: string, stopTimeoutSec
   );
   if (code !== 0 && !/No such container/.test(stderr))
     throw new AgentError(`the container cannot be stopped: ${lastLine(stderr)}`);
-}
-
-/** Names of the settings of the container that differ from `declared`; `all` for one whose settings are not known. */
-export function differingSettings(label: string, declared: ContainerSettings): readonly string[] {
-  const made = parse(label);
-  if (made === undefined) return ['all'];
-  const wanted: Readonly<Record<string, unknown>> = { ...declared };
-  const names = [...new Set([...Object.keys(wanted), ...Object.keys(made)])];
-  return names.filter((name) => JSON.stringify(made[name]) !== JSON.stringify(wanted[name]));
-}
-
-function parse(label: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    return JSON.parse(label) as Readonly<Record<string, unknown>>;
-  } catch {
-    return undefined;
-  }
-}
-
-function optionsOf(settings: ContainerSettings): string[] {
-  const { healthCheck, memoryMiB, openFiles } = settings;
-  return [
-    '--cap-drop=ALL',
-    ...settings.capabilities.map((name) => `--cap-add=${name}`),
-    ...Object.entries(settings.volumes).map(([name, path]) => `--volume=${name}:${path}`),
-    ...Object.entries(settings.environment).map(([name, value]) => `--env=${name}=${value}`),
-    `--stop-timeout=${settings.stopTimeoutSeconds}`,
-    ...(memoryMiB === undefined ? [] : [`--memory=${memoryMiB}m`, `--memory-swap=${memoryMiB}m`]),
-    ...(openFiles === undefined ? [] : [`--ulimit=nofile=${openFiles}:${openFiles}`]),
-    `--health-cmd=${healthCommand(healthCheck)}`,
-    `--health-interval=${healthCheck.intervalSeconds}s`,
-    `--health-timeout=${healthCheck.timeoutSeconds}s`,
-    `--health-retries=${healthCheck.retries}`,
-    `--health-start-period=${healthCheck.startPeriodSeconds}s`,
-  ];
 }

@@ -5,7 +5,7 @@ import { containerName } from './container-name';
 import { DockerService } from './docker-service';
 import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { Turns } from '../../rollout/agent/turns';
-import { AgentGroup, AgentGroups, AgentPlatform, AgentRequest } from './request';
+import { AgentGroup, AgentGroups, AgentPlatform } from './request';
 
 /** Time that a container which is removed gets to stop, where the stack does not say it any more. */
 const STOP_SECONDS = 60;
@@ -13,20 +13,20 @@ const STOP_SECONDS = 60;
 const END_SECONDS = 20;
 
 /** The group of `request` on the engine, as the rules of the roll-out see it. */
-export function groupControl(engine: Engine, request: AgentRequest): ReturnType<typeof groupControlOf> {
-  const hosts = request.group.hosts.map((host) => {
+export function groupControl(engine: Engine, group: AgentGroup): ReturnType<typeof groupControlOf> {
+  const hosts = group.hosts.map((host) => {
     const turns = new Turns();
     return {
       name: host.name,
-      services: host.services.map((service) => new DockerService(engine, request, host, service, turns)),
+      services: host.services.map((service) => new DockerService(engine, group, host, service, turns)),
     };
   });
-  return groupControlOf(request.group, hosts);
+  return groupControlOf(group, hosts);
 }
 
 /** Makes the containers that are missing, side by side, tells of each host, and waits for none of them to serve. */
-export async function createMissing(engine: Engine, request: AgentRequest): Promise<void> {
-  const { hosts } = groupControl(engine, request);
+export async function createMissing(engine: Engine, group: AgentGroup): Promise<void> {
+  const { hosts } = groupControl(engine, group);
   const made = await Promise.allSettled(
     hosts.map(async ({ name, services }) => {
       for (const service of services) {

@@ -4,11 +4,13 @@ import { Copy } from '../../rollout/agent/copies';
 import { Engine } from '../../rollout/agent/engine';
 import { Turns } from '../../rollout/agent/turns';
 import { ServiceState } from '../../rollout/rules/control';
-import { createContainer, differingSettings, removeContainer, stopContainer, valueOf } from './container';
-import { GROUP_LABEL, SETTINGS_LABEL } from './labels';
+import { createContainer, removeContainer, stopContainer, valueOf } from './container';
+import { GROUP_LABEL } from './labels';
 import { containerName } from './container-name';
 import { HostNetwork, PLACE } from './host-network';
-import { AgentHost, AgentRequest, AgentService } from './request';
+import { AgentGroup } from './request';
+import { DeclaredHost, DeclaredService } from '../../rollout/agent/request';
+import { SETTINGS_LABEL, differingSettings } from '../../core/node/container-options';
 
 /** One service on one host: its container on the engine. */
 export class DockerService extends ContainerService {
@@ -16,18 +18,14 @@ export class DockerService extends ContainerService {
 
   public constructor(
     engine: Engine,
-    private readonly request: AgentRequest,
-    private readonly host: AgentHost,
-    private readonly service: AgentService,
+    private readonly group: AgentGroup,
+    private readonly host: DeclaredHost,
+    service: DeclaredService,
     /** The services of a host are made in turns: they share what holds its address. */
     private readonly turns: Turns,
   ) {
-    super(engine, containerName(host, service), service, {
-      files: request.files(host.name, service.name),
-      scripts: request.scripts,
-      secrets: request.secrets(host.name, service.name),
-    });
-    this.network = new HostNetwork(engine, request.group, host);
+    super(engine, containerName(host, service), service);
+    this.network = new HostNetwork(engine, group, host);
   }
 
   public override async inspect(): Promise<ServiceState> {
@@ -38,7 +36,7 @@ export class DockerService extends ContainerService {
     const [status = '', place = '', group = '', ...label] = found.split('\n');
     // One without a group was made by Terraform, for a former version of this library: nothing is known of its settings.
     if (label.join('\n').trim() === '' && group !== '') throw this.network.otherServices('several services');
-    const settings = differingSettings(label.join('\n'), this.service.settings);
+    const settings = differingSettings(label.join('\n'), this.declared.settings);
     this.imageDiffers = settings.includes('image') || settings.includes('all');
     if (status !== 'running' || !(await this.network.reaches(place)))
       return { presence: 'down', settings, current: false, fullStop: [] };
@@ -46,7 +44,7 @@ export class DockerService extends ContainerService {
   }
 
   public override async restart(): Promise<void> {
-    const { stopTimeoutSeconds } = this.service.settings;
+    const { stopTimeoutSeconds } = this.declared.settings;
     await this.engine.require(
       ['restart', '--time', String(stopTimeoutSeconds), this.container],
       'the container cannot be restarted',
@@ -60,13 +58,13 @@ export class DockerService extends ContainerService {
   }
 
   private async makeAnew(): Promise<void> {
-    await removeContainer(this.engine, this.container, this.service.settings.stopTimeoutSeconds);
+    await removeContainer(this.engine, this.container, this.declared.settings.stopTimeoutSeconds);
     await this.network.provide();
     const networkOf = this.network.sharedOf;
-    await createContainer(this.engine, this.request.group, this.host, {
+    await createContainer(this.engine, this.group, this.host, {
       name: this.container,
       place: networkOf === undefined ? 'host' : { networkOf },
-      settings: this.service.settings,
+      settings: this.declared.settings,
       copies: this.firstFiles(),
     });
     // Services of a host write one file with host names, which the engine lets them share.
@@ -74,13 +72,13 @@ export class DockerService extends ContainerService {
   }
 
   public override async stop(): Promise<void> {
-    await stopContainer(this.engine, this.container, this.service.settings.stopTimeoutSeconds);
+    await stopContainer(this.engine, this.container, this.declared.settings.stopTimeoutSeconds);
   }
 
   private firstFiles(): readonly Copy[] {
     const bundle = bundleOf([...this.scripts, ...this.delivered].map(({ to, text }) => ({ path: to, text })));
     return [
-      { to: UNPACK_PATH, text: this.request.scripts['unpack'] ?? '', mode: 0o755 },
+      { to: UNPACK_PATH, text: this.group.unpack, mode: 0o755 },
       { to: BUNDLE_PATH, text: bundle, mode: 0o644 },
       ...this.secrets,
     ];

@@ -2,7 +2,7 @@ import { RollOutError } from '../../rollout/rules/control';
 import { createMissing, labelFilters, labelled } from './docker-hosts';
 import { Engine, pause } from '../../rollout/agent/engine';
 import { STATE_LABEL } from './labels';
-import { AgentGroup, AgentRequest } from './request';
+import { AgentGroup } from './request';
 
 /** How long the engine may take to make a network. What has not been started by then is made by the roll-out. */
 const NETWORK_SECONDS = 10;
@@ -15,16 +15,15 @@ const POLL_MILLISECONDS = 100;
  */
 export async function startFirst(
   engine: Engine,
-  request: AgentRequest,
+  group: AgentGroup,
   declared: readonly string[],
   state: string,
 ): Promise<void> {
-  const { group } = request;
   const found = await labelled(engine, group.labels);
   if (found.some((each) => each.group === group.name || !declared.includes(each.group))) return;
   if (!(await hasNetwork(engine, group, state))) return;
   try {
-    await createMissing(engine, request);
+    await createMissing(engine, group);
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
     console.log(`${error.message} (tried again by the roll-out)`);

@@ -1,7 +1,8 @@
 import { createNetworkHolder, removeContainer, valueOf } from './container';
-import { SETTINGS_LABEL } from './labels';
 import { AgentError, Engine } from '../../rollout/agent/engine';
-import { AgentGroup, AgentHost } from './request';
+import { AgentGroup } from './request';
+import { DeclaredHost } from '../../rollout/agent/request';
+import { SETTINGS_LABEL } from '../../core/node/container-options';
 
 const ADDRESSES = '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}';
 
@@ -19,7 +20,7 @@ export class HostNetwork {
   public constructor(
     private readonly engine: Engine,
     private readonly group: AgentGroup,
-    private readonly host: AgentHost,
+    private readonly host: DeclaredHost,
   ) {}
 
   /** Name of the container whose network the services share, where the host has several. */

@@ -8,5 +8,3 @@ export const STATE_LABEL = 'cdktf-brokers.state';
 export const GROUP_LABEL = 'cdktf-brokers.group';
 /** Names the host, as several containers may make one. */
 export const HOST_LABEL = 'cdktf-brokers.host';
-/** Has the settings that a container was made with, as JSON; one of a former version of this library lacks it. */
-export const SETTINGS_LABEL = 'cdktf-brokers.settings';

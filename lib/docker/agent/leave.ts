@@ -1,6 +1,5 @@
 import { Engine } from '../../rollout/agent/engine';
 import { Member, takeOut } from '../../rollout/agent/leave';
-import { defined } from '../../core/model/options';
 import { containerName } from './container-name';
 import { formerServices, removeContainers, removeHosts } from './docker-hosts';
 import { AgentGroup } from './request';
@@ -12,22 +11,19 @@ import { AgentGroup } from './request';
  * @throws AgentError when something cannot go without loss; nothing is removed then
  */
 export async function leave(engine: Engine, group: AgentGroup, members: readonly string[]): Promise<void> {
-  const { name, hosts, leaveCommand } = group;
+  const { hosts, commandService } = group;
   const declared = hosts.map((host) => host.name);
-  const services = hosts[0]?.services ?? [];
-  const memberOf = (host: string): Member[] =>
-    services.slice(0, 1).map((service) => ({
-      host,
-      service: service.name,
-      container: containerName({ name: host, services }, service),
-      engine,
-    }));
-  const left = { name, staying: declared.flatMap(memberOf), ...defined({ leaveCommand }) };
+  const memberOf = (host: string): Member => {
+    // The request has no leaving host. Such a host is taken to be like the last one that stays.
+    const { services = [] } = hosts.find(({ name }) => name === host) ?? hosts.at(-1) ?? {};
+    return { host, container: containerName({ name: host, services }, { name: commandService }), engine };
+  };
   const leaving = members.filter((host) => !declared.includes(host));
   const former = await formerServices(engine, group);
   await takeOut(
-    left,
-    leaving.flatMap(memberOf),
+    group,
+    declared.map(memberOf),
+    leaving.map(memberOf),
     former.map((container) => `${container.host}/${container.name.slice(container.host.length + 1)}`),
   );
   if (leaving.length > 0) await removeHosts(engine, group, leaving);

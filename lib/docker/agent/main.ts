@@ -2,14 +2,12 @@
  * Runs on the machine that applies the stack, started by Terraform's `local-exec`. It needs Node.js and the `docker` command.
  * The build makes one file of it and all that it imports, since only this folder is copied beside the synthesised stack.
  */
-import { RollOutIo } from '../../rollout/rules/control';
 import { rollOut } from '../../rollout/rules/roll-out';
 import { groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
-import { AgentError, Engine, pause } from '../../rollout/agent/engine';
-import { variable } from '../../rollout/agent/environment';
-import { fail } from '../../rollout/agent/failure';
+import { AgentError, Engine } from '../../rollout/agent/engine';
+import { readRequest, variable } from '../../rollout/agent/request';
+import { fail, IO } from '../../rollout/agent/console';
 import { hostStatuses } from '../../rollout/agent/host-status';
-import { STACK_LABEL } from './labels';
 import { DockerCommand } from './docker-command';
 import { startFirst } from './first-start';
 import { leave } from './leave';
@@ -17,15 +15,10 @@ import { markedUntilDone } from './unfinished';
 import { Beginning, begin, isOwn } from './ownership';
 import { Preflight, preflight } from './preflight';
 import { provideStarter } from './service-starter';
-import { AgentGroups, AgentPlatform, declaredGroups, groupOf, stateOf, takeRequest } from './request';
+import { AgentGroup, AgentGroups, AgentPlatform } from './request';
 
-const IO: RollOutIo = {
-  print: (line) => {
-    console.log(line);
-  },
-  now: () => Date.now(),
-  pause,
-};
+/** Id of the state that is applied. Empty where an earlier release has written the state. */
+const STATE = process.env['BROKERS_STATE'] ?? '';
 
 /** Does `work`, which stops or removes what a state has made, unless another state has taken that over. */
 async function ending(
@@ -33,7 +26,7 @@ async function ending(
   work: (engine: Engine) => Promise<void>,
 ): Promise<void> {
   const engine = new DockerCommand(address);
-  if (await isOwn(engine, labels, stateOf(process.env))) await work(engine);
+  if (await isOwn(engine, labels, STATE)) await work(engine);
   else console.log('another state has made what is on this engine: it is left alone');
 }
 
@@ -58,23 +51,30 @@ async function main(action: string | undefined): Promise<void> {
     await ending(request, (engine) => removePlatform(engine, request));
     return;
   }
-  const group = groupOf(process.env);
+  const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
   const engine = new DockerCommand(group.engine);
   switch (action) {
     case 'first-start':
-      await startFirst(engine, takeRequest(process.env), declaredGroups(process.env), stateOf(process.env));
+      await startFirst(
+        engine,
+        group,
+        JSON.parse(variable(process.env, 'BROKERS_DECLARED')) as string[],
+        STATE,
+      );
       return;
     case 'roll-out': {
-      const control = groupControl(engine, takeRequest(process.env));
+      const control = groupControl(engine, group);
       await markedUntilDone(engine, group, async (resumed) => {
         await rollOut({ ...control, resumed }, IO);
         await provideStarter(engine, group);
+      }).catch((error: unknown) => {
+        fail(error, group.stack);
       });
       return;
     }
     case 'status': {
-      const { hosts } = groupControl(engine, takeRequest(process.env));
-      console.log(JSON.stringify(await hostStatuses(hosts)));
+      const { hosts } = groupControl(engine, group);
+      console.log(JSON.stringify({ name: group.name, hosts: await hostStatuses(hosts) }));
       return;
     }
     case 'leave':
@@ -92,7 +92,4 @@ async function main(action: string | undefined): Promise<void> {
   }
 }
 
-main(process.argv[2]).catch((error: unknown) => {
-  const rolling = process.argv[2] === 'roll-out' && process.env['BROKERS_GROUP'] !== undefined;
-  fail(error, rolling ? groupOf(process.env).labels[STACK_LABEL] : undefined);
-});
+main(process.argv[2]).catch(fail);

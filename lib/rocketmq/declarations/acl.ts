@@ -1,7 +1,7 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { LIST, REQUIRED_LIST } from '../../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertOptions } from '../../core/model/options';
 import { assertRocketMqName } from './names';
+import { OPTIONS } from '../options.generated';
 
 /** Action that a rule allows: `Pub` sends, `Sub` receives, `Get` asks for offsets, which a consumer that pulls needs. */
 export type RocketMqAclAction = 'Pub' | 'Sub' | 'Get' | 'List' | 'Create' | 'Update' | 'Delete';
@@ -17,12 +17,6 @@ export interface RocketMqAclOptions {
   readonly actions: readonly RocketMqAclAction[];
 }
 
-const ACL_OPTIONS: OptionNames<RocketMqAclOptions> = {
-  topics: LIST,
-  consumerGroups: LIST,
-  actions: REQUIRED_LIST,
-};
-
 /** A rule as the nodes make it. */
 export interface AclRule {
   /** e.g. `Topic:orders`. */
@@ -36,7 +30,7 @@ export function aclRules(
   user: string,
   options: RocketMqAclOptions,
 ): readonly AclRule[] {
-  assertOptions(subject, options, ACL_OPTIONS);
+  assertOptions(subject, options, OPTIONS.RocketMqAclOptions);
   const { topics = [], consumerGroups = [], actions } = options;
   const unknown = actions.find((action) => !ACTIONS.includes(action));
   if (unknown !== undefined || actions.length === 0) {

@@ -1,8 +1,8 @@
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject } from '../../core/model/errors';
-import { FLAG } from '../../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertOptions } from '../../core/model/options';
 import { assertConsumerGroupName } from './names';
+import { OPTIONS } from '../options.generated';
 
 /** Settings of consumers that share the messages of topics. */
 export interface RocketMqConsumerGroupOptions {
@@ -11,8 +11,6 @@ export interface RocketMqConsumerGroupOptions {
   /** Whether a message waits for the one before it; for topics of type FIFO. @default false */
   readonly ordered?: boolean;
 }
-
-const CONSUMER_GROUP_OPTIONS: OptionNames<RocketMqConsumerGroupOptions> = { retries: true, ordered: FLAG };
 
 /** A consumer group as the nodes make it. */
 export interface ConsumerGroupDeclaration {
@@ -27,7 +25,7 @@ export function consumerGroupDeclaration(
   name: string,
   options: RocketMqConsumerGroupOptions,
 ): ConsumerGroupDeclaration {
-  assertOptions(subject, options, CONSUMER_GROUP_OPTIONS);
+  assertOptions(subject, options, OPTIONS.RocketMqConsumerGroupOptions);
   assertConsumerGroupName(subject, name);
   const { retries = 16, ordered = false } = options;
   assertInteger(subject, `retries of consumer group ${name}`, retries, 0, 10_000);

@@ -1,5 +1,5 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertOptions } from '../../core/model/options';
 import { assertSecret, ISecret, NamedSecret } from '../../core/model/secret';
 import { secretNameOf } from '../../core/model/secret-name';
 import { RocketMqAclOptions, AclRule, aclRules } from './acl';
@@ -10,14 +10,13 @@ import {
 } from './consumer-group';
 import { assertNew, assertRocketMqName } from './names';
 import { TopicDeclaration, topicDeclaration, RocketMqTopicOptions } from './topic';
+import { OPTIONS } from '../options.generated';
 
 /** Settings of a user. */
 export interface RocketMqUserOptions {
   /** Never plain text. */
   readonly password: ISecret;
 }
-
-const USER_OPTIONS: OptionNames<RocketMqUserOptions> = { password: true };
 
 interface User extends RocketMqUserOptions {
   readonly name: string;
@@ -50,7 +49,7 @@ export class RocketMqDeclarations {
 
   /** @param kind `Super` for one who may do everything */
   public addUser(name: string, options: RocketMqUserOptions, kind: User['kind'] = 'Normal'): void {
-    assertOptions(this.subject, options, USER_OPTIONS);
+    assertOptions(this.subject, options, OPTIONS.RocketMqUserOptions);
     assertRocketMqName(this.subject, 'user', name);
     if (name.startsWith('inner-')) {
       throw new ValidationError(

@@ -1,7 +1,8 @@
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertOptions } from '../../core/model/options';
 import { assertTopicName } from './names';
+import { OPTIONS } from '../options.generated';
 
 /**
  * Messages that a topic takes: plain ones, those in order within a group of messages, delayed ones, those of transactions, or all of these,
@@ -28,8 +29,6 @@ export interface RocketMqTopicOptions {
   readonly permission?: keyof typeof PERMISSIONS;
 }
 
-const TOPIC_OPTIONS: OptionNames<RocketMqTopicOptions> = { type: true, queues: true, permission: true };
-
 /** A topic as the nodes make it. */
 export interface TopicDeclaration {
   readonly name: string;
@@ -49,7 +48,7 @@ export function topicDeclaration(
   options: RocketMqTopicOptions,
   own: readonly string[],
 ): TopicDeclaration {
-  assertOptions(subject, options, TOPIC_OPTIONS);
+  assertOptions(subject, options, OPTIONS.RocketMqTopicOptions);
   assertTopicName(subject, name, own);
   const { type = 'NORMAL', queues = 8, permission = 'read-write' } = options;
   if (!TYPES.includes(type)) {

@@ -1,15 +1,10 @@
 import { createHash } from 'node:crypto';
 import { defined } from '../../core/model/options';
-import {
-  SCRIPTS_DIRECTORY,
-  SECRETS_DIRECTORY,
-  ServiceCommand,
-  ServiceOperations,
-  ServiceSecret,
-} from '../../core/model/service';
+import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { Effect, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { Copy, copyInto } from './copies';
 import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from './engine';
+import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
 
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
@@ -35,27 +30,15 @@ const STARTED = '/run/brokers/started';
 /** Waits 2 s for that, in the container: the engine works longer for each command than this does. */
 const AWAIT_STARTED = `for i in $(seq 40); do [ ! -e ${STARTED} ] || break; sleep 0.05; done; [ -e ${STARTED} ] || exit 1`;
 
-/**
- * Prints the paths of files that are not as the sums on standard input say. A check that was killed has left its files, and secrets among
- * them.
- */
-const COMPARE = `rm -rf ${STAGED} ${RENDERED}; [ ! -e ${UNAPPLIED} ] || echo unapplied; sha256sum -c - 2>/dev/null | sed -n 's/: FAILED.*//p'`;
+/** Prints `x` for each sum that fails and `.` for the others. Thousands of paths would not fit an answer. */
+const FAILED_LINES = `sed -e 's/.*: OK$/./' -e t -e 's/.*/x/' | tr -d '\\n'`;
+/** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
+const COMPARE = `rm -rf ${STAGED} ${RENDERED}; [ ! -e ${UNAPPLIED} ] || echo unapplied; sha256sum -c - 2>/dev/null | ${FAILED_LINES}`;
 
 /** Paths of what differs in a container, and whether an earlier delivery was not acted on. */
 interface Difference {
-  readonly paths: readonly string[];
+  readonly paths: ReadonlySet<string>;
   readonly unapplied: boolean;
-}
-
-/** A service as a roll-out delivers and asks it. */
-export interface DeclaredService {
-  readonly name: string;
-  /** Each file of it, where it is delivered to, and what a change of it asks for; that of a file of the delivery itself is `none`. */
-  readonly files: readonly { readonly path: string; readonly deliveredTo: string; readonly effect: string }[];
-  /** Digests of its scripts by name. */
-  readonly scripts: Readonly<Record<string, string>>;
-  readonly secrets: Readonly<Record<string, NonNullable<ServiceSecret['onChange']>>>;
-  readonly operations: ServiceOperations;
 }
 
 /** How a service stands, for people. */
@@ -72,16 +55,6 @@ export interface ServiceStatus {
   readonly differing: readonly string[];
 }
 
-/** Texts that a service is delivered. */
-export interface ServiceTexts {
-  /** By path. */
-  readonly files: Readonly<Record<string, string>>;
-  /** By digest. */
-  readonly scripts: Readonly<Record<string, string>>;
-  /** Values by name. Never to be printed. */
-  readonly secrets: Readonly<Record<string, string>>;
-}
-
 /**
  * One service on one host, as its container: what is delivered to it and asked of it is the same wherever that runs. How it is made,
  * started and stopped is the platform's.
@@ -90,33 +63,31 @@ export abstract class ContainerService implements IServiceControl {
   public readonly name: string;
   protected readonly delivered: readonly Copy[];
   protected readonly scripts: readonly Copy[];
-  protected readonly secrets: readonly (Copy & { readonly name: string })[];
+  protected readonly secrets: readonly (Copy & DeclaredSecret)[];
+  /** Scripts, files and secrets together. */
+  protected readonly copies: readonly Copy[];
   /** Whether another image comes, of which the software that runs knows nothing. */
   protected imageDiffers = false;
 
   protected constructor(
     protected readonly engine: Engine,
     protected readonly container: string,
-    private readonly declared: DeclaredService,
-    texts: ServiceTexts,
+    protected readonly declared: DeclaredService,
   ) {
     this.name = declared.name;
-    this.delivered = declared.files.map(({ path, deliveredTo }) => ({
-      to: deliveredTo,
-      text: texts.files[path] ?? '',
-      mode: 0o644,
-    }));
-    this.scripts = Object.entries(declared.scripts).map(([name, digest]) => ({
+    this.delivered = declared.files.map(({ deliveredTo: to, text }) => ({ to, text, mode: 0o644 }));
+    this.scripts = declared.scripts.map(({ name, text }) => ({
       to: `${SCRIPTS_DIRECTORY}/${name}`,
-      text: texts.scripts[digest] ?? '',
+      text,
       mode: 0o755,
     }));
-    this.secrets = Object.keys(declared.secrets).map((name) => ({
-      name,
-      to: `${SECRETS_DIRECTORY}/${name}`,
-      text: texts.secrets[name] ?? '',
+    this.secrets = declared.secrets.map((secret) => ({
+      ...secret,
+      to: `${SECRETS_DIRECTORY}/${secret.name}`,
+      text: secret.value,
       mode: 0o400,
     }));
+    this.copies = [...this.scripts, ...this.delivered, ...this.secrets];
   }
 
   public abstract inspect(): Promise<ServiceState>;
@@ -129,7 +100,7 @@ export abstract class ContainerService implements IServiceControl {
     if (this.imageDiffers)
       return upgrade === undefined ? '' : this.requireAnswer(upgrade, this.limit('upgrade'));
     if (check === undefined) return '';
-    const staged = [...this.delivered, ...this.scripts, ...this.secrets].map((copy) => ({
+    const staged = this.copies.map((copy) => ({
       ...copy,
       to: STAGED + copy.to,
     }));
@@ -145,13 +116,11 @@ export abstract class ContainerService implements IServiceControl {
   public async put(): Promise<readonly PutChange[]> {
     const { paths } = await this.differing();
     const notes = this.secrets
-      .filter(({ to }) => paths.includes(to))
-      .map(({ name, to }) => `${effectOf(this.declared.secrets[name])} ${to}\n`);
+      .filter(({ to }) => paths.has(to))
+      .map(({ onChange, to }) => `${onChange === 'full-stop' ? 'restart' : onChange} ${to}\n`);
     // Noted first, so that one that ends half-way is repeated.
     await this.note(notes.join(''));
-    const changed = [...this.delivered, ...this.scripts, ...this.secrets].filter(({ to }) =>
-      paths.includes(to),
-    );
+    const changed = this.copies.filter(({ to }) => paths.has(to));
     await copyInto(this.engine, this.container, changed);
     const installed = await this.exec([`${SCRIPTS_DIRECTORY}/install-files`]);
     if (installed.code !== 0)
@@ -247,7 +216,7 @@ export abstract class ContainerService implements IServiceControl {
     const { describe } = this.declared.operations;
     const described = describe === undefined ? undefined : await this.told(describe);
     // What is not known here, such as the address of something that Terraform makes, cannot be compared.
-    const copies = [...this.delivered, ...this.scripts].filter(({ text }) => text !== '');
+    const copies = [...this.delivered, ...this.scripts].filter(({ text }) => !text.includes(UNKNOWN));
     const listed = await this.told(['sha256sum', ...copies.map(({ to }) => to)]);
     const sums = listed?.split('\n') ?? [];
     const differing = copies.filter(({ to, text }) => !sums.includes(sumOf(to, text))).map(({ to }) => to);
@@ -295,12 +264,12 @@ export abstract class ContainerService implements IServiceControl {
     if (found === undefined) return { presence: 'down', settings, current: false, fullStop: [] };
     const differing = await this.putQuietly(found);
     const fullStop = this.secrets
-      .filter(({ name, to }) => this.declared.secrets[name] === 'full-stop' && differing.paths.includes(to))
+      .filter(({ onChange, to }) => onChange === 'full-stop' && differing.paths.has(to))
       .map(({ name }) => name);
     return {
       presence: 'running',
       settings,
-      current: differing.paths.length === 0 && !differing.unapplied,
+      current: differing.paths.size === 0 && !differing.unapplied,
       fullStop,
     };
   }
@@ -337,16 +306,15 @@ export abstract class ContainerService implements IServiceControl {
    * asked about a change know of it before it comes. Resolves to what differs after it.
    */
   private async putQuietly({ paths, unapplied }: Difference): Promise<Difference> {
-    const quiet = this.declared.files.flatMap(({ path, deliveredTo, effect }, index) => {
-      const text = this.delivered[index]?.text ?? '';
+    const quiet = this.declared.files.flatMap(({ path, deliveredTo, onChange, text }) => {
       const rendered = path === deliveredTo || path === '/etc/hosts' || text.includes(MARKER);
-      if (effect !== 'none' || rendered || !paths.includes(deliveredTo)) return [];
+      if (onChange !== 'none' || rendered || !paths.has(deliveredTo)) return [];
       return [path, deliveredTo].map((to) => ({ to, text, mode: 0o644 }));
     });
-    const scripts = this.scripts.filter(({ to }) => paths.includes(to));
+    const scripts = this.scripts.filter(({ to }) => paths.has(to));
     const copies = [...scripts, ...quiet];
     await copyInto(this.engine, this.container, copies);
-    return { paths: paths.filter((path) => !copies.some(({ to }) => to === path)), unapplied };
+    return { paths: new Set([...paths].filter((path) => !copies.some(({ to }) => to === path))), unapplied };
   }
 
   private async note(lines: string): Promise<void> {
@@ -360,25 +328,25 @@ export abstract class ContainerService implements IServiceControl {
   private async differing(): Promise<Difference> {
     const answer = await this.exec(['sh', '-c', COMPARE], { input: this.sums() });
     if (answer.code !== 0) throw new AgentError(`its files cannot be compared: ${lastLine(answer.stderr)}`);
-    return differenceIn(answer.stdout);
+    return differenceIn(answer.stdout, this.copies);
   }
 
   private async differingOnceStarted(): Promise<Difference | undefined> {
     const printed = await this.onceStarted(COMPARE, this.sums());
-    return printed === undefined ? undefined : differenceIn(printed);
+    return printed === undefined ? undefined : differenceIn(printed, this.copies);
   }
 
   /** Lines of `sha256sum` for all that is declared. */
   private sums(): string {
-    const copies = [...this.delivered, ...this.scripts, ...this.secrets];
-    return copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join('');
+    return this.copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join('');
   }
 }
 
-/** The answer of `COMPARE`. */
-function differenceIn(printed: string): Difference {
-  const lines = printed.split('\n').filter((line) => line !== '');
-  return { paths: lines.filter((line) => line !== 'unapplied'), unapplied: lines.includes('unapplied') };
+/** Reads the answer of `COMPARE` to the sums of `copies`. */
+function differenceIn(printed: string, copies: readonly Copy[]): Difference {
+  const lines = printed.split('\n');
+  const failed = copies.filter((_, index) => lines.at(-1)?.[index] === 'x');
+  return { paths: new Set(failed.map(({ to }) => to)), unapplied: lines.includes('unapplied') };
 }
 
 /** The line of `sha256sum` for a file with `text`. */
@@ -394,9 +362,4 @@ function digestOfText(text: string): string {
 function changeIn(line: string): PutChange {
   const [, effect = 'restart', path = line] = /^(none|reload|restart) (.*)$/.exec(line) ?? [];
   return { effect: effect as Effect, path };
-}
-
-function effectOf(effect: string | undefined): Effect {
-  if (effect === 'reload' || effect === 'none') return effect;
-  return 'restart';
 }

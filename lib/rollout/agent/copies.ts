@@ -1,5 +1,7 @@
+import { posix } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pack } from 'tar-stream';
 import { Engine } from './engine';
-import { archiveOf } from './archive';
 
 /** A text and the path in the container that it is copied to. */
 export interface Copy {
@@ -18,4 +20,23 @@ export async function copyInto(engine: Engine, container: string, copies: readon
   await engine.require(['cp', '-', `${container}:/`], 'files cannot be copied', {
     input: await archiveOf(copies),
   });
+}
+
+/**
+ * A `tar` archive of `copies` and of the folders that they lie in, all owned by root, as `docker cp` reads it. Folders get mode
+ * 0755 in the container, also those that it has already.
+ */
+export function archiveOf(copies: readonly Copy[]): Promise<Buffer> {
+  const folders = new Set<string>();
+  for (const { to } of copies) {
+    for (let folder = posix.dirname(to); folder !== '/' && folder !== '.'; folder = posix.dirname(folder))
+      folders.add(folder);
+  }
+  const archive = pack();
+  const of = (path: string, mode: number) => ({ name: path.replace(/^\//, ''), mode, mtime: new Date(0) });
+  // A folder comes before what it holds.
+  for (const folder of [...folders].sort()) archive.entry({ ...of(folder, 0o755), type: 'directory' });
+  for (const { to, text, mode } of copies) archive.entry(of(to, mode), text);
+  archive.finalize();
+  return buffer(archive);
 }

@@ -2,13 +2,21 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HostStatus } from '../agent/host-status';
-import { Environment, evaluatedEnvironment, Resources } from './agent-environment';
-import { isPlain, plain } from './plain-text';
+import { REQUEST_VARIABLE } from '../agent/request';
 
 /** A command that Terraform would run on this machine. */
 interface LocalExec {
   readonly command: string;
-  readonly environment: Environment;
+  readonly environment?: Readonly<Record<string, string>>;
+}
+
+/** The part of `cdk.tf.json` that names the agents and their requests. */
+interface SynthesisedStack {
+  readonly resource?: {
+    readonly terraform_data?: Readonly<
+      Record<string, { readonly provisioner?: readonly { readonly 'local-exec'?: LocalExec }[] }>
+    >;
+  };
 }
 
 /** A group and how its hosts stand. */
@@ -24,45 +32,23 @@ export interface GroupStatus {
  */
 export async function stackStatus(directory: string): Promise<readonly GroupStatus[]> {
   const text = readFileSync(join(directory, 'cdk.tf.json'), 'utf8');
-  const { resource = {} } = JSON.parse(text) as { readonly resource?: Resources };
-  return Promise.all(
-    rollOuts(resource).map(async ({ command, environment }) => {
-      const variables = { ...evaluatedEnvironment(resource, environment), ...tagsFor(resource, environment) };
-      const { name } = JSON.parse(variables['BROKERS_GROUP'] ?? '{}') as { readonly name: string };
-      const answer = await ask(command.replace(/ roll-out$/, ' status'), directory, variables);
-      return { name, hosts: JSON.parse(answer) as HostStatus[] };
-    }),
-  );
+  const { resource } = JSON.parse(text) as SynthesisedStack;
+  const answers = Object.values(resource?.terraform_data ?? {})
+    .flatMap(({ provisioner = [] }) => provisioner.flatMap((each) => each['local-exec'] ?? []))
+    .flatMap(({ command, environment }) => {
+      const request = environment?.[REQUEST_VARIABLE];
+      if (request === undefined || !command.endsWith(' roll-out')) return [];
+      return [ask(command.replace(/roll-out$/, 'status'), directory, request)];
+    });
+  return (await Promise.all(answers)).map((answer) => JSON.parse(answer) as GroupStatus);
 }
 
-function rollOuts(resources: Resources): readonly LocalExec[] {
-  const data = Object.values(resources['terraform_data'] ?? {}) as {
-    readonly provisioner?: readonly { readonly 'local-exec'?: LocalExec }[];
-  }[];
-  return data
-    .flatMap(({ provisioner = [] }) => provisioner.map((each) => each['local-exec']))
-    .filter((found) => found?.command.endsWith(' roll-out') === true) as LocalExec[];
-}
-
-/** The tags by which the instances of a group are found, in the variable for the agent; none on Docker. */
-function tagsFor(resources: Resources, { BROKERS_MACHINES: machines = '' }: Environment): Environment {
-  const [, name = ''] = /\$\{alicloud_instance\.([\w-]+)\.id\}/.exec(machines) ?? [];
-  const instance = resources['alicloud_instance']?.[name] as
-    | { readonly tags?: Readonly<Record<string, string>> }
-    | undefined;
-  if (instance === undefined) return {};
-  const known = Object.entries(instance.tags ?? {})
-    .filter(([, value]) => isPlain(value))
-    .map((tag) => tag.map(plain));
-  return { BROKERS_TAGS: JSON.stringify(Object.fromEntries(known) as object) };
-}
-
-function ask(command: string, directory: string, variables: Environment): Promise<string> {
+function ask(command: string, directory: string, request: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, {
       shell: true,
       cwd: directory,
-      env: { ...process.env, ...variables },
+      env: { ...process.env, [REQUEST_VARIABLE]: request },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     let [stdout, stderr] = ['', ''];

@@ -2,7 +2,7 @@ import { CommandResult } from '../../../lib/rollout/agent/engine';
 import { Instance } from '../../../lib/alicloud/agent/instance';
 import { Machine } from '../../../lib/alicloud/agent/machine';
 import { MachineHost } from '../../../lib/alicloud/agent/machine-host';
-import { MachineAgentHost, MachineAgentRequest } from '../../../lib/alicloud/agent/request';
+import { MachineAgentHost } from '../../../lib/alicloud/agent/request';
 import { FakeApi, instanceApi, TYPE } from './fake-api';
 import { LocalAssistant } from './local-assistant';
 
@@ -49,17 +49,12 @@ describe('the machine of a host with two services', () => {
       name: 'app-1',
       services: [{ name: 'first' }, { name: 'second' }],
       instance: { type },
-      files: { [UPDATES]: '0644' },
-      scripts: {},
+      files: [{ to: UPDATES, text: '2026-12\n', mode: 0o644 }],
+      diskSerial: 'bp1',
+      userData: '',
     } as unknown as MachineAgentHost;
-    const texts = {
-      machines: { 'app-1': { instanceId: 'i-1', diskSerial: 'bp1' } },
-      scripts: { update: 'the update' },
-      own: () => ({ [UPDATES]: '2026-12\n' }),
-      userData: () => '',
-    } as unknown as MachineAgentRequest;
     const boot = (): Promise<void> => Promise.resolve(void asked.push('boot'));
-    host = new MachineHost(machine, new Instance(api, 'i-1'), declared, texts, boot);
+    host = new MachineHost(machine, new Instance(api, 'i-1'), declared, 'the update', boot);
   }
 
   it('is not stopped for a service that was down while the other runs, but with that one', async () => {
@@ -107,7 +102,7 @@ describe('the machine of a host with two services', () => {
     asked.length = 0;
     await host.renew('first', []);
     const steps = [
-      'systemctl stop first.service second.service',
+      'cd /etc/systemd/system/ && ls first.service second.service 2>/dev/null | xargs -r systemctl stop',
       'set -- install: the update',
       'StopInstance',
       'boot',

@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { CloudAssistant, Execution } from '../../../lib/alicloud/agent/cloud-assistant';
-import { release, ReleasedMachine, ReleasingGroup } from '../../../lib/alicloud/agent/release';
+import { release, ReleasedMachine } from '../../../lib/alicloud/agent/release';
 import { noteDeployed, noteDissolved, oneAtATime } from '../../../lib/alicloud/agent/run-notes';
 import { FakeApi } from './fake-api';
+import { MachineAgentGroup } from '../../../lib/alicloud/agent/request';
+import { AGENT_GROUP } from '../../docker/fake-engine';
 
 const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export({
   type: 'spki',
@@ -45,20 +47,19 @@ class Machines extends CloudAssistant {
   }
 }
 
-const GROUP: ReleasingGroup = {
-  name: 'app',
+const GROUP: MachineAgentGroup = {
+  ...AGENT_GROUP,
   region: 'cn-hangzhou',
-  readyTimeoutSeconds: 60,
+  tags: [],
+  scripts: { firstBoot: '', update: '' },
   leaveCommand: ['leave'],
-  hosts: ['app-1', 'app-2'].map((name) => ({
-    name,
-    services: [
-      {
-        name: 'app',
-        operations: { ready: ['ready'], mayStop: ['may-stop'], beforeStop: ['drain'] },
-        stopTimeoutSeconds: 60,
-      },
-    ],
+  hosts: AGENT_GROUP.hosts.map((host) => ({
+    ...host,
+    ...{ instanceId: '', diskSerial: '', instance: { type: '' }, files: [], userData: '' },
+    services: host.services.map((service) => ({
+      ...service,
+      operations: { ...service.operations, beforeStop: ['drain'] },
+    })),
   })),
 };
 

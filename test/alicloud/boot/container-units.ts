@@ -4,12 +4,13 @@ import { ContainerUnit } from '../../../lib/alicloud/boot/systemd';
 export const SMALL: ContainerUnit = {
   name: 'proxy',
   description: 'proxy 3.0 of proxy-1',
-  image: 'registry.example.com/brokers/proxy:3.0',
-  service: {
+  labelled: false,
+  settings: {
+    image: 'registry.example.com/brokers/proxy:3.0',
     command: ['/opt/brokers/bin/proxy-entrypoint'],
     environment: {},
     capabilities: [],
-    volumes: [],
+    volumes: {},
     healthCheck: {
       command: ['/opt/brokers/bin/proxy-check', '8405'],
       intervalSeconds: 5,
@@ -20,8 +21,6 @@ export const SMALL: ContainerUnit = {
     stopTimeoutSeconds: 15,
   },
   entryPoint: '/opt/brokers/unpack',
-  sharedDirectories: {},
-  dataDirectory: '/var/lib/brokers/data',
 };
 
 /** A unit with every option, and words that systemd would change if they were not quoted. */
@@ -29,8 +28,9 @@ export const FULL: ContainerUnit = {
   ...SMALL,
   name: 'rabbitmq',
   description: 'rabbitmq 4.0 of rabbitmq-1',
-  service: {
-    ...SMALL.service,
+  labelled: true,
+  settings: {
+    ...SMALL.settings,
     command: ['/opt/brokers/bin/start', '--name', 'two words', '', ';', '100%', '$HOME', '${HOME}'],
     environment: {
       ERL_MAX_PORTS: '65536',
@@ -38,14 +38,15 @@ export const FULL: ContainerUnit = {
       LINES: 'a\nb\tc',
     },
     capabilities: ['CHOWN', 'SETUID'],
-    volumes: [
-      { name: 'data', mountPath: '/var/lib/rabbitmq' },
-      { name: 'log', mountPath: '/var/log/rabbitmq' },
-    ],
-    healthCheck: { ...SMALL.service.healthCheck, command: ['/opt/brokers/bin/check', "it's", '$HOME'] },
+    volumes: {
+      '/etc/brokers': '/etc/brokers',
+      '/opt/brokers': '/opt/brokers',
+      '/var/lib/brokers/data/data': '/var/lib/rabbitmq',
+      '/var/lib/brokers/data/log': '/var/log/rabbitmq',
+    },
+    healthCheck: { ...SMALL.settings.healthCheck, command: ['/opt/brokers/bin/check', "it's", '$HOME'] },
     memoryMiB: 2048,
     openFiles: 65_536,
   },
-  sharedDirectories: { '/etc/brokers': '/etc/brokers', '/opt/brokers': '/opt/brokers' },
   before: ['/opt/brokers/host/prepare'],
 };

@@ -11,7 +11,7 @@ describe('renderContainerUnit', () => {
   });
 
   it('leaves a container the time that it asks for before it is killed', () => {
-    const unit = renderContainerUnit({ ...SMALL, service: { ...SMALL.service, stopTimeoutSeconds: 60 } });
+    const unit = renderContainerUnit({ ...SMALL, settings: { ...SMALL.settings, stopTimeoutSeconds: 60 } });
     expect(unit).toContain(' --stop-timeout 60 ');
     expect(Number(/^TimeoutStopSec=(\d+)$/m.exec(unit)?.[1])).toBeGreaterThan(60);
   });

@@ -6,7 +6,8 @@ import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
 import { RabbitMqClusterProps } from '../../../lib/rabbitmq/cluster-props';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
 import { Secret } from '../../../lib/core/secret';
-import { IMAGES, one, platformIn, resourcesOf, stack } from '../../docker/fixture';
+import { IMAGES, platformIn, resourcesOf, stack } from '../../docker/fixture';
+import { shownService } from '../../rollout/requests';
 
 /** Two clusters on one engine: `north` with three nodes, and `south` with one, each with a user `link` and a queue. */
 export interface Sites {
@@ -55,8 +56,7 @@ export interface Parameter {
 
 /** What the nodes of a site get. @throws what synth has against the stack */
 export function delivered({ stack: s }: Sites, node: string): Readonly<Record<string, string>> {
-  const { triggers_replace: triggers } = one(resourcesOf(s), 'terraform_data', `${node}-files`);
-  return (triggers as { files: Record<string, string> }).files;
+  return shownService(resourcesOf(s)['terraform_data'], node)['files'] as Record<string, string>;
 }
 
 export function parameters(of: Sites, node: string): readonly Parameter[] {

@@ -113,7 +113,7 @@ describe('addShovel', () => {
   it('takes the password from the user that the cluster declares', () => {
     const of = sites();
     shovel(of);
-    const secrets = JSON.stringify(one(resourcesOf(of.stack), 'terraform_data', 'north-1-secrets'));
+    const secrets = JSON.stringify(one(resourcesOf(of.stack), 'terraform_data', 'north_secrets'));
     expect(secrets).toContain('south-link');
   });
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { archiveOf } from '../../../lib/rollout/agent/archive';
+import { archiveOf } from '../../../lib/rollout/agent/copies';
 import { copyInto } from '../../../lib/rollout/agent/copies';
 import { FakeEngine } from '../../docker/fake-engine';
 

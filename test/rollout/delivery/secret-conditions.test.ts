@@ -1,6 +1,6 @@
 import { App, TerraformStack, Testing } from 'cdktf';
 import { INNER_PASSWORD_FORM } from '../../../lib/rocketmq/config/broker-conf';
-import { SecretConditions } from '../../../lib/rollout/delivery/secret-conditions';
+import { SecretConditions } from '../../../lib/rollout/delivery/secrets';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { Images } from '../../../lib/core/images';
 import { NamedSecret } from '../../../lib/core/model/secret';

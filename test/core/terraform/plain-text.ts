@@ -12,7 +12,7 @@ export function isPlain(text: string): boolean {
 }
 
 /** What Terraform reads from a quoted literal without expressions. */
-export function literalText(literal: string): string {
+function literalText(literal: string): string {
   return unescaped(JSON.parse(literal) as string);
 }
 

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { isPlain, plain } from '../../../lib/rollout/status/plain-text';
+import { isPlain, plain } from './plain-text';
 import { terraformText } from '../../../lib/core/terraform/text';
 
 describe('a text as Terraform has it', () => {

@@ -1,0 +1,80 @@
+import { defined } from '../model/options';
+import { ServiceSettings } from '../model/service';
+
+/** Label with the settings that a container was made with, as JSON. Earlier releases did not always set it. */
+export const SETTINGS_LABEL = 'cdktf-brokers.settings';
+
+/** Settings that a container is made with. A change of any of them replaces the container. */
+export interface ContainerSettings extends ServiceSettings {
+  /** Name or id of the image. */
+  readonly image: string;
+  /** Paths in the container, by the volume or the machine's folder that is mounted there. */
+  readonly volumes: Readonly<Record<string, string>>;
+}
+
+/** An option of `docker run` and its value. */
+export type ContainerOption = readonly [option: string, value: string];
+
+/** Joins the settings of `service` with the image and the volumes that its platform gives it. */
+export function containerSettings(
+  service: ServiceSettings,
+  image: string,
+  volumes: ContainerSettings['volumes'],
+): ContainerSettings {
+  const { command, environment, capabilities, healthCheck, stopTimeoutSeconds, memoryMiB, openFiles } =
+    service;
+  const limits = defined({ memoryMiB, openFiles });
+  return { image, command, environment, capabilities, volumes, healthCheck, stopTimeoutSeconds, ...limits };
+}
+
+/** Renders `settings` as options of `docker run`, for every platform. Leaves out the image and the command. */
+export function containerOptions(settings: ContainerSettings): readonly ContainerOption[] {
+  const { healthCheck, memoryMiB, openFiles } = settings;
+  const memory = memoryMiB === undefined ? [] : [`${memoryMiB}m`];
+  const options = {
+    'stop-timeout': [String(settings.stopTimeoutSeconds)],
+    'cap-drop': ['ALL'],
+    'cap-add': settings.capabilities,
+    ulimit: openFiles === undefined ? [] : [`nofile=${openFiles}:${openFiles}`],
+    memory,
+    'memory-swap': memory,
+    env: Object.entries(settings.environment).map((pair) => pair.join('=')),
+    volume: Object.entries(settings.volumes).map((pair) => pair.join(':')),
+    // The engine hands this command to a shell.
+    'health-cmd': [healthCheck.command.map(shellWord).join(' ')],
+    'health-interval': [`${healthCheck.intervalSeconds}s`],
+    'health-timeout': [`${healthCheck.timeoutSeconds}s`],
+    'health-start-period': [`${healthCheck.startPeriodSeconds}s`],
+    'health-retries': [String(healthCheck.retries)],
+  };
+  return Object.entries(options).flatMap(([name, values]) =>
+    values.map((value): ContainerOption => [`--${name}`, value]),
+  );
+}
+
+/** Renders the label that a later roll-out compares by `differingSettings`. */
+export function settingsLabel(settings: ContainerSettings): ContainerOption {
+  return ['--label', `${SETTINGS_LABEL}=${JSON.stringify(settings)}`];
+}
+
+/** Names the settings in `label` that differ from `declared`. Returns `all` for a label that is missing. */
+export function differingSettings(label: string, declared: ContainerSettings): readonly string[] {
+  const made = parse(label);
+  if (made === undefined) return ['all'];
+  const wanted: Readonly<Record<string, unknown>> = { ...declared };
+  const names = [...new Set([...Object.keys(wanted), ...Object.keys(made)])];
+  return names.filter((name) => JSON.stringify(made[name]) !== JSON.stringify(wanted[name]));
+}
+
+function parse(label: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    return JSON.parse(label) as Readonly<Record<string, unknown>>;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Quotes `text` as one word of a shell. */
+export function shellWord(text: string): string {
+  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+}

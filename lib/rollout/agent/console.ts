@@ -1,0 +1,21 @@
+import { RollOutError, RollOutIo } from '../rules/control';
+import { pause } from './engine';
+
+/** The console and the clock of an agent's process. */
+export const IO: RollOutIo = {
+  print: (line) => {
+    console.log(line);
+  },
+  now: () => Date.now(),
+  pause,
+};
+
+/**
+ * Prints why an agent has failed, and sets its exit code.
+ * @param stack whose hosts may be left half-way; absent where no host was touched
+ */
+export function fail(error: unknown, stack?: string): void {
+  console.error(error instanceof RollOutError ? error.message : error);
+  if (stack !== undefined) console.error(`How each host stands: npx cdktf-brokers status ${stack}`);
+  process.exitCode = 1;
+}

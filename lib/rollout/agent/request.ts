@@ -1,0 +1,89 @@
+/**
+ * The request: one JSON file a group, with all that an agent needs. Synth writes it beside the stack.
+ * A value that only Terraform knows is a marker in the file, and comes in a variable of the agent's process.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { GroupSpec } from '../../core/model/host';
+import { ScriptSpec, ServiceOperations, ServiceSecret } from '../../core/model/service';
+import { DeliveredFile } from '../../core/node/bundle';
+import { ContainerSettings } from '../../core/node/container-options';
+import { AgentError } from './engine';
+
+/** Variable with the path of the request, from the folder of the synthesised stack. */
+export const REQUEST_VARIABLE = 'BROKERS_REQUEST';
+/** Begins the name of the variable with a marker's value. The number of the value follows. */
+export const VALUE_VARIABLE = 'BROKERS_VALUE_';
+/** Stands for a marker's value where Terraform passes none: in `status`, and when it destroys a resource. */
+export const UNKNOWN = '(known after apply)';
+
+/** Stands for a value in the file. Its parts are literal texts and numbers of variables. */
+export type Marker = Readonly<Partial<Record<MarkerKind, readonly (string | number)[]>>>;
+export type MarkerKind = keyof typeof DECODERS;
+
+const DECODERS = {
+  '@text': (text: string) => text,
+  '@number': Number,
+  '@secret': (text: string) => (text === UNKNOWN ? text : Buffer.from(text, 'base64').toString('utf8')),
+};
+
+/** A secret and its value. The value must never be printed. */
+export interface DeclaredSecret extends Required<Pick<ServiceSecret, 'name' | 'onChange'>> {
+  readonly value: string;
+}
+
+/** A service with everything that a roll-out delivers to it. */
+export interface DeclaredService {
+  readonly name: string;
+  readonly settings: ContainerSettings;
+  readonly files: readonly Omit<DeliveredFile, 'shownAs'>[];
+  readonly scripts: readonly ScriptSpec[];
+  readonly secrets: readonly DeclaredSecret[];
+  readonly operations: ServiceOperations;
+}
+
+/** A host of a request. */
+export interface DeclaredHost {
+  readonly name: string;
+  readonly address: string;
+  readonly services: readonly DeclaredService[];
+}
+
+/** The part of a request that all platforms have. */
+export interface DeclaredGroup<Host extends DeclaredHost = DeclaredHost> extends Omit<GroupSpec, 'hosts'> {
+  readonly stack: string;
+  readonly commandService: string;
+  readonly hosts: readonly Host[];
+}
+
+/** @throws AgentError when there is no such variable */
+export function variable(variables: NodeJS.ProcessEnv, name: string): string {
+  const value = variables[name];
+  if (value === undefined) throw new AgentError(`the agent is started by Terraform: ${name} is not set`);
+  return value;
+}
+
+/**
+ * Reads the request that `variables` name. Deletes the values from `variables`, so that no child process
+ * inherits a secret.
+ * @param delivers whether the request reaches hosts, which needs every value
+ * @throws AgentError when the file or a needed value is missing
+ */
+export function readRequest(variables: NodeJS.ProcessEnv, delivers: boolean): DeclaredGroup {
+  const path = variable(variables, REQUEST_VARIABLE);
+  if (!existsSync(path))
+    throw new AgentError(`${path} is missing beside the stack: synthesise and plan again, then deploy`);
+  const values = { ...variables };
+  for (const name of Object.keys(values))
+    if (name.startsWith(VALUE_VARIABLE)) Reflect.deleteProperty(variables, name);
+  const textOf = (part: string | number): string => {
+    if (typeof part === 'string') return part;
+    return delivers ? variable(values, `${VALUE_VARIABLE}${part}`) : UNKNOWN;
+  };
+  return JSON.parse(readFileSync(path, 'utf8'), (_, value: Marker | null) => {
+    for (const [kind, decode] of Object.entries(DECODERS)) {
+      const parts = value?.[kind as MarkerKind];
+      if (typeof parts === 'object') return decode(parts.map(textOf).join(''));
+    }
+    return value;
+  }) as DeclaredGroup;
+}

@@ -1,0 +1,48 @@
+import { TerraformStack } from 'cdktf';
+import { GroupSpec, HostSpec } from '../../core/model/host';
+import { ServiceSpec } from '../../core/model/service';
+import { assertBundled, deliveredFiles } from '../../core/node/bundle';
+import { ContainerSettings } from '../../core/node/container-options';
+import { DeclaredGroup, DeclaredHost, DeclaredService } from '../agent/request';
+import { RequestFile } from './request-file';
+
+/** Describes `group` for its request. The platform adds its own members to each host and to the result. */
+export function declaredGroup<Host extends DeclaredHost>(
+  request: RequestFile,
+  group: GroupSpec,
+  declare: (host: HostSpec) => Host,
+): DeclaredGroup<Host> {
+  return {
+    ...group,
+    stack: TerraformStack.of(request).node.id,
+    commandService: group.commandService ?? group.hosts[0]?.services[0]?.name ?? '',
+    hosts: group.hosts.map(declare),
+  };
+}
+
+/**
+ * Describes a service for the request of its group. Leaves out the secrets that a machine fetches.
+ * @throws ValidationError for a file that no bundle can hold
+ */
+export function declaredService(
+  request: RequestFile,
+  host: HostSpec,
+  service: ServiceSpec,
+  settings: ContainerSettings,
+): DeclaredService {
+  assertBundled(host, service);
+  return {
+    name: service.name,
+    settings,
+    files: deliveredFiles(host, service).map(({ shownAs: _, ...file }) => file),
+    scripts: service.scripts,
+    secrets: service.secrets
+      .filter(({ secret }) => secret.reference === undefined)
+      .map(({ name, secret, onChange = 'none' }) => ({
+        name,
+        onChange,
+        value: request.secret(secret),
+      })),
+    operations: service.operations,
+  };
+}

@@ -1,0 +1,160 @@
+import { IResolveContext, Lazy, TerraformStack, Token } from 'cdktf';
+import { Construct } from 'constructs';
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ValidationError } from '../../core/model/errors';
+import { DeclaredGroup, Marker, REQUEST_VARIABLE, VALUE_VARIABLE } from '../agent/request';
+import { GroupSpec } from '../../core/model/host';
+import { TOKEN } from '../../core/terraform/text';
+import { ISecret } from '../../core/model/secret';
+import { secretExpression } from './secrets';
+import { hasExpression } from '../../core/model/unresolved';
+
+const FOLDER = 'requests';
+/** Former requests stay for a day: a running deploy or a saved plan may still name one. */
+const KEPT_MILLISECONDS = 24 * 3600 * 1000;
+/** Linux gives all variables of a process 2 MiB by default. A password of 64 characters takes 117 bytes. */
+const MOST_VALUES = 15_000;
+/** Captures a token of a text or of a number. */
+const TOKENS = new RegExp(String.raw`(${TOKEN.source}|-\d\.\d+e\+\d{3})`);
+
+type Variables = Record<string, string>;
+
+interface Rendered {
+  readonly path: string;
+  readonly text: string;
+  readonly values: Variables;
+  readonly spec: GroupSpec;
+  /** Whether cdktf was still looking for references between stacks. */
+  readonly preparing: boolean;
+}
+
+/** Writes the request of a group at synth. `readRequest` reads it. */
+export class RequestFile extends Construct {
+  /** Secrets by their placeholders. */
+  private readonly secrets = new Map<string, ISecret>();
+  private rendered: Rendered | undefined;
+
+  /** @param spec is asked at synth, so that late declarations count */
+  public constructor(
+    scope: Construct,
+    id: string,
+    private readonly spec: () => GroupSpec,
+    private readonly declare: (spec: GroupSpec) => DeclaredGroup,
+  ) {
+    super(scope, id);
+    const stack = TerraformStack.of(this);
+    const { synthesizer } = stack;
+    stack.synthesizer = {
+      synthesize: (session) => {
+        synthesizer.synthesize(session);
+        this.write(join(session.outdir, session.manifest.forStack(stack).workingDirectory));
+      },
+    };
+  }
+
+  /** Returns the text that stands for the value of `secret` in a declared group. */
+  public secret(secret: ISecret): string {
+    const placeholder = `@@secret ${secret.value}`;
+    this.secrets.set(placeholder, secret);
+    return placeholder;
+  }
+
+  /** Returns the variables of an agent that delivers the request. */
+  public withValues(others: Readonly<Variables> = {}): Variables {
+    return this.variables(({ values }) => ({ ...values, ...others }));
+  }
+
+  /** Returns variables that refer to no resource, as Terraform demands of a destroy-time provisioner. */
+  public withoutValues(others: Readonly<Variables> = {}): Variables {
+    return this.variables(() => others);
+  }
+
+  /** Writes the file into the folder of the stack, once that has been synthesised. */
+  public write(directory: string): void {
+    if (this.rendered === undefined) return;
+    const folder = join(directory, FOLDER);
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(directory, this.rendered.path), this.rendered.text);
+    for (const file of readdirSync(folder).map((name) => join(folder, name)))
+      if (Date.now() - statSync(file).mtimeMs > KEPT_MILLISECONDS) rmSync(file, { force: true });
+  }
+
+  private variables(others: (rendered: Rendered) => Variables): Variables {
+    const produce = (context: IResolveContext): Variables => {
+      const spec = this.spec();
+      // A synth resolves a stack twice, and aspects may change the stack in between.
+      if (this.rendered?.spec !== spec || this.rendered.preparing !== context.preparing)
+        this.rendered = this.render(spec, context);
+      return { [REQUEST_VARIABLE]: this.rendered.path, ...others(this.rendered) };
+    };
+    return Token.asStringMap(Lazy.anyValue({ produce }));
+  }
+
+  private render(spec: GroupSpec, context: IResolveContext): Rendered {
+    const request = this.declare(spec);
+    const markers = new Markers(context, this.secrets);
+    const text = JSON.stringify(request, (_, value: unknown) => markers.markerOf(value) ?? value, 1);
+    const { expressions } = markers;
+    if (expressions.size > MOST_VALUES) {
+      throw new ValidationError(
+        request.name,
+        `a group takes at most ${MOST_VALUES} different secrets and Terraform expressions, got ` +
+          `${expressions.size}: declare fewer users with a password of their own`,
+      );
+    }
+    const digest = createHash('sha256').update(text).digest('hex').slice(0, 12);
+    return {
+      path: `${FOLDER}/${request.name.replace(/[^\w-]/g, '-')}-${digest}.json`,
+      text,
+      values: Object.fromEntries(
+        [...expressions].map(([value, number]) => [`${VALUE_VARIABLE}${number}`, value]),
+      ),
+      spec,
+      preparing: context.preparing,
+    };
+  }
+}
+
+/** Replaces tokens by markers, and gives each distinct Terraform expression a number. */
+class Markers {
+  public readonly expressions = new Map<string, number>();
+  private readonly parts = new Map<string, string | number>();
+
+  public constructor(
+    private readonly context: IResolveContext,
+    private readonly secrets: ReadonlyMap<string, ISecret>,
+  ) {}
+
+  /** Returns undefined for a value without tokens. */
+  public markerOf(value: unknown): Marker | undefined {
+    if (typeof value !== 'string' && typeof value !== 'number') return undefined;
+    if (this.secrets.has(String(value))) return { '@secret': [this.partOf(String(value))] };
+    const pieces = String(value).split(TOKENS);
+    if (pieces.length === 1) return undefined;
+    // Every second piece is a token.
+    const parts = pieces.map((piece, index) => (index % 2 === 0 ? piece : this.partOf(piece)));
+    const kind = typeof value === 'number' ? '@number' : '@text';
+    return { [kind]: parts.filter((part) => part !== '') };
+  }
+
+  private partOf(token: string): string | number {
+    const part = this.parts.get(token) ?? this.resolve(token);
+    this.parts.set(token, part);
+    return part;
+  }
+
+  private resolve(token: string): string | number {
+    const secret = this.secrets.get(token);
+    // Terraform would hide all output of an agent with a sensitive variable. It never shows or keeps variables.
+    const value =
+      secret === undefined
+        ? String(this.context.resolve(token))
+        : `\${nonsensitive(sensitive(base64encode(${secretExpression(this.context, secret)})))}`;
+    if (!hasExpression(value)) return value;
+    const number = this.expressions.get(value) ?? this.expressions.size;
+    this.expressions.set(value, number);
+    return number;
+  }
+}

@@ -1,0 +1,84 @@
+/** How Terraform watches and checks the secrets of a group without showing them. */
+import { Fn, IResolveContext, Lazy, TerraformElement } from 'cdktf';
+import { Construct } from 'constructs';
+import { ISecret, NamedSecret } from '../../core/model/secret';
+import { PASSWORD_FORM } from '../../core/model/secret-form';
+import { Secret } from '../../core/secret';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { terraformLiteral } from '../../core/terraform/text';
+
+/** Results of checks that share a local value. Terraform copies the whole value for each condition. */
+const CHECKS_A_LOCAL = 50;
+
+/**
+ * Resolves `secret` to the bare expression `sensitive(…)`. Callers build on that text, since each function
+ * of cdktf records a stack trace, which takes seconds for thousands of secrets.
+ */
+export function secretExpression(context: IResolveContext, secret: ISecret): string {
+  const sensitive: unknown = secret instanceof Secret ? secret.value : Fn.sensitive(secret.value);
+  return String(context.resolve(sensitive)).slice('${'.length, -'}'.length);
+}
+
+/** Creates a resource that is replaced when the value of a secret changes. No plan shows its digest. */
+export function secretsDigest(
+  scope: Construct,
+  id: string,
+  secrets: () => readonly NamedSecret[],
+): TerraformData {
+  const produce = (context: IResolveContext): string => {
+    const values = distinct(secrets()).map(({ secret }) => secretExpression(context, secret));
+    return values.length === 0 ? '' : `\${sensitive(sha256(join("\\n", [${values.join(', ')}])))}`;
+  };
+  return new TerraformData(scope, id, { triggersReplace: Lazy.stringValue({ produce }) });
+}
+
+/**
+ * Makes Terraform refuse values that their software cannot take. Terraform checks a known value in the plan,
+ * and any other value before it creates `checked`. An ECS machine checks the secrets that it fetches.
+ */
+export class SecretConditions extends TerraformElement {
+  public constructor(
+    scope: Construct,
+    id: string,
+    private readonly checked: TerraformData,
+    private readonly secrets: () => readonly NamedSecret[],
+  ) {
+    super(scope, id, 'local');
+  }
+
+  public override toTerraform(): object {
+    const given = distinct(this.secrets()).filter(({ secret }) => secret.generated !== true);
+    if (given.length === 0) return {};
+    // The results are locals, since Terraform prints every value that a failed condition names.
+    const locals = Array.from({ length: Math.ceil(given.length / CHECKS_A_LOCAL) }, (_, index) => ({
+      local: `${this.friendlyUniqueId}_${index}`,
+      secrets: given.slice(index * CHECKS_A_LOCAL, (index + 1) * CHECKS_A_LOCAL),
+    }));
+    const precondition = locals.flatMap(({ local, secrets }) =>
+      secrets.map(({ name, form = PASSWORD_FORM }, index) => ({
+        condition: `\${local.${local}[${index}]}`,
+        error_message: `Secret ${name} ${form.rule}: give it another value.`,
+      })),
+    );
+    return {
+      locals: Object.fromEntries(
+        locals.map(({ local, secrets }) => [
+          local,
+          Lazy.anyValue({ produce: (context) => secrets.map((each) => fits(context, each)) }),
+        ]),
+      ),
+      resource: { terraform_data: { [this.checked.friendlyUniqueId]: { lifecycle: { precondition } } } },
+    };
+  }
+}
+
+function fits(context: IResolveContext, { secret, form = PASSWORD_FORM }: NamedSecret): string {
+  const pattern = terraformLiteral(`^(?:${form.pattern})$`);
+  return `\${nonsensitive(sensitive(can(regex(${pattern}, ${secretExpression(context, secret)}))))}`;
+}
+
+/** Lists once each secret that Terraform knows. The hosts of a group have most secrets in common. */
+function distinct(secrets: readonly NamedSecret[]): readonly NamedSecret[] {
+  const known = secrets.filter(({ secret }) => secret.reference === undefined);
+  return [...new Map(known.map((each) => [`${each.name} ${each.secret.value}`, each])).values()];
+}

@@ -1,0 +1,57 @@
+import { movedData, unitChanges } from '../../../lib/alicloud/agent/unit-changes';
+import { ContainerUnit, renderContainerUnit } from '../../../lib/alicloud/boot/systemd';
+import { ContainerSettings } from '../../../lib/core/node/container-options';
+import { FULL } from '../boot/container-units';
+
+function changes(
+  before: ContainerUnit,
+  changed: Partial<ContainerSettings>,
+  others: Partial<ContainerUnit> = {},
+) {
+  const settings = { ...FULL.settings, ...changed };
+  return unitChanges(
+    renderContainerUnit(before),
+    renderContainerUnit({ ...FULL, settings, ...others }),
+    settings,
+  );
+}
+
+describe('two units differ by', () => {
+  it.each<[readonly string[], Partial<ContainerSettings>, Partial<ContainerUnit>?]>([
+    [['image'], { image: 'registry.example.com/app:2' }],
+    [['memoryMiB'], { memoryMiB: 512 }],
+    [['environment'], { environment: { MOTD: 'two words' } }],
+    [['openFiles'], { openFiles: 4096 }],
+    [['command'], { command: ['/opt/brokers/bin/start', 'it'] }],
+    [['unit'], {}, { description: 'another app' }],
+    // Another service that starts first is no reason to start this one again.
+    [[], {}, { after: ['other.service'] }],
+  ])('%j', (names, settings, others = {}) => {
+    expect(changes(FULL, settings, others)).toEqual(names);
+  });
+
+  it('their image where there was none, which the machine may lack', () => {
+    expect(unitChanges('', renderContainerUnit(FULL), FULL.settings)).toEqual(['new', 'image']);
+  });
+});
+
+describe('a unit of an earlier release, which has no label,', () => {
+  const earlier = { ...FULL, labelled: false };
+
+  it('keeps its container when it gets the label', () => {
+    expect(changes(earlier, {})).toEqual([]);
+  });
+
+  it('tells a new image from other changes', () => {
+    expect(changes(earlier, { memoryMiB: 512 })).toEqual(['unit']);
+    expect(changes(earlier, { image: FULL.settings.image.slice(0, -2) })).toEqual(['image']);
+  });
+});
+
+it('tells of data that a container would look for in another folder', () => {
+  const alone = renderContainerUnit(FULL);
+  const beside = { ...FULL.settings, volumes: { '/var/lib/brokers/data/app/data': '/var/lib/rabbitmq' } };
+  expect(movedData(alone, beside)).toBe('/var/lib/brokers/data/data');
+  expect(movedData(alone, FULL.settings)).toBeUndefined();
+  expect(movedData('', beside)).toBeUndefined();
+});
