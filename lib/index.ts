@@ -5,6 +5,7 @@ export * from './core/host-group';
 export * from './deprecated';
 export { DockerPlatform, type DockerPlatformProps } from './docker/docker-platform';
 export { type IImageSource, type ImageName, type ImageNames, Images } from './core/images';
+export * from './core/model/advertised-addresses';
 export * from './core/model/errors';
 export * from './core/model/host';
 export * from './core/model/service';

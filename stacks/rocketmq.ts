@@ -16,6 +16,7 @@ export interface RocketMqStackProps extends Pick<
   | 'groups'
   | 'replication'
   | 'slaveActingMaster'
+  | 'extraLines'
   | 'extraBrokerLines'
   | 'extraProxyLines'
   | 'metrics'

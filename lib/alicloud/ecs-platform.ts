@@ -36,6 +36,7 @@ import { assertTags, MOST_OF_MACHINE } from './tags';
 import { RegistryLogin } from './user-data';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { OPTIONS } from './options.generated';
+import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 
 /** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
 const RESERVED_AT_END = 3;
@@ -47,6 +48,8 @@ const plansOfApps = new WeakMap<IConstruct, Map<IVswitch, AddressPlan>>();
  * of a host is a container under systemd; cloud-init puts everything in place at the first boot.
  */
 export class EcsPlatform extends Construct implements IPlatform, ITopologySource {
+  /** Where clients reach the hosts. */
+  public readonly advertisedAddresses = new AdvertisedAddresses();
   private readonly plans: readonly { readonly vswitch: IVswitch; readonly addresses: AddressPlan }[];
   private readonly places = new Map<string, IVswitch>();
   /** Kinds of the software of each group that has addresses. */

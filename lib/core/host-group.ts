@@ -12,6 +12,7 @@ import { assertSecret, ISecret } from './model/secret';
 import { readableAsSingleContainers } from './model/single-container';
 import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { Secret } from './secret';
+import { AdvertisedAddresses } from './model/advertised-addresses';
 
 /** Settings that every group of hosts has. */
 export interface HostGroupProps {
@@ -42,6 +43,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
   // Private to JavaScript, so that subclasses may have members of the same names.
   readonly #props: HostGroupProps;
   readonly #specOf = keepingLast(() => readableAsSingleContainers(this.groupSpec()), isDeepStrictEqual);
+  readonly #ownAddresses = new AdvertisedAddresses();
   #changes = 0;
   #placed: IPlacedGroup | undefined;
 
@@ -70,6 +72,11 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
   /** Who may reach the hosts, e.g. `group.connections.allowFrom(app, Port.tcp(5672))`. */
   public get connections(): Connections {
     return this.#placement().connections;
+  }
+
+  /** Where clients reach the hosts. A change counts as `specChanged`. */
+  protected get advertisedAddresses(): AdvertisedAddresses {
+    return this.#props.platform.advertisedAddresses ?? this.#ownAddresses;
   }
 
   /** Describes the hosts and their services as plain data. Is asked again after each `specChanged`. */
@@ -107,7 +114,8 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
    * @param after resources that must exist before the hosts; by default those of the props
    */
   protected place(after = this.#props.after): void {
-    const spec = (): GroupSpec => this.#specOf([this.#changes, this.specInputs()]);
+    const spec = (): GroupSpec =>
+      this.#specOf([this.#changes, this.specInputs(), this.advertisedAddresses.snapshot()]);
     this.#placed = this.#props.platform.place(spec, after);
     // Declarations may refer to later ones, so they are checked at synth.
     this.node.addValidation({ validate: () => problemsIn(spec) });

@@ -2,6 +2,7 @@ import { ITerraformDependable } from 'cdktf';
 import { IConnectable } from './connections/connections';
 import { GroupSpec } from './model/host';
 import { HostRole, SingleContainerGroup } from './model/single-container';
+import { AdvertisedAddresses } from './model/advertised-addresses';
 
 /** Asks for the fixed addresses of a group's hosts. */
 export interface AddressRequest {
@@ -41,6 +42,9 @@ export interface IPlacedGroup extends IConnectable {
 
 /** Turns hosts into the resources of one place to run them. */
 export interface IPlatform {
+  /** Where clients reach the hosts. @default each group keeps its own records */
+  readonly advertisedAddresses?: AdvertisedAddresses;
+
   /**
    * Fixed addresses for `request.count` hosts, in their order.
    * @throws ValidationError for an address outside the network, or one that is taken.

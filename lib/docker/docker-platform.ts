@@ -38,6 +38,7 @@ import { AgentProgram } from '../rollout/delivery/agent-program';
 import { containerNames } from './agent/container-name';
 import { describeValue } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
+import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 
 /** The first release with the data source `docker_containers`, and the end of that major line. */
 const PROVIDER_VERSION = '>= 4.1.0, < 5.0.0';
@@ -78,6 +79,8 @@ const DOCKER_PLATFORM_PROPS: OptionNames<DockerPlatformProps> = {
  * where the engine runs on Linux. The `docker` command must be on the path when the stack is applied.
  */
 export class DockerPlatform extends Construct implements IPlatform, ITopologySource {
+  /** Where clients reach the hosts. */
+  public readonly advertisedAddresses = new AdvertisedAddresses();
   /** Name of the Docker network. */
   public readonly networkName: string;
   private readonly plan: AddressPlan;

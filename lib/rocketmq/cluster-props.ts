@@ -36,6 +36,14 @@ export const ROCKETMQ_TLS: OptionNames<RocketMqTls> = OPTIONS.RocketMqTls;
 
 export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = OPTIONS.RocketMqMemory;
 
+/** The user who may do everything. */
+export interface RocketMqAdministrator {
+  /** @default 'administrator' */
+  readonly name?: string;
+  /** @default a generated password */
+  readonly password?: ISecret;
+}
+
 /** Settings of a `RocketMqCluster`. */
 export interface RocketMqClusterProps extends HostGroupProps {
   /** @default RocketMqVersion.V5_5 */
@@ -60,7 +68,9 @@ export interface RocketMqClusterProps extends HostGroupProps {
   readonly slaveActingMaster?: boolean;
   /** How long messages are kept, consumed or not, from 1 hour. @default 48 */
   readonly retentionHours?: number;
-  /** Password of the user `administrator`, who may do everything. @default a generated one */
+  /** The user who may do everything. */
+  readonly administrator?: RocketMqAdministrator;
+  /** @deprecated Use `administrator.password`. */
   readonly administratorPassword?: ISecret;
   /** Password of the servers among themselves. @default a generated one */
   readonly innerPassword?: ISecret;
@@ -75,10 +85,12 @@ export interface RocketMqClusterProps extends HostGroupProps {
   /** Limit of open files of each server, from 1024: RocketMQ asks for 655,350 in production. @default the engine's own */
   readonly openFiles?: number;
   /** Properties of every broker's configuration, each `name=value`. @default none */
+  readonly extraLines?: readonly string[];
+  /** @deprecated Use `extraLines`. */
   readonly extraBrokerLines?: readonly string[];
   /**
    * Properties of every proxy's configuration, each `name=value`, e.g. `maxDelayTimeMills=259200000` for delays of up to three days, where
-   * proxies take one. For messages of more than 4 MiB set `maxMessageSize` here and in `extraBrokerLines`. @default none
+   * proxies take one. For messages of more than 4 MiB set `maxMessageSize` here and in `extraLines`. @default none
    */
   readonly extraProxyLines?: readonly string[];
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */

@@ -9,7 +9,6 @@ import { Port } from '../core/connections/port';
 import { MOST_HOSTS } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
-import { kindOf } from '../core/model/option-kinds';
 import { assertOptions, defined, withDefaults } from '../core/model/options';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
@@ -34,8 +33,9 @@ import { directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ_KIND } from './services';
 import { RocketMqVersion } from './version';
 import { isUnresolved } from '../core/model/unresolved';
+import { renamedOption } from '../core/model/renamed-option';
+import { OPTIONS } from './options.generated';
 
-const ADMINISTRATOR = 'administrator';
 /** An odd number, of which two are a majority. */
 const CONTROLLERS = 3;
 const MEMORY = { nameServer: 256, broker: 768, proxy: 512 };
@@ -55,7 +55,7 @@ const RETRY_HOURS = 3;
 export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopologySource {
   public readonly version: RocketMqVersion;
   /** Name of the user who may do everything. */
-  public readonly administratorName: string = ADMINISTRATOR;
+  public readonly administratorName: string;
   public readonly administratorPassword: ISecret;
   /** Port of the proxies for clients of gRPC, which are those of RocketMQ 5. */
   public readonly grpcPort: number = ROCKETMQ_PORTS.grpcProxy;
@@ -69,7 +69,6 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   private readonly declared: RocketMqDeclarations;
   private readonly groupCount: number;
   private hasDirectClients = false;
-  private remotingAddress: string | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(
@@ -105,18 +104,22 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     if (replication === 'sync' && copies === 1) {
       throw new ValidationError(this, "replication 'sync' needs copies 2 or more, got 1: use 'async'");
     }
+    assertOptions(this, props.administrator, OPTIONS.RocketMqAdministrator, 'administrator');
+    this.administratorName = props.administrator?.name ?? 'administrator';
+    const passwords = { ...props, 'administrator.password': props.administrator?.password };
     this.administratorPassword = this.secretOrGenerated(
-      'administratorPassword',
+      props.administrator?.password === undefined ? 'administratorPassword' : 'administrator.password',
       'administrator-password',
-      props.administratorPassword,
+      renamedOption(this, passwords, 'administrator.password', 'administratorPassword'),
     );
     const brokerGroups = placement.map((group) => group.name);
     this.declared = new RocketMqDeclarations(this, [name, `${name}_REPLY_TOPIC`, ...brokerGroups]);
-    this.declared.addUser(ADMINISTRATOR, { password: this.administratorPassword }, 'Super');
+    this.declared.addUser(this.administratorName, { password: this.administratorPassword }, 'Super');
     this.hosts = new ClusterHosts(this, {
       name,
       version: this.version,
       hosts: this.reserveHosts({ count, kinds: [ROCKETMQ_KIND] }),
+      advertised: this.advertisedAddresses,
       groups: placement,
       replication,
       slaveActingMaster: props.slaveActingMaster ?? true,
@@ -127,7 +130,7 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
       innerPassword: this.secretOrGenerated('innerPassword', 'inner-password', props.innerPassword),
       ...defined({
         openFiles,
-        extraBrokerLines: props.extraBrokerLines,
+        extraLines: renamedOption(this, props, 'extraLines', 'extraBrokerLines'),
         extraProxyLines: props.extraProxyLines,
         tls: this.tls(),
       }),
@@ -190,11 +193,8 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
    * @throws ValidationError for anything else
    */
   public sendRemotingClientsTo(address: string): void {
-    if (typeof address !== 'string' || address === '') {
-      throw new ValidationError(this, `address must be an address or a name, got ${kindOf(address)}`);
-    }
-    this.remotingAddress = address;
-    this.specChanged();
+    const port = this.remotingPort;
+    for (const { name } of this.nodes) this.advertisedAddresses.advertise(name, port, { address, port });
   }
 
   /**
@@ -214,7 +214,8 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   /** Warns where clients of the remoting protocol are led to the proxies, and a topic takes transactions (apache/rocketmq issue 8313). */
   private warnOfLostCommits(): void {
     const topic = this.declared.transactionTopic();
-    if (topic === undefined || this.remotingAddress === undefined || this.hasDirectClients) return;
+    const isLed = this.nodes.some((host) => this.hosts.remotingAddress(host) !== host.address);
+    if (topic === undefined || !isLed || this.hasDirectClients) return;
     Annotations.of(this).addWarning(
       `topic ${topic} takes transactions, and the proxies drop commits of the remoting protocol (RocketMQ 4), so that such messages come ` +
         'late or never: send them by gRPC, or call allowDirectClientsFrom and give those producers nameServers',
@@ -229,8 +230,10 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   protected groupSpec(): GroupSpec {
     return {
       name: this.hostGroupName,
-      hosts: this.hosts.specs(this.declared, this.remotingAddress),
+      hosts: this.hosts.specs(this.declared),
       readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? 300,
+      commandService: 'name-server',
+      limitSeconds: { joined: 1200, leave: 3600 },
       joinedCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-joined`],
       leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
     };

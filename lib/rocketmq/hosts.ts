@@ -16,6 +16,7 @@ import { BrokerGroup } from './placement';
 import { brokerMetricsPort, brokerPort, brokerPorts, ROCKETMQ_PORTS } from './ports';
 import { DATA_DIRECTORY, RocketMqRole, rocketMqService, RocketMqService } from './services';
 import { RocketMqVersion } from './version';
+import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 
 /** A host of a cluster. */
 export interface RocketMqHost {
@@ -28,6 +29,7 @@ export interface ClusterHostsProps {
   readonly name: string;
   readonly version: RocketMqVersion;
   readonly hosts: readonly RocketMqHost[];
+  readonly advertised: AdvertisedAddresses;
   readonly groups: readonly BrokerGroup[];
   readonly replication: RocketMqReplication;
   readonly slaveActingMaster: boolean;
@@ -42,7 +44,7 @@ export interface ClusterHostsProps {
   /** Certificate of the proxies. */
   readonly tls?: RocketMqTls;
   readonly openFiles?: number;
-  readonly extraBrokerLines?: readonly string[];
+  readonly extraLines?: readonly string[];
   readonly extraProxyLines?: readonly string[];
 }
 
@@ -58,10 +60,10 @@ export class ClusterHosts {
   }
 
   /**
-   * @param remotingAddress where clients of the remoting protocol come back to
+   * Describes the hosts and their services.
    * @throws ValidationError for what cannot be rendered
    */
-  public specs(declared: RocketMqDeclarations, remotingAddress?: string): readonly HostSpec[] {
+  public specs(declared: RocketMqDeclarations): readonly HostSpec[] {
     const { hosts, groups } = this.props;
     const cluster = file('cluster.json', this.membership(), 'none');
     const specs = hosts.map((host, index) => ({
@@ -71,7 +73,7 @@ export class ClusterHosts {
         ...groups.flatMap((group, place) =>
           group.hosts.includes(index) ? [this.broker(host, group, place, cluster)] : [],
         ),
-        this.proxy(host, cluster, remotingAddress),
+        this.proxy(host, cluster),
       ],
       aliases: hosts,
     }));
@@ -87,10 +89,24 @@ export class ClusterHosts {
     return [...this.registration(), ...this.replicationLinks()];
   }
 
+  /**
+   * Returns the address that the proxy on `host` tells clients of the remoting protocol.
+   * @throws ValidationError when clients reach the proxy by another port
+   */
+  public remotingAddress(host: RocketMqHost): string {
+    const own = ROCKETMQ_PORTS.remotingProxy;
+    const { address, port } = this.props.advertised.of(host, own);
+    if (port === own) return address;
+    throw new ValidationError(
+      this.subject,
+      `a proxy tells remoting clients its own port, got ${port} as advertised port of ${host.name}: use ${own}`,
+    );
+  }
+
   /** @throws ValidationError for a port that brokers on one host would share, of which all but the first would not start */
   private assertOwnPorts(): void {
-    const { hosts, groups, extraBrokerLines = [] } = this.props;
-    const line = extraBrokerLines.find((each) => /^\w+Port=/.test(each));
+    const { hosts, groups, extraLines = [] } = this.props;
+    const line = extraLines.find((each) => /^\w+Port=/.test(each));
     const shared = hosts.find((_, index) => groups.filter((group) => group.hosts.includes(index)).length > 1);
     if (line === undefined || shared === undefined) return;
     throw new ValidationError(
@@ -178,7 +194,7 @@ export class ClusterHosts {
   }
 
   private broker(host: RocketMqHost, group: BrokerGroup, place: number, cluster: FileSpec): ServiceSpec {
-    const { name, retentionHours, metrics, memoryMiB, extraBrokerLines } = this.props;
+    const { name, retentionHours, metrics, memoryMiB, extraLines } = this.props;
     const port = brokerPort(place);
     const metricsPort = metrics ? brokerMetricsPort(port) : undefined;
     const text = renderBrokerConf(this.subject, {
@@ -190,7 +206,7 @@ export class ClusterHosts {
       replication: this.replication(host, group),
       directory: `${DATA_DIRECTORY}/store`,
       retentionHours,
-      ...defined({ metricsPort, extraLines: extraBrokerLines }),
+      ...defined({ metricsPort, extraLines }),
     });
     return this.service(host, 'broker', {
       group: group.name,
@@ -211,7 +227,7 @@ export class ClusterHosts {
     return [...(isMaster ? ['rocketmq-refill'] : []), 'rocketmq-provision'];
   }
 
-  private proxy(host: RocketMqHost, cluster: FileSpec, remotingAddress?: string): ServiceSpec {
+  private proxy(host: RocketMqHost, cluster: FileSpec): ServiceSpec {
     const { grpcProxy, remotingProxy, proxyMetrics } = ROCKETMQ_PORTS;
     const { tls, metrics, extraProxyLines } = this.props;
     const metricsPort = metrics ? proxyMetrics : undefined;
@@ -221,7 +237,8 @@ export class ClusterHosts {
       nameServers: this.nameServers(),
       grpcPort: grpcProxy,
       remotingPort: remotingProxy,
-      ...defined({ remotingAddress, metricsPort, extraLines: extraProxyLines }),
+      remotingAddress: this.remotingAddress(host),
+      ...defined({ metricsPort, extraLines: extraProxyLines }),
     });
     return this.service(host, 'proxy', {
       port: grpcProxy,

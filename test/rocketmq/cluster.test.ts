@@ -209,11 +209,11 @@ describe('a RocketMqCluster', () => {
   });
 
   it('refuses a port that several brokers of a host would have, and takes it for one', () => {
-    const extraBrokerLines = ['metricsExporterType=PROM', 'metricsPromExporterPort=5557'];
-    expect(() => made({ extraBrokerLines }).spec()).toThrow(
+    const extraLines = ['metricsExporterType=PROM', 'metricsPromExporterPort=5557'];
+    expect(() => made({ extraLines }).spec()).toThrow(
       'several brokers are on mq-2, got "metricsPromExporterPort=5557": use metrics',
     );
-    expect(file(made({ extraBrokerLines, groups: 1 }).spec(), 'mq-1', 'broker-a', 'broker.conf')).toContain(
+    expect(file(made({ extraLines, groups: 1 }).spec(), 'mq-1', 'broker-a', 'broker.conf')).toContain(
       'metricsPromExporterPort=5557\n',
     );
   });
@@ -275,7 +275,7 @@ describe('a RocketMqCluster', () => {
       'extra line must not contradict "listenPort=10911", got "listenPort=1"',
     ],
   ])('refuses %s at synth', (name, declare, message) => {
-    const lines = name.includes('line') ? { extraBrokerLines: ['listenPort=1'] } : {};
+    const lines = name.includes('line') ? { extraLines: ['listenPort=1'] } : {};
     const refused = (): void => {
       const { stack, cluster } = made(lines);
       declare(cluster, Secret.generate(stack, 'password'));

@@ -129,12 +129,9 @@ describe('architectures', () => {
   it('keep metadata on the disks of a majority, and leave every node its type when they grow', () => {
     const ram = (nodes: number): unknown => {
       const { resource } = local('ram-nodes', { hosts: nodes });
-      return Object.entries(resource['terraform_data'] ?? {}).flatMap(([id, data]) => {
-        const { files } = (data['triggers_replace'] ?? {}) as {
-          readonly files?: Readonly<Record<string, string>>;
-        };
-        const peers = files?.['/etc/rabbitmq/conf.d/zz-20-cluster.conf'] ?? '';
-        return peers.includes('node_type = ram') ? [/rabbitmq-(\d)-files/.exec(id)?.[1]] : [];
+      return Array.from({ length: nodes }, (_, index) => String(index + 1)).filter((number) => {
+        const { files } = shownService(resource['terraform_data'], `rabbitmq-${number}`);
+        return String(files?.['/etc/rabbitmq/conf.d/zz-20-cluster.conf']).includes('node_type = ram');
       });
     };
     expect([3, 5, 7].map(ram)).toEqual([['2'], ['2', '4'], ['2', '4', '6']]);

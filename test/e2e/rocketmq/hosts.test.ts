@@ -65,7 +65,7 @@ describe.each([
   },
 ] as const)('a host less with $what', ({ prefix, subnet, before, after, roles }) => {
   const deployment = new Deployment<RocketMqSettings>(
-    { prefix, subnet, readyTimeoutSeconds: 600, extraBrokerLines: [SMALL_FILES], ...before },
+    { prefix, subnet, readyTimeoutSeconds: 600, extraLines: [SMALL_FILES], ...before },
     'rocketmq-app',
   );
 

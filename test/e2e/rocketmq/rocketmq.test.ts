@@ -41,7 +41,7 @@ const deployment = new Deployment<RocketMqSettings>(
     groups: 1,
     types: ['FIFO', 'TRANSACTION'],
     readyTimeoutSeconds: 600,
-    extraBrokerLines: [RARE_TIMER_FLUSH],
+    extraLines: [RARE_TIMER_FLUSH],
   },
   'rocketmq-app',
 );
@@ -165,7 +165,7 @@ describe('a RocketMQ cluster with controllers', () => {
     await deployment.renew('inner-password');
     deployment.change({
       topics: ['orders', 'returns'],
-      extraBrokerLines: [RARE_TIMER_FLUSH, 'maxMessageSize=2097152'],
+      extraLines: [RARE_TIMER_FLUSH, 'maxMessageSize=2097152'],
     });
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);

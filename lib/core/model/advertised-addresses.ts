@@ -1,0 +1,42 @@
+import { ValidationError } from './errors';
+import { HostAlias } from './host';
+import { kindOf } from './option-kinds';
+
+/** An address or a name, with a port. */
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
+}
+
+/**
+ * Says where clients reach each port of each host on a platform. Software that tells its clients where to
+ * connect reads the answer here. Whatever forwards a port to a host records itself here.
+ */
+export class AdvertisedAddresses {
+  private readonly endpoints = new Map<string, Endpoint>();
+
+  /**
+   * Records that clients reach `port` of the host named `host` at `endpoint`. The last record counts.
+   * @throws ValidationError for an empty address, or a port outside 1 to 65535
+   */
+  public advertise(host: string, port: number, endpoint: Endpoint): void {
+    const { address } = endpoint;
+    if (typeof address !== 'string' || address === '')
+      throw new ValidationError(host, `address must be an address or a name, got ${kindOf(address)}`);
+    for (const each of [port, endpoint.port]) {
+      if (!Number.isInteger(each) || each < 1 || each > 65_535)
+        throw new ValidationError(host, `port must be a whole number from 1 to 65535, got ${each}`);
+    }
+    this.endpoints.set(`${host}:${port}`, { address, port: endpoint.port });
+  }
+
+  /** Returns where clients reach `port` of `host`. Without a record that is the host itself. */
+  public of(host: HostAlias, port: number): Endpoint {
+    return this.endpoints.get(`${host.name}:${port}`) ?? { address: host.address, port };
+  }
+
+  /** Returns all records, by which a group notices a change. */
+  public snapshot(): ReadonlyMap<string, Endpoint> {
+    return new Map(this.endpoints);
+  }
+}

@@ -1,0 +1,69 @@
+import { TerraformStack } from 'cdktf';
+import { Images } from '../../lib/core/images';
+import { Secret } from '../../lib/core/secret';
+import { DockerPlatform } from '../../lib/docker/docker-platform';
+import { RocketMqCluster } from '../../lib/rocketmq/cluster';
+import { agentService } from '../docker/agent-view';
+import { platformOf, resourcesOf, stack } from '../docker/fixture';
+
+function cluster(props: (password: Secret) => object = () => ({})): TerraformStack {
+  const scope = stack();
+  const images = Images.onEngine({ rocketmq: 'rocketmq:test' });
+  const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
+  new RocketMqCluster(scope, 'mq', { platform, ...props(Secret.generate(scope, 'own')) });
+  return scope;
+}
+
+function json(scope: TerraformStack, host: string, service: string, file: string): unknown {
+  const { delivered } = agentService(resourcesOf(scope), host, service);
+  return JSON.parse(delivered[`/etc/brokers/delivered/etc/rocketmq/${file}`] ?? '');
+}
+
+describe('the address where clients reach a host', () => {
+  it('is told by the proxy of that host alone, also when the platform learns of it later', () => {
+    const scope = cluster();
+    platformOf(scope).advertisedAddresses.advertise('mq-2', 8080, { address: 'two.example.com', port: 8080 });
+    expect(['mq-1', 'mq-2'].map((host) => json(scope, host, 'proxy', 'proxy.json'))).toMatchObject([
+      { remotingAccessAddr: '172.29.0.11' },
+      { remotingAccessAddr: 'two.example.com' },
+    ]);
+  });
+
+  it.each([
+    [{ address: 'mq', port: 9090 }, 'got 9090 as advertised port of mq-1: use 8080'],
+    [{ address: 'mq', port: 0 }, 'mq-1: port must be a whole number from 1 to 65535, got 0'],
+    [{ address: '', port: 8080 }, 'mq-1: address must be an address or a name'],
+  ])('is refused as %j', (endpoint, message) => {
+    const scope = cluster();
+    expect(() => {
+      platformOf(scope).advertisedAddresses.advertise('mq-1', 8080, endpoint);
+      resourcesOf(scope);
+    }).toThrow(message);
+  });
+});
+
+describe('the options that all products have', () => {
+  const lines = ['maxMessageSize=2097152'];
+
+  it('give the same stack as their former names', () => {
+    const now = resourcesOf(cluster((password) => ({ administrator: { password }, extraLines: lines })));
+    expect(JSON.stringify(now)).toContain(lines[0]);
+    expect(JSON.stringify(now)).toContain('terraform_data.own.');
+    expect(
+      resourcesOf(cluster((password) => ({ administratorPassword: password, extraBrokerLines: lines }))),
+    ).toEqual(now);
+  });
+
+  it('name the administrator', () => {
+    const scope = cluster(() => ({ administrator: { name: 'operator' } }));
+    expect(json(scope, 'mq-1', 'name-server', 'declared.json')).toMatchObject({
+      users: [{ name: 'operator', kind: 'Super' }],
+    });
+  });
+
+  it('are refused beside a former name with another value', () => {
+    expect(() => cluster(() => ({ extraLines: lines, extraBrokerLines: [] }))).toThrow(
+      'extraBrokerLines is the former name of extraLines',
+    );
+  });
+});
