@@ -18,7 +18,7 @@ export function serveRocketMq(scope: Construct, site: EcsSite): void {
     openFiles,
     readyTimeoutSeconds,
     memoryMiB: defined({ broker }),
-    ...site.secret('administratorPassword', 'administrator-password'),
+    administrator: site.secret('password', 'administrator-password'),
     ...site.secret('innerPassword', 'inner-password'),
     ...defined({ hosts: hostsOf(settings), groups, replication }),
   });
