@@ -1,6 +1,5 @@
-import { keepingLast } from '../core/model/last-answer';
 import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/service';
-import { nodeScript } from '../core/node/script';
+import { brokerScripts, nodeCommand } from './node-scripts';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
 import { RabbitMqVersion } from './version';
 import { defined } from '../core/model/options';
@@ -8,29 +7,6 @@ import { BOOT_FAILURES } from './boot-failures';
 
 /** Names the software, the one service of a host, its unit and its container. */
 export const RABBITMQ_KIND = 'rabbitmq';
-
-const SCRIPTS = [
-  'install-files',
-  'rabbitmq-check',
-  'rabbitmq-cli',
-  'rabbitmq-declared',
-  'rabbitmq-describe',
-  'rabbitmq-drain',
-  'rabbitmq-entrypoint',
-  'rabbitmq-eval',
-  'rabbitmq-health',
-  'rabbitmq-joined',
-  'rabbitmq-leave',
-  'rabbitmq-may-stop',
-  'rabbitmq-members',
-  'rabbitmq-ready',
-  'rabbitmq-redact',
-  'rabbitmq-release',
-  'rabbitmq-reload',
-  'rabbitmq-settle',
-  'rabbitmq-streams',
-  'rabbitmq-upgrade-check',
-];
 
 /** Parts that the service of a broker is made from. */
 export interface BrokerService {
@@ -77,22 +53,22 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
     stopTimeoutSeconds: 60,
     ...defined({ memoryMiB, openFiles }),
     files,
-    scripts: SCRIPTS.map(nodeScript),
+    scripts: brokerScripts(),
     secrets,
     ports,
     operations: {
-      ready: [`${SCRIPTS_DIRECTORY}/rabbitmq-ready`],
-      mayStop: [`${SCRIPTS_DIRECTORY}/rabbitmq-may-stop`],
-      beforeStop: [`${SCRIPTS_DIRECTORY}/rabbitmq-drain`],
-      check: [`${SCRIPTS_DIRECTORY}/rabbitmq-check`, version.toString()],
+      ready: nodeCommand('ready'),
+      mayStop: nodeCommand('may-stop'),
+      beforeStop: nodeCommand('drain'),
+      check: [...nodeCommand('check'), version.toString()],
       upgrade: [
-        `${SCRIPTS_DIRECTORY}/rabbitmq-upgrade-check`,
+        ...nodeCommand('upgrade-check'),
         version.toString(),
         ...(setting === undefined ? [] : answersUnlessChosen(version.line, setting).map(argumentOf)),
-        ...upgradeArguments(version.toString()),
+        ...upgradeAnswers(version.toString()).map(argumentOf),
       ],
-      reload: [`${SCRIPTS_DIRECTORY}/rabbitmq-reload`],
-      describe: [`${SCRIPTS_DIRECTORY}/rabbitmq-describe`],
+      reload: nodeCommand('reload'),
+      describe: nodeCommand('describe'),
       // Somewhat more than the limits within the commands. An import of many queues takes long.
       limitSeconds: { reload: 960, beforeStop: 600 },
       failures: BOOT_FAILURES,
@@ -100,11 +76,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
   };
 }
 
-/** Answers of `rabbitmq-upgrade-check` to each release that may run. Every node of a cluster has the same. */
-export const upgradeArguments = keepingLast((version: string): readonly string[] =>
-  upgradeAnswers(version).map(argumentOf),
-);
-
+/** Writes an answer as an argument of `rabbitmq-upgrade-check`. */
 function argumentOf({ from, answer }: UpgradeAnswer): string {
   return typeof answer === 'string' ? `${from}=${answer}` : `${from}:${answer.join(',')}`;
 }

@@ -5,13 +5,14 @@ import { GroupSpec } from '../core/model/host';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { assertOptions, defined } from '../core/model/options';
 import { renamedOption } from '../core/model/renamed-option';
-import { nodeScript } from '../core/node/script';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { RabbitMqBrokers } from './brokers';
 import { CLUSTER_PROPS, RabbitMqClusterProps } from './cluster-props';
 import { UpstreamOptions } from './links/federation';
 import { LinkGraph } from './links/link-graph';
 import { ClusterLinks } from './links/links';
+import { RABBITMQ_KIND } from './broker-service';
+import { nodeCommand, scriptWithModule } from './node-scripts';
 import { assertRamNodes } from './ram-nodes';
 import { ShovelOptions, StaticShovelOptions } from './links/shovel';
 
@@ -115,9 +116,12 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
         return this.host(broker, this.links.federates ? federated(service) : service);
       }),
       readyTimeoutSeconds: this.readyTimeoutSeconds,
-      joinedCommand: [`${SCRIPTS_DIRECTORY}/rabbitmq-joined`],
-      leaveCommand: [`${SCRIPTS_DIRECTORY}/rabbitmq-leave`],
-      settleCommand: [`${SCRIPTS_DIRECTORY}/rabbitmq-settle`],
+      joinedCommand: nodeCommand('joined'),
+      leaveCommand: nodeCommand('leave'),
+      settleCommand: nodeCommand('settle'),
+      commandService: RABBITMQ_KIND,
+      // Somewhat more than the limits within the commands.
+      limitSeconds: { joined: 1200, settle: 1200, leave: 3600 },
     };
   }
 }
@@ -147,6 +151,6 @@ function federated(service: ServiceSpec): ServiceSpec {
   return {
     ...service,
     command: [`${SCRIPTS_DIRECTORY}/${first}`],
-    scripts: [...service.scripts, nodeScript(first)],
+    scripts: [...service.scripts, ...scriptWithModule(first, 'rabbitmq_federation')],
   };
 }

@@ -10,6 +10,7 @@ import { nodeScript } from '../core/node/script';
 import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from './brokers';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
 import { assertHandBack, HAND_BACK_USER, PLUGINS_OF_HAND_BACK } from './hand-back';
+import { scriptWithModule } from './node-scripts';
 import { RABBITMQ_PORTS } from './ports';
 import { QueueOptions } from './declarations/queue';
 import { UserOptions } from './declarations/user';
@@ -182,7 +183,11 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
         ...own,
         command: [`${SCRIPTS_DIRECTORY}/warren-standby`],
         environment: { ...own.environment, ACTIVE_HOST: active.name },
-        scripts: [...own.scripts, ...['warren-standby', 'warren-hand-back'].map(nodeScript)],
+        scripts: [
+          ...own.scripts,
+          nodeScript('warren-standby'),
+          ...scriptWithModule('warren-hand-back', 'rabbitmq_hand_back'),
+        ],
       }),
     ];
   }

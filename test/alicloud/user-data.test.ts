@@ -247,9 +247,9 @@ describe('user data that is too large', () => {
 });
 
 it('has scripts without comments, which would be a sixth of it', () => {
-  const { text } = nodeScript('rabbitmq-leave');
+  const { text } = nodeScript('rabbitmq-node');
   expect(text.split('\n').filter((line) => line.trim().startsWith('#'))).toEqual(['#!/bin/bash']);
-  const source = readFileSync(join(ROOT, 'lib/rabbitmq/node/rabbitmq-leave.sh'), 'utf8');
+  const source = readFileSync(join(ROOT, 'lib/rabbitmq/node/rabbitmq-node.sh'), 'utf8');
   const code = (whole: string): string[] => whole.split('\n').filter((line) => !/^\s*#/.test(line));
   expect(code(text)).toEqual(code(source));
 });

@@ -42,8 +42,8 @@ async function refusesToLeave(before: QueueDescription): Promise<void> {
   await local.close();
   const other = open({ ...outputs, amqp_endpoint: await endpointOf(first) });
   // The last step before the node drains waits until the message is there.
-  const wait = 'touch /tmp/leaving; until [[ -e /tmp/go || $1 != shrink ]]; do sleep 0.1; done';
-  const halted = `cd ${BIN} && cp -p rabbitmq-members whole && sed -i '2i ${wait}' rabbitmq-members`;
+  const wait = 'os:cmd("touch /tmp/leaving; until [ -e /tmp/go ]; do sleep 0.1; done"),';
+  const halted = `cd ${BIN} && cp -p rabbitmq_leave whole && sed -i 's#change(shrink#${wait}&#' rabbitmq_leave`;
   await must('docker', 'exec', first, 'bash', '-c', halted);
   const [left] = await Promise.all([
     run('docker', ['exec', first, `${BIN}/rabbitmq-leave`, last]),
@@ -55,7 +55,7 @@ async function refusesToLeave(before: QueueDescription): Promise<void> {
       await must('docker', 'exec', first, 'touch', '/tmp/go');
     })(),
   ]);
-  await must('docker', 'exec', first, 'mv', `${BIN}/whole`, `${BIN}/rabbitmq-members`);
+  await must('docker', 'exec', first, 'mv', `${BIN}/whole`, `${BIN}/rabbitmq_leave`);
   expect(left.code).toBe(3);
   expect(left.output).toContain(
     `${last} stays a member: it got 1 messages of classic queue beside in vhost / `,

@@ -1,5 +1,4 @@
 import { renderDefinitions } from '../../lib/rabbitmq/config/definitions';
-import { nodeScript } from '../../lib/core/node/script';
 import { membershipFile } from '../../lib/rabbitmq/cluster-files';
 import { DefinitionsBuilder } from '../../lib/rabbitmq/declarations/definitions-builder';
 import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
@@ -7,22 +6,10 @@ import { resolvePlugins } from '../../lib/rabbitmq/plugins';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { engineImages } from '../../scripts/engine-images';
 import { until } from './proxy-container';
-import { Broker } from './rabbitmq-broker';
+import { Broker, SCRIPT_FILES } from './rabbitmq-broker';
 
 const HOST = 'broker-1';
 const VERSION = RabbitMqVersion.of(engineImages().rabbitmqVersion);
-const SCRIPTS = [
-  'cli',
-  'declared',
-  'drain',
-  'eval',
-  'health',
-  'may-stop',
-  'ready',
-  'redact',
-  'reload',
-  'settle',
-].map((name) => `rabbitmq-${name}`);
 
 /** What is declared, for an administrator with the password `test` in place of its marker. */
 function definitions(declare: (builder: DefinitionsBuilder) => void): string {
@@ -56,7 +43,7 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     });
     const contents = {
       ...Object.fromEntries(files.map(({ path, text }) => [path, text])),
-      ...Object.fromEntries(SCRIPTS.map((name) => [`/opt/brokers/bin/${name}`, nodeScript(name).text])),
+      ...SCRIPT_FILES,
       '/etc/brokers/cluster': membershipFile('mnesia', [HOST], []).text,
       [DEFINITIONS_PATH]: definitions(() => undefined),
     };

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { nodeScript } from '../../lib/core/node/script';
+import { SCRIPT_FILES } from './rabbitmq-broker';
 import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { must, run } from '../../scripts/command';
@@ -63,9 +63,8 @@ describe.each([
   beforeAll(async () => {
     const options = ['--detach', '--init', '--network', 'none', '--entrypoint', 'sleep'];
     await must('docker', 'run', ...options, '--name', name, await provide(), '600');
-    const scripts = ['check', 'cli', 'redact', 'release'].map((each) => nodeScript(`rabbitmq-${each}`));
     await put({
-      ...Object.fromEntries(scripts.map((script) => [`${BIN}/${script.name}`, script.text] as const)),
+      ...SCRIPT_FILES,
       ...configuration,
     });
     erl = (await must('docker', 'exec', name, 'sh', '-c', 'command -v erl')).trim();

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { stretched } from '../../scripts/patience';
 import { DockerCommand } from '../../lib/docker/agent/docker-command';
-import { nodeScript } from '../../lib/core/node/script';
+import { SCRIPT_FILES } from './rabbitmq-broker';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { provideImages } from '../e2e/support/test-images';
@@ -14,8 +14,6 @@ const BIN = '/opt/brokers/bin';
 /** Of TEST-NET-1; what goes there is dropped, as on the way to a machine that is gone. */
 const GONE = '192.0.2.1';
 
-const SCRIPTS = ['rabbitmq-cli', 'rabbitmq-declared', 'rabbitmq-eval', 'rabbitmq-health', 'rabbitmq-ready'];
-
 beforeAll(async () => {
   await provideImages();
   const { rabbitmq } = engineImages();
@@ -25,7 +23,7 @@ beforeAll(async () => {
   await must('docker', 'run', ...own, TOOLS, 'iptables', '-w', '-A', 'OUTPUT', '-d', GONE, '-j', 'DROP');
   const root = mkdtempSync(join(tmpdir(), 'brokers-waits-'));
   const files = {
-    ...Object.fromEntries(SCRIPTS.map((name) => [`${BIN}/${name}`, nodeScript(name).text])),
+    ...SCRIPT_FILES,
     '/etc/brokers/cluster': 'mnesia\nrabbit@n-2\n',
     '/run/brokers/.keep': '',
   };

@@ -2,12 +2,18 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { brokerScripts } from '../../lib/rabbitmq/node-scripts';
 import { docker, Outcome, until } from './proxy-container';
 import { eventually } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 
 /** User that every test broker has, besides what is declared. */
 export const ADMINISTRATOR = { name: 'administrator', password: 'test' } as const;
+
+/** Texts of the scripts of a broker, by their paths in its container. */
+export const SCRIPT_FILES: Readonly<Record<string, string>> = Object.fromEntries(
+  brokerScripts().map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
+);
 
 /** The image's own wrapper would swallow signals and output. */
 const START = `set -eu

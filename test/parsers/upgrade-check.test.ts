@@ -1,9 +1,8 @@
-import { nodeScript } from '../../lib/core/node/script';
 import { UpgradeCondition } from '../../lib/rabbitmq/upgrades';
 import { engineImages } from '../../scripts/engine-images';
 import { provideSeries } from '../e2e/support/test-images';
 import { Outcome } from './proxy-container';
-import { Broker } from './rabbitmq-broker';
+import { Broker, SCRIPT_FILES } from './rabbitmq-broker';
 
 const BIN = '/opt/brokers/bin';
 const QUEUE =
@@ -18,10 +17,8 @@ const LIMIT = ['rabbitmqctl', 'set_policy', 'limit', '^orders', '{"delivery-limi
 let broker: Broker;
 
 async function start(image: string, ...options: readonly string[]): Promise<void> {
-  const names = ['cli', 'eval', 'upgrade-check', 'declared', 'joined', 'members', 'release'];
-  const scripts = names.map((name) => nodeScript(`rabbitmq-${name}`));
   const files = {
-    ...Object.fromEntries(scripts.map(({ name, text }) => [`${BIN}/${name}`, text])),
+    ...SCRIPT_FILES,
     '/etc/brokers/cluster': 'mnesia\nrabbit@broker-1\n',
     '/etc/rabbitmq/enabled_plugins': '[rabbitmq_management].\n',
   };
@@ -111,7 +108,11 @@ describe('the check of an upgrade', () => {
     expect(await inTheWay('feature_flags', 'khepri')).toBe(
       'enable the feature flag first that moves the metadata to Khepri, with no way back: khepri_db',
     );
-    expect((await broker.exec('rabbitmqctl', 'enable_feature_flag', '--opt-in', 'khepri_db')).code).toBe(0);
+    broker.copy({ '/etc/brokers/cluster': 'khepri\nrabbit@broker-1\n' });
+    expect(await broker.exec(`${BIN}/rabbitmq-node`, 'joined')).toMatchObject({
+      code: 0,
+      stdout: 'metadata is kept in Khepri from now on: there is no way back to Mnesia\n',
+    });
     expect(await inTheWay('feature_flags', 'khepri')).toBeUndefined();
     expect(await inTheWay('no_khepri')).toBe(
       'an experimental feature flag is enabled, so move the messages to a new cluster instead: khepri_db',

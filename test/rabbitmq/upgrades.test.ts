@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeScript } from '../../lib/core/node/script';
-import { brokerService, upgradeArguments } from '../../lib/rabbitmq/broker-service';
+import { brokerService } from '../../lib/rabbitmq/broker-service';
 import { requiredFlag } from '../../lib/rabbitmq/upgrades';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 
@@ -35,16 +35,15 @@ const WAYS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const folder = mkdtempSync(join(tmpdir(), 'brokers-tests-'));
-const client = join(folder, 'rabbitmq-eval');
+const client = join(folder, 'rabbitmq-node');
 const asked = join(folder, 'asked');
 // Tells that nothing of the cluster is in the way; notes what it was asked for.
 const CLIENT = `#!/bin/sh
-printf '%s\\n' "$1" | sed -n "s/.*Condition <- \\[\\([a-z_,]*\\)\\].*/\\1/p" >'${asked}'
-echo asked
+echo "$3" >'${asked}'
 `;
 writeFileSync(client, CLIENT, { mode: 0o755 });
 const script = nodeScript('rabbitmq-upgrade-check')
-  .text.replaceAll('/opt/brokers/bin/rabbitmq-eval', client)
+  .text.replaceAll('/opt/brokers/bin/rabbitmq-node', client)
   .replace('. "${0%/*}/rabbitmq-release"', 'release=$RUNNING');
 
 afterAll(() => {
@@ -52,10 +51,9 @@ afterAll(() => {
 });
 
 function argumentsOf(to: string, setting?: string): readonly string[] {
-  if (setting === undefined) return [to, ...upgradeArguments(to)];
   const broker = {
     version: RabbitMqVersion.of(to),
-    versionSetting: setting,
+    ...(setting === undefined ? {} : { versionSetting: setting }),
     files: [],
     secrets: [],
     ports: [],

@@ -33,7 +33,7 @@ describe('environments', () => {
 
   it('are the files of a folder, in the order of their names', () => {
     settings('prod');
-    settings('dev', { nodes: 1 });
+    settings('dev', { hosts: 1 });
     write('README.md', 'not one');
     expect(readEnvironments(folder, {}).map((found) => [found.name, settingsOf(found).hosts])).toEqual([
       ['dev', 1],

@@ -1,44 +1,36 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { LIBRARY_FOLDER } from '../folder';
 import { ScriptSpec } from '../model/service';
 
-const texts = new Map<string, string>();
-let paths: ReadonlyMap<string, string> | undefined;
+/** Folders of a product or a platform that hold its scripts. */
+const SCRIPT_FOLDERS = ['node', 'boot'];
 
-/** The shell script `<name>.sh` of the library, as it is installed on a node: without comments. */
+/** Reads the shell script `<name>.sh` of the library as a node gets it: without comments. */
 export function nodeScript(name: string): ScriptSpec {
-  return { name, text: textOf(`${name}.sh`) };
+  return { name, text: installedText(sourceOf(`${name}.sh`)) };
 }
 
-/** The Python script `<name>.py` of the library, as it is installed on a node: without comments. */
+/** Reads the Python script `<name>.py` of the library as a node gets it: without comments. */
 export function pythonScript(name: string): ScriptSpec {
-  return { name, text: textOf(`${name}.py`) };
+  return { name, text: installedText(sourceOf(`${name}.py`)) };
 }
 
-function textOf(file: string): string {
-  let text = texts.get(file);
-  if (text === undefined) {
-    text = installedText(readFileSync(pathOf(file), 'utf8'));
-    texts.set(file, text);
-  }
-  return text;
-}
-
-/** File names are unique in all folders: they are what scripts are called on a node. */
-function pathOf(file: string): string {
-  paths ??= new Map(
-    readdirSync(LIBRARY_FOLDER, { recursive: true, encoding: 'utf8' }).map((path) => [basename(path), path]),
-  );
-  const path = paths.get(file);
+/** Reads a script of any product or platform, with the line ends of Linux. File names are unique. */
+export function sourceOf(file: string): string {
+  // Most scripts begin with the name of their product.
+  const path = pathIn(file.split(/[-_]/, 1), file) ?? pathIn(readdirSync(LIBRARY_FOLDER), file);
   if (path === undefined) throw new Error(`there is no script ${file}`);
-  return join(LIBRARY_FOLDER, path);
+  return readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
 }
 
-/**
- * `text` of a script as a node gets it: with the line ends that its shell knows, whatever the checkout or the package has,
- * and without comments and Python's docstrings, which are a sixth of the user data.
- */
+function pathIn(owners: readonly string[], file: string): string | undefined {
+  return owners
+    .flatMap((owner) => SCRIPT_FOLDERS.map((folder) => join(LIBRARY_FOLDER, owner, folder, file)))
+    .find((path) => existsSync(path));
+}
+
+/** Removes carriage returns, comments and Python's docstrings. They would be a sixth of the user data. */
 export function installedText(text: string): string {
   const lines = text.split(/\r?\n/);
   return lines

@@ -28,23 +28,8 @@ while IFS= read -r file; do
 done < <(find "$1" -type f)
 
 status=0
-report=$(ERL_LIBS=$home/plugins ERL_CRASH_DUMP_SECONDS=0 timeout 60 /opt/brokers/bin/rabbitmq-cli erl \
-  -noinput -boot start_clean -dir "$new" -eval '
-    ok = logger:set_primary_config(level, error),
-    ok = logger:update_handler_config(default, #{filter_default => log, filters => []}),
-    ok = logger:update_formatter_config(default, #{single_line => true, template => [msg, "\n"]}),
-    {ok, [[Dir]]} = init:get_argument(dir),
-    Files = lists:filter(fun filelib:is_regular/1,
-      [Dir ++ "/rabbitmq.conf" | lists:sort(filelib:wildcard(Dir ++ "/conf.d/*.conf"))]),
-    Context = #{plugins_path => os:getenv("ERL_LIBS"), os_type => os:type()},
-    Code = try
-      rabbit_prelaunch_conf:generate_config_from_cuttlefish_files(Context, Files, Dir ++ "/advanced.config"), 0
-    catch
-      throw:{error, no_configuration_schema_found} -> 0;
-      throw:{error, _} -> 3
-    end,
-    logger_std_h:filesync(default),
-    halt(Code).' 2>&1) || status=$?
+report=$(ERL_LIBS=$home/plugins ERL_CRASH_DUMP_SECONDS=0 timeout 60 /opt/brokers/bin/rabbitmq-cli \
+  escript "${0%/*}/rabbitmq_check" "$new" 2>&1) || status=$?
 # Anything else says nothing about the files.
 ((status == 3)) || exit 0
 reasons=$(sed -E 's/^[ -]+//; /^(Error preparing|Are these files|$)/d' <<<"${report//"$1"/}" | awk '!seen[$0]++' | paste -sd ' ')

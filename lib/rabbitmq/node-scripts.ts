@@ -1,0 +1,66 @@
+import { Command, SCRIPTS_DIRECTORY, ScriptSpec } from '../core/model/service';
+import { nodeScript, sourceOf } from '../core/node/script';
+
+/**
+ * The actions of `rabbitmq-node` that have an alias `rabbitmq-ACTION`, with the scripts that each needs.
+ *
+ * Deploys call the aliases. `status` and `leave` reach containers before new scripts do, and containers of
+ * earlier releases know only these names.
+ */
+const ACTIONS = {
+  ready: ['rabbitmq_ready'],
+  'may-stop': ['rabbitmq_may_stop'],
+  drain: ['rabbitmq_leaders'],
+  settle: ['rabbitmq_leaders'],
+  describe: ['rabbitmq_leaders'],
+  reload: ['rabbitmq_reload'],
+  members: ['rabbitmq_members'],
+  streams: ['rabbitmq_streams'],
+  joined: ['rabbitmq_joined', 'rabbitmq-members', 'rabbitmq-streams'],
+  leave: ['rabbitmq_leave', 'rabbitmq-members', 'rabbitmq-streams'],
+} as const;
+
+const SHELL_SCRIPTS = ['check', 'cli', 'declared', 'entrypoint', 'eval', 'health', 'redact', 'release'];
+
+/** Returns the command that runs an action of `rabbitmq-node` in a container of any release. */
+export function nodeCommand(action: keyof typeof ACTIONS | 'check' | 'upgrade-check'): Command {
+  return [`${SCRIPTS_DIRECTORY}/rabbitmq-${action}`];
+}
+
+/** Lists the scripts and Erlang modules that every broker has. */
+export function brokerScripts(): readonly ScriptSpec[] {
+  const modules = new Set(Object.values(ACTIONS).map(([module]) => module));
+  return [
+    nodeScript('install-files'),
+    ...SHELL_SCRIPTS.map((name) => nodeScript(`rabbitmq-${name}`)),
+    ...Object.entries(ACTIONS).map(([action, needs]) => needing(alias(action), needs)),
+    ...scriptWithModule('rabbitmq-upgrade-check', 'rabbitmq_upgrade'),
+    ...scriptWithModule('rabbitmq-node', 'rabbitmq_node'),
+    erlangScript('rabbitmq_loader', 'script'),
+    ...['rabbitmq_check', ...modules].map((module) => erlangScript(module)),
+  ];
+}
+
+/** Returns a shell script and the Erlang module that it has the broker run. */
+export function scriptWithModule(script: string, module: string): readonly ScriptSpec[] {
+  return [needing(nodeScript(script), [module]), erlangScript(module)];
+}
+
+function alias(action: string): ScriptSpec {
+  const text = `#!/bin/bash\nexec ${SCRIPTS_DIRECTORY}/rabbitmq-node ${action} "$@"\n`;
+  return { name: `rabbitmq-${action}`, text };
+}
+
+/** Mentions `needs` in a script. A platform follows such paths to choose the scripts for its user data. */
+function needing({ name, text }: ScriptSpec, needs: readonly string[]): ScriptSpec {
+  return { name, text: `${text}# ${needs.map((need) => `./${need}`).join(' ')}\n` };
+}
+
+/** Reads Erlang without comments, types and layout. The first line stays empty, since `escript` skips it. */
+function erlangScript(name: string, extension = 'erl'): ScriptSpec {
+  const text = sourceOf(`${name}.${extension}`)
+    .replace(/^ *%.*$/gm, '')
+    .replace(/^-(?:spec|type|export_type)\b.*?\.$/gms, '')
+    .replace(/\n\s+/g, '\n');
+  return { name, text };
+}

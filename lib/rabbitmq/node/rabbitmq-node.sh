@@ -1,0 +1,140 @@
+#!/bin/bash
+# Asks or changes the broker of this container: `rabbitmq-node ACTION [ARGUMENT...]`.
+#
+#   ready [OPTION...]         exits 0 when this node serves in the whole cluster
+#     --wait SECONDS          gives the nodes time to accept AMQP connections and to see each other
+#     --explain               asks each missing node why it is missing, which takes a second a node
+#     --without HOST          ignores that host and its troubles; may be repeated
+#   may-stop                  exits 0 for yes, 75 for not yet, 69 when the broker does not answer
+#   drain                     sends clients and leaders of queues to other nodes
+#   settle                    spreads the leaders of queues over all nodes
+#   describe                  prints the release and how many queues this node leads
+#   reload                    imports the definitions again
+#   joined                    completes a change of members, or an upgrade
+#   leave HOST [OTHER...]     takes HOST out of the cluster; exits 3 when HOST stays as it was
+#   members grow|shrink NODE...   adds or removes members of all quorum queues
+#   streams NODE...           adds the replicas that streams lack
+#   check, upgrade-check      see the scripts of these names, which work without a running broker
+#
+# A failure prints one sentence on standard error. Every action may be repeated.
+# The Erlang modules beside this script decide, inside the broker. This script does what a broker cannot.
+set -euo pipefail
+# shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
+. "${0%/*}/rabbitmq-declared"
+
+bin=/opt/brokers/bin action=${1:-}
+module=rabbitmq_${action//-/_}
+
+# Calls function $2 of `module` in the broker with the other arguments, for at most $1 seconds.
+# Sets `answer` and `code`. The code is 69 when the broker does not answer or the function crashes.
+ask() {
+  local request
+  request=$(printf '%s\n' "$module" "${DECLARED_VERSION:-}" "$store $ram_nodes" "${nodes[*]}" "${@:2}" |
+    base64 -w0)
+  code=69
+  if output=$(LIMIT=$1 $bin/rabbitmq-eval "$(<$bin/rabbitmq_loader)(\"$request\")." 2>&1); then
+    code=${output##*$'\n'} answer=$(sed '$d' <<<"$output")
+  else
+    answer=$(grep -m 1 '^Error' <<<"$output" || tail -n 1 <<<"$output")
+  fi
+  ((code == 0))
+}
+
+# Asks, prints the answer, and ends this script on a failure.
+tell() {
+  ask "$@" || { echo "$answer" >&2 && exit "$code"; }
+  [[ -z $answer ]] || echo "$answer"
+}
+
+# Uses the tool, since its steps differ from series to series.
+forget() {
+  $bin/rabbitmq-cli rabbitmqctl --quiet forget_cluster_node "rabbit@$1" >/dev/null
+}
+
+# Asks from outside: the broker must not connect to a node of another cluster.
+why_missing() {
+  local told
+  if ! $bin/rabbitmq-health "$1" 4369; then
+    echo 'does not answer on port 4369'
+  elif told=$(LIMIT=9 $bin/rabbitmq-cli rabbitmq-diagnostics --node "rabbit@$1" check_running 2>&1); then
+    echo 'runs, but not in the cluster of this node'
+  else
+    case $told in
+      *'Erlang distribution failed'*) echo 'refuses this node: its Erlang cookie differs' ;;
+      *'no answer after'*) echo 'does not answer within 9 s' ;;
+      *) echo 'does not answer: its broker is not running' ;;
+    esac
+  fi
+}
+
+ready() {
+  local wait=0 explain='' without=()
+  while shift; do
+    case ${1:-} in
+      --wait) wait=$2 ;;
+      --explain) explain=yes ;;
+      --without) without+=("$2") ;;
+    esac
+  done
+  # The AMQP listener opens last in a boot. Asking Erlang earlier only slows the boot of all nodes down.
+  for host in "${nodes[@]#*@}"; do
+    until [[ $explain || " ${without[*]} " == *" $host "* ]] || $bin/rabbitmq-health "$host"; do
+      ((SECONDS < wait)) || fail "$host does not accept AMQP connections yet"
+      sleep 0.25
+    done
+  done
+  # Nodes see each other some moments after they accept connections.
+  until ask 30 ready "${without[@]}" || ((code != 75 || SECONDS >= wait)); do sleep 0.25; done
+  ((code != 69)) || fail "the broker does not answer: $answer"
+  if [[ $explain && $code == 75 ]]; then
+    for node in $(tr -d , <<<"${answer#*, not }"); do answer+="; ${node#*@} $(why_missing "${node#*@}")"; done
+  fi
+  ((code == 0)) || fail "$answer"
+}
+
+case $action in
+  ready) ready "$@" ;;
+  may-stop)
+    ask "${LIMIT:-60}" may_stop && exit
+    case $code:$output in
+      # A broker that does not run takes nothing from anybody. A broker that hangs may be part of a majority.
+      69:*'not running at all'* | 69:*'unable to connect to epmd'*'cannot connect to host/port'*) exit 0 ;;
+      69:*) answer="the broker does not tell: $answer" ;;
+    esac
+    echo "$answer" >&2 && exit "$code"
+    ;;
+  # A broker that is not up has nobody to send away.
+  drain) module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer" ;;
+  settle)
+    module=rabbitmq_leaders ask 300 "$@" || fail "leaders of queues cannot be spread over the nodes: $answer"
+    ;;
+  describe) module=rabbitmq_leaders tell 90 "$@" ;;
+  reload)
+    ask 900 "$@" || fail "the definitions are refused: $($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
+    ;;
+  joined)
+    hosts=$(tell 300 release_undeclared)
+    for host in $hosts; do
+      forget "$host"
+      echo "$host was still a member without being declared: forgotten"
+    done
+    tell 1100 "$@"
+    ;;
+  leave)
+    host=${2:?name the host}
+    # Waits for the `leave` of a killed deploy, which goes on.
+    exec 8>/run/brokers/leave.lock
+    flock --timeout 900 8 || { echo 'another host has been leaving for 15 minutes: try again' >&2 && exit 3; }
+    tell 2400 "$@"
+    [[ -z $answer ]] || exit 0
+    forget "$host"
+    ask 20 mark_forgotten "$host" || true
+    echo "$host has left the cluster"
+    ;;
+  check | upgrade-check) exec "$bin/rabbitmq-$action" "${@:2}" ;;
+  # The module is the whole action. Other scripts use this way for `upgrade`, `federation` and `hand-back`.
+  *)
+    [[ -f $bin/$module ]] || fail "there is no action '$action'"
+    tell "${LIMIT:-900}" "${action//-/_}" "${@:2}"
+    ;;
+esac

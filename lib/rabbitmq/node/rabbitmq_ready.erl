@@ -1,0 +1,98 @@
+%% Decides whether this node serves in the whole cluster. The first rule that is broken is told:
+%%
+%% 1. The node sees every declared node, and no other.
+%% 2. Every node has its declared type, disc or RAM.
+%% 3. No node is in maintenance, cut off, or under an alarm.
+%% 4. The node runs the declared version.
+%% 5. Its members of streams run.
+-module(rabbitmq_ready).
+-export([ready/2]).
+-import(rabbitmq_node, [fail/3, name_of/1, info/2, node_of/1, host_of/1]).
+
+%% Ignores `Hosts` and their troubles. Fails with 75 for missing nodes, which are worth waiting for.
+-spec ready([string()], rabbitmq_node:context()) -> term().
+ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
+  Ignored = [node_of(Host) || Host <- Hosts],
+  Status = try rabbit_db_cluster:cli_cluster_status() catch error:undef -> rabbit_mnesia:status() end,
+  Running = lists:sort(proplists:get_value(running_nodes, Status, [])) -- Ignored,
+  check_nodes(Nodes -- Ignored, Running),
+  InRam = [Node || {nodes, Types} <- Status, {ram, Members} <- Types, Node <- Members],
+  [fail(1, "~s is a ~s node, declared is ~s: change_cluster_node_type changes it", [host_of(Node) | Types])
+    || {Wrong, Types} <- [{InRam -- RamNodes, [ram, disc]}, {RamNodes -- InRam, [disc, ram]}],
+       Node <- Wrong -- Ignored],
+  [fail(1, "has ~s in maintenance: a restart ends that, or rabbitmq-upgrade revive", [Node])
+    || Node <- Running,
+       lists:member(rpc:call(Node, rabbit_maintenance, status_local_read, [Node], 5000), [draining, drained])],
+  [fail(1, "reports a network partition", [])
+    || {partitions, Partitions} <- Status, {Node, Others} <- Partitions,
+       not lists:member(Node, Ignored), Others -- Ignored =/= []],
+  check_alarms(Ignored),
+  check_version(Version),
+  %% Streams come last: their members know of each other only in a whole cluster.
+  check_streams(Ignored).
+
+-spec check_nodes([node()], [node()]) -> ok.
+check_nodes(Nodes, Running) ->
+  case {Nodes -- Running, Running -- Nodes} of
+    {[], []} -> ok;
+    {[], Others} -> fail(1, "sees nodes that are not declared: ~s", [listed(Others)]);
+    {Missing, _} ->
+      fail(75, "sees ~b of ~b nodes, not ~s", [length(Nodes -- Missing), length(Nodes), listed(Missing)])
+  end.
+
+-spec listed([node()]) -> iolist().
+listed(Nodes) -> lists:join(", ", [atom_to_list(Node) || Node <- Nodes]).
+
+-spec check_alarms([node()]) -> true.
+check_alarms(Ignored) ->
+  Alarms = [alarm(Resource, Node)
+    || rabbit:is_running(), {{resource_limit, Resource, Node}, _} <- rabbit_alarm:get_alarms(),
+       not lists:member(Node, Ignored)],
+  Alarms =:= [] orelse
+    fail(1, "has an alarm, so that publishers are blocked: ~s", [lists:join("; ", lists:sort(Alarms))]).
+
+-spec alarm(term(), node()) -> iolist().
+alarm(disk, Node) -> alarm(Node, "disk are free", rabbit_disk_monitor, get_disk_free, get_disk_free_limit);
+alarm(memory, Node) ->
+  alarm(Node, "memory are in use", vm_memory_monitor, get_process_memory, get_memory_limit);
+alarm(Resource, Node) -> io_lib:format("~s: ~0tp", [Node, Resource]).
+
+-spec alarm(node(), string(), module(), atom(), atom()) -> iolist().
+alarm(Node, Text, Module, Amount, Limit) ->
+  MiB = fun(Function) -> try rpc:call(Node, Module, Function, [], 5000) bsr 20 catch _:_ -> unknown end end,
+  io_lib:format("~s: ~w MiB of ~s, the limit is ~w MiB", [Node, MiB(Amount), Text, MiB(Limit)]).
+
+%% Holds the node to the version of its own container, since an upgrade replaces one container at a time.
+%% A container of an earlier release of this library declares no version.
+-spec check_version(string()) -> true.
+check_version(Version) ->
+  Running = rabbit:product_version(),
+  Version =:= "" orelse string:prefix([Running, "."], Version ++ ".") =/= nomatch orelse
+    fail(1, "runs RabbitMQ ~s, declared is ~s: change the image or the version", [Running, Version]).
+
+%% A node has a folder for each stream that it is a member of, even if the member never came up.
+-spec check_streams([node()]) -> [true].
+check_streams(Ignored) ->
+  [check_stopped_member(Queue, Ignored)
+    || filelib:wildcard("/var/lib/rabbitmq/mnesia/*/stream/*") =/= [],
+       Queue <- rabbit_amqqueue:list_by_type(stream),
+       lists:member(node(), info(Queue, members) -- info(Queue, online))].
+
+%% Members stop until there is a new leader, which may be long after a host was cut off.
+%% That counts as a trouble of the host that was cut off.
+-spec check_stopped_member(rabbitmq_node:queue(), [node()]) -> true.
+check_stopped_member(Queue, Ignored) ->
+  Answer = rabbit_stream_coordinator:members(maps:get(name, amqqueue:get_type_state(Queue))),
+  case [Node || {ok, Members} <- [Answer], {Node, {Pid, writer}} <- maps:to_list(Members), is_pid(Pid)] of
+    [] -> Ignored =/= [] orelse fail(1, "sees no leader of the stream ~ts", [name_of(Queue)]);
+    [Leader | _] ->
+      (lists:member(Leader, Ignored) andalso not accepts(Leader)) orelse
+        fail(1, "runs no member of the stream ~ts: are ports 6000 to 6500 open?", [name_of(Queue)])
+  end.
+
+-spec accepts(node()) -> boolean().
+accepts(Node) ->
+  case gen_tcp:connect(host_of(Node), 5672, [], 2000) of
+    {ok, Socket} -> gen_tcp:close(Socket), true;
+    _ -> false
+  end.

@@ -1,0 +1,77 @@
+%% Adds the replicas that streams lack.
+%% RabbitMQ gives no replica to a node that joins later or has lost its disk.
+%% The coordinator of all streams gets its member there only after half a minute.
+%% If another disk is lost in that time, no stream works any more.
+-module(rabbitmq_streams).
+-export([streams/2, replicate/1, on_stream/3]).
+-import(rabbitmq_node, [fail/3, retry/2, name_of/1, info/2]).
+
+-spec streams([string()], rabbitmq_node:context()) -> [].
+streams(Nodes, _) -> replicate([list_to_atom(Node) || Node <- Nodes]).
+
+%% Gives the coordinator a member on each of `Nodes`, and every stream its number of replicas among them.
+%% Returns when the streams are whole without their replicas on other nodes, so that these nodes may leave.
+-spec replicate([node()]) -> [].
+replicate(Nodes) ->
+  Deadline = erlang:monotonic_time(second) + 120,
+  [fail(1, "the coordinator of streams has no member on ~s: has it lost its majority?", [Node])
+    || Node <- retry(Deadline, fun() -> grow_coordinator(Nodes) end)],
+  await(Deadline, fun() ->
+    [{Queue, on_stream(add_replica, Queue, [Node])}
+      || Queue <- rabbit_amqqueue:list_by_type(stream), Node <- missing(Queue, Nodes)]
+  end),
+  Moving = [{Queue, lists:max([-1 | offsets(Queue, committed_offset, Members)])}
+    || Queue <- rabbit_amqqueue:list_by_type(stream),
+       Members <- [info(Queue, members)], Members -- Nodes =/= []],
+  await(Deadline, fun() ->
+    [{Queue, incomplete} || {Queue, Committed} <- Moving, not is_copied(Queue, Committed, Nodes)]
+  end).
+
+-spec await(integer(), fun(() -> [{rabbitmq_node:queue(), Why :: term()}])) -> [].
+await(Deadline, Work) ->
+  [fail(1, "stream ~ts lacks a replica yet: ~0tp", [name_of(Queue), Why])
+    || {Queue, Why} <- retry(Deadline, Work)].
+
+%% Returns the nodes without a member. There is no coordinator before the first stream.
+-spec grow_coordinator([node()]) -> [node()].
+grow_coordinator(Nodes) ->
+  Running =
+    [Node || Node <- Nodes, is_pid(rpc:call(Node, erlang, whereis, [rabbit_stream_coordinator], 5000))],
+  case Running =/= [] andalso ra:members({rabbit_stream_coordinator, hd(Running)}, 5000) of
+    false -> [];
+    {ok, Members, Leader} ->
+      Missing = Nodes -- [Node || {_, Node} <- Members],
+      Missing =:= [] orelse ra:cast_aux_command(Leader, maybe_resize_coordinator_cluster),
+      Missing;
+    _ -> Nodes
+  end.
+
+%% Chooses the nodes for new replicas, up to the declared number or three. A hash spreads the streams.
+-spec missing(rabbitmq_node:queue(), [node()]) -> [node()].
+missing(Queue, Nodes) ->
+  Wanted =
+    case rabbit_misc:table_lookup(amqqueue:get_arguments(Queue), <<"x-initial-cluster-size">>) of
+      {_, Count} when is_integer(Count) -> Count;
+      _ -> 3
+    end,
+  Others = Nodes -- info(Queue, members),
+  Sorted = lists:sort([{erlang:phash2({name_of(Queue), Node}), Node} || Node <- Others]),
+  [Node || {_, Node} <- lists:sublist(Sorted, max(0, Wanted - length(Nodes -- Others)))].
+
+%% Tells whether a majority of the replicas on `Nodes` has reached the offset `Committed`.
+-spec is_copied(rabbitmq_node:queue(), integer(), [node()]) -> boolean().
+is_copied(Queue, Committed, Nodes) ->
+  Offsets = offsets(Queue, offset, Nodes),
+  length([Offset || Offset <- Offsets, Offset >= Committed]) > length(Offsets) div 2.
+
+-spec offsets(rabbitmq_node:queue(), offset | committed_offset, [node()]) -> [integer()].
+offsets(Queue, Key, Nodes) ->
+  [Offset
+    || Row <- on_stream(status, Queue, []), lists:member(proplists:get_value(node, Row), Nodes),
+       Offset <- [proplists:get_value(Key, Row)], is_integer(Offset)].
+
+%% Calls a function of `rabbit_stream_queue` that takes the vhost and the name of a stream first.
+-spec on_stream(status | add_replica | delete_replica, rabbitmq_node:queue(), [node()]) -> term().
+on_stream(Function, Queue, Arguments) ->
+  {_, Vhost, _, Name} = amqqueue:get_name(Queue),
+  apply(rabbit_stream_queue, Function, [Vhost, Name | Arguments]).
