@@ -1,10 +1,11 @@
 import { HostGroupProps } from '../core/host-group';
-import { having, LIST, PLATFORM, TEXT } from '../core/model/option-kinds';
+import { having } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
-import { NODE_SETTINGS, NodeSettings } from './node-configuration';
+import { NodeSettings } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
 import { RabbitMqVersion } from './version';
+import { OPTIONS } from './options.generated';
 
 /** The one user that may do everything. */
 export interface AdministratorProps {
@@ -17,7 +18,7 @@ export interface AdministratorProps {
   readonly password?: ISecret;
 }
 
-export const ADMINISTRATOR_PROPS: OptionNames<AdministratorProps> = { name: true, password: true };
+export const ADMINISTRATOR_PROPS: OptionNames<AdministratorProps> = OPTIONS.AdministratorProps;
 
 /** Settings that every group of brokers has. */
 export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
@@ -49,18 +50,6 @@ export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
 }
 
 export const RABBITMQ_BROKERS_PROPS: OptionNames<RabbitMqBrokersProps> = {
-  ...NODE_SETTINGS,
-  platform: PLATFORM,
+  ...OPTIONS.RabbitMqBrokersProps,
   version: having('isAtLeast', 'a RabbitMqVersion, e.g. RabbitMqVersion.V4_3', false),
-  versionSetting: TEXT,
-  name: true,
-  plugins: LIST,
-  defaultPlugins: LIST,
-  administrator: true,
-  erlangCookie: true,
-  addresses: LIST,
-  memoryMiB: true,
-  openFiles: true,
-  readyTimeoutSeconds: true,
-  after: LIST,
 };

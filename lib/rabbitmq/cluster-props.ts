@@ -1,7 +1,7 @@
-import { LIST } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
 import { MetadataStore } from './version';
+import { OPTIONS } from './options.generated';
 
 /** Settings of a `RabbitMqCluster`. */
 export interface RabbitMqClusterProps extends RabbitMqBrokersProps {
@@ -24,9 +24,6 @@ export interface RabbitMqClusterProps extends RabbitMqBrokersProps {
 }
 
 export const CLUSTER_PROPS: OptionNames<RabbitMqClusterProps> = {
+  ...OPTIONS.RabbitMqClusterProps,
   ...RABBITMQ_BROKERS_PROPS,
-  hosts: true,
-  nodes: true,
-  ramNodes: LIST,
-  metadataStore: true,
 };

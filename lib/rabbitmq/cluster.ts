@@ -1,5 +1,4 @@
 import { Construct } from 'constructs';
-import { describeNumber, isKnownNumber } from '../core/config/values';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
@@ -15,6 +14,7 @@ import { RABBITMQ_KIND } from './broker-service';
 import { nodeCommand, scriptWithModule } from './node-scripts';
 import { assertRamNodes } from './ram-nodes';
 import { ShovelOptions, StaticShovelOptions } from './links/shovel';
+import { describeValue, isUnresolved } from '../core/model/unresolved';
 
 /** An odd number, so that a majority exists in every split; more than seven copies only cost throughput. */
 const SIZES: readonly number[] = [1, 3, 5, 7];
@@ -132,10 +132,10 @@ export function sizeProblem(nodes: number): string | undefined {
   const below = Math.max(...SIZES.filter((size) => size < nodes), 1);
   const above = Math.min(...SIZES.filter((size) => size > nodes), 7);
   const choice = below === above ? `use ${below}` : `use ${below} or ${above}`;
-  const way = isKnownNumber(nodes) ? choice : 'write the number';
+  const way = !isUnresolved(nodes) ? choice : 'write the number';
   if (Number.isInteger(nodes) && nodes > 0 && nodes % 2 === 0)
     return `must be odd for quorum queues, got ${nodes}: ${way}`;
-  return `must be 1, 3, 5 or 7, got ${describeNumber(nodes)}: ${way}`;
+  return `must be 1, 3, 5 or 7, got ${describeValue(nodes)}: ${way}`;
 }
 
 function sizeOf(subject: ErrorSubject, props: RabbitMqClusterProps): number {

@@ -1,8 +1,9 @@
 import { DefinitionValues, PolicyDefinition, QueueDefinition } from './config/definitions';
-import { isUnresolved } from '../core/config/values';
-import { assertOptions, defined, OptionNames } from '../core/model/options';
+import { assertOptions, defined } from '../core/model/options';
 import { escapePattern } from '../core/model/regular-expression';
 import { matcherOf } from './declarations/pattern';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
 
 /** Whether a mirror without all messages may take over. */
 export type Promotion = 'when-synced' | 'always';
@@ -28,20 +29,12 @@ export interface MirroringOptions {
   readonly promoteOnFailure?: Promotion;
 }
 
-const MIRRORING_OPTIONS: OptionNames<MirroringOptions> = {
-  copies: true,
-  sync: true,
-  syncBatchSize: true,
-  promoteOnShutdown: true,
-  promoteOnFailure: true,
-};
-
 /**
  * The definition of a policy that mirrors the classic queues it matches, for RabbitMQ before 4.0:
  * `addPolicy('mirrored', { pattern: '^orders', applyTo: 'queues', definition: mirroredQueues({ copies: 2 }) })`.
  */
 export function mirroredQueues(options: MirroringOptions): DefinitionValues {
-  assertOptions('mirroredQueues', options, MIRRORING_OPTIONS);
+  assertOptions('mirroredQueues', options, OPTIONS.MirroringOptions);
   const { copies, sync = 'automatic', syncBatchSize } = options;
   return {
     ...(copies === 'all' ? { 'ha-mode': 'all' } : { 'ha-mode': 'exactly', 'ha-params': copies }),

@@ -15,8 +15,7 @@ import { parseSetting, renderExtraConf } from './config/extra-conf';
 import { StaticShovelConfig } from './config/static-shovels';
 import { ErrorSubject } from '../core/model/errors';
 import { ChangeEffect, FileSpec } from '../core/model/service';
-import { LIST } from '../core/model/option-kinds';
-import { defined, OptionNames } from '../core/model/options';
+import { defined } from '../core/model/options';
 import { RabbitMqPlugin, renderEnabledPlugins, withRequired } from './plugins';
 import { RABBITMQ_PORTS } from './ports';
 import { RabbitMqVersion } from './version';
@@ -56,16 +55,6 @@ export interface NodeSettings {
   /** @deprecated Use `extraLines`. */
   readonly extraConfiguration?: readonly string[];
 }
-
-export const NODE_SETTINGS: OptionNames<NodeSettings> = {
-  memoryWatermark: true,
-  diskFreeLimit: true,
-  netTickTimeSeconds: true,
-  heartbeatSeconds: true,
-  logLevel: true,
-  extraLines: LIST,
-  extraConfiguration: LIST,
-};
 
 /** Settings from which the configuration files of a node are made. */
 export interface NodeConfiguration extends Omit<NodeSettings, 'extraConfiguration'> {

@@ -1,5 +1,6 @@
-import { assertInteger, isKnownNumber } from '../core/config/values';
+import { assertInteger } from '../core/config/values';
 import { ErrorSubject } from '../core/model/errors';
+import { isUnresolved } from '../core/model/unresolved';
 
 /** The broker's limit of times, ten years: 4.0.5 says `value_too_large` from here on. */
 export const MAX_MILLISECONDS = 315_360_000_000;
@@ -16,6 +17,6 @@ export function assertCount(
   min: number,
   max: number = MAX_COUNT,
 ): void {
-  if (typeof value === 'number' && !isKnownNumber(value)) return;
+  if (typeof value === 'number' && isUnresolved(value)) return;
   assertInteger(subject, name, value, min, max);
 }

@@ -14,6 +14,7 @@ import { scriptWithModule } from './node-scripts';
 import { RABBITMQ_PORTS } from './ports';
 import { QueueOptions } from './declarations/queue';
 import { UserOptions } from './declarations/user';
+import { OPTIONS } from './options.generated';
 
 /** Where the two brokers of a `Warren` keep their messages. */
 export type WarrenStore = 'independent' | 'moving';
@@ -43,13 +44,7 @@ export interface WarrenProps extends RabbitMqBrokersProps {
   readonly handBack?: HandBack;
 }
 
-const WARREN_PROPS: OptionNames<WarrenProps> = {
-  ...RABBITMQ_BROKERS_PROPS,
-  hosts: true,
-  nodes: true,
-  store: true,
-  handBack: true,
-};
+const WARREN_PROPS: OptionNames<WarrenProps> = { ...OPTIONS.WarrenProps, ...RABBITMQ_BROKERS_PROPS };
 
 /** Where the moving store is mounted: RabbitMQ's own folder of messages and metadata, without the Erlang cookie. */
 const STORE_PATH = '/var/lib/rabbitmq/mnesia';

@@ -34,7 +34,8 @@ const CLI = `#!/bin/bash
 echo "$*" >>/tmp/calls
 eval "$TOOL"
 `;
-const START = 'erlc -Werror stand_in.erl && exec erl -noinput +sbwt none -kernel dist_auto_connect never -sname rabbit -s stand_in';
+const START =
+  'erlc -Werror stand_in.erl && exec erl -noinput +sbwt none -kernel dist_auto_connect never -sname rabbit -s stand_in';
 
 /**
  * The scripts of a broker with stand_in.erl as `rabbit@n-3`, one of three declared nodes.

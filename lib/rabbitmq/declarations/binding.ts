@@ -1,11 +1,11 @@
 import { BindingDefinition, DefinitionValues } from '../config/definitions';
-import { isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { OBJECT, REQUIRED_TEXT, TEXT } from '../../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertOptions } from '../../core/model/options';
 import { assertArguments } from './arguments';
 import { assertText } from './entity-name';
 import { DEFAULT_VHOST, QueueType } from './vhost';
+import { isUnresolved } from '../../core/model/unresolved';
+import { OPTIONS } from '../options.generated';
 
 /** A route from an exchange to a queue or to another exchange. */
 export interface BindingOptions {
@@ -23,15 +23,6 @@ export interface BindingOptions {
   readonly arguments?: DefinitionValues;
 }
 
-const BINDING_OPTIONS: OptionNames<BindingOptions> = {
-  vhost: TEXT,
-  source: REQUIRED_TEXT,
-  destination: REQUIRED_TEXT,
-  destinationType: true,
-  routingKey: TEXT,
-  arguments: OBJECT,
-};
-
 const DESTINATION_TYPES: readonly string[] = ['queue', 'exchange'];
 
 /** `x-match` of a headers exchange. */
@@ -39,7 +30,7 @@ const MATCHES: readonly unknown[] = ['all', 'any', 'all-with-x', 'any-with-x'];
 
 /** @throws ValidationError for text or arguments that the broker does not take */
 export function bindingDefinition(subject: ErrorSubject, options: BindingOptions): BindingDefinition {
-  assertOptions(subject, options, BINDING_OPTIONS);
+  assertOptions(subject, options, OPTIONS.BindingOptions);
   const { routingKey = '', arguments: values = {} } = options;
   assertText(subject, 'routing key', routingKey);
   const { destinationType = 'queue' } = options;

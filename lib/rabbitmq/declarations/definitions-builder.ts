@@ -9,7 +9,6 @@ import {
   UserDefinition,
   VhostDefinition,
 } from '../config/definitions';
-import { isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind } from '../../core/model/options';
@@ -27,6 +26,7 @@ import { queueDefinition, QueueOptions } from './queue';
 import { assertUserName, permissionDefinitions, userDefinition, UserOptions, userSecretName } from './user';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST, QueueType, vhostDefinition, VhostOptions, withDefaultQueueType } from './vhost';
+import { isUnresolved } from '../../core/model/unresolved';
 
 /** More than any deploy takes, whatever they are called: who asks for ten times as many hears of it at once. */
 const MOST_OF_A_KIND = 50_000;

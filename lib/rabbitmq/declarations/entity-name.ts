@@ -1,8 +1,8 @@
-import { isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { REQUIRED_TEXT } from '../../core/model/option-kinds';
 import { assertKind } from '../../core/model/options';
 import { assertNoPlaceholder } from '../../core/model/secret';
+import { isUnresolved } from '../../core/model/unresolved';
 
 /** AMQP 0-9-1 carries names as short strings. */
 const MAX_BYTES = 255;

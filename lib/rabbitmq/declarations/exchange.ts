@@ -1,12 +1,12 @@
 import { DefinitionValues, ExchangeDefinition } from '../config/definitions';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { FLAG, OBJECT, TEXT } from '../../core/model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../../core/model/options';
+import { assertOptions, defined } from '../../core/model/options';
 import { assertArguments } from './arguments';
 import { assertDeclarableName } from './entity-name';
 import { pluginOfExchangeType, RabbitMqPlugin } from '../plugins';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from './vhost';
+import { OPTIONS } from '../options.generated';
 
 /** Types of exchanges: those of every broker, and those that a version or a plugin of RabbitMQ adds. */
 export type ExchangeType =
@@ -39,16 +39,6 @@ export interface ExchangeOptions {
   readonly arguments?: DefinitionValues;
 }
 
-const EXCHANGE_OPTIONS: OptionNames<ExchangeOptions> = {
-  vhost: TEXT,
-  type: true,
-  durable: FLAG,
-  autoDelete: FLAG,
-  internal: FLAG,
-  alternateExchange: TEXT,
-  arguments: OBJECT,
-};
-
 const CORE_TYPES: readonly string[] = ['direct', 'fanout', 'topic', 'headers'];
 
 /** @throws ValidationError for a name that is not taken, or a type that this broker does not have */
@@ -58,7 +48,7 @@ export function exchangeDefinition(
   name: string,
   options: ExchangeOptions,
 ): ExchangeDefinition {
-  assertOptions(subject, options, EXCHANGE_OPTIONS);
+  assertOptions(subject, options, OPTIONS.ExchangeOptions);
   const { vhost = DEFAULT_VHOST, type = 'direct', alternateExchange } = options;
   assertDeclarableName(subject, 'name', name);
   assertExchangeType(subject, broker, type);

@@ -1,9 +1,9 @@
-import { isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options';
 import { exactPattern } from '../../core/model/regular-expression';
 import { assertNoPlaceholder } from '../../core/model/secret';
 import { assertEntityName, assertKnownText } from './entity-name';
+import { isUnresolved } from '../../core/model/unresolved';
 
 /**
  * The broker compiles patterns with PCRE, where a compiled pattern has at most 64 KiB. A character takes up to nine bytes

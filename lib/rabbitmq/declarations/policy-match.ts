@@ -1,5 +1,4 @@
 import { PolicyDefinition, QueueDefinition } from '../config/definitions';
-import { isKnownNumber, isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { exactTexts, literalPrefix } from '../../core/model/regular-expression';
 import { Declarations } from './declarations';
@@ -7,6 +6,7 @@ import { matcherOf } from './pattern';
 import { policyTargets } from './policy-keys';
 import { RabbitMqVersion } from '../version';
 import { QueueType } from './vhost';
+import { isUnresolved } from '../../core/model/unresolved';
 
 /** An exchange or a queue that is declared. */
 export interface Declared {
@@ -127,7 +127,7 @@ export class Policies {
       policy.vhost === vhost && scopes.includes(policy['apply-to']) && matches(name);
     const prefixes = Array.from({ length: name.length + 1 }, (_, length) => name.slice(0, length));
     const found = prefixes.flatMap((prefix) => this.byPrefix.get(prefix)?.filter(isFor) ?? []);
-    if (found.some(({ policy }) => !isKnownNumber(policy.priority))) return [];
+    if (found.some(({ policy }) => isUnresolved(policy.priority))) return [];
     return found
       .sort((a, b) => b.policy.priority - a.policy.priority || a.place - b.place)
       .map(({ policy }) => policy);

@@ -1,7 +1,6 @@
 import { DefinitionValue, DefinitionValues, PolicyDefinition } from '../config/definitions';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { REQUIRED_OBJECT, TEXT } from '../../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertOptions } from '../../core/model/options';
 import { assertEntityName } from './entity-name';
 import { assertCount } from '../numbers';
 import { NamePattern, patternText } from './pattern';
@@ -9,6 +8,7 @@ import { RabbitMqPlugin } from '../plugins';
 import { POLICY_KEYS, PolicyTarget, policyTargets } from './policy-keys';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from './vhost';
+import { OPTIONS } from '../options.generated';
 
 /** Queues and exchanges that a policy applies to. Single types of queues: from 3.12. */
 export type PolicyScope = 'all' | 'queues' | 'classic_queues' | 'quorum_queues' | 'streams' | 'exchanges';
@@ -29,14 +29,6 @@ export interface PolicyOptions {
   /** Priority among policies that match: the highest wins, and two of one priority are refused. @default 0 */
   readonly priority?: number;
 }
-
-const POLICY_OPTIONS: OptionNames<PolicyOptions> = {
-  vhost: TEXT,
-  pattern: true,
-  applyTo: true,
-  definition: REQUIRED_OBJECT,
-  priority: true,
-};
 
 /** The broker that a policy is set on. */
 export interface PolicyHost {
@@ -61,7 +53,7 @@ export function policyDefinition(
   name: string,
   options: PolicyOptions,
 ): PolicyDefinition {
-  assertOptions(subject, options, POLICY_OPTIONS);
+  assertOptions(subject, options, OPTIONS.PolicyOptions);
   const { vhost = DEFAULT_VHOST, applyTo = 'all', definition, priority = 0 } = options;
   assertEntityName(subject, 'name', name);
   const pattern = patternText(subject, 'pattern', options.pattern);

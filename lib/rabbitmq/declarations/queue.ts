@@ -1,12 +1,12 @@
 import { DefinitionValue, DefinitionValues, QueueDefinition } from '../config/definitions';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { FLAG, OBJECT, TEXT } from '../../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { assertOptions } from '../../core/model/options';
 import { assertArguments } from './arguments';
 import { assertDeclarableName, assertText } from './entity-name';
 import { assertCount, MAX_COUNT, MAX_MILLISECONDS } from '../numbers';
 import { RabbitMqVersion } from '../version';
 import { assertQueueType, DEFAULT_VHOST, QueueType } from './vhost';
+import { OPTIONS } from '../options.generated';
 
 /**
  * Settings of a queue. Each says which types of queues have it; one that the type or the version lacks is an error.
@@ -234,20 +234,12 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
   },
 };
 
-const OPTIONS = Object.keys(RULES) as ArgumentOption[];
-const QUEUE_OPTIONS: OptionNames<QueueOptions> = {
-  ...RULES,
-  vhost: TEXT,
-  type: true,
-  durable: FLAG,
-  autoDelete: FLAG,
-  arguments: OBJECT,
-};
+const ARGUMENT_OPTIONS = Object.keys(RULES) as ArgumentOption[];
 const OPTION_OF_ARGUMENT: Readonly<Record<string, string>> = {
   'x-queue-type': 'type',
   'x-initial-cluster-size': 'initialGroupSize',
   'x-queue-mode': 'lazy',
-  ...Object.fromEntries(OPTIONS.map((option) => [RULES[option].argument, option])),
+  ...Object.fromEntries(ARGUMENT_OPTIONS.map((option) => [RULES[option].argument, option])),
 };
 
 /** @throws ValidationError for a name that is not taken, or a setting that the type or the version lacks */
@@ -257,7 +249,7 @@ export function queueDefinition(
   name: string,
   options: QueueOptions,
 ): QueueDefinition {
-  assertOptions(subject, options, QUEUE_OPTIONS);
+  assertOptions(subject, options, OPTIONS.QueueOptions);
   const { type = 'quorum', durable = true, autoDelete = false } = options;
   assertDeclarableName(subject, 'name', name);
   assertQueueType(subject, 'type', type);
@@ -265,7 +257,7 @@ export function queueDefinition(
   assertArguments(subject, options.arguments ?? {}, OPTION_OF_ARGUMENT);
   assertStorage(subject, host.version, options.arguments ?? {});
   const values: Record<string, DefinitionValue> = { ...options.arguments, 'x-queue-type': type };
-  for (const option of OPTIONS) {
+  for (const option of ARGUMENT_OPTIONS) {
     const value = options[option];
     if (value === undefined) continue;
     const rule = RULES[option];

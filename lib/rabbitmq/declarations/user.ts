@@ -1,12 +1,13 @@
 import { PermissionDefinition, UserDefinition } from '../config/definitions';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { LIST, TEXT } from '../../core/model/option-kinds';
-import { assertOptions, OptionNames } from '../../core/model/options';
+import { LIST } from '../../core/model/option-kinds';
+import { assertOptions } from '../../core/model/options';
 import { assertSecret, ISecret, secretPlaceholder } from '../../core/model/secret';
 import { assertEntityName, assertKnownName } from './entity-name';
 import { NamePattern, patternText } from './pattern';
 import { secretNameOf } from '../../core/model/secret-name';
 import { DEFAULT_VHOST } from './vhost';
+import { OPTIONS } from '../options.generated';
 
 /** Tags that RabbitMQ's management plugin knows; others may serve own authorisation back ends. */
 export type UserTag = 'administrator' | 'monitoring' | 'policymaker' | 'management' | 'impersonator';
@@ -27,13 +28,6 @@ export interface PermissionOptions {
   /** Consume, bind to. @default none */
   readonly read?: NamePattern;
 }
-
-const PERMISSION_OPTIONS: OptionNames<PermissionOptions> = {
-  vhost: TEXT,
-  configure: true,
-  write: true,
-  read: true,
-};
 
 /** Settings of a user. */
 export interface UserOptions {
@@ -90,7 +84,7 @@ export function permissionDefinitions(
 ): readonly PermissionDefinition[] {
   const seen = new Set<string>();
   return permissions.map((permission) => {
-    assertOptions(subject, permission, PERMISSION_OPTIONS, 'permissions');
+    assertOptions(subject, permission, OPTIONS.PermissionOptions, 'permissions');
     const vhost = permission.vhost ?? DEFAULT_VHOST;
     if (seen.has(vhost)) {
       throw new ValidationError(

@@ -1,10 +1,10 @@
 import { PolicyDefinition } from '../config/definitions';
-import { isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { Upstream, UpstreamSet, upstreamsOf } from './federation';
 import { ILinkedCluster } from './link-endpoint';
 import { assertComesOnce, Source } from './link-graph';
 import { Declared, declaredExchange, declaredQueue, Policies } from '../declarations/policy-match';
+import { isUnresolved } from '../../core/model/unresolved';
 
 /** Exchanges and queues that one cluster fetches, and from where. */
 export interface Federation {

@@ -1,8 +1,7 @@
 import { ParameterDefinition, ParameterSettings, PolicyDefinition } from '../config/definitions';
 import { ShovelAckMode } from '../config/static-shovels';
-import { isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { FLAG, REQUIRED_LIST, REQUIRED_OBJECT, TEXT } from '../../core/model/option-kinds';
+import { REQUIRED_LIST, REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind, assertOptions, defined, OptionNames } from '../../core/model/options';
 import { assertEntityName, assertKnownName, assertKnownText } from '../declarations/entity-name';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
@@ -12,6 +11,8 @@ import { patternMatches } from '../declarations/pattern';
 import { assertAckMode, MAX_PREFETCH } from './shovel';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from '../declarations/vhost';
+import { isUnresolved } from '../../core/model/unresolved';
+import { OPTIONS } from '../options.generated';
 
 /** Type of the queue in which an upstream keeps what a federated exchange has yet to fetch. */
 export type FederationQueueType = 'classic' | 'quorum';
@@ -55,18 +56,8 @@ export interface UpstreamOptions {
 }
 
 const UPSTREAM_OPTIONS: OptionNames<UpstreamOptions> = {
-  vhost: TEXT,
+  ...OPTIONS.UpstreamOptions,
   endpoint: REQUIRED_OBJECT,
-  exchange: TEXT,
-  queue: TEXT,
-  maxHops: true,
-  prefetchCount: true,
-  reconnectDelaySeconds: true,
-  ackMode: true,
-  expiresMilliseconds: true,
-  messageTtlMilliseconds: true,
-  queueType: true,
-  trustUserId: FLAG,
 };
 
 /** A checked upstream. */

@@ -1,11 +1,10 @@
 import { isIPv6 } from 'node:net';
 import { AmqpUriTls, renderAmqpUri, renderLocalUri } from '../config/amqp-uri';
-import { isUnresolved } from '../../core/config/values';
 import { IConnectable } from '../../core/connections/connections';
 import { Peer } from '../../core/connections/peer';
 import { Port } from '../../core/connections/port';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertOptions, defined, OptionNames, withDefaults } from '../../core/model/options';
+import { assertOptions, defined, withDefaults } from '../../core/model/options';
 import { assertNoPlaceholder, assertSecret, ISecret } from '../../core/model/secret';
 import { TopologyEnd } from '../../core/model/topology';
 import { Declarations } from '../declarations/declarations';
@@ -15,6 +14,8 @@ import { assertCount } from '../numbers';
 import { RabbitMqPlugin } from '../plugins';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { RabbitMqVersion } from '../version';
+import { isUnresolved } from '../../core/model/unresolved';
+import { OPTIONS } from '../options.generated';
 
 /** A dead link is noticed after 5 to 10 s: RabbitMQ closes a connection after two heartbeats without a byte. */
 const LINK_HEARTBEAT_SECONDS = 5;
@@ -83,19 +84,6 @@ export interface AddressLinkOptions extends LinkOptions {
   readonly tls?: LinkTls;
 }
 
-const CLUSTER_LINK_OPTIONS: OptionNames<ClusterLinkOptions> = {
-  user: true,
-  vhost: true,
-  heartbeatSeconds: true,
-  connectTimeoutSeconds: true,
-  password: true,
-};
-const ADDRESS_LINK_OPTIONS: OptionNames<AddressLinkOptions> = {
-  ...CLUSTER_LINK_OPTIONS,
-  port: true,
-  tls: true,
-};
-
 /** Host and port of a broker. */
 export interface LinkTarget {
   readonly host: string;
@@ -132,7 +120,7 @@ export class LinkEndpoint {
    *   cluster does not declare
    */
   public static cluster(cluster: ILinkedCluster, options: ClusterLinkOptions): LinkEndpoint {
-    assertOptions('LinkEndpoint.cluster', options, CLUSTER_LINK_OPTIONS);
+    assertOptions('LinkEndpoint.cluster', options, OPTIONS.ClusterLinkOptions);
     if (cluster.independentStores === true) {
       throw new ValidationError(
         'LinkEndpoint.cluster',
@@ -157,7 +145,7 @@ export class LinkEndpoint {
     cluster: ILinkedCluster,
     options: ClusterLinkOptions,
   ): LinkEndpoint {
-    assertOptions('LinkEndpoint.pair', options, CLUSTER_LINK_OPTIONS);
+    assertOptions('LinkEndpoint.pair', options, OPTIONS.ClusterLinkOptions);
     const endpoint = pair.endpoint(listenerName);
     const colon = endpoint.lastIndexOf(':');
     const target = { host: endpoint.slice(0, colon), port: Number(endpoint.slice(colon + 1)) };
@@ -178,7 +166,7 @@ export class LinkEndpoint {
         `host must be a name or an address, got "${host}": write e.g. mq.example.com and pass port on its own`,
       );
     }
-    assertOptions(subject, options, ADDRESS_LINK_OPTIONS);
+    assertOptions(subject, options, OPTIONS.AddressLinkOptions);
     assertOptions(subject, options.tls, { certificateAuthority: true, serverName: true }, 'tls');
     assertSecret(subject, 'password', options.password);
     const { tls, port = (tls === undefined ? Port.amqp : Port.amqps).from } = options;

@@ -23,17 +23,16 @@ import {
   assertShovelDeclared,
   resolveShovel,
   Shovel,
-  SHOVEL_OPTIONS,
   ShovelHost,
   ShovelOptions,
   shovelParameter,
   shovelRoute,
   ShovelUris,
-  STATIC_SHOVEL_OPTIONS,
   StaticShovelOptions,
 } from './shovel';
 import { resolveStaticShovel, staticShovelConfig } from './static-shovel';
 import { DEFAULT_VHOST } from '../declarations/vhost';
+import { OPTIONS } from '../options.generated';
 
 /** The cluster that has the links. */
 export interface LinkOwner extends ShovelHost {
@@ -78,7 +77,7 @@ export class ClusterLinks implements LinkGraph {
 
   public addShovel(name: string, options: ShovelOptions): void {
     const subject = this.subject('shovel', name);
-    assertOptions(subject, options, SHOVEL_OPTIONS);
+    assertOptions(subject, options, OPTIONS.ShovelOptions);
     const shovel = resolveShovel(subject, this.owner, name, options);
     add(subject, this.shovels, linkName(shovel.vhost, name), shovel);
     this.enable(this.owner.cluster, 'rabbitmq_shovel', 'rabbitmq_shovel_management');
@@ -87,7 +86,7 @@ export class ClusterLinks implements LinkGraph {
 
   public addStaticShovel(name: string, options: StaticShovelOptions): void {
     const subject = this.subject('static shovel', name);
-    assertOptions(subject, options, STATIC_SHOVEL_OPTIONS);
+    assertOptions(subject, options, OPTIONS.StaticShovelOptions);
     const shovel = resolveStaticShovel(subject, this.owner, name, options);
     add(subject, this.staticShovels, name, shovel);
     this.enable(this.owner.cluster, 'rabbitmq_shovel', 'rabbitmq_shovel_management');

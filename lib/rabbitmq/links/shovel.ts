@@ -1,8 +1,7 @@
 import { ParameterDefinition, QueueDefinition } from '../config/definitions';
 import { ShovelAckMode } from '../config/static-shovels';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { FLAG, REQUIRED_OBJECT, TEXT } from '../../core/model/option-kinds';
-import { assertOptions, defined, OptionNames } from '../../core/model/options';
+import { assertOptions, defined } from '../../core/model/options';
 import { Declarations } from '../declarations/declarations';
 import { assertEntityName, assertKnownName, assertText } from '../declarations/entity-name';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
@@ -10,6 +9,7 @@ import { assertNoRound, Place, Route, samePlace } from './link-graph';
 import { assertCount } from '../numbers';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from '../declarations/vhost';
+import { OPTIONS } from '../options.generated';
 
 /** A queue of one end of a shovel. */
 export interface ShovelQueue {
@@ -64,21 +64,6 @@ export interface ShovelOptions extends StaticShovelOptions {
    */
   readonly deleteAfter?: 'never' | 'queue-length' | number;
 }
-
-export const STATIC_SHOVEL_OPTIONS: OptionNames<StaticShovelOptions> = {
-  source: REQUIRED_OBJECT,
-  destination: REQUIRED_OBJECT,
-  ackMode: true,
-  reconnectDelaySeconds: true,
-  prefetchCount: true,
-  addForwardHeaders: FLAG,
-};
-export const SHOVEL_OPTIONS: OptionNames<ShovelOptions> = {
-  ...STATIC_SHOVEL_OPTIONS,
-  vhost: TEXT,
-  deleteAfter: true,
-};
-const SHOVEL_END: OptionNames<ShovelEnd> = { endpoint: true, queue: true, exchange: true, routingKey: true };
 
 /** The cluster that has a shovel. */
 export interface ShovelHost {
@@ -251,7 +236,7 @@ function resourceSettings(side: string, { resource }: ResolvedEnd): Record<strin
 }
 
 function resolveEnd(subject: ErrorSubject, prop: string, vhost: string, end: ShovelEnd): ResolvedEnd {
-  assertOptions(subject, end, SHOVEL_END, prop);
+  assertOptions(subject, end, OPTIONS.ShovelEnd, prop);
   const { endpoint = LinkEndpoint.local(vhost) } = end;
   if ('queue' in end === 'exchange' in end) {
     throw new ValidationError(

@@ -1,7 +1,7 @@
 import { StaticShovelConfig } from '../config/static-shovels';
-import { isUnresolved } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { resolveShovel, Shovel, ShovelHost, ShovelUris, StaticShovelOptions } from './shovel';
+import { isUnresolved } from '../../core/model/unresolved';
 
 /** The broker writes the name into headers as it is, and other characters not at all. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._ -]{0,99}$/;
