@@ -11,7 +11,7 @@ export const RABBITMQ_KIND = 'rabbitmq';
 /** Parts that the service of a broker is made from. */
 export interface BrokerService {
   readonly version: RabbitMqVersion;
-  /** Setting that would choose the version, where nobody has. */
+  /** Name of the setting for the version, if the user has left that setting out. */
   readonly versionSetting?: string;
   readonly files: readonly FileSpec[];
   readonly secrets: readonly ServiceSecret[];
@@ -20,7 +20,7 @@ export interface BrokerService {
   readonly openFiles?: number;
 }
 
-/** A broker as the service of host `hostName`, which is a part of its Erlang name. */
+/** Describes a broker as the service of a host. `hostName` becomes a part of its Erlang name. */
 export function brokerService(hostName: string, broker: BrokerService): ServiceSpec {
   const { version, versionSetting: setting, files, secrets, ports, memoryMiB, openFiles } = broker;
   return {
@@ -33,14 +33,14 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       versionIsChecked: true,
     },
     command: [`${SCRIPTS_DIRECTORY}/rabbitmq-entrypoint`],
-    // The version is a trait of the container: while one after the other is made anew, each is held to its own.
+    // The version belongs to the container. During an upgrade, each container is held to its own version.
     environment: {
       RABBITMQ_NODENAME: `rabbit@${hostName}`,
       DECLARED_VERSION: version.toString(),
       ...defined({ REQUIRED_FLAG: requiredFlag(version.line) }),
     },
-    // The entry point hands files to the broker's user and then becomes it. The container's init, which is root, passes
-    // the signal to stop on to that user.
+    // The entry point hands files to the broker's user, then becomes that user.
+    // The container's init runs as root and passes the stop signal on to the broker.
     capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
     volumes: [{ name: 'data', mountPath: '/var/lib/rabbitmq' }],
     healthCheck: {

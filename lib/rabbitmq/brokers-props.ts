@@ -9,12 +9,9 @@ import { OPTIONS } from './options.generated';
 
 /** The one user that may do everything. */
 export interface AdministratorProps {
-  /**
-   * Not `guest`.
-   * @default 'administrator'
-   */
+  /** Name of the user. `guest` is refused. @default 'administrator' */
   readonly name?: string;
-  /** @default a generated one */
+  /** Password of the user. @default a generated one */
   readonly password?: ISecret;
 }
 
@@ -28,22 +25,25 @@ export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
    */
   readonly version?: RabbitMqVersion;
   /**
-   * Name of the setting that would choose `version`, where nobody has: a deploy over brokers of another series is refused then, with the
-   * line that keeps it.
-   * @default they are upgraded where RabbitMQ knows a way
+   * Name of your own setting for `version`. Pass it when the user has left that setting out. A deploy then
+   * refuses to upgrade brokers of another series, and prints the line that keeps their series.
+   * @default brokers are upgraded to a given `version` where RabbitMQ supports it
    */
   readonly versionSetting?: string;
-  /** Besides the default ones. @default none */
+  /** Plugins to enable besides `defaultPlugins`. @default none */
   readonly plugins?: readonly RabbitMqPlugin[];
-  /** @default `rabbitmq_management` and `rabbitmq_prometheus` */
+  /** Plugins that `plugins` adds to. @default `rabbitmq_management` and `rabbitmq_prometheus` */
   readonly defaultPlugins?: readonly RabbitMqPlugin[];
-  /** @default named `administrator`, with a generated password */
+  /** The user that may do everything. @default named `administrator`, with a generated password */
   readonly administrator?: AdministratorProps;
-  /** @default a generated one */
+  /** Secret with which nodes and tools authenticate to each other. @default a generated one */
   readonly erlangCookie?: ISecret;
   /** Hard memory limit of each container, from 64. @default none */
   readonly memoryMiB?: number;
-  /** Limit of open files, from 1024: RabbitMQ wants at least 50,000 in production. @default the engine's own */
+  /**
+   * Limit of open files, from 1024. RabbitMQ advises at least 50,000 in production.
+   * @default the engine's own
+   */
   readonly openFiles?: number;
   /** How long a deploy waits for all brokers, 1 to 86,400. @default 180 */
   readonly readyTimeoutSeconds?: number;

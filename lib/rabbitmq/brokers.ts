@@ -58,8 +58,8 @@ export interface RabbitMqBrokersShape {
 }
 
 /**
- * Brokers with one Erlang cookie, one administrator, and the vhosts, users, policies, exchanges, queues and bindings that
- * are added to them. How they work together is what a subclass is about.
+ * Brokers that share an Erlang cookie, an administrator and their declarations. Declarations are vhosts,
+ * users, policies, exchanges, queues and bindings. A subclass decides how the brokers work together.
  */
 export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluster {
   public readonly version: RabbitMqVersion;
@@ -134,12 +134,15 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     return this.brokers.map(({ address }) => `${address}:${this.amqpPort}`);
   }
 
-  /** `address:port` of the first broker; put a `HaproxyPair` in front for one that survives it. */
+  /** `address:port` of the first broker. A `HaproxyPair` gives an endpoint that outlives a broker. */
   public get endpoint(): string {
     return this.endpoints[0] ?? '';
   }
 
-  /** Port of the management pages and API; undefined without the plugin, or where a line of a user keeps it on the hosts. */
+  /**
+   * Port of the management pages and API. Undefined without the plugin, or when an extra line makes the port
+   * local to each host.
+   */
   public get managementPort(): number | undefined {
     return this.pagesReachable && this.hasPlugin('rabbitmq_management')
       ? RABBITMQ_PORTS.management
@@ -153,12 +156,12 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     return port === undefined ? [] : this.brokers.map(({ address }) => `http://${address}:${port}${path}`);
   }
 
-  /** Name that the brokers tell others: that of their hosts without the numbers. */
+  /** Name of the cluster: the name of its hosts without their numbers. */
   public get clusterName(): string {
     return this.name;
   }
 
-  /** Declarations, for those who link to the brokers. */
+  /** Declarations that shovels and upstreams are checked against. */
   public get declarations(): Declarations {
     return this.definitions;
   }
@@ -168,18 +171,21 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     return this.noLinks;
   }
 
-  /** Whether every AMQP connection must begin with the PROXY protocol, as a `HaproxyPair` or a line of the user says. */
+  /**
+   * Whether every AMQP connection must begin with the PROXY protocol. A `HaproxyPair` or an extra line turns
+   * this on.
+   */
   public get proxyProtocol(): boolean {
     const lines = settingsOf(this.#extraLines);
     return this.expectsProxyProtocol || lines.get('proxy_protocol') === 'true';
   }
 
-  /** Lets nobody in by AMQP who does not begin with the PROXY protocol; see `AmqpListenerOptions.proxyProtocol`. */
+  /** Requires the PROXY protocol of every AMQP connection. See `AmqpListenerOptions.proxyProtocol`. */
   public expectProxyProtocol(): void {
     this.declare(() => (this.expectsProxyProtocol = true));
   }
 
-  /** Enables a plugin besides those of the props. @throws ValidationError for one that the version lacks */
+  /** Enables one more plugin. @throws ValidationError for a plugin that the version lacks */
   public addPlugin(plugin: RabbitMqPlugin): void {
     this.declare((definitions) => {
       this.plugins = resolvePlugins(this, this.version, [...this.plugins, plugin], []);
@@ -192,14 +198,21 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     return rabbitMqPorts(withRequired(this.plugins), this.#extraLines);
   }
 
-  /** @throws ValidationError for a bad name or option, or a vhost that is declared already */
+  /**
+   * Declares a vhost.
+   * @throws ValidationError for a bad name or option, or a vhost that is declared already
+   */
   public addVhost(name: string, options: VhostOptions = {}): void {
     this.declare((definitions) => {
       definitions.addVhost(name, options);
     });
   }
 
-  /** @throws ValidationError for a bad name or option, an undeclared vhost, a plain password, or a repeated name */
+  /**
+   * Declares a user and its permissions.
+   * @throws ValidationError for a bad name or option, an undeclared vhost, a plain password, or a repeated
+   *   name
+   */
   public addUser(name: string, options: UserOptions): void {
     this.declare((definitions) => {
       definitions.addUser(name, options);
@@ -207,8 +220,10 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
   }
 
   /**
-   * @throws ValidationError for a bad pattern, an unknown key, one that the version lacks, or a repeated name; at synth for two
-   *   policies of one priority for a queue or exchange, and for one that a broker would leave out because of a key
+   * Declares a policy.
+   * @throws ValidationError for a bad pattern, a repeated name, or a key that the version lacks
+   * @throws ValidationError at synth when two policies of one priority match the same queue or exchange
+   * @throws ValidationError at synth when a key would make the broker ignore the policy
    */
   public addPolicy(name: string, options: PolicyOptions): void {
     this.declare((definitions) => {
@@ -216,21 +231,30 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     });
   }
 
-  /** @throws ValidationError for a bad name or option, a type whose plugin is off, or a repeated name */
+  /**
+   * Declares an exchange.
+   * @throws ValidationError for a bad name or option, a type whose plugin is off, or a repeated name
+   */
   public addExchange(name: string, options: ExchangeOptions = {}): void {
     this.declare((definitions) => {
       definitions.addExchange(name, options);
     });
   }
 
-  /** A quorum queue unless another type is chosen. @throws ValidationError for options that its type or version lacks */
+  /**
+   * Declares a queue, by default a quorum queue.
+   * @throws ValidationError for options that its type or version lacks
+   */
   public addQueue(name: string, options: QueueOptions = {}): void {
     this.declare((definitions) => {
       definitions.addQueue(name, options);
     });
   }
 
-  /** @throws ValidationError for an undeclared exchange or queue, or a repeated binding */
+  /**
+   * Binds a queue or an exchange to an exchange.
+   * @throws ValidationError for an undeclared exchange or queue, or a repeated binding
+   */
   public addBinding(options: BindingOptions): void {
     this.declare((definitions) => {
       definitions.addBinding(options);
@@ -243,7 +267,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     this.specChanged();
   }
 
-  /** Whether `plugin` is enabled, by itself or with another one. */
+  /** Tells whether `plugin` is enabled, directly or as a dependency. */
   protected hasPlugin(plugin: RabbitMqPlugin): boolean {
     return withRequired(this.plugins).includes(plugin);
   }
@@ -254,8 +278,9 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
   }
 
   /**
-   * The files of a node of type `nodeType` that forms a cluster with `members`, host names among which its own is; those of
-   * them that are RAM nodes are `ramNodes`.
+   * Renders the files of a node.
+   * @param members host names of its cluster, its own included
+   * @param ramNodes the members that are RAM nodes
    */
   protected files(
     members: readonly string[],
@@ -284,7 +309,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     ];
   }
 
-  /** The host of `broker` with its service, or with the files of that, as subclasses of earlier versions pass them. */
+  /** Describes the host of `broker`. Subclasses of earlier releases pass files in the place of a service. */
   protected host(
     broker: RabbitMqNode,
     service: ServiceSpec | readonly FileSpec[],
@@ -298,7 +323,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
     };
   }
 
-  /** Services on the host of `broker`. */
+  /** Describes the service on the host of `broker`. */
   protected service(
     broker: RabbitMqNode,
     files: readonly FileSpec[],

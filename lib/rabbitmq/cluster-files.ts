@@ -15,13 +15,13 @@ import { MetadataStore } from './version';
 export const COOKIE_SECRET = 'erlang-cookie';
 export const ADMINISTRATOR_SECRET = 'administrator-password';
 
-/** What Erlang starts with. It leaves out line breaks at the end. */
+/** Cookies that Erlang accepts. Erlang ignores line breaks at the end. */
 export const COOKIE_FORM: SecretForm = {
   pattern: String.raw`[ -~]{1,255}\n*`,
   rule: 'must have 1 to 255 characters, all of them ASCII',
 };
 
-/** The Erlang cookie, which only the broker's user may read. */
+/** Describes the file of the Erlang cookie, which only the broker's user may read. */
 export function cookieFile(): FileSpec {
   return {
     path: '/var/lib/rabbitmq/.erlang.cookie',
@@ -32,7 +32,7 @@ export function cookieFile(): FileSpec {
   };
 }
 
-/** Membership of a node, for its own scripts: metadata store and RAM nodes, then all nodes. */
+/** Describes the cluster to a node's scripts: metadata store and RAM nodes, then all nodes. */
 export function membershipFile(
   store: MetadataStore,
   nodes: readonly string[],
@@ -48,10 +48,10 @@ export function membershipFile(
   };
 }
 
-/** From here on a diff of the list of all definitions takes seconds, and minutes with some thousand. */
+/** A diff of a longer list of definitions takes seconds. With some thousand it takes minutes. */
 const MOST_SHOWN_AS_TEXT = 500;
 
-/** Vhosts, users, policies, exchanges, queues and bindings, with passwords once the node has put them in. */
+/** Describes the file with all declarations. The node fills in the passwords. */
 export function definitionsFile(document: DefinitionsDocument): FileSpec {
   return {
     path: DEFINITIONS_PATH,

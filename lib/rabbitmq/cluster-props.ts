@@ -10,9 +10,9 @@ export interface RabbitMqClusterProps extends RabbitMqBrokersProps {
   /** @deprecated Use `hosts`. */
   readonly nodes?: number;
   /**
-   * Numbers of the nodes that keep metadata in memory only, e.g. `[3]` for `<name>-3`: declaring many queues is faster
-   * there, publishing and consuming are not. RabbitMQ advises against it since 2021. They need Mnesia. A node keeps the type
-   * that it joined with.
+   * Numbers of the nodes that keep metadata in memory only, e.g. `[3]` for `<name>-3`. RAM nodes declare many
+   * queues faster, but publish and consume no faster. They need Mnesia. RabbitMQ has advised against them
+   * since 2021. A node keeps the type that it joined with.
    * @default none: every node is a disc node
    */
   readonly ramNodes?: readonly number[];

@@ -16,21 +16,20 @@ import { assertRamNodes } from './ram-nodes';
 import { ShovelOptions, StaticShovelOptions } from './links/shovel';
 import { describeValue, isUnresolved } from '../core/model/unresolved';
 
-/** An odd number, so that a majority exists in every split; more than seven copies only cost throughput. */
+/** Odd sizes leave a majority in every split in two. More than seven copies only cost throughput. */
 const SIZES: readonly number[] = [1, 3, 5, 7];
 
 /**
- * A RabbitMQ cluster of one, three, five or seven nodes with one Erlang cookie, an administrator, and the vhosts, users,
- * policies, exchanges, queues and bindings that are added to it.
+ * A RabbitMQ cluster of one, three, five or seven nodes, with an Erlang cookie and an administrator. Add
+ * vhosts, users, policies, exchanges, queues and bindings to it.
  *
- * Where a platform asks its hosts, as `DockerPlatform` does, a deploy succeeds only when every node sees all others and none
- * has an alarm.
+ * With a roll-out, a deploy succeeds only when every node sees all others and none has an alarm.
  */
 export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource {
   private readonly ramNodes: readonly string[];
   private readonly links: ClusterLinks;
 
-  /** @throws ValidationError for bad input; each rule is named in the error */
+  /** Places the cluster on its platform. @throws ValidationError for bad input, naming the rule */
   public constructor(scope: Construct, id: string, props: RabbitMqClusterProps) {
     super(scope, id, props, (subject) => {
       if (new.target === RabbitMqCluster) assertOptions(subject, props, CLUSTER_PROPS);
@@ -58,10 +57,13 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 
   /**
-   * A dynamic shovel: moves messages from one queue or exchange to another, in this cluster or elsewhere. Enables its plugins.
-   * A shovel that is taken out of the stack goes on: `rabbitmqctl clear_parameter shovel NAME` ends it.
-   * @throws ValidationError for a bad option, or a shovel from and to the same place; at synth for a queue, exchange or user
-   *   that a cluster of this app does not declare, and for shovels in a circle
+   * Adds a dynamic shovel and enables its plugins. A shovel moves messages from one queue or exchange to
+   * another, in this cluster or elsewhere. Removing it from the stack does not end it:
+   * run `rabbitmqctl clear_parameter shovel NAME`.
+   * @throws ValidationError for a bad option, or a shovel from and to the same place
+   * @throws ValidationError at synth for a queue, exchange or user that a cluster of this app does not
+   *   declare
+   * @throws ValidationError at synth for shovels in a circle
    */
   public addShovel(name: string, options: ShovelOptions): void {
     this.declare(() => {
@@ -69,7 +71,10 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
     });
   }
 
-  /** A shovel in the nodes' configuration: a change of it restarts them. @throws ValidationError as `addShovel` does */
+  /**
+   * Adds a shovel to the configuration of the nodes. Changing it restarts the nodes.
+   * @throws ValidationError as `addShovel` does
+   */
   public addStaticShovel(name: string, options: StaticShovelOptions): void {
     this.declare(() => {
       this.links.addStaticShovel(name, options);
@@ -77,10 +82,11 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 
   /**
-   * Where exchanges and queues get messages from, as policies with `federation-upstream` or `federation-upstream-set` say.
-   * Enables the plugins here and, in a cluster of this app, at the upstream. An upstream that is taken out of the stack stays:
-   * `rabbitmqctl clear_parameter federation-upstream NAME` removes it.
-   * @throws ValidationError for a bad option, or the cluster itself; at synth for an upstream that no policy uses
+   * Adds an upstream from which exchanges and queues fetch messages. A policy with `federation-upstream` or
+   * `federation-upstream-set` chooses them. Enables the plugins here, and at an upstream of this app.
+   * Removing it from the stack does not end it: run `rabbitmqctl clear_parameter federation-upstream NAME`.
+   * @throws ValidationError for a bad option, or the cluster itself; at synth for an upstream that no policy
+   *   uses
    */
   public addUpstream(name: string, options: UpstreamOptions): void {
     this.declare(() => {
@@ -89,7 +95,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 
   /**
-   * Upstreams that a policy names together. The set `all` of all upstreams is always there.
+   * Groups upstreams under one name for policies. The set `all` always exists and has every upstream.
    * @param vhost default `/`
    * @throws ValidationError for a bad name or an empty list; at synth for an upstream that is not declared
    */
@@ -126,7 +132,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 }
 
-/** Problem with a number of nodes, if there is one, and the way out; `nodes` comes before it. */
+/** Tells why a cluster cannot have this size, and the way out. The text follows the option's name. */
 export function sizeProblem(nodes: number): string | undefined {
   if (SIZES.includes(nodes)) return undefined;
   const below = Math.max(...SIZES.filter((size) => size < nodes), 1);
@@ -145,7 +151,7 @@ function sizeOf(subject: ErrorSubject, props: RabbitMqClusterProps): number {
   throw new ValidationError(subject, `${props.hosts === undefined ? 'nodes' : 'hosts'} ${problem}`);
 }
 
-/** `service` as a broker that also sees that its federation links come back. */
+/** Makes the broker restart federation links that have ended. */
 function federated(service: ServiceSpec): ServiceSpec {
   const first = 'rabbitmq-federated';
   return {

@@ -1,7 +1,9 @@
 import { settingsOf } from './config/extra-conf';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 
-/** The user that a standby makes on the active broker for the time of a move; its script relies on the name. */
+/**
+ * The user that a standby makes on the active broker for one move. rabbitmq_hand_back.erl has the name too.
+ */
 export const HAND_BACK_USER = 'hand-back';
 /** Plugins that a standby needs to move messages. */
 export const PLUGINS_OF_HAND_BACK = ['rabbitmq_shovel'] as const;
@@ -10,8 +12,8 @@ const INTERNAL = ['internal', 'rabbit_auth_backend_internal'];
 const CACHE = ['cache', 'rabbit_auth_backend_cache'];
 
 /**
- * Checks that a standby can log in to the active broker with a user's lines of `rabbitmq.conf`.
- * @throws ValidationError for lines with which RabbitMQ's own users, their passwords or plain AMQP connections are refused
+ * Checks that the extra lines let a standby log in to the active broker.
+ * @throws ValidationError for lines that shut out internal users, passwords or plain AMQP connections
  */
 export function assertHandBack(subject: ErrorSubject, lines: readonly string[]): void {
   const settings = settingsOf(lines);
@@ -36,7 +38,7 @@ export function assertHandBack(subject: ErrorSubject, lines: readonly string[]):
   }
 }
 
-/** Whether one backend both lets RabbitMQ's own users in and says what they may do. */
+/** Tells whether one backend both authenticates and authorises RabbitMQ's internal users. */
 function knowsInternalUsers(settings: ReadonlyMap<string, string>): boolean {
   const cached = settings.get('auth_cache.cached_backend') ?? 'internal';
   const known = INTERNAL.includes(cached) ? [...INTERNAL, ...CACHE] : INTERNAL;

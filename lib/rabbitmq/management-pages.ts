@@ -5,15 +5,15 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 export interface ManagementPages {
   /** Path of the pages, with a slash at both ends. */
   readonly path: string;
-  /** Whether others than the host itself reach the port. */
+  /** Whether other hosts reach the port. */
   readonly reachable: boolean;
 }
 
-/** Addresses that stand for all of a host. */
+/** Addresses that stand for all interfaces of a host. */
 const EVERYWHERE = ['0.0.0.0', '::'];
 
 /**
- * Where the pages are with a user's lines of `rabbitmq.conf`: what asks for them from outside goes by it.
+ * Finds out where the extra lines put the management pages. Proxies and checks follow the result.
  * @param addresses of the brokers, which all have these lines
  * @throws ValidationError for a path that no URL can have, or an address that only one of several brokers has
  */

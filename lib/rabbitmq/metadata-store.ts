@@ -2,8 +2,8 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { MetadataStore, RabbitMqVersion } from './version';
 
 /**
- * The metadata store of a new cluster: the version's default unless one is asked for.
- * @throws ValidationError for one that a new cluster of the version cannot have
+ * Chooses the metadata store of a new cluster: `asked`, or the default of the version.
+ * @throws ValidationError for a store that a new cluster of the version cannot have
  */
 export function chooseMetadataStore(
   subject: ErrorSubject,

@@ -8,30 +8,32 @@ import { OPTIONS } from './options.generated';
 /** Whether a mirror without all messages may take over. */
 export type Promotion = 'when-synced' | 'always';
 
-/** How classic queues are mirrored. Defaults lose no confirmed message; where RabbitMQ's own differ, it is said. */
+/** How classic queues are mirrored. The defaults lose no confirmed message, unlike some of RabbitMQ's. */
 export interface MirroringOptions {
-  /** On every node, or on so many, the leader's included: RabbitMQ advises a majority. */
+  /** Number of copies, the leader included. RabbitMQ advises a majority of the nodes. */
   readonly copies: 'all' | number;
   /**
-   * Whether a new mirror gets the messages that are there already. The queue answers nobody while it does.
+   * Whether a new mirror copies the existing messages. The queue answers nobody during the copy.
    * @default 'automatic', RabbitMQ's own is manual
    */
   readonly sync?: 'automatic' | 'manual';
   /** Messages that a new mirror gets at a time. @default RabbitMQ's own, 4096 */
   readonly syncBatchSize?: number;
-  /** When the leader's node is stopped in an orderly way. @default 'when-synced' */
+  /** Which mirror may take over when the leader's node stops in an orderly way. @default 'when-synced' */
   readonly promoteOnShutdown?: Promotion;
   /**
-   * When the leader's node is gone. `always` goes on without the messages that the mirror lacks; `when-synced` waits for the
-   * leader's node.
+   * Which mirror may take over when the leader's node fails. `always` goes on without the messages that the
+   * mirror lacks. `when-synced` waits for the leader's node instead.
    * @default 'when-synced', RabbitMQ's own is always
    */
   readonly promoteOnFailure?: Promotion;
 }
 
 /**
- * The definition of a policy that mirrors the classic queues it matches, for RabbitMQ before 4.0:
- * `addPolicy('mirrored', { pattern: '^orders', applyTo: 'queues', definition: mirroredQueues({ copies: 2 }) })`.
+ * Returns the definition of a policy that mirrors classic queues, for RabbitMQ before 4.0.
+ * @example
+ * const definition = mirroredQueues({ copies: 2 });
+ * cluster.addPolicy('mirrored', { pattern: '^orders', applyTo: 'queues', definition });
  */
 export function mirroredQueues(options: MirroringOptions): DefinitionValues {
   assertOptions('mirroredQueues', options, OPTIONS.MirroringOptions);
@@ -45,12 +47,12 @@ export function mirroredQueues(options: MirroringOptions): DefinitionValues {
   };
 }
 
-/** A pattern for what `pattern` matches, but for the queue or exchange `name`. */
+/** Narrows `pattern` so that it no longer matches `name`. */
 export function patternWithout(pattern: string, name: string): string {
   return `^(?!${escapePattern(name)}$).*(?:${pattern})`;
 }
 
-/** First of `queues` that `policy` would mirror although queues of its type have copies of their own. */
+/** Finds the first quorum queue or stream that `policy` would mirror. */
 export function wronglyMirrored(
   policy: PolicyDefinition,
   queues: Iterable<QueueDefinition>,

@@ -3,7 +3,7 @@ import { StaticShovelConfig } from './config/static-shovels';
 import { FileSpec } from '../core/model/service';
 import { NamedSecret } from '../core/model/secret';
 
-/** Additions to the nodes of a group, besides what is declared in it. */
+/** Parameters, files and secrets that links add to the nodes of a group. */
 export interface NodeAdditions {
   /** Settings of plugins. */
   readonly parameters: readonly ParameterDefinition[];

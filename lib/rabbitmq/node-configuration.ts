@@ -25,32 +25,36 @@ export const DEFINITIONS_PATH = '/etc/rabbitmq/definitions.json';
 /** All nodes: the largest cluster has seven, and the broker makes no more copies than there are nodes. */
 const QUORUM_GROUP_SIZE = 7;
 /**
- * The default of 60 s leaves clients without an answer for a minute when a node is cut off; with 8 s a new leader was
- * there after 7 to 10 s.
+ * RabbitMQ's default of 60 s stalls clients for a minute when a node is cut off. With 8 s, a new leader was
+ * measured after 7 to 10 s.
  */
 const NET_TICK_TIME_SECONDS = 8;
 /**
- * The default of 60 s keeps messages, and with a single active consumer the whole queue, waiting for a minute when the node
- * of a consumer dies. Long enough for a connection between nodes that breaks and comes back. A line of the user's goes before.
+ * RabbitMQ's default of 60 s holds messages back for a minute when the node of a consumer dies. With a single
+ * active consumer, the whole queue waits. 10 s still let two nodes reconnect. An extra line overrides this.
  */
 const CONSUMER_DISCONNECTED_TIMEOUT_MILLISECONDS = 10_000;
 
 /** Settings of a node that people may change. */
 export interface NodeSettings {
-  /** From here on publishers are blocked; a size below `memoryMiB`. @default 0.6 of the memory */
+  /**
+   * Memory use at which publishers are blocked. A size must be below `memoryMiB`.
+   * @default 0.6 of the memory
+   */
   readonly memoryWatermark?: ResourceLimit;
-  /** Below so much free disk space publishers are blocked. @default as much as there is memory */
+  /** Free disk space below which publishers are blocked. @default as much as there is memory */
   readonly diskFreeLimit?: ResourceLimit;
-  /** After so long without an answer a node counts as gone, 5 to 600 s. @default 8 */
+  /** Time without an answer after which a node counts as gone, 5 to 600. @default 8 */
   readonly netTickTimeSeconds?: number;
   /**
-   * Heartbeat that the broker proposes to clients, which may ask for less; 0 for none. Proxies and load balancers are held
-   * against it: one that closes idle connections sooner is refused. @default 60, as RabbitMQ
+   * Heartbeat that the broker proposes to clients; 0 for none. Clients may ask for less. A proxy or load
+   * balancer that would close idle connections sooner is refused.
+   * @default 60, as RabbitMQ
    */
   readonly heartbeatSeconds?: number;
   /** @default 'info' */
   readonly logLevel?: LogLevel;
-  /** Lines in the format of `rabbitmq.conf` for what has no option here. @default none */
+  /** Lines in the format of `rabbitmq.conf`, for settings without an option here. @default none */
   readonly extraLines?: readonly string[];
   /** @deprecated Use `extraLines`. */
   readonly extraConfiguration?: readonly string[];
@@ -73,14 +77,14 @@ export interface NodeConfiguration extends Omit<NodeSettings, 'extraConfiguratio
 }
 
 /**
- * The broker reads `conf.d` in the order of the names, and the last setting counts: ours come after all that an image brings,
- * such as `20-management_agent.disable_metrics_collector.conf`.
+ * The broker reads `conf.d` in the order of the names, and the last setting wins. This prefix sorts after the
+ * files of an image, such as `20-management_agent.disable_metrics_collector.conf`.
  */
 const CONF_PREFIX = '/etc/rabbitmq/conf.d/zz';
 
 /**
- * The configuration files of a node, the same on every node of a type. The user's file comes last. Only the list of peers depends on the number of nodes, and a change of it has no effect on a
- * node that has joined.
+ * Renders the configuration files, which are the same on every node of a type. The extra lines come last.
+ * Only the list of peers depends on the number of nodes. A node that has joined ignores that list.
  * @throws ValidationError for a value out of range, or an extra line that contradicts ours
  */
 export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfiguration): readonly FileSpec[] {

@@ -2,12 +2,12 @@ import { assertInteger } from '../core/config/values';
 import { ErrorSubject } from '../core/model/errors';
 import { isUnresolved } from '../core/model/unresolved';
 
-/** The broker's limit of times, ten years: 4.0.5 says `value_too_large` from here on. */
+/** The broker's limit for times: ten years. Beyond it, 4.0.5 says `value_too_large`. */
 export const MAX_MILLISECONDS = 315_360_000_000;
 /** Largest count that JSON carries exactly. */
 export const MAX_COUNT = Number.MAX_SAFE_INTEGER;
 /**
- * Checks a count or time; one that is known only when the stack is applied is left alone.
+ * Checks a count or a time, unless it is known only at apply.
  * @throws ValidationError unless `value` is a whole number from `min` to `max`
  */
 export function assertCount(

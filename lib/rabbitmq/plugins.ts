@@ -3,17 +3,19 @@ import { RabbitMqVersion } from './version';
 
 /** Facts about a plugin that comes with RabbitMQ. */
 interface PluginFacts {
-  /** First series that has it; all known ones when absent. */
+  /** First series with the plugin. Absent if all known series have it. */
   readonly since?: readonly [major: number, minor: number];
   /** Types of exchanges that it adds. */
   readonly exchangeTypes?: readonly string[];
-  /** Plugins of its own that it enables; not those that only serve others, such as `rabbitmq_web_dispatch`. */
+  /** Plugins that it enables, without mere helpers such as `rabbitmq_web_dispatch`. */
   readonly requires?: readonly string[];
 }
 
 /**
- * The plugins of RabbitMQ's own distribution. Source: the plugin lists of 3.10.8, 4.0.5, 4.1.4 and 4.3.6; the release notes of 4.0.1
- * (`*_prometheus` of shovel and federation); the README of the loopback backend (4.1.1); federation was split in 4.2.
+ * The plugins of RabbitMQ's own distribution. Federation was split in 4.2. Sources:
+ * - the plugin lists of 3.10.8, 4.0.5, 4.1.4 and 4.3.6
+ * - the release notes of 4.0.1, for `*_prometheus` of shovel and federation
+ * - the README of the loopback backend (4.1.1)
  */
 const PLUGINS = {
   rabbitmq_amqp1_0: {},
@@ -63,14 +65,14 @@ const PLUGINS = {
   rabbitmq_web_stomp_examples: { requires: ['rabbitmq_web_stomp'] },
 } as const satisfies Record<string, PluginFacts>;
 
-/** Name of a plugin that comes with RabbitMQ. What it depends on is enabled with it. */
+/** Name of a plugin that comes with RabbitMQ. Enabling it enables its dependencies. */
 export type RabbitMqPlugin = keyof typeof PLUGINS;
 
 /** Enabled on every cluster: the management pages and API, and metrics for Prometheus. */
 export const DEFAULT_PLUGINS: readonly RabbitMqPlugin[] = ['rabbitmq_management', 'rabbitmq_prometheus'];
 
 /**
- * The plugins of a node, sorted: `extra` and, unless told otherwise, the default ones.
+ * Lists the plugins of a node, sorted: `extra` and the default plugins.
  * @throws ValidationError for a name that is no plugin of RabbitMQ, or one that `version` lacks
  */
 export function resolvePlugins(
@@ -84,7 +86,7 @@ export function resolvePlugins(
   return plugins;
 }
 
-/** `plugins` and what they enable with them, as `rabbitmq-plugins list --implicitly-enabled` has it, sorted. */
+/** Adds the dependencies of `plugins` and sorts, as `rabbitmq-plugins list --implicitly-enabled` does. */
 export function withRequired(plugins: readonly RabbitMqPlugin[]): readonly RabbitMqPlugin[] {
   const all = new Set<RabbitMqPlugin>(plugins);
   for (const plugin of all) {
@@ -93,12 +95,12 @@ export function withRequired(plugins: readonly RabbitMqPlugin[]): readonly Rabbi
   return [...all].sort();
 }
 
-/** The `enabled_plugins` file: an Erlang list, one plugin a line. */
+/** Renders `enabled_plugins`: an Erlang list, one plugin a line. */
 export function renderEnabledPlugins(plugins: readonly RabbitMqPlugin[]): string {
   return `[${[...plugins].sort().join(',\n ')}].\n`;
 }
 
-/** The plugin that adds exchanges of `type`, or nothing when there is none. */
+/** Finds the plugin that adds exchanges of `type`, if there is one. */
 export function pluginOfExchangeType(type: string): RabbitMqPlugin | undefined {
   const names = Object.keys(PLUGINS) as RabbitMqPlugin[];
   return names.find((name) => factsOf(name).exchangeTypes?.includes(type));
@@ -125,7 +127,7 @@ function assertPlugin(subject: ErrorSubject, version: RabbitMqVersion, plugin: R
   }
 }
 
-/** People write `management` for `rabbitmq_management` and hyphens for underscores. */
+/** Suggests a name. People write `management` for `rabbitmq_management`, and hyphens for underscores. */
 function suggestion(plugin: string): string {
   const name = plugin.toLowerCase().replaceAll('-', '_');
   const found = [name, `rabbitmq_${name}`].find((candidate) => Object.hasOwn(PLUGINS, candidate));

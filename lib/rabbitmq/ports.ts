@@ -18,31 +18,32 @@ export const RABBITMQ_PORTS = {
   streamsTo: 6500,
 } as const;
 
-/** A protocol that a node speaks with others than nodes. */
+/** A protocol that a node offers to clients and operators. */
 interface Protocol {
   readonly name: string;
-  /** Who speaks it; every broker when absent. */
+  /** Plugin that adds the protocol. Absent if every broker has it. */
   readonly plugin?: RabbitMqPlugin;
   readonly audience: 'clients' | 'operators';
-  /** Unless a setting names another one, or `none`. */
+  /** Default port. A setting may name another port, or `none`. */
   readonly port: number;
   /** Settings that name a port. */
   readonly keys: RegExp;
-  /** Setting that names the address of the port, where that stands by itself. */
+  /** Separate setting for the address to listen on, if the protocol has one. */
   readonly ip?: string;
-  /** Over TLS it is spoken where settings say so. */
+  /** Settings that turn on TLS. */
   readonly tls?: {
     readonly name: string;
     readonly keys: RegExp;
     readonly ip?: string;
-    /** The port with any of these settings, where none names another. */
+    /** Default port of TLS, which any setting that matches `by` opens. */
     readonly implied?: { readonly by: RegExp; readonly port: number };
   };
 }
 
 /**
- * Sources: the listeners of running brokers of 3.10.8 and 4.0.5 with all these plugins, the schemas of their settings, and
- * the start of each plugin in rabbitmq-server.
+ * Sources:
+ * - the listeners of running brokers of 3.10.8 and 4.0.5 with all these plugins
+ * - the schemas of their settings, and the start of each plugin in rabbitmq-server
  */
 const PROTOCOLS: readonly Protocol[] = [
   {
@@ -133,11 +134,11 @@ const PROTOCOLS: readonly Protocol[] = [
 ];
 
 /**
- * Ports that a node listens on, and who needs them. Nothing but the other nodes ever needs epmd, clustering, the tools or the
- * copies of streams, which every broker makes, also those without the plugin of the stream protocol. Nodes ask each other for
- * AMQP as well: it is the last that a booting one opens, see `rabbitmq-ready`.
- * @param plugins those that are enabled, with all that they depend on
- * @param extraLines a user's lines, which may name other ports and more of them
+ * Lists the ports of a node, and who needs them. Only other nodes need epmd, clustering, the tools and the
+ * replication of streams. Every broker replicates streams, even without the plugin of the stream protocol.
+ * Nodes also probe each other's AMQP port, which opens last in a boot; see `rabbitmq-node ready`.
+ * @param plugins the enabled plugins with their dependencies
+ * @param extraLines lines of `rabbitmq.conf`, which may move and add ports
  */
 export function rabbitMqPorts(
   plugins: readonly RabbitMqPlugin[],
@@ -169,7 +170,7 @@ function portsOf(
   settings: readonly RabbitMqSetting[],
 ): PortSpec[] {
   const named = settings.filter(({ key }) => keys.test(key));
-  // AMQP's own port stands in our own lines, beside which others may stand.
+  // A computed line sets the AMQP port, so extra lines can only add to it.
   const plain = named.length === 0 || name === 'amqp' ? [port, ...reachable(named)] : reachable(named);
   const namedTls = settings.filter(({ key }) => tls?.keys.test(key));
   const { implied } = tls ?? {};
@@ -184,7 +185,7 @@ function portsOf(
   return [...specs(name, ip, plain), ...specs(tls?.name ?? name, tls?.ip, secure)];
 }
 
-/** `5671`, `10.0.0.5:5671` or `[::]:5671`, but neither `none` nor what only the machine itself reaches. */
+/** Reads the ports of `5671`, `10.0.0.5:5671` or `[::]:5671`. Skips `none` and loopback addresses. */
 function reachable(settings: readonly RabbitMqSetting[]): number[] {
   return settings.flatMap(({ value }) => {
     const [, host = '', port] = /^(?:(.*):)?(\d{1,5})$/.exec(value) ?? [];

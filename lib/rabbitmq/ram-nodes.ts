@@ -12,9 +12,9 @@ export interface RamNodeHost {
 }
 
 /**
- * Checks the numbers of the nodes that keep metadata in memory only, and warns of them.
- * @throws ValidationError for a number that no node has or that stands twice, for a cluster without disc nodes, and for a
- *   metadata store that knows disc nodes only
+ * Checks the numbers of the RAM nodes, and warns against RAM nodes.
+ * @throws ValidationError for an unknown or repeated number, or a cluster without disc nodes
+ * @throws ValidationError for a metadata store without RAM nodes
  */
 export function assertRamNodes(cluster: IConstruct, host: RamNodeHost, ramNodes: readonly number[]): void {
   if (ramNodes.length === 0) return;

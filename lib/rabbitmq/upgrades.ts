@@ -1,15 +1,15 @@
 import { compareSeries } from '../core/model/series';
 
 /**
- * A state in which a cluster must be before a hop, by its name in `rabbitmq-upgrade-check`, which asks the running node.
- * - `feature_flags`: all stable ones are enabled; that of Khepri does not count
- * - `khepri`, `no_khepri`: where the metadata is
- * - `no_mirrors`: no policy with `ha-` keys
- * - `no_transients`: no queue that is neither durable nor exclusive
- * - `no_drops`: no message that the delivery limit of 20 would drop, which quorum queues have from 4.0 on unless they are told another one.
- *   Queues that may drop one later are told of
- * - `no_small_frames`: no client that is refused from 4.1 on since its `frame_max` is below 8192
- * - `message_size`: always holds; tells of a smaller `max_message_size`
+ * A condition that a cluster must meet before a hop. rabbitmq_upgrade.erl checks it in the running node.
+ * - `feature_flags`: all stable flags are enabled, apart from Khepri's
+ * - `khepri`, `no_khepri`: the metadata is in Khepri, or is not
+ * - `no_mirrors`: no policy has `ha-` keys
+ * - `no_transients`: every queue is durable or exclusive
+ * - `no_drops`: the default delivery limit of 4.0, which is 20, would drop no message of a quorum queue. Also
+ *   warns of queues that may drop messages later
+ * - `no_small_frames`: no client has a `frame_max` below 8192, which is refused from 4.1 on
+ * - `message_size`: always holds, and warns of a smaller `max_message_size`
  */
 export type UpgradeCondition =
   | 'feature_flags'
@@ -32,9 +32,9 @@ const OUT_OF_3: readonly UpgradeCondition[] = [
 ];
 
 /**
- * The hops that RabbitMQ supports, by the series that they lead to and then by that where they begin, oldest first, each with what
- * must hold before. Source: "RabbitMQ Version Upgradability" of its upgrade guide (rabbitmq.com/docs/upgrade, August 2026) and the
- * release notes of 4.0.1, 4.2.0 and 4.3.0.
+ * The conditions of each hop that RabbitMQ supports: by target series, then by source series, oldest first.
+ * Sources: "RabbitMQ Version Upgradability" (rabbitmq.com/docs/upgrade, August 2026), and the release notes
+ * of 4.0.1, 4.2.0 and 4.3.0.
  */
 const UPGRADES: Readonly<Record<string, Readonly<Record<string, readonly UpgradeCondition[]>>>> = {
   '3.10': {},
@@ -51,7 +51,7 @@ const UPGRADES: Readonly<Record<string, Readonly<Record<string, readonly Upgrade
   '4.3': { '4.2': ['no_transients', ...ALWAYS, 'khepri'] },
 };
 const SERIES = Object.keys(UPGRADES);
-/** Feature flag that data have from that series on, once all of its stable ones were enabled. Source: `rabbit_core_ff` of 4.3. */
+/** A stable feature flag that each series brought. Source: `rabbit_core_ff` of 4.3. */
 const FLAGS: Readonly<Record<string, string>> = {
   '3.13': 'message_containers',
   '4.0': 'rabbitmq_4.0.0',
@@ -61,24 +61,24 @@ const FLAGS: Readonly<Record<string, string>> = {
 };
 const NEWEST = '4.3';
 
-/** Least patch release from which a series may be left, where that is not any. Source: the same guide. */
+/** Least patch release for leaving a series, where there is one. Source: rabbitmq.com/docs/upgrade. */
 const LEAST_PATCH: Readonly<Record<string, number>> = { '3.11': 18 };
 
 const NEW_CLUSTER = 'move the messages to a new cluster instead';
 const NO_WAY_BACK = `RabbitMQ knows no way back: keep what runs or a later release, or ${NEW_CLUSTER}`;
 
-/** Whether what runs may become another release in one hop. */
+/** Whether a running release may become another release in one hop. */
 export interface UpgradeAnswer {
-  /** Release that runs: a series, a series with the patch release before which that counts (`3.11<18`), or `else`. */
+  /** The running release: a series, its releases before a patch (`3.11<18`), or `else`. */
   readonly from: string;
-  /** Why it may not, with the way, or what must hold before it may. */
+  /** The reason against the hop with the way out, or the conditions of the hop. */
   readonly answer: string | readonly UpgradeCondition[];
 }
 
 /**
- * Whether a node may become `to`, by what runs. The first answer that fits counts; `else` is for any series that is not named.
- * @param to the release or series that is wanted, e.g. `4.3` or `4.3.6`. Any release of a series that is later than all that are
- * known here may follow the newest of these.
+ * Tells for each running release whether it may become `to`. The first matching answer counts. `else` matches
+ * every series that is not named. A series later than all known ones may follow the newest.
+ * @param to the wanted series or release, e.g. `4.3` or `4.3.6`
  */
 export function upgradeAnswers(to: string): readonly UpgradeAnswer[] {
   const { series, patch } = release(to);
@@ -92,8 +92,8 @@ export function upgradeAnswers(to: string): readonly UpgradeAnswer[] {
 }
 
 /**
- * Answers to every other series than that of `to`, where nobody chose that.
- * @param setting that would choose it, e.g. `version`
+ * Refuses every series but the series of `to`, for a version that the user has not chosen.
+ * @param setting name of the setting that chooses the version, e.g. `version`
  */
 export function answersUnlessChosen(to: string, setting: string): readonly UpgradeAnswer[] {
   const { series } = release(to);
@@ -103,14 +103,14 @@ export function answersUnlessChosen(to: string, setting: string): readonly Upgra
   }));
 }
 
-/** Series from which a cluster may become one of `series` without one in between, oldest first. */
+/** Lists the series that may become `series` in one hop, oldest first. */
 export function upgradeSources(series: string): readonly string[] {
   return Object.keys(UPGRADES[series] ?? { [NEWEST]: ALWAYS });
 }
 
 /**
- * Feature flag without which a broker of `series` must not start with data of another one: it would change them, with no way back.
- * Undefined where none tells.
+ * Returns the feature flag that older data must have before a broker of `series` starts on them. Without the
+ * flag, the broker would spoil the data for good. Returns undefined if no flag tells.
  */
 export function requiredFlag(series: string): string | undefined {
   const [earliest = ''] = upgradeSources(series);
@@ -141,7 +141,7 @@ function answersFrom(from: string, to: string): readonly UpgradeAnswer[] {
   ];
 }
 
-/** The latest series that a cluster of `from` may become on its way to `to`. */
+/** Finds the latest series that `from` may become on its way to `to`. */
 function nextStep(from: string, to: string): string {
   const possible = [...SERIES, to].filter((series) => compareSeries(series, to) <= 0);
   return possible.filter((series) => upgradeSources(series).includes(from)).at(-1) ?? to;

@@ -4,17 +4,17 @@ import { newerSeriesWarning } from '../core/model/series';
 /** Where a broker keeps vhosts, users, queues and so on. */
 export type MetadataStore = 'mnesia' | 'khepri';
 
-/** How many messages with a different priority a quorum queue tells apart. */
+/** Number of priorities that a quorum queue tells apart. */
 export type QuorumPriorityLevels = 0 | 2 | 32;
 
 const SERIES = ['3.10', '3.11', '3.12', '3.13', '4.0', '4.1', '4.2', '4.3'] as const;
 
 /**
- * A release series of RabbitMQ, optionally with a patch release, and what it can and cannot do.
+ * A release series of RabbitMQ, optionally with a patch release, and its features.
  *
- * Every series listed here has quorum queues with message TTL and at-least-once dead lettering (3.10), streams, `conf.d`
- * and `definitions.skip_if_unchanged`. What differs is told by the members; their source is the release notes of the
- * series that is named.
+ * Every listed series has streams, `conf.d` and `definitions.skip_if_unchanged`. Its quorum queues have
+ * message TTL and at-least-once dead lettering. The members tell the differences. Their source is the release
+ * notes of the series that they name.
  */
 export class RabbitMqVersion {
   public static readonly V3_10 = new RabbitMqVersion(3, 10);
@@ -29,9 +29,9 @@ export class RabbitMqVersion {
   public static readonly NEWEST = RabbitMqVersion.V4_3;
 
   /**
-   * A later series than the newest one here is taken for that, and a cluster of it gets a warning.
+   * Parses a version. A series later than the newest known one is treated like it, with a warning.
    * @param version a series such as `4.3` or a release such as `4.3.6`
-   * @throws ValidationError for anything else, and for a series that is older, or in between and was never released
+   * @throws ValidationError for other text, and for a series that is too old or was never released
    */
   public static of(version: string): RabbitMqVersion {
     const match = /^(0|[1-9]\d*)\.(0|[1-9]\d*)(?:\.(\d+))?$/.exec(version);
@@ -60,7 +60,7 @@ export class RabbitMqVersion {
     return SERIES.some((known) => known === this.line);
   }
 
-  /** Warning for people where `isKnown` is false. */
+  /** Text of the warning for a series that is not known. */
   public get newerSeriesWarning(): string {
     return newerSeriesWarning(this.toString(), RabbitMqVersion.NEWEST.line);
   }
@@ -70,30 +70,28 @@ export class RabbitMqVersion {
     return `${this.major}.${this.minor}`;
   }
 
-  /** Version as precise as it was given: `4.3` or `4.3.6`. */
+  /** Returns the version as precisely as it was given: `4.3` or `4.3.6`. */
   public toString(): string {
     return this.patch === undefined ? this.line : `${this.line}.${this.patch}`;
   }
 
-  /** Whether this is the series `major.minor` or a later one. */
+  /** Tells whether this is the series `major.minor` or a later one. */
   public isAtLeast(major: number, minor: number): boolean {
     return this.major > major || (this.major === major && this.minor >= minor);
   }
 
-  /** Classic queues that are copied to other nodes by `ha-*` policies. Removed in 4.0. */
+  /** Whether `ha-*` policies copy classic queues to other nodes. Removed in 4.0. */
   public get mirroredClassicQueues(): boolean {
     return !this.isAtLeast(4, 0);
   }
 
-  /**
-   * Stores fit for production. Khepri was an experiment in 3.13 that cannot be upgraded; Mnesia is gone in 4.3.
-   */
+  /** Stores fit for production. The experimental Khepri of 3.13 cannot be upgraded. 4.3 has no Mnesia. */
   public get metadataStores(): readonly MetadataStore[] {
     if (!this.isAtLeast(4, 0)) return ['mnesia'];
     return this.isAtLeast(4, 3) ? ['khepri'] : ['mnesia', 'khepri'];
   }
 
-  /** Store that a new cluster uses when nothing is said: Khepri from 4.2. */
+  /** Default store of a new cluster: Khepri from 4.2. */
   public get defaultMetadataStore(): MetadataStore {
     return this.isAtLeast(4, 2) ? 'khepri' : 'mnesia';
   }
@@ -103,21 +101,21 @@ export class RabbitMqVersion {
     return !this.isAtLeast(4, 3);
   }
 
-  /** Nodes that keep metadata in memory only. Deprecated since 2021; they need Mnesia, which ends with 4.2. */
+  /** Whether nodes can keep metadata in memory only. Deprecated since 2021, and gone with Mnesia in 4.3. */
   public get ramNodes(): boolean {
     return !this.isAtLeast(4, 3);
   }
 
   /**
-   * Priorities that a quorum queue knows without being told: none in 3.x, normal and high from 4.0, 0 to 31 from 4.3.
-   * `x-max-priority` is for classic queues in every version.
+   * Built-in priorities of a quorum queue: none in 3.x, normal and high from 4.0, 0 to 31 from 4.3. In every
+   * version, `x-max-priority` is for classic queues only.
    */
   public get quorumPriorityLevels(): QuorumPriorityLevels {
     if (!this.isAtLeast(4, 0)) return 0;
     return this.isAtLeast(4, 3) ? 32 : 2;
   }
 
-  /** Lazy classic queues. From 3.12 all classic queues work like lazy ones and the mode is ignored; 4.3 refuses it. */
+  /** Whether the lazy mode matters. From 3.12 all classic queues are lazy. 4.3 refuses the mode. */
   public get lazyQueues(): boolean {
     return !this.isAtLeast(3, 12);
   }
@@ -127,27 +125,27 @@ export class RabbitMqVersion {
     return this.isAtLeast(4, 3) ? [2] : [1, 2];
   }
 
-  /** Whether the delivery limit of a quorum queue counts what comes back with `basic.nack`: until 4.2. */
+  /** Whether a return by `basic.nack` counts towards the delivery limit of a quorum queue. Until 4.2. */
   public get countsReturns(): boolean {
     return !this.isAtLeast(4, 3);
   }
 
-  /** Redeliveries after which a quorum queue drops or dead-letters a message when nothing is said: 20 from 4.0. */
+  /** Default redeliveries before a quorum queue drops or dead-letters a message: 20 from 4.0. */
   public get defaultDeliveryLimit(): number | undefined {
     return this.isAtLeast(4, 0) ? 20 : undefined;
   }
 
-  /** Least time for a consumer's acknowledgement that brokers tell apart: until 4.2 they look once a minute. */
+  /** Least consumer timeout that brokers can keep. Until 4.2 they look once a minute. */
   public get consumerTimeoutFloorMilliseconds(): number {
     return this.isAtLeast(4, 3) ? 1 : 60_000;
   }
 
-  /** Queues that are neither durable nor exclusive. 4.3 refuses them unless it is told otherwise. */
+  /** Whether a queue may be neither durable nor exclusive. 4.3 refuses that by default. */
   public get transientQueues(): boolean {
     return !this.isAtLeast(4, 3);
   }
 
-  /** Policies for one type of queue (`quorum_queues`, `classic_queues`, `streams`). From 3.12. */
+  /** Whether a policy can apply to `quorum_queues`, `classic_queues` or `streams` alone. From 3.12. */
   public get policiesByQueueType(): boolean {
     return this.isAtLeast(3, 12);
   }
@@ -163,16 +161,16 @@ export class RabbitMqVersion {
   }
 
   /**
-   * Whether a user needs a permission on a queue, of any kind, to ask whether it is there, as a shovel does. From 4.3.
-   * (Source: pull requests 16085 and 16272 of rabbitmq-server.)
+   * Whether asking if a queue exists needs some permission on it. Shovels ask so. From 4.3.
+   * Source: pull requests 16085 and 16272 of rabbitmq-server.
    */
   public get permissionToAsk(): boolean {
     return this.isAtLeast(4, 3);
   }
 
   /**
-   * Whether a quorum queue keeps what a consumer had, for a time, while the node that the consumer was connected to is away;
-   * series before give it to others at once. From 4.3.
+   * Whether a quorum queue holds a consumer's messages for a time while the consumer's node is away. From
+   * 4.3. Earlier series redeliver them at once.
    */
   public get consumerDisconnectedTimeout(): boolean {
     return this.isAtLeast(4, 3);
@@ -189,22 +187,25 @@ export class RabbitMqVersion {
   }
 
   /**
-   * Whether to write that figures on the management pages are kept although they are deprecated (`management_metrics_collection`):
-   * a later series will leave them out unless it is told so. Earlier ones than 4.3 keep them to their end.
+   * Whether to permit the deprecated statistics of the management pages (`management_metrics_collection`). A
+   * later series will drop them by default. Series before 4.3 always keep them.
    */
   public get permitsStatistics(): boolean {
     return this.isAtLeast(4, 3);
   }
 
   /**
-   * Whether a quorum queue can be declared again as a classic one, or without a type, where the broker is told to permit it. From 3.12
-   * (3.11.16).
+   * Whether a setting lets clients redeclare a quorum queue as a classic queue or without a type.
+   * From 3.12 (3.11.16).
    */
   public get relaxedRedeclaration(): boolean {
     return this.isAtLeast(3, 12);
   }
 
-  /** Whether a declaration without a type is relaxed only in a vhost that has a default type. 3.12 and 3.13; see `augment_declare_args`. */
+  /**
+   * Whether redeclaring without a type works only in a vhost with a default type.
+   * True for 3.12 and 3.13; see `augment_declare_args` in rabbitmq-server.
+   */
   public get relaxesByVhostDefault(): boolean {
     return this.relaxedRedeclaration && !this.isAtLeast(4, 0);
   }

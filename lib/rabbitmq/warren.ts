@@ -19,26 +19,28 @@ import { OPTIONS } from './options.generated';
 /** Where the two brokers of a `Warren` keep their messages. */
 export type WarrenStore = 'independent' | 'moving';
 
-/** When clients of the standby broker go back to the active one, once that serves again. */
+/** When clients of the standby return to an active broker that serves again. */
 export type HandBack = 'at-once' | 'as-connections-end';
 
 /** Settings of a `Warren`. */
 export interface WarrenProps extends RabbitMqBrokersProps {
-  /** One active and one standby broker. @default 2, and nothing else is possible */
+  /** Number of hosts. Only 2 is possible: an active broker and a standby. @default 2 */
   readonly hosts?: number;
   /** @deprecated Use `hosts`. */
   readonly nodes?: number;
   /**
-   * - `independent`: each broker has a store of its own. The standby takes over as soon as the proxies see that the
-   *   active one is gone, and begins with empty queues; what the dead broker holds comes back with it.
-   * - `moving`: there is one store, which both hosts mount and one broker has at a time. The standby boots with all
-   *   messages when the lock on it is free. A platform whose hosts share no volume refuses it.
+   * Where the brokers keep their messages.
+   * - `independent`: each broker has its own store. The standby takes over as soon as the proxies miss the
+   *   active broker. It begins with empty queues. The messages of the dead broker return with that broker.
+   * - `moving`: both hosts mount one store, and one broker has it at a time. The standby boots with all
+   *   messages once the lock is free. A platform without shared volumes refuses this.
    * @default 'independent'
    */
   readonly store?: WarrenStore;
   /**
-   * For `independent`. With either, what clients left on the standby is moved to the active broker when the last of them
-   * has gone. `at-once` closes the connections to the standby, so that no two brokers have clients.
+   * When clients leave the standby; only for `independent` stores. `at-once` closes their connections, so
+   * that only one broker has clients. Either way, left messages move to the active broker after the last
+   * client has gone.
    * @default 'at-once'
    */
   readonly handBack?: HandBack;
@@ -46,21 +48,21 @@ export interface WarrenProps extends RabbitMqBrokersProps {
 
 const WARREN_PROPS: OptionNames<WarrenProps> = { ...OPTIONS.WarrenProps, ...RABBITMQ_BROKERS_PROPS };
 
-/** Where the moving store is mounted: RabbitMQ's own folder of messages and metadata, without the Erlang cookie. */
+/** Mount point of the moving store: RabbitMQ's folder of messages and metadata, without the cookie. */
 const STORE_PATH = '/var/lib/rabbitmq/mnesia';
 /** Exists in the container whose broker has the moving store; see `warren-store`. */
 const HOLDS_STORE = '/run/brokers/holds-store';
 
 /**
- * An active RabbitMQ broker and a standby that takes over when it is gone, behind a `HaproxyPair` that gives clients to
- * one of them only. Two brokers, no cluster: nothing is copied between them while both work. What is declared here is
- * declared in both.
+ * An active RabbitMQ broker, and a standby that takes over when it is gone. A `HaproxyPair` in front sends
+ * clients to one broker at a time. The brokers are no cluster and copy nothing while both work. Every
+ * declaration goes to both.
  */
 export class Warren extends RabbitMqBrokers implements ITopologySource {
   /** Names of the brokers that get clients only while the active one is gone. */
   public readonly backup: readonly string[];
   /**
-   * Twice as often as usual: while the proxies don't know that the active broker is gone, no other one gets its clients. An
+   * Health checks twice as often as usual, since clients wait until the proxies miss the active broker. An
    * answer may take as long as the interval.
    */
   public readonly check = { intervalSeconds: 1, changeIntervalSeconds: 0.5 } as const;
@@ -70,7 +72,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   public readonly independentStores: boolean;
   private readonly store: WarrenStore;
 
-  /** @throws ValidationError for bad input; each rule is named in the error */
+  /** Places both brokers on their platform. @throws ValidationError for bad input, naming the rule */
   public constructor(scope: Construct, id: string, props: WarrenProps) {
     const { store = 'independent', plugins = [] } = props;
     super(
@@ -94,7 +96,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     return this.pair[0];
   }
 
-  /** The broker that gets the clients while the other one is gone. */
+  /** The broker that gets the clients while the active broker is gone. */
   public get standby(): RabbitMqNode {
     return this.pair[1];
   }
@@ -109,8 +111,9 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   }
 
   /**
-   * A quorum queue of one member unless another type is chosen.
-   * @throws ValidationError for options that its type or version lacks, and for a stream in independent stores
+   * Declares a queue, by default a quorum queue of one member.
+   * @throws ValidationError for options that its type or version lacks, and for a stream in independent
+   *   stores
    */
   public override addQueue(name: string, options: QueueOptions = {}): void {
     if (options.type === 'stream' && this.store === 'independent') {
@@ -122,7 +125,10 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     super.addQueue(name, options);
   }
 
-  /** @throws ValidationError for independent stores: the standby hands back as a client that no proxy is in front of */
+  /**
+   * Requires the PROXY protocol of every AMQP connection.
+   * @throws ValidationError for independent stores: the standby hands messages back without a proxy
+   */
   public override expectProxyProtocol(): void {
     if (this.store === 'independent') {
       throw new ValidationError(
@@ -133,7 +139,11 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     super.expectProxyProtocol();
   }
 
-  /** @throws ValidationError for a bad name or option, an undeclared vhost, a plain password, or a name that is taken */
+  /**
+   * Declares a user in both brokers.
+   * @throws ValidationError for a bad name or option, an undeclared vhost, a plain password, or a name that
+   *   is taken
+   */
   public override addUser(name: string, options: UserOptions): void {
     if (name === HAND_BACK_USER) {
       throw new ValidationError(
@@ -168,7 +178,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     return [first, second];
   }
 
-  /** Two brokers, each alone in its cluster. */
+  /** Describes two brokers, each alone in its cluster. */
   private independent(): readonly HostSpec[] {
     const [active, standby] = this.pair;
     const own = this.service(standby, this.files([standby.name]));
@@ -187,7 +197,9 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     ];
   }
 
-  /** One broker in two places: its Erlang name is that of the warren, which each host takes for its own address. */
+  /**
+   * Describes one host of a moving broker. Its Erlang name is the warren's, which each host maps to itself.
+   */
   private sharing(node: RabbitMqNode): HostSpec {
     const service = this.service(node, this.files([this.name]));
     const { healthCheck, operations } = service;
@@ -203,7 +215,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
         ready: ifActive(operations.ready),
         reload: ifActive(operations.reload ?? []),
         upgrade: ifActive(operations.upgrade ?? []),
-        // It stops last, so that the store moves once.
+        // The host with the store stops last, so that the store moves once.
         leads: ['test', '-e', HOLDS_STORE],
       },
     });
@@ -211,12 +223,12 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   }
 }
 
-/** `command` where the broker has the store; nothing to do on the other host. */
+/** Wraps `command` so that it runs only on the host that has the store. */
 function ifActive(command: Command): Command {
   return [`${SCRIPTS_DIRECTORY}/warren-if-active`, ...command];
 }
 
-/** @throws ValidationError for another number of brokers than two, or options that contradict each other */
+/** Checks the props. @throws ValidationError unless there are two hosts and the options agree */
 function shapeOf(subject: ErrorSubject, props: WarrenProps): RabbitMqBrokersShape {
   const { store = 'independent', handBack, administrator } = props;
   const hosts = renamedOption(subject, props, 'hosts', 'nodes') ?? 2;

@@ -11,7 +11,7 @@ export interface AdvancedConfig {
 }
 
 /**
- * `advanced.config`. Pure: equal input gives equal bytes.
+ * Renders `advanced.config`. Equal input gives equal bytes.
  * @throws ValidationError for a number out of range
  */
 export function renderAdvancedConfig(

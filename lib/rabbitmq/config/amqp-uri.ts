@@ -2,7 +2,7 @@ import { secretPlaceholder } from '../../core/model/secret';
 
 /** How a link checks who it talks to. */
 export interface AmqpUriTls {
-  /** File on the node with the PEM certificates that the other end's own is checked against. */
+  /** File on the node with the PEM certificates of the trusted authorities. */
   readonly certificateAuthorityPath: string;
   /** Name that the certificate must have. */
   readonly serverName: string;
@@ -17,15 +17,15 @@ export interface AmqpUri {
   readonly user: string;
   /** Name under which the node knows the password. */
   readonly passwordSecretName: string;
-  /** Twice this without a byte, and the connection counts as dead. */
+  /** The connection counts as dead after two heartbeats without a byte. */
   readonly heartbeatSeconds: number;
   readonly connectTimeoutSeconds: number;
   readonly tls?: AmqpUriTls;
 }
 
 /**
- * The URI as RabbitMQ's own client reads it, with a placeholder for the password. It has no character that JSON or Erlang
- * treat in a special way. Source: "URI Query Parameters" in RabbitMQ's documentation.
+ * Renders the URI for RabbitMQ's own client, with a placeholder for the password. The result needs no
+ * escaping in JSON or Erlang. Source: "URI Query Parameters" in RabbitMQ's documentation.
  */
 export function renderAmqpUri(uri: AmqpUri): string {
   const { tls } = uri;
@@ -47,12 +47,12 @@ export function renderAmqpUri(uri: AmqpUri): string {
   return `${scheme}://${login}@${host}:${uri.port}/${percentEncoded(uri.vhost)}?${parameters}`;
 }
 
-/** The node itself, in a vhost: no network and no login. */
+/** Renders the URI of a vhost on the node itself, which needs no network and no login. */
 export function renderLocalUri(vhost: string): string {
   return `amqp:///${percentEncoded(vhost)}`;
 }
 
-/** RFC 3986: `encodeURIComponent` leaves out what only other schemes reserve. */
+/** Encodes by RFC 3986, including the reserved characters that `encodeURIComponent` skips. */
 function percentEncoded(text: string): string {
   return encodeURIComponent(text).replace(
     /[!'()*]/g,

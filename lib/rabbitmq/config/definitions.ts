@@ -6,7 +6,9 @@ export interface VhostDefinition {
   readonly name: string;
   readonly description: string;
   readonly tags: readonly string[];
-  /** The type of queue is read here only; with `metadata` the texts are read here as well. */
+  /**
+   * The broker reads the default queue type only from here. Given `metadata`, it reads the texts here too.
+   */
   readonly metadata: {
     readonly description: string;
     readonly tags: readonly string[];
@@ -78,7 +80,7 @@ export interface ParameterDefinition {
   readonly value: ParameterValue;
 }
 
-/** Definitions that a broker imports, in the order in which it does. */
+/** Definitions in the order in which a broker imports them. */
 export interface DefinitionsDocument {
   readonly vhosts: readonly VhostDefinition[];
   readonly users: readonly UserDefinition[];
@@ -92,14 +94,14 @@ export interface DefinitionsDocument {
 }
 
 /**
- * `definitions.json`, indented by two spaces, one property a line so that a diff shows what changed. Items come in their
- * order, arguments and settings sorted by name. Pure: equal input gives equal bytes.
+ * Renders `definitions.json` with one property a line, so that a diff shows each change. Items keep their
+ * order. Arguments and settings are sorted by name. Equal input gives equal bytes.
  */
 export function renderDefinitions(document: DefinitionsDocument): string {
   return `${JSON.stringify(ordered(document), null, 2)}\n`;
 }
 
-/** How many items `document` has. */
+/** Counts the items of `document`. */
 export function countDefinitions(document: DefinitionsDocument): number {
   return (Object.values(document) as readonly (readonly unknown[])[]).reduce(
     (sum, items) => sum + items.length,
@@ -108,8 +110,8 @@ export function countDefinitions(document: DefinitionsDocument): number {
 }
 
 /**
- * The items of `definitions.json`, each as JSON, by a name that says what it is, e.g. `queue orders in /`. Terraform compares
- * the items of a list in the square of their number, those of an object one by one.
+ * Renders each item as JSON under a telling name, e.g. `queue orders in /`. Terraform compares an object in
+ * linear time, but a list in quadratic time.
  */
 export function definitionsByName(document: DefinitionsDocument): Readonly<Record<string, string>> {
   const {
@@ -135,14 +137,14 @@ export function definitionsByName(document: DefinitionsDocument): Readonly<Recor
   return Object.fromEntries(items.map(([name, item]) => [name, JSON.stringify(item)]));
 }
 
-/** With all that tells two bindings apart. */
+/** Names a binding by everything that tells two bindings apart. */
 function nameOfBinding(binding: BindingDefinition): string {
   const { vhost, source, destination, destination_type: type, routing_key: key, arguments: values } = binding;
   const headers = Object.keys(values).length === 0 ? '' : ` with ${JSON.stringify(values)}`;
   return `binding ${source} to ${type} ${destination} by ${JSON.stringify(key)}${headers} in ${vhost}`;
 }
 
-/** Arguments and settings sorted by name. */
+/** Sorts arguments and settings by name. */
 function ordered(document: DefinitionsDocument): DefinitionsDocument {
   const { vhosts, users, permissions, policies, exchanges, queues, bindings, parameters = [] } = document;
   return {
@@ -165,7 +167,7 @@ function sortedValue(value: ParameterValue): ParameterValue {
   return isList(value) ? value.map((settings) => sorted(settings)) : sorted(value);
 }
 
-/** `Array.isArray` does not tell read-only lists. */
+/** Narrows to a read-only list, which `Array.isArray` does not. */
 function isList(value: ParameterValue): value is readonly ParameterSettings[] {
   return Array.isArray(value);
 }

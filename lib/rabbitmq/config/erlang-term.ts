@@ -1,20 +1,20 @@
-/** Text as an Erlang binary, e.g. `<<"orders">>`; the term itself is ASCII. */
+/** Writes text as an Erlang binary in ASCII, e.g. `<<"orders">>`. */
 export function erlangBinary(text: string): string {
   const inner = escaped(text, '"');
   return inner === text ? `<<"${inner}">>` : `<<"${inner}"/utf8>>`;
 }
 
-/** Text as an Erlang list of characters, e.g. `"amqp:///%2F"`. */
+/** Writes text as an Erlang string, e.g. `"amqp:///%2F"`. */
 export function erlangString(text: string): string {
   return `"${escaped(text, '"')}"`;
 }
 
-/** Text as a quoted atom, e.g. `'orders'`. */
+/** Writes text as a quoted atom, e.g. `'orders'`. */
 export function erlangAtom(text: string): string {
   return `'${escaped(text, "'")}'`;
 }
 
-/** A list, an element a line below `indent` spaces; `[]` when there is none. */
+/** Writes a list that is `indent` spaces in, one element a line. An empty list is `[]`. */
 export function erlangList(elements: readonly string[], indent: number): string {
   if (elements.length === 0) return '[]';
   const margin = ' '.repeat(indent);

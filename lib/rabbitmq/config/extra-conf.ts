@@ -7,7 +7,7 @@ export interface RabbitMqSetting {
   readonly value: string;
 }
 
-/** Settings that mean the same thing under several keys, and where they are set instead. */
+/** Keys that set the same thing, and the option to use instead. */
 interface Family {
   readonly keys: RegExp;
   readonly way: string;
@@ -37,7 +37,7 @@ const FAMILIES: readonly Family[] = [
   { keys: /^management\.listener\..*$/, way: 'the management port of the cluster is fixed' },
 ];
 
-/** Options that set a computed line, where it can be set at all. */
+/** The option behind each computed line that users can change. */
 const WAYS: Readonly<Record<string, string>> = {
   cluster_name: 'use name, after which the hosts are called as well',
   net_ticktime: 'use netTickTimeSeconds',
@@ -45,11 +45,11 @@ const WAYS: Readonly<Record<string, string>> = {
   'raft.wal_max_size_bytes': 'it follows from memoryMiB, change that',
 };
 
-/** Keys whose values end with the port of a listener, e.g. `listeners.ssl.default` or `management.ssl.port`. */
+/** Keys whose values end with a listener's port, e.g. `listeners.ssl.default` or `management.ssl.port`. */
 const PORT_KEY = /(?:^|\.)(?:listeners\.(?:tcp|ssl)\.[\w-]+|(?:tcp|ssl)\.port)$/;
 /**
- * Keys whose values are secrets; a configuration line would show them in every plan. Source: the schemas of RabbitMQ and its
- * plugins.
+ * Keys whose values are secrets. An extra line would show them in every plan.
+ * Source: the schemas of RabbitMQ and its plugins.
  */
 const SECRET_KEY =
   /(?:^|[._])(?:pass|passcode|passphrase|password|secret|secret_key|secret_access_key|token)$/;
@@ -57,14 +57,14 @@ const SECRET_KEY =
 const PRIVATE_KEY = /\.key\.(?:RSAPrivateKey|DSAPrivateKey|PrivateKeyInfo)$/;
 /** RabbitMQ 4 reads values that were encrypted by `rabbitmqctl encrypt_conf_value`. */
 const ENCRYPTED = 'encrypted:';
-/** A value that begins with `'` ends with the next one, if there is any. */
+/** A value that begins with `'` ends at the next `'`, if there is one. */
 const VALUE = /'([^']*)'[ \t]*(?:#.*)?|('[^'#]*)(?:#[^']*)?|([^\s'#][^#]*)(?:#.*)?/;
 const SETTING = new RegExp(`^[ \\t]*([\\w-]+(?:\\.[\\w-]+)*)[ \\t]*=[ \\t]*(?:${VALUE.source})$`);
 
 /**
- * Takes a configuration line apart as the broker does: `key = value`, the value until the end of the line or a `#`, or
- * anything between two `'`.
- * @returns nothing for an empty line, a comment, or what is not such a line
+ * Parses `key = value` as the broker does. The value ends with the line or at a `#`, unless it stands between
+ * two `'`.
+ * @returns undefined for an empty line, a comment or a malformed line
  */
 export function parseSetting(line: string): RabbitMqSetting | undefined {
   const match = SETTING.exec(line);
@@ -75,11 +75,11 @@ export function parseSetting(line: string): RabbitMqSetting | undefined {
 }
 
 /**
- * The file with a user's own lines, after ours in the order in which the broker reads them. A line that repeats ours is
- * dropped; a comment is kept.
- * @param own texts of our files
- * @throws ValidationError for a line that is neither a setting nor a comment, one that contradicts a computed setting or
- *   another line, one that takes the port of a computed listener, and a password in plain text
+ * Renders the file of extra lines, which the broker reads after the computed files. Drops a line that repeats
+ * a computed one. Keeps comments.
+ * @param own texts of the computed files
+ * @throws ValidationError for a malformed line, or a password in plain text
+ * @throws ValidationError for a line that contradicts another, or takes the port of a computed listener
  */
 export function renderExtraConf(
   subject: ErrorSubject,
@@ -116,13 +116,13 @@ function isComment(line: string): boolean {
   return line.trim().startsWith('#');
 }
 
-/** Values that `all` lines set, by key: the last one of each. */
+/** Collects the values of lines by key. The last line of a key wins. */
 export function settingsOf(all: readonly string[]): ReadonlyMap<string, string> {
   const found = all.map(parseSetting).filter((setting) => setting !== undefined);
   return new Map(found.map(({ key, value }) => [key, value]));
 }
 
-/** Whether a computed setting says the same. */
+/** Tells whether a computed setting says the same. */
 function repeats(
   subject: ErrorSubject,
   computed: ReadonlyMap<string, string>,
@@ -143,7 +143,7 @@ function repeats(
   );
 }
 
-/** A broker that cannot open a listener does not start. */
+/** Refuses a port that is taken: a broker that cannot open a listener does not start. */
 function assertFreePort(
   subject: ErrorSubject,
   computed: ReadonlyMap<string, string>,

@@ -20,44 +20,53 @@ export interface RabbitMqConf {
   /** Absent without the plugin. */
   readonly prometheusPort?: number;
   /**
-   * Memory of the container. Relative limits are shares of it, and so is what quorum queues keep in memory.
+   * Memory of the container. Relative limits and the memory of quorum queues are shares of it.
    * @default the machine's, which is wrong in a container with a limit
    */
   readonly memoryMiB?: number;
-  /** From here on publishers are blocked; relative from 0.1 to 0.9. @default 0.6, as RabbitMQ 4 itself has */
+  /**
+   * Memory use at which publishers are blocked. A share is from 0.1 to 0.9.
+   * @default 0.6, as RabbitMQ 4 itself has
+   */
   readonly memoryWatermark?: ResourceLimit;
   /**
-   * Below so much free disk space publishers are blocked; relative from 0.1 to 10.
-   * @default as much as there is memory, the least that RabbitMQ's production checklist advises (its own is 50 MB)
+   * Free disk space below which publishers are blocked. A share is from 0.1 to 10. RabbitMQ's own limit is 50
+   * MB.
+   * @default the size of the memory, the least that RabbitMQ's production checklist advises
    */
   readonly diskFreeLimit?: ResourceLimit;
-  /** After so long without an answer a node counts as gone, 5 to 600 s. */
+  /** Time without an answer after which a node counts as gone, 5 to 600. */
   readonly netTickTimeSeconds: number;
   /**
-   * After so long without the node of a consumer a quorum queue gives what it had to others, in ms. For versions that have
-   * it. @default the broker's, 60,000
+   * How long a quorum queue waits for the node of a consumer before it redelivers that consumer's messages.
+   * Only for versions with this setting.
+   * @default the broker's, 60,000
    */
   readonly consumerDisconnectedTimeoutMilliseconds?: number;
   /** Heartbeat that the broker proposes to clients, 0 for none. */
   readonly heartbeatSeconds: number;
-  /** Whether a node in a minority stops serving. For versions and stores that ask. */
+  /** Whether a node in a minority stops serving. Only for versions and stores with this setting. */
   readonly pauseMinority: boolean;
-  /** Whether to write that nobody logs in without a user. For versions that would allow it. */
+  /** Whether to forbid logins without a user. Only for versions that would allow them. */
   readonly refuseAnonymousLogin: boolean;
   /**
-   * Whether a client may declare a quorum queue that is there as a classic one, or without a type, as most frameworks do. For versions
-   * that can be told so. @default false
+   * Whether a client may redeclare a quorum queue as a classic queue or without a type. Most frameworks do
+   * so. Only for versions with this setting.
+   * @default false
    */
   readonly relaxesRedeclaration?: boolean;
-  /** Whether every AMQP connection must begin with the PROXY protocol, version 1 or 2; others are closed. @default false */
+  /**
+   * Whether to close AMQP connections that do not begin with the PROXY protocol, version 1 or 2.
+   * @default false
+   */
   readonly proxyProtocol?: boolean;
   /**
-   * Whether to leave the statistics of the management pages as they are set elsewhere. The official image has a file that
-   * switches them off.
+   * Whether to let other files decide on the statistics of the management pages. The official image has a
+   * file that switches them off.
    * @default false: they are on where the pages are
    */
   readonly keepsStatistics?: boolean;
-  /** Whether to write that those statistics are permitted, for versions that deprecate them. @default false */
+  /** Whether to permit the statistics explicitly, for versions that deprecate them. @default false */
   readonly permitsStatistics?: boolean;
   /** @default 'info' */
   readonly logLevel?: LogLevel;
@@ -85,11 +94,11 @@ export const RABBITMQ_HEARTBEAT_SECONDS = 60;
 
 /** The setting by which a quorum queue gives up a consumer whose node is away. */
 export const CONSUMER_DISCONNECTED_TIMEOUT_KEY = 'consumer_disconnected_timeout';
-/** The setting by which a quorum queue is what clients mean who declare it without its type. */
+/** The setting that lets clients redeclare a quorum queue without its type. */
 export const REDECLARATION_KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';
-/** The setting that takes figures of queues and connections away from the management pages and their API. */
+/** The setting that removes statistics of queues and connections from the management pages and API. */
 export const STATISTICS_KEY = 'management_agent.disable_metrics_collector';
-/** The setting without which a series that deprecates those figures may leave them out. */
+/** The setting that keeps the statistics in a series that deprecates them. */
 export const PERMIT_STATISTICS_KEY = 'deprecated_features.permit.management_metrics_collection';
 
 const MAX_PORT = 65_535;
@@ -98,8 +107,9 @@ const MAX_HEARTBEAT_SECONDS = 65_535;
 const LOG_LEVELS: readonly LogLevel[] = ['debug', 'info', 'warning', 'error', 'critical', 'none'];
 
 /**
- * The node's own settings in the format of `rabbitmq.conf`. Pure: equal input gives equal bytes.
- * @throws ValidationError for a value out of range, two listeners on one port, or a watermark that the memory never reaches
+ * Renders the node's own settings in the format of `rabbitmq.conf`. Equal input gives equal bytes.
+ * @throws ValidationError for a value out of range, two listeners on one port, or a watermark that the memory
+ *   never reaches
  */
 export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): string {
   assertHostName(subject, conf.clusterName);
@@ -153,8 +163,9 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
 }
 
 /**
- * The settings by which a new node finds its cluster. A node reads them at its first start, so a changed list asks for
- * no restart. The size hint makes it leave queues out until the cluster is complete, so that each gets all its copies.
+ * Renders the settings by which a new node finds its cluster. A node reads them only at its first start, so a
+ * change needs no restart. The size hint delays queues until the cluster is complete, so that each queue gets
+ * all its copies.
  * @throws ValidationError for a name that is no host name or stands twice, or a number out of range
  */
 export function renderPeerDiscovery(subject: ErrorSubject, discovery: PeerDiscovery): string {
@@ -178,9 +189,11 @@ export function renderPeerDiscovery(subject: ErrorSubject, discovery: PeerDiscov
 }
 
 /**
- * The limit of the quorum queues' write-ahead log, whose entries stay in memory until the log is full: a sixteenth of the
- * memory, so that several full ones fit. The broker's own 512 MiB are for 8 GiB: a broker of 1 GiB that takes 500 MB of
- * messages has a memory alarm at 634 MiB with it, and needs 266 MiB with 64 MiB.
+ * Limits the write-ahead log of quorum queues to a sixteenth of the memory, so that several full logs fit.
+ * Entries stay in memory until their log is full. RabbitMQ's default of 512 MiB suits 8 GiB.
+ *
+ * Measured with 500 MB of messages on a broker of 1 GiB: the default raises an alarm at 634 MiB. With a log
+ * of 64 MiB the broker needs 266 MiB.
  */
 function writeAheadLog(memoryMiB: number | undefined): string {
   if (memoryMiB === undefined || memoryMiB >= 8192) return '';

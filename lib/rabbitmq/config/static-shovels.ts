@@ -10,7 +10,7 @@ export type StaticShovelResource =
 
 /** One side of a static shovel. */
 export interface StaticShovelSide {
-  /** One is chosen by chance at each attempt to connect; with placeholders for passwords. */
+  /** URIs with placeholders for passwords. Each attempt to connect picks one at random. */
   readonly uris: readonly string[];
   readonly resource: StaticShovelResource;
 }
@@ -27,8 +27,8 @@ export interface StaticShovelConfig {
 }
 
 /**
- * The list of static shovels as an Erlang term that stands `indent` spaces in. Queues and exchanges are looked for, never
- * made: a shovel whose queue is missing tries again until it is there, and one without any `declarations` does not start
+ * Renders the static shovels as an Erlang list that is `indent` spaces in. A shovel looks for its queues and
+ * exchanges and never makes them. It retries until they exist. Without any `declarations` it would not start
  * on 4.x (rabbitmq-server issue 14521).
  */
 export function renderStaticShovels(shovels: readonly StaticShovelConfig[], indent: number): string {

@@ -11,7 +11,7 @@ import { OPTIONS } from '../options.generated';
 export interface BindingOptions {
   /** @default '/' */
   readonly vhost?: string;
-  /** A declared exchange, or one that the broker makes: `amq.topic`, or `amq.rabbitmq.event` with its plugin. */
+  /** A declared exchange, or a built-in one such as `amq.topic`. `amq.rabbitmq.event` needs its plugin. */
   readonly source: string;
   /** A declared queue or exchange. */
   readonly destination: string;
@@ -28,7 +28,10 @@ const DESTINATION_TYPES: readonly string[] = ['queue', 'exchange'];
 /** `x-match` of a headers exchange. */
 const MATCHES: readonly unknown[] = ['all', 'any', 'all-with-x', 'any-with-x'];
 
-/** @throws ValidationError for text or arguments that the broker does not take */
+/**
+ * Checks a binding and returns its definition.
+ * @throws ValidationError for text or arguments that the broker does not take
+ */
 export function bindingDefinition(subject: ErrorSubject, options: BindingOptions): BindingDefinition {
   assertOptions(subject, options, OPTIONS.BindingOptions);
   const { routingKey = '', arguments: values = {} } = options;
@@ -52,7 +55,7 @@ export function bindingDefinition(subject: ErrorSubject, options: BindingOptions
 }
 
 /**
- * Checks what the type of the source asks of a binding. The rules are the broker's: an import that breaks one fails.
+ * Checks a binding against the rules of its source's type. An import that breaks such a rule fails.
  * @throws ValidationError
  */
 export function assertBindable(

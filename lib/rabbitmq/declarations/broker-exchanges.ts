@@ -13,7 +13,7 @@ const IN_EVERY_VHOST: ReadonlyMap<string, ExchangeType> = new Map([
   ['amq.match', 'headers'],
   ['amq.rabbitmq.trace', 'topic'],
 ]);
-/** Exchange where the broker tells what happens on it. */
+/** Exchange to which the broker publishes its events. */
 const EVENTS = 'amq.rabbitmq.event';
 /** The broker's log, as messages. */
 const LOG = 'amq.rabbitmq.log';
@@ -23,8 +23,9 @@ export class BrokerExchanges {
   private readonly eventVhost: string;
 
   /**
-   * @param plugins those that are enabled, with all that they depend on
-   * @param extraLines a user's lines: some name the vhost of an exchange
+   * Works out the exchanges of a broker.
+   * @param plugins the enabled plugins with their dependencies
+   * @param extraLines lines of `rabbitmq.conf`, which may name the vhost of an exchange
    */
   public constructor(
     private readonly plugins: readonly RabbitMqPlugin[],
@@ -34,7 +35,7 @@ export class BrokerExchanges {
     this.eventVhost = settings.get('event_exchange.vhost') ?? settings.get('default_vhost') ?? DEFAULT_VHOST;
   }
 
-  /** The type of such an exchange; nothing when the broker does not make it. */
+  /** Returns the type of an exchange, or undefined if the broker does not make it. */
   public typeOf(vhost: string, name: string): ExchangeType | undefined {
     if (name === EVENTS && this.hasEvents && (vhost === this.eventVhost || isUnresolved(this.eventVhost))) {
       return 'topic';
@@ -42,12 +43,12 @@ export class BrokerExchanges {
     return IN_EVERY_VHOST.get(name);
   }
 
-  /** All that are in a vhost. */
+  /** Lists the broker's exchanges in a vhost. */
   public namesIn(vhost: string): readonly string[] {
     return [...IN_EVERY_VHOST.keys(), EVENTS].filter((name) => this.typeOf(vhost, name) !== undefined);
   }
 
-  /** Why a broker does not make an exchange that others make, and what to do; nothing for any other name. */
+  /** Tells how to get an optional exchange that this broker lacks. Returns undefined for other names. */
   public hint(name: string): string | undefined {
     if (name === LOG) {
       return 'the broker makes it after the definitions were imported, without their bindings: let its consumer bind a queue';

@@ -1,21 +1,21 @@
 import { ExchangeDefinition, PolicyDefinition, QueueDefinition } from '../config/definitions';
 import { ISecret } from '../../core/model/secret';
 
-/** Declarations of a cluster, for those who link to it. */
+/** Declarations of a cluster, which shovels and upstreams are checked against. */
 export interface Declarations {
   hasVhost(vhost: string): boolean;
-  /** Whether the exchange is declared or one that the broker makes. */
+  /** Tells whether the exchange is declared or made by the broker. */
   hasExchange(vhost: string, name: string): boolean;
-  /** Nothing when it is not declared. */
+  /** Returns the queue, or undefined if it is not declared. */
   queue(vhost: string, name: string): QueueDefinition | undefined;
-  /** Everything of a kind, in the order in which it was declared. */
+  /** Lists the exchanges in the order of their declaration, as the next two do for their kinds. */
   exchangeList(): readonly ExchangeDefinition[];
   queueList(): readonly QueueDefinition[];
   policyList(): readonly PolicyDefinition[];
-  /** Nothing when the user is not declared. */
+  /** Returns the password, or undefined if the user is not declared. */
   userPassword(user: string): ISecret | undefined;
-  /** Whether the user may do anything in the vhost. */
+  /** Tells whether the user has any permissions in the vhost. */
   hasPermissions(user: string, vhost: string): boolean;
-  /** Whether a permission of any kind is for `name`, or may be, since its pattern is known only at apply. */
+  /** Tells whether any permission matches `name`. A pattern that is known only at apply counts as a match. */
   hasPermissionOn(user: string, vhost: string, name: string): boolean;
 }

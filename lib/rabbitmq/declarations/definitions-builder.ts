@@ -28,7 +28,7 @@ import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST, QueueType, vhostDefinition, VhostOptions, withDefaultQueueType } from './vhost';
 import { isUnresolved } from '../../core/model/unresolved';
 
-/** More than any deploy takes, whatever they are called: who asks for ten times as many hears of it at once. */
+/** No deploy takes this many, however short their names. The limit makes a runaway loop fail at once. */
 const MOST_OF_A_KIND = 50_000;
 
 /** Facts about the cluster, besides its version, that the builder needs. */
@@ -39,7 +39,7 @@ export interface DefinitionsBuilderOptions {
   readonly plugins?: readonly RabbitMqPlugin[];
   /** Lines of `rabbitmq.conf`: some move an exchange that a plugin makes. @default none */
   readonly extraLines?: readonly string[];
-  /** Who errors are about. @default 'definitions' */
+  /** Subject of errors. @default 'definitions' */
   readonly subject?: ErrorSubject;
 }
 
@@ -51,12 +51,12 @@ export interface AdministratorDefinition {
 }
 
 /**
- * Collects vhosts, users, policies, exchanges, queues and bindings, and refuses what a broker could not import or would
- * silently ignore. The vhost `/` is always there.
+ * Collects vhosts, users, policies, exchanges, queues and bindings. Refuses declarations that a broker could
+ * not import or would silently ignore. The vhost `/` always exists.
  *
- * A vhost comes before what is in it, and a binding after its exchange and queue: these are checked when they are added,
- * unless their names are known only when the stack is applied.
- * Dead letter and alternate exchanges may point at each other, so they are checked in `toDocument`.
+ * Add a vhost before its contents, and a binding after its exchange and queue. These references are checked
+ * at once, unless a name is known only at apply. Dead letter and alternate exchanges may point at each other,
+ * so `toDocument` checks them.
  */
 export class DefinitionsBuilder implements Declarations {
   private readonly vhosts = new Map<string, VhostDefinition>();
@@ -79,13 +79,13 @@ export class DefinitionsBuilder implements Declarations {
     this.vhosts.set(DEFAULT_VHOST, vhostDefinition(this.subject('vhost', DEFAULT_VHOST), DEFAULT_VHOST, {}));
   }
 
-  /** @throws ValidationError for a bad name or option, or a vhost that is declared already */
+  /** Adds a vhost. @throws ValidationError for a bad option, or a bad or repeated name */
   public addVhost(name: string, options: VhostOptions = {}): void {
     const subject = this.subject('vhost', name);
     add(subject, this.vhosts, name, vhostDefinition(subject, name, options));
   }
 
-  /** @throws ValidationError for a bad name or option, an undeclared vhost, or a user that is declared already */
+  /** Adds a user. @throws ValidationError as `addVhost` does, and for an undeclared vhost */
   public addUser(name: string, options: UserOptions): void {
     const subject = this.subject('user', name);
     const user = userDefinition(subject, name, options);
@@ -96,7 +96,7 @@ export class DefinitionsBuilder implements Declarations {
     this.userSecrets.push({ name: userSecretName(name), secret: options.password });
   }
 
-  /** @throws ValidationError for a bad name or option, an undeclared vhost, or a policy that is declared already */
+  /** Adds a policy. @throws ValidationError as `addVhost` does, and for an undeclared vhost */
   public addPolicy(name: string, options: PolicyOptions): void {
     const subject = this.subject('policy', name);
     const policy = policyDefinition(subject, this.host(), name, options);
@@ -104,7 +104,7 @@ export class DefinitionsBuilder implements Declarations {
     add(subject, this.policies, key(policy.vhost, name), policy);
   }
 
-  /** @throws ValidationError for a bad name or option, an undeclared vhost, or an exchange that is declared already */
+  /** Adds an exchange. @throws ValidationError as `addVhost` does, and for an undeclared vhost */
   public addExchange(name: string, options: ExchangeOptions = {}): void {
     const subject = this.subject('exchange', name);
     const exchange = exchangeDefinition(subject, this.host(), name, options);
@@ -112,7 +112,7 @@ export class DefinitionsBuilder implements Declarations {
     add(subject, this.exchanges, key(exchange.vhost, name), exchange);
   }
 
-  /** @throws ValidationError for a bad name or option, an undeclared vhost, or a queue that is declared already */
+  /** Adds a queue. @throws ValidationError as `addVhost` does, and for an undeclared vhost */
   public addQueue(name: string, options: QueueOptions = {}): void {
     const subject = this.subject('queue', name);
     const queue = queueDefinition(subject, this.host(), name, options);
@@ -120,7 +120,7 @@ export class DefinitionsBuilder implements Declarations {
     add(subject, this.queues, key(queue.vhost, name), queue);
   }
 
-  /** @throws ValidationError for a bad option, an undeclared vhost, exchange or queue, or a binding that is declared already */
+  /** Adds a binding. @throws ValidationError for a bad option, an undeclared vhost or end, or a repeat */
   public addBinding(options: BindingOptions): void {
     assertKind(this.options.subject ?? 'definitions', 'what is bound', REQUIRED_OBJECT, options);
     const subject = this.subject('binding', `${options.source} -> ${options.destination}`);
@@ -143,7 +143,7 @@ export class DefinitionsBuilder implements Declarations {
     add(subject, this.bindings, bindingKey(binding), binding);
   }
 
-  /** From now on exchanges, types of them and keys of policies that these plugins bring are taken. */
+  /** Accepts the exchanges, exchange types and policy keys of these plugins from now on. */
   public usePlugins(plugins: readonly RabbitMqPlugin[]): void {
     this.plugins = [...plugins];
     this.brokerExchanges = this.exchangesOfBroker();
@@ -188,17 +188,17 @@ export class DefinitionsBuilder implements Declarations {
     return [...this.policies.values()];
   }
 
-  /** Passwords of the added users, under the names by which the document refers to them. */
+  /** Lists the passwords of the added users, under the names that the document has for them. */
   public secrets(): readonly NamedSecret[] {
     return [...this.userSecrets];
   }
 
   /**
-   * Everything that was added, in the order in which it was, with the administrator first among the users.
-   * @param parameters of plugins
-   * @throws ValidationError for an administrator that is `guest` or a user as well, for a dead letter or alternate
-   *   exchange that is not declared, for a quorum queue or stream that a policy would mirror, and for policies of which a
-   *   broker would leave one out
+   * Returns all declarations in their order. The administrator is the first user.
+   * @param parameters runtime parameters of plugins
+   * @throws ValidationError for an administrator that is `guest` or also an added user
+   * @throws ValidationError for an undeclared dead letter or alternate exchange
+   * @throws ValidationError for a policy that mirrors a quorum queue or stream, or that a broker would ignore
    */
   public toDocument(
     administrator: AdministratorDefinition,
@@ -297,7 +297,9 @@ export class DefinitionsBuilder implements Declarations {
     }
   }
 
-  /** Quorum queues and streams have copies by themselves: a broker would silently leave the whole policy out for them. */
+  /**
+   * Refuses to mirror quorum queues and streams: a broker would silently ignore the whole policy for them.
+   */
   private assertMirroring(): void {
     for (const policy of this.policies.values()) {
       const queue = wronglyMirrored(policy, this.queues.values());
@@ -314,7 +316,7 @@ export class DefinitionsBuilder implements Declarations {
     }
   }
 
-  /** `''` is the default exchange, which is in every vhost. */
+  /** Checks a reference to an exchange. `''` is the default exchange, which every vhost has. */
   private assertTarget(subject: string, prop: string, vhost: string, exchange: unknown): void {
     if (typeof exchange === 'string' && exchange !== '') this.assertExchange(subject, prop, vhost, exchange);
   }
@@ -327,7 +329,7 @@ export class DefinitionsBuilder implements Declarations {
     );
   }
 
-  /** The type of the exchange; nothing when its name or vhost is known only when the stack is applied. */
+  /** Returns the type of the exchange, or undefined if its name or vhost is known only at apply. */
   private assertExchange(subject: string, prop: string, vhost: string, name: string): string | undefined {
     const type = this.exchanges.get(key(vhost, name))?.type ?? this.brokerExchanges.typeOf(vhost, name);
     if (type !== undefined || isUnresolved(vhost) || isUnresolved(name)) return type;
@@ -340,7 +342,7 @@ export class DefinitionsBuilder implements Declarations {
     );
   }
 
-  /** The type of the queue; nothing when its name or vhost is known only when the stack is applied. */
+  /** Returns the type of the queue, or undefined if its name or vhost is known only at apply. */
   private assertQueue(subject: string, vhost: string, name: string): QueueType | undefined {
     const queue = this.queues.get(key(vhost, name));
     if (queue !== undefined) return queue.arguments['x-queue-type'] as QueueType;

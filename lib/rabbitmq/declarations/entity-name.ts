@@ -8,8 +8,8 @@ import { isUnresolved } from '../../core/model/unresolved';
 const MAX_BYTES = 255;
 
 /**
- * Checks text that goes into the definitions: well-formed, without control characters and placeholders, at most 255
- * bytes of UTF-8.
+ * Checks text for the definitions: at most 255 bytes of well-formed UTF-8, without control characters or
+ * placeholders.
  * @param what names the text in the error, e.g. `routing key`
  * @throws ValidationError
  */
@@ -44,8 +44,8 @@ export function assertEntityName(subject: ErrorSubject, what: string, name: stri
 }
 
 /**
- * Checks the name of something whose password the nodes keep in a file that is named after it: as `assertEntityName`, and
- * known. (A token has another number whenever the stack changes, and a file that is called after it has another name.)
+ * Checks a name as `assertEntityName` does, and refuses tokens. Nodes name the file of a password after it.
+ * The number of a token changes with the stack, which would rename that file.
  * @throws ValidationError
  */
 export function assertKnownName(subject: ErrorSubject, what: string, name: string): void {
@@ -53,7 +53,7 @@ export function assertKnownName(subject: ErrorSubject, what: string, name: strin
   assertKnownText(subject, what, name, 'the file of the password is named after it');
 }
 
-/** @throws ValidationError with `reason` when `text` is known only when the stack is applied */
+/** Refuses tokens. @throws ValidationError with `reason` when `text` is known only at apply */
 export function assertKnownText(subject: ErrorSubject, what: string, text: string, reason: string): void {
   if (!isUnresolved(text)) return;
   throw new ValidationError(
@@ -63,8 +63,7 @@ export function assertKnownText(subject: ErrorSubject, what: string, text: strin
 }
 
 /**
- * Checks the name of an exchange or queue that is declared: as `assertEntityName`, and not one that the broker keeps to
- * itself.
+ * Checks the name of an exchange or queue as `assertEntityName` does, and refuses reserved names.
  * @throws ValidationError for a name that begins with `amq.`
  */
 export function assertDeclarableName(subject: ErrorSubject, what: string, name: string): void {

@@ -8,7 +8,7 @@ import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from './vhost';
 import { OPTIONS } from '../options.generated';
 
-/** Types of exchanges: those of every broker, and those that a version or a plugin of RabbitMQ adds. */
+/** Types of exchanges, including the types that need a certain version or plugin. */
 export type ExchangeType =
   | 'direct'
   | 'fanout'
@@ -33,7 +33,7 @@ export interface ExchangeOptions {
   readonly autoDelete?: boolean;
   /** Takes messages from other exchanges only. @default false */
   readonly internal?: boolean;
-  /** Declared exchange of the same vhost that gets what cannot be routed. @default none: it is dropped */
+  /** Declared exchange of the same vhost for unroutable messages. @default none: they are dropped */
   readonly alternateExchange?: string;
   /** Further arguments, e.g. `hash-header` of a consistent-hash exchange. @default none */
   readonly arguments?: DefinitionValues;
@@ -41,7 +41,10 @@ export interface ExchangeOptions {
 
 const CORE_TYPES: readonly string[] = ['direct', 'fanout', 'topic', 'headers'];
 
-/** @throws ValidationError for a name that is not taken, or a type that this broker does not have */
+/**
+ * Checks an exchange and returns its definition.
+ * @throws ValidationError for a bad name, or a type that this broker lacks
+ */
 export function exchangeDefinition(
   subject: ErrorSubject,
   broker: { readonly version: RabbitMqVersion; readonly plugins: readonly RabbitMqPlugin[] },

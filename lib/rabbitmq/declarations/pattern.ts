@@ -6,8 +6,8 @@ import { assertEntityName, assertKnownText } from './entity-name';
 import { isUnresolved } from '../../core/model/unresolved';
 
 /**
- * The broker compiles patterns with PCRE, where a compiled pattern has at most 64 KiB. A character takes up to nine bytes
- * and repetitions are compiled as copies, so length times bounds is kept below that.
+ * Limit of a pattern's length times its repetition bounds. The broker's PCRE compiles a pattern to at most 64
+ * KiB. A character takes up to nine bytes, and each repetition is a copy.
  */
 const MAX_COMPILED_CHARACTERS = 7000;
 const MAX_LENGTH = 1000;
@@ -16,18 +16,18 @@ const MAX_GROUPS = 100;
 /** Letters and digits that mean the same after a backslash in PCRE and in JavaScript. */
 const SHARED_ESCAPES = /^[dDwWsSbBnrtf1-9]$/;
 
-/** Queues and exchanges by their names, in which no character has a meaning of its own. */
+/** Literal names of queues and exchanges. No character has a special meaning. */
 export interface ExactNames {
   /** At least one. */
   readonly names: readonly string[];
 }
 
-/** Which queues and exchanges: a regular expression over their names, or the names themselves, e.g. `{ names: ['jobs.v1'] }`. */
+/** Chooses queues and exchanges by a regular expression, or by name: `{ names: ['jobs.v1'] }`. */
 export type NamePattern = string | ExactNames;
 
 /**
- * The regular expression that the broker gets.
- * @throws ValidationError as `assertPattern` does, and for names that are none, or known only when the stack is applied
+ * Returns the regular expression that the broker gets.
+ * @throws ValidationError as `assertPattern` does, and for names that are bad or known only at apply
  */
 export function patternText(subject: ErrorSubject, what: string, pattern: NamePattern): string {
   if (typeof pattern === 'string') {
@@ -59,10 +59,12 @@ export function patternText(subject: ErrorSubject, what: string, pattern: NamePa
 }
 
 /**
- * Checks a regular expression of a policy or a permission. Accepted is what PCRE and JavaScript read alike; that is
- * nearly everything people write. Not accepted: inline options such as `(?i)`, atomic groups and possessive quantifiers,
- * POSIX classes, `\p`, `\u`, `\Q`, lookbehind with a variable length, and `{`, `}` or `]` without a backslash where they
- * stand for themselves.
+ * Checks a regular expression of a policy or a permission. Accepts the syntax that PCRE and JavaScript read
+ * alike, which covers nearly all patterns. Refuses:
+ * - inline options such as `(?i)`, atomic groups and possessive quantifiers
+ * - POSIX classes, `\p`, `\u` and `\Q`
+ * - lookbehind of variable length
+ * - a literal `{`, `}` or `]` without a backslash
  * @param what names the pattern in the error, e.g. `pattern`
  * @throws ValidationError with the reason
  */
@@ -78,7 +80,7 @@ export function assertPattern(subject: ErrorSubject, what: string, pattern: stri
   }
 }
 
-/** Why `pattern` is not accepted, or nothing. */
+/** Tells why `pattern` is refused. Returns undefined for an accepted pattern. */
 export function patternProblem(pattern: string): string | undefined {
   if (pattern.length > MAX_LENGTH) return `it has more than ${MAX_LENGTH} characters`;
   if (/\p{Cc}|\p{Surrogate}/u.test(pattern))
@@ -96,19 +98,19 @@ function firstUnsharedEscape(pattern: string): string | undefined {
   return undefined;
 }
 
-/** Whether an accepted pattern matches somewhere in `name`, as the broker finds it. */
+/** Tells whether an accepted pattern matches anywhere in `name`, as the broker would. */
 export function patternMatches(pattern: string, name: string): boolean {
   return matcherOf(pattern)(name);
 }
 
-/** The same for many names. */
+/** Compiles a pattern once, to match many names. */
 export function matcherOf(pattern: string): (name: string) => boolean {
   const expression = compile(pattern);
   return (name) => expression.test(name);
 }
 
 function compile(pattern: string): RegExp {
-  // JavaScript's strict mode refuses needless escapes that PCRE allows: `\-` outside a class, `\_`, `\:` and so on.
+  // JavaScript's strict mode refuses needless escapes that PCRE allows: `\_`, `\:`, `\-` outside a class.
   const strict = pattern.replace(/\\(.)/gs, (whole, letter: string) =>
     /[A-Za-z0-9]/.test(letter) ? whole : `\\x${letter.charCodeAt(0).toString(16)}`,
   );
@@ -126,7 +128,7 @@ function syntaxProblem(pattern: string): string | undefined {
   }
 }
 
-/** Problem of a pattern that is well-formed in JavaScript but not, or with another meaning, in PCRE. */
+/** Finds syntax that JavaScript accepts, but PCRE refuses or reads differently. */
 function differenceProblem(pattern: string): string | undefined {
   // PCRE looks for the end of `[.` with no regard to a backslash before the dot.
   const bare = pattern.replace(/\\(.)/gs, (_, letter: string) => (/[:.=]/.test(letter) ? `_${letter}` : '_'));

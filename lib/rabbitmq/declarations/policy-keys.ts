@@ -6,17 +6,17 @@ import { assertPattern } from './pattern';
 import { RabbitMqPlugin } from '../plugins';
 import { RabbitMqVersion } from '../version';
 
-/** Type of a queue, or exchanges, that a key of a policy works on. */
+/** Thing that a key of a policy works on: a type of queue, or exchanges. */
 export type PolicyTarget = 'classic' | 'quorum' | 'stream' | 'exchange';
 
 /** Facts about one key. */
 export interface PolicyKey {
   readonly targets: readonly PolicyTarget[];
-  /** Whether a version ignores it for classic queues, which are among `targets`. */
+  /** Tells whether a version ignores the key for classic queues, although they are among `targets`. */
   readonly notForClassic?: (version: RabbitMqVersion) => boolean;
-  /** Why a version does not have it, or nothing. */
+  /** Tells why a version lacks the key. Returns undefined if the version has it. */
   readonly unavailable?: (version: RabbitMqVersion) => string | undefined;
-  /** Plugins that bring it; one is enough. */
+  /** Plugins that add the key. One of them is enough. */
   readonly plugins?: readonly RabbitMqPlugin[];
   readonly check: (
     subject: ErrorSubject,
@@ -95,9 +95,8 @@ const mirroring = (check: Check): PolicyKey => ({ targets: ['classic'], unavaila
 const federation = (check: Check): PolicyKey => ({ targets: FEDERATED, plugins: FEDERATION, check });
 
 /**
- * The keys that brokers accept. Source: the policy validators of running brokers of 3.10.8, 4.0.5 and 4.3.6; for
- * versions in between the release notes.
- * `max-in-memory-*` is left out: it has had no effect since 3.10.
+ * The keys that brokers accept. `max-in-memory-*` is left out, since it has had no effect since 3.10.
+ * Sources: the policy validators of running brokers (3.10.8, 4.0.5, 4.3.6), and the release notes in between.
  */
 export const POLICY_KEYS: ReadonlyMap<string, PolicyKey> = new Map<string, PolicyKey>([
   ['alternate-exchange', { targets: ['exchange'], check: text }],

@@ -29,8 +29,9 @@ const MIRRORING = [
 ];
 const OF_STREAMS = ['max-age', 'stream-max-segment-size-bytes', 'initial-cluster-size'];
 /**
- * Keys for which a broker leaves a whole policy out for a type of queues, in each series that does not use them for it.
- * Source: the `unsupported_policies` of the types in rabbitmq-server, and its issue 7350.
+ * Keys that make a broker ignore a whole policy for a type of queue. This holds in each series that does not
+ * use the key for that type.
+ * Source: `unsupported_policies` of the queue types in rabbitmq-server, and its issue 7350.
  */
 const UNSUPPORTED: Readonly<Record<QueueType, readonly string[]>> = {
   classic: [
@@ -67,11 +68,10 @@ export function declaredQueue({ vhost, name, arguments: values }: QueueDefinitio
 }
 
 /**
- * Checks that every exchange and queue has what its policies say.
- * @param version of the brokers
- * @param subjectOf who an error about a policy is about
- * @throws ValidationError for two policies of one priority that match one exchange or queue, and for a policy that a broker
- *   would leave out for a queue because of one of its keys
+ * Checks that the policies take effect on every exchange and queue that they match.
+ * @param subjectOf names a policy in an error
+ * @throws ValidationError when two policies of one priority match the same exchange or queue
+ * @throws ValidationError when a key would make the broker ignore a policy for a queue
  */
 export function assertApplied(
   declarations: Declarations,
@@ -97,14 +97,14 @@ export function assertApplied(
   }
 }
 
-/** A policy, with its place among all. */
+/** A policy with its position among all policies. */
 interface Candidate {
   readonly policy: PolicyDefinition;
   readonly place: number;
   readonly matches: (name: string) => boolean;
 }
 
-/** Finds the policies for exchanges and queues. Looks them up by how names begin, so that thousands cost no more than their number. */
+/** Finds the policies of exchanges and queues. An index of name prefixes keeps the time linear. */
 export class Policies {
   private readonly byPrefix = new Map<string, Candidate[]>();
 
@@ -120,7 +120,7 @@ export class Policies {
     });
   }
 
-  /** Those for an exchange or a queue: the first one, with the highest priority, counts. None where a priority is known only at apply. */
+  /** Lists the matching policies, the winner first. Lists none if a priority is known only at apply. */
   public matching({ vhost, name, scopes }: Declared): readonly PolicyDefinition[] {
     if (isUnresolved(name)) return [];
     const isFor = ({ policy, matches }: Candidate): boolean =>
@@ -140,7 +140,7 @@ export class Policies {
   }
 }
 
-/** A policy that is for other types of queues only is left out, as everybody expects. */
+/** Tells whether a policy concerns this type of queue. Nobody expects an effect from any other policy. */
 function hasEffect({ definition }: PolicyDefinition, { type }: Declared, version: RabbitMqVersion): boolean {
   if (type === undefined) return true;
   return Object.keys(definition).some((key) => policyTargets(key, version).includes(type));

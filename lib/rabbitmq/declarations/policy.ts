@@ -18,8 +18,8 @@ export interface PolicyOptions {
   /** @default '/' */
   readonly vhost?: string;
   /**
-   * Names of queues and exchanges: a regular expression such as `^orders\.`, or the names themselves, e.g.
-   * `{ names: ['jobs.v1'] }`. Taken is what PCRE and JavaScript read alike.
+   * Queues and exchanges to match: a regular expression such as `^orders\.`, or `{ names: ['jobs.v1'] }`. The
+   * expression must mean the same in PCRE and JavaScript.
    */
   readonly pattern: NamePattern;
   /** @default 'all' */
@@ -46,7 +46,10 @@ const TARGETS: Readonly<Record<PolicyScope, readonly PolicyTarget[]>> = {
   exchanges: ['exchange'],
 };
 
-/** @throws ValidationError for a pattern that is no regular expression, or a key that this broker does not know */
+/**
+ * Checks a policy and returns its definition.
+ * @throws ValidationError for a bad pattern, or a key that this broker does not know
+ */
 export function policyDefinition(
   subject: ErrorSubject,
   host: PolicyHost,
@@ -117,7 +120,7 @@ function assertKey(
   rule.check(subject, key, value, version);
 }
 
-/** `ha-params` is a number of nodes or a list of names, depending on `ha-mode`. */
+/** Checks `ha-params`, which is a number of nodes or a list of names, depending on `ha-mode`. */
 function assertMirroring(subject: ErrorSubject, { nodes }: PolicyHost, definition: DefinitionValues): void {
   const mode = definition['ha-mode'];
   const params = definition['ha-params'];
@@ -138,7 +141,10 @@ function assertMirroring(subject: ErrorSubject, { nodes }: PolicyHost, definitio
   }
 }
 
-/** A quorum queue drops the oldest message instead; see rabbitmq-server pull request 16673. */
+/**
+ * Refuses an overflow that quorum queues replace by dropping the oldest message.
+ * See rabbitmq-server pull request 16673.
+ */
 function assertOverflow(subject: ErrorSubject, applyTo: PolicyScope, { overflow }: DefinitionValues): void {
   if (overflow !== 'reject-publish-dlx' || applyTo !== 'quorum_queues') return;
   throw new ValidationError(
@@ -147,7 +153,7 @@ function assertOverflow(subject: ErrorSubject, applyTo: PolicyScope, { overflow 
   );
 }
 
-/** A queue follows one policy, so what belongs together has to be in one. */
+/** Checks that the keys for dead letters stand together, since a queue follows only one policy. */
 function assertDeadLettering(subject: ErrorSubject, definition: DefinitionValues): void {
   const { 'dead-letter-exchange': exchange, overflow = 'drop-head' } = definition;
   const routingKey = definition['dead-letter-routing-key'];

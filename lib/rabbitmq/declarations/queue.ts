@@ -8,9 +8,7 @@ import { RabbitMqVersion } from '../version';
 import { assertQueueType, DEFAULT_VHOST, QueueType } from './vhost';
 import { OPTIONS } from '../options.generated';
 
-/**
- * Settings of a queue. Each says which types of queues have it; one that the type or the version lacks is an error.
- */
+/** Settings of a queue. Each names the types that have it. Other types and versions refuse it. */
 export interface QueueOptions {
   /** @default '/' */
   readonly vhost?: string;
@@ -29,14 +27,15 @@ export interface QueueOptions {
   readonly lazy?: boolean;
   /** Messages older than this are dropped or dead-lettered; classic and quorum. @default none */
   readonly messageTtlMilliseconds?: number;
-  /** The queue is deleted when it was not used for so long; classic and quorum. @default never */
+  /** Time without use after which the queue is deleted; classic and quorum. @default never */
   readonly expiresMilliseconds?: number;
   /**
-   * Declared exchange of the same vhost that gets what is rejected, too old or too much; `''` is the default exchange;
-   * classic and quorum. @default none: it is dropped
+   * Declared exchange of the same vhost for rejected, expired and overflowing messages; classic and quorum.
+   * `''` is the default exchange.
+   * @default none: such messages are dropped
    */
   readonly deadLetterExchange?: string;
-  /** @default the message's own */
+  /** Routing key of dead letters. @default the message's own */
   readonly deadLetterRoutingKey?: string;
   /**
    * Whether dead letters may get lost on the way; quorum only. `at-least-once` needs `deadLetterExchange` and
@@ -50,14 +49,14 @@ export interface QueueOptions {
   /** Behaviour when the queue is full; `reject-publish-dlx` is for classic only. @default 'drop-head' */
   readonly overflow?: 'drop-head' | 'reject-publish' | 'reject-publish-dlx';
   /**
-   * Redeliveries before a message is dropped or dead-lettered, -1 (from 4.0) for no limit; quorum only. From 4.3 on what a
-   * consumer gave back with `basic.nack` does not count.
+   * Redeliveries before a message is dropped or dead-lettered; quorum only. From 4.0, -1 means no limit. From
+   * 4.3, a return by `basic.nack` does not count.
    * @default 20 from 4.0, none before
    */
   readonly deliveryLimit?: number;
   /**
-   * How long a consumer may keep a message without acknowledging it; then the broker delivers it again. At least 60,000
-   * before 4.3, since brokers look once a minute. Quorum from 3.12, classic from 3.12 to 4.2.
+   * How long a consumer may leave a message unacknowledged before the broker redelivers it. Before 4.3 the
+   * least is 60,000, since brokers look once a minute. Quorum from 3.12, classic from 3.12 to 4.2.
    * @default the broker's own, 1,800,000
    */
   readonly consumerTimeoutMilliseconds?: number;
@@ -66,13 +65,14 @@ export interface QueueOptions {
   /** Where a new queue's leader goes; classic from 4.0. @default 'client-local' */
   readonly leaderLocator?: 'client-local' | 'balanced';
   /**
-   * Copies at first, at most the number of nodes; quorum and stream. A client that declares the queue too must pass the
-   * same. @default all nodes
+   * Initial number of copies, at most the number of nodes; quorum and stream. A client that also declares the
+   * queue must pass the same number.
+   * @default all nodes
    */
   readonly initialGroupSize?: number;
   /** Messages older than this may be deleted; stream only. @default none */
   readonly maxAgeSeconds?: number;
-  /** 1 to 3,000,000,000; stream only. @default 500,000,000 */
+  /** Size of a segment file, 1 to 3,000,000,000; stream only. @default 500,000,000 */
   readonly maxSegmentSizeBytes?: number;
   /** Size of the filter in each chunk, 16 to 255; stream, from 3.13. @default 16 */
   readonly filterSizeBytes?: number;
@@ -90,7 +90,7 @@ interface Rule {
   /** AMQP name of the argument. */
   readonly argument: string;
   readonly types: readonly QueueType[];
-  /** Makes what the broker gets; `value` has the option's type, checked by `check`. */
+  /** Converts the checked value of the option to the value of the argument. */
   readonly render?: (value: DefinitionValue) => DefinitionValue;
   readonly check: (
     subject: ErrorSubject,
@@ -242,7 +242,10 @@ const OPTION_OF_ARGUMENT: Readonly<Record<string, string>> = {
   ...Object.fromEntries(ARGUMENT_OPTIONS.map((option) => [RULES[option].argument, option])),
 };
 
-/** @throws ValidationError for a name that is not taken, or a setting that the type or the version lacks */
+/**
+ * Checks a queue and returns its definition.
+ * @throws ValidationError for a bad name, or a setting that the type or the version lacks
+ */
 export function queueDefinition(
   subject: ErrorSubject,
   host: QueueHost,
@@ -302,7 +305,7 @@ function assertLifetime(
   }
 }
 
-/** A broker takes no definitions with a queue that it cannot make: it does not start. */
+/** Refuses storage that the version lacks. A broker does not start with a queue that it cannot make. */
 function assertStorage(subject: ErrorSubject, version: RabbitMqVersion, values: DefinitionValues): void {
   const storage = values['x-queue-version'];
   if (storage === undefined || version.classicQueueVersions.some((known) => known === storage)) return;

@@ -9,31 +9,31 @@ import { secretNameOf } from '../../core/model/secret-name';
 import { DEFAULT_VHOST } from './vhost';
 import { OPTIONS } from '../options.generated';
 
-/** Tags that RabbitMQ's management plugin knows; others may serve own authorisation back ends. */
+/** Tags that the management plugin knows. Your own authorisation back end may use other tags. */
 export type UserTag = 'administrator' | 'monitoring' | 'policymaker' | 'management' | 'impersonator';
 
 const TAGS: readonly UserTag[] = ['administrator', 'monitoring', 'policymaker', 'management', 'impersonator'];
 
 /**
- * Permissions of a user in one vhost, each for exchanges and queues by a regular expression over their names, or by the names
- * themselves, e.g. `{ names: ['jobs.v1'] }`.
+ * Permissions of a user in one vhost. Each chooses exchanges and queues by a regular expression, or by name:
+ * `{ names: ['jobs.v1'] }`.
  */
 export interface PermissionOptions {
   /** @default '/' */
   readonly vhost?: string;
-  /** Declare and delete. @default none */
+  /** Names that the user may declare and delete. @default none */
   readonly configure?: NamePattern;
-  /** Publish, bind from. @default none */
+  /** Names that the user may publish to, or make the destination of a binding. @default none */
   readonly write?: NamePattern;
-  /** Consume, bind to. @default none */
+  /** Names that the user may consume from, or make the source of a binding. @default none */
   readonly read?: NamePattern;
 }
 
 /** Settings of a user. */
 export interface UserOptions {
-  /** Never plain text. */
+  /** Password as a secret. Plain text is refused. */
   readonly password: ISecret;
-  /** @default none: the user cannot log in to the management pages */
+  /** Roles of the user. @default none: the user cannot log in to the management pages */
   readonly tags?: readonly (UserTag | (string & {}))[];
   /** At most one entry a vhost. @default none: the user can do nothing */
   readonly permissions?: readonly PermissionOptions[];
@@ -42,7 +42,10 @@ export interface UserOptions {
 /** Matches no name: names are not empty. */
 const NOTHING = '^$';
 
-/** @throws ValidationError for a name that is not taken, `guest`, a password that is no secret, or a bad tag */
+/**
+ * Checks a user and returns its definition.
+ * @throws ValidationError for a bad name or tag, `guest`, or a password that is no secret
+ */
 export function userDefinition(subject: ErrorSubject, name: string, options: UserOptions): UserDefinition {
   assertOptions(subject, options, { password: true, tags: LIST, permissions: LIST });
   assertUserName(subject, name);
@@ -65,7 +68,7 @@ export function userDefinition(subject: ErrorSubject, name: string, options: Use
   };
 }
 
-/** @throws ValidationError for a name that the broker does not take, or `guest` */
+/** Checks the name of a user. @throws ValidationError for a name that the broker refuses, or `guest` */
 export function assertUserName(subject: ErrorSubject, name: string): void {
   assertEntityName(subject, 'name', name);
   if (name === 'guest') {
@@ -76,7 +79,10 @@ export function assertUserName(subject: ErrorSubject, name: string): void {
   }
 }
 
-/** @throws ValidationError for a pattern that is no regular expression, or two entries for one vhost */
+/**
+ * Checks the permissions of a user and returns their definitions.
+ * @throws ValidationError for a pattern that is no regular expression, or two entries for one vhost
+ */
 export function permissionDefinitions(
   subject: ErrorSubject,
   user: string,
@@ -104,7 +110,7 @@ export function permissionDefinitions(
   });
 }
 
-/** The name under which a user's password is known on the nodes; see `secretNameOf`. */
+/** Returns the name under which nodes know a user's password. See `secretNameOf`. */
 export function userSecretName(user: string): string {
   return secretNameOf('user', user);
 }

@@ -23,7 +23,7 @@ export interface VhostOptions {
   readonly defaultQueueType?: QueueType;
 }
 
-/** @throws ValidationError for a name, text or type that the broker does not take */
+/** Checks a vhost and returns its definition. @throws ValidationError for a bad name, text or type */
 export function vhostDefinition(subject: ErrorSubject, name: string, options: VhostOptions): VhostDefinition {
   assertOptions(subject, options, { description: true, tags: LIST, defaultQueueType: true });
   const { description = '', tags = [], defaultQueueType } = options;
@@ -41,7 +41,7 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   return { name, ...texts, metadata: { ...texts, ...type } };
 }
 
-/** Gives each vhost without a default type of queues that of the broker, which `extraLines` may set. */
+/** Fills in the broker's default queue type where a vhost has none. `extraLines` may set that default. */
 export function withDefaultQueueType(
   vhosts: readonly VhostDefinition[],
   extraLines: readonly string[] = [],
@@ -53,7 +53,7 @@ export function withDefaultQueueType(
   }));
 }
 
-/** @throws ValidationError unless `type` is one of the types of queues */
+/** Checks the type of a queue. @throws ValidationError for an unknown type */
 export function assertQueueType(
   subject: ErrorSubject,
   prop: string,

@@ -13,7 +13,7 @@ export interface Federation {
   readonly sets: readonly UpstreamSet[];
 }
 
-/** Exchanges in other clusters of this app from which an exchange is fetched. */
+/** Lists the exchanges in other clusters of this app from which an exchange fetches. */
 export function federatedSources(
   { cluster, upstreams, sets }: Federation,
   vhost: string,
@@ -35,10 +35,10 @@ export function federatedSources(
 }
 
 /**
- * Checks what is fetched from where.
- * @param subjectOf who an error about a policy is about
- * @throws ValidationError for a stream, for a name that the upstream's cluster does not declare or that no policy uses, and for
- *   an exchange to which a message would come twice
+ * Checks the federated exchanges and queues against their upstreams.
+ * @param subjectOf names a policy in an error
+ * @throws ValidationError for a stream, or an exchange that would get a message twice
+ * @throws ValidationError for a name that the upstream's cluster does not declare, or that no policy uses
  */
 export function assertFetched(
   federation: Federation,
@@ -62,7 +62,7 @@ export function assertFetched(
   }
 }
 
-/** A broker would silently leave the policy out for it. */
+/** Refuses to federate a stream: a broker would silently ignore the policy for it. */
 function assertNoStream(
   subject: ErrorSubject,
   { pattern }: PolicyDefinition,
@@ -76,7 +76,7 @@ function assertNoStream(
   );
 }
 
-/** A link would try to declare what is missing, which its user may not, and try again for ever. */
+/** Refuses a name that the upstream lacks. The link may not declare it, and would retry for ever. */
 function assertThere(
   own: ILinkedCluster,
   { subject, endpoint, names }: Upstream,
@@ -100,7 +100,7 @@ function assertThere(
   );
 }
 
-/** The name of an exchange means nothing to federated queues, and the other way round. */
+/** Refuses a name without effect: federated queues ignore `exchange`, and exchanges ignore `queue`. */
 function assertNamesUsed(upstream: Upstream, { cluster, upstreams, sets }: Federation): void {
   const { subject, names } = upstream;
   const scopes = cluster.declarations

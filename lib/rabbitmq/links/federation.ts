@@ -14,40 +14,45 @@ import { DEFAULT_VHOST } from '../declarations/vhost';
 import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
 
-/** Type of the queue in which an upstream keeps what a federated exchange has yet to fetch. */
+/** Type of the queue in which an upstream keeps messages until a federated exchange fetches them. */
 export type FederationQueueType = 'classic' | 'quorum';
 
-/** Where exchanges and queues of this cluster get messages from. A policy says which of them do. */
+/** Settings of an upstream. A policy chooses the exchanges and queues that fetch from it. */
 export interface UpstreamOptions {
   /** Vhost of the exchanges and queues that fetch. @default '/' */
   readonly vhost?: string;
   /** The upstream cluster. */
   readonly endpoint: LinkEndpoint;
-  /** Name of the exchange there. @default the same name as here */
+  /** Name of the exchange at the upstream. @default the same name as here */
   readonly exchange?: string;
-  /** Name of the queue there. @default the same name as here */
+  /** Name of the queue at the upstream. @default the same name as here */
   readonly queue?: string;
   /**
-   * How many links a message of an exchange may have taken; from 1. Sites that all fetch from each other need 1, a ring of n
-   * sites needs n - 1. A message never comes back to a cluster that it was in. @default 1
+   * Most links that a message of an exchange may cross, from 1. Sites that all fetch from each other need 1.
+   * A ring of n sites needs n - 1. A message never returns to a cluster that it has passed.
+   * @default 1
    */
   readonly maxHops?: number;
   /** Messages under way at once, 1 to 65535. @default 1000, RabbitMQ's own */
   readonly prefetchCount?: number;
   /** Pause before the next attempt to connect, from 1. @default 5, RabbitMQ's own */
   readonly reconnectDelaySeconds?: number;
-  /** When the upstream forgets a message; only `on-confirm` loses nothing when a link fails. @default 'on-confirm' */
+  /**
+   * When the upstream forgets a message. Only `on-confirm` loses nothing when a link fails.
+   * @default 'on-confirm'
+   */
   readonly ackMode?: ShovelAckMode;
   /**
-   * The upstream deletes its queue for a federated exchange, with what is in it, when the link was down for so long.
-   * @default never: while a link is down the upstream keeps everything, as long as its disk lasts
+   * Downtime of the link after which the upstream deletes its queue for a federated exchange, messages
+   * included.
+   * @default never: the upstream keeps everything as long as its disk lasts
    */
   readonly expiresMilliseconds?: number;
   /** Time after which messages are dropped that a federated exchange has not fetched. @default never */
   readonly messageTtlMilliseconds?: number;
   /**
-   * Type of the queue at the upstream for a federated exchange. A classic one is out of reach while its node is. Cannot be
-   * changed later: delete the queue first.
+   * Type of the upstream's queue for a federated exchange. A classic queue is unreachable while its node is.
+   * To change the type later, delete the queue first.
    * @default 'quorum', before RabbitMQ 3.13 'classic'
    */
   readonly queueType?: FederationQueueType;
@@ -66,7 +71,7 @@ export interface Upstream {
   readonly subject: ErrorSubject;
   readonly vhost: string;
   readonly endpoint: LinkEndpoint;
-  /** Names of what is fetched, where they are not the same as here. */
+  /** Names at the upstream, where they differ from the names here. */
   readonly names: Readonly<Partial<Record<'exchange' | 'queue', string>>>;
   readonly settings: ParameterSettings;
 }
@@ -87,7 +92,10 @@ const POLICY_KEYS = [
   'federation-upstream-pattern',
 ] as const;
 
-/** @throws ValidationError for an option that the broker does not take, or an upstream that is the cluster itself */
+/**
+ * Checks an upstream and fills in its defaults.
+ * @throws ValidationError for a bad option, or an upstream that is the cluster itself
+ */
 export function resolveUpstream(
   subject: ErrorSubject,
   { version, cluster }: { readonly version: RabbitMqVersion; readonly cluster: ILinkedCluster },
@@ -122,8 +130,8 @@ export function resolveUpstream(
     'reconnect-delay': reconnectDelaySeconds,
     'ack-mode': ackMode,
     'trust-user-id': options.trustUserId ?? false,
-    // By default a link that is stopped deletes its queue at the upstream, and what it has not fetched. From 4.3 on that is so whenever
-    // its broker is drained or stopped.
+    // By default a stopped link deletes its queue at the upstream, with the messages in it.
+    // From 4.3 on, that happens whenever its broker drains or stops.
     'resource-cleanup-mode': 'never',
     ...names,
     ...defined({ expires: expiresMilliseconds, 'message-ttl': messageTtlMilliseconds }),
@@ -132,7 +140,10 @@ export function resolveUpstream(
   return { name, subject, vhost, endpoint, names, settings };
 }
 
-/** @throws ValidationError for a bad name, the reserved name `all`, or a list that is empty or names one twice */
+/**
+ * Checks a set of upstreams.
+ * @throws ValidationError for a bad name, the reserved name `all`, an empty list or a repeated upstream
+ */
 export function resolveUpstreamSet(
   subject: ErrorSubject,
   name: string,
@@ -155,7 +166,7 @@ export function resolveUpstreamSet(
   return { name, subject, vhost, upstreams: [...upstreams] };
 }
 
-/** The runtime parameter of an upstream. Source of the names: the validator of a running 4.0.5. */
+/** Returns the runtime parameter of an upstream. Source of the keys: the validator of a running 4.0.5. */
 export function upstreamParameter(upstream: Upstream, uris: readonly string[]): ParameterDefinition {
   const { vhost, name, settings } = upstream;
   return { vhost, component: 'federation-upstream', name, value: { uri: uris, ...settings } };
@@ -168,8 +179,8 @@ export function upstreamSetParameter({ vhost, name, upstreams }: UpstreamSet): P
 
 /**
  * Checks that policies, sets and upstreams belong together.
- * @param subjectOf who an error about a policy is about
- * @throws ValidationError for a policy or set that names an unknown upstream, and for an upstream or set that no policy uses
+ * @param subjectOf names a policy in an error
+ * @throws ValidationError for a reference to an unknown upstream, or an upstream or set that no policy uses
  */
 export function assertFederated(
   upstreams: readonly Upstream[],
@@ -195,7 +206,7 @@ export function assertFederated(
   }
 }
 
-/** The upstreams that a policy names, one by one, by a pattern or in a set. */
+/** Lists the upstreams that a policy names directly, by a pattern or through a set. */
 export function upstreamsOf(
   { vhost, definition }: PolicyDefinition,
   upstreams: readonly Upstream[],
@@ -216,7 +227,7 @@ export function upstreamsOf(
   );
 }
 
-/** The upstreams that a policy makes use of, and the set by which it does. */
+/** Lists the upstreams and the set that a policy uses. */
 function usedBy(
   subject: ErrorSubject,
   policy: PolicyDefinition,

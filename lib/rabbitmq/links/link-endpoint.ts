@@ -17,7 +17,7 @@ import { RabbitMqVersion } from '../version';
 import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
 
-/** A dead link is noticed after 5 to 10 s: RabbitMQ closes a connection after two heartbeats without a byte. */
+/** RabbitMQ closes a connection after two silent heartbeats, so a dead link is noticed in 5 to 10 s. */
 const LINK_HEARTBEAT_SECONDS = 5;
 const CONNECT_TIMEOUT_SECONDS = 5;
 /** Letters, digits, hyphens and dots; RabbitMQ's parser takes underscores as well. */
@@ -27,16 +27,16 @@ const HOST = /^[A-Za-z0-9_](?:[A-Za-z0-9_.-]*[A-Za-z0-9_])?$/;
 export interface ILinkedCluster extends IConnectable {
   readonly node: { readonly path: string };
   readonly version: RabbitMqVersion;
-  /** Name that federation recognises it by. */
+  /** Name by which federation recognises the cluster. */
   readonly clusterName: string;
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
   readonly amqpPort: number;
   readonly administratorName: string;
   readonly administratorPassword: ISecret;
-  /** Declarations in it. */
+  /** Declarations that links are checked against. */
   readonly declarations: Declarations;
   readonly linkGraph: LinkGraph;
-  /** Whether each node has messages of its own, so that it matters which of them a link reaches. @default false */
+  /** Whether each node has its own messages. It then matters which node a link reaches. @default false */
   readonly independentStores?: boolean;
   /** Whether every AMQP connection must begin with the PROXY protocol, which no link sends. @default false */
   readonly proxyProtocol?: boolean;
@@ -51,11 +51,11 @@ export interface ILinkGateway extends IConnectable {
 
 /** How a link logs in, and when it gives up a connection. */
 export interface LinkOptions {
-  /** Who it logs in as: give it a user of its own with no more than it needs. */
+  /** User that the link logs in as. Give the link its own user with the least permissions. */
   readonly user: string;
   /** @default '/' */
   readonly vhost?: string;
-  /** Twice this without a byte, and the connection counts as dead; 1 to 60. @default 5 */
+  /** Heartbeat, 1 to 60. The connection counts as dead after two heartbeats without a byte. @default 5 */
   readonly heartbeatSeconds?: number;
   /** Time for a connection to be opened, 1 to 60. @default 5 */
   readonly connectTimeoutSeconds?: number;
@@ -63,13 +63,13 @@ export interface LinkOptions {
 
 /** A link to a cluster of the same app. */
 export interface ClusterLinkOptions extends LinkOptions {
-  /** @default that of the user, which the cluster declares */
+  /** Password of the user. @default the password that the cluster declares */
   readonly password?: ISecret;
 }
 
-/** How a link makes sure that it talks to the right broker, and that nobody listens. */
+/** How a link verifies the broker and encrypts its connection. */
 export interface LinkTls {
-  /** PEM certificates that the broker's own is checked against. */
+  /** PEM certificates of the authorities that may sign the broker's certificate. */
   readonly certificateAuthority: string;
   /** Subject alternative name that the broker's certificate must have. @default the host of the address */
   readonly serverName?: string;
@@ -78,9 +78,9 @@ export interface LinkTls {
 /** A link to a broker that this app does not know. */
 export interface AddressLinkOptions extends LinkOptions {
   readonly password: ISecret;
-  /** @default 5672, or 5671 with `tls` */
+  /** Port of AMQP. @default 5672, or 5671 with `tls` */
   readonly port?: number;
-  /** @default none: what is sent, password included, can be read on the way */
+  /** Encryption of the link. @default none: messages and the password can be read on the way */
   readonly tls?: LinkTls;
 }
 
@@ -107,17 +107,17 @@ interface EndpointProps {
 
 /** One end of a shovel, or the upstream of a federation: brokers, a vhost, and a login. */
 export class LinkEndpoint {
-  /** The cluster that has the link, reached within its own nodes: no network and no login. */
+  /** Points at the cluster that has the link. This needs no network and no login. */
   public static local(vhost: string = DEFAULT_VHOST): LinkEndpoint {
     assertEncodable('LinkEndpoint.local', 'vhost', vhost);
     return new LinkEndpoint({ subject: 'LinkEndpoint.local', vhost, targets: [] });
   }
 
   /**
-   * The nodes of another cluster, one of which is chosen by chance at each attempt. The link opens its port to the nodes at
-   * this end, by their addresses: a security group of another region cannot be named in a rule.
-   * @throws ValidationError for a bad option, and for a `Warren` with independent stores; at synth for a user or vhost that the
-   *   cluster does not declare
+   * Points at the nodes of another cluster. Each attempt to connect picks one at random. The link opens that
+   * cluster's port to its own nodes by address, since rules cannot name another region's security group.
+   * @throws ValidationError for a bad option, or a `Warren` with independent stores
+   * @throws ValidationError at synth for a user or vhost that the cluster does not declare
    */
   public static cluster(cluster: ILinkedCluster, options: ClusterLinkOptions): LinkEndpoint {
     assertOptions('LinkEndpoint.cluster', options, OPTIONS.ClusterLinkOptions);
@@ -136,8 +136,10 @@ export class LinkEndpoint {
   }
 
   /**
-   * Another cluster behind a pair of proxies, e.g. `LinkEndpoint.pair(pair, 'amqp', cluster, { user: 'link' })`.
-   * @throws ValidationError for a bad option or listener; at synth for a user or vhost that the cluster does not declare
+   * Points at another cluster behind a pair of proxies:
+   * `LinkEndpoint.pair(pair, 'amqp', cluster, { user: 'link' })`.
+   * @throws ValidationError for a bad option or listener; at synth for a user or vhost that the cluster does
+   *   not declare
    */
   public static pair(
     pair: ILinkGateway,
@@ -153,8 +155,8 @@ export class LinkEndpoint {
   }
 
   /**
-   * A broker by its name or address: in another region or network, in another app, or run by somebody else. Whoever runs it
-   * lets this cluster's nodes in.
+   * Points at a broker by its name or address, e.g. in another region, network, app or company. Its operator
+   * must let the nodes of this cluster in.
    * @throws ValidationError for a bad option, or a password that is no secret
    */
   public static address(host: string, options: AddressLinkOptions): LinkEndpoint {
@@ -214,7 +216,7 @@ export class LinkEndpoint {
     return this.props.vhost;
   }
 
-  /** The cluster at this end; absent for an address, and for the one that has the link. */
+  /** The cluster at this end. Undefined for an address and for a local end. */
   public get cluster(): ILinkedCluster | undefined {
     return this.props.cluster;
   }
@@ -224,7 +226,7 @@ export class LinkEndpoint {
     return [...this.props.targets];
   }
 
-  /** Which brokers are at this end of a link of the cluster `own`. */
+  /** Returns the brokers at this end, for a link of the cluster `own`. */
   public brokers(own: ILinkedCluster): LinkedBrokers {
     const cluster = this.remote ? this.cluster : own;
     // Nodes know each other by their names as well.
@@ -243,12 +245,12 @@ export class LinkEndpoint {
     return targets.map(({ host }) => ({ name: host, address: host }));
   }
 
-  /** PEM certificates that the broker's own is checked against; absent without TLS. */
+  /** PEM certificates of the trusted authorities. Undefined without TLS. */
   public get certificateAuthority(): string | undefined {
     return this.props.tls?.certificateAuthority;
   }
 
-  /** Who logs in, absent without a login. */
+  /** Name of the user. Undefined without a login. */
   public get user(): string | undefined {
     return this.props.login?.user;
   }
@@ -274,7 +276,7 @@ export class LinkEndpoint {
   }
 
   /**
-   * The password, absent where there is no login.
+   * Returns the password, or undefined without a login.
    * @throws ValidationError when the cluster declares no such user or vhost, or the user may do nothing there
    */
   public password(): ISecret | undefined {
@@ -303,7 +305,7 @@ export class LinkEndpoint {
   }
 
   /**
-   * The URIs, one a broker.
+   * Renders one URI for each broker.
    * @throws ValidationError when the brokers expect the PROXY protocol and no proxy is in front of them
    * @param passwordSecretName name under which the node knows the password
    * @param certificateAuthorityPath file on the node; needed with TLS

@@ -15,7 +15,7 @@ export interface Place extends LinkedBrokers {
   readonly name: string;
 }
 
-/** A shovel, from where it takes messages to where it brings them. */
+/** The source and the destination of a shovel. */
 export interface Route {
   readonly from: Place;
   readonly to: Place;
@@ -31,32 +31,32 @@ export interface Source {
   readonly maxHops: number;
 }
 
-/** How messages come into a cluster and leave it. One object for each cluster: clusters are told apart by it. */
+/** The ways on which messages enter and leave a cluster. The identity of this object tells clusters apart. */
 export interface LinkGraph {
   readonly clusterName: string;
   readonly routes: readonly Route[];
-  /** Sources of the exchange in `vhost`, as the policies say. */
+  /** Lists the sources that policies give an exchange. */
   sourcesOf(vhost: string, exchange: string): readonly Source[];
 }
 
-/** The links of brokers that have none. */
+/** Makes the graph of brokers without links. */
 export function withoutLinks(clusterName: string): LinkGraph {
   return { clusterName, routes: [], sourcesOf: () => [] };
 }
 
-/** Whether both are the same cluster, as far as that can be known. */
+/** Tells whether both are known to be the same cluster. */
 export function sameBrokers(one: LinkedBrokers, other: LinkedBrokers): boolean {
   if (one.graph !== undefined && other.graph !== undefined) return one.graph === other.graph;
   return one.sockets.some((socket) => other.sockets.includes(socket));
 }
 
-/** Whether both are the same queue or exchange, as far as that can be known. */
+/** Tells whether both are known to be the same queue or exchange. */
 export function samePlace(one: Place, other: Place): boolean {
   if (one.kind !== other.kind || one.name !== other.name || one.vhost !== other.vhost) return false;
   return sameBrokers(one, other);
 }
 
-/** @throws ValidationError when shovels of this app take messages back to where `route` begins */
+/** Refuses a circle. @throws ValidationError when shovels of this app lead back to the start of `route` */
 export function assertNoRound(subject: ErrorSubject, route: Route, graph: LinkGraph): void {
   const left = new Set(routesAround(graph));
   const ways: (readonly Place[])[] = [[route.from, route.to]];
@@ -79,8 +79,8 @@ export function assertNoRound(subject: ErrorSubject, route: Route, graph: LinkGr
 }
 
 /**
- * @throws ValidationError when messages of one cluster come to an exchange on two ways: no cluster drops what came from another
- *   side
+ * Refuses duplicates, since no cluster drops a message that it already got from another side.
+ * @throws ValidationError when messages of one cluster reach an exchange on two ways
  */
 export function assertComesOnce(graph: LinkGraph, vhost: string, exchange: string): void {
   const found: (readonly Source[])[] = [];
@@ -120,10 +120,10 @@ function nameOf({ graph, kind, name, sockets }: Place): string {
   return `${kind} ${JSON.stringify(name)} of ${graph?.clusterName ?? sockets[0] ?? 'an unknown broker'}`;
 }
 
-/** Those of the cluster and of all clusters that its shovels lead to or come from. */
+/** Lists the routes of the cluster, and of all clusters that shovels connect it to. */
 function routesAround(graph: LinkGraph): readonly Route[] {
   const graphs = new Set([graph]);
-  // A set also goes through what is added meanwhile.
+  // The loop also visits graphs that are added to the set meanwhile.
   for (const { routes } of graphs) {
     for (const { from, to } of routes) {
       for (const end of [from.graph, to.graph]) if (end !== undefined) graphs.add(end);

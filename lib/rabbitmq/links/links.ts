@@ -36,7 +36,7 @@ import { OPTIONS } from '../options.generated';
 
 /** The cluster that has the links. */
 export interface LinkOwner extends ShovelHost {
-  /** Whether `plugin` is enabled. */
+  /** Tells whether `plugin` is enabled. */
   hasPlugin(plugin: RabbitMqPlugin): boolean;
 }
 
@@ -47,8 +47,8 @@ interface Connection {
 }
 
 /**
- * The shovels, upstreams and sets of upstreams of one cluster. Adding one enables the plugins that it needs and opens the other
- * end's port; whether everything that it names is declared is checked when it is rendered.
+ * The shovels, upstreams and sets of upstreams of one cluster. Adding a link enables its plugins and opens
+ * the port of its other end. Rendering checks that every name in a link is declared.
  */
 export class ClusterLinks implements LinkGraph {
   private readonly shovels = new Map<string, Shovel>();
@@ -111,8 +111,9 @@ export class ClusterLinks implements LinkGraph {
   }
 
   /**
-   * @throws ValidationError for a link whose parts are not all declared, for an upstream that no policy uses, and for links
-   *   over which messages would go round or come twice
+   * Renders the parameters, files and secrets of all links.
+   * @throws ValidationError for an undeclared part of a link, or an upstream that no policy uses
+   * @throws ValidationError when messages would go round or come twice
    */
   public render(): NodeAdditions {
     const { owner } = this;
@@ -148,7 +149,7 @@ export class ClusterLinks implements LinkGraph {
     };
   }
 
-  /** Who messages are moved or copied from and to. */
+  /** Describes the links for a picture. */
   public topology(): readonly TopologyLink[] {
     const { nodes, amqpPort } = this.owner.cluster;
     const own = { ends: nodes as readonly TopologyEnd[], port: amqpPort };
@@ -199,7 +200,7 @@ export class ClusterLinks implements LinkGraph {
     return `${this.owner.cluster.node.path}: ${kind} ${JSON.stringify(name)}`;
   }
 
-  /** The pages about links come with a plugin of their own, which brings the management pages with it. */
+  /** Enables a plugin of links. Its pages are a separate plugin, which would enable the management plugin. */
   private enable(cluster: ILinkedCluster, plugin: RabbitMqPlugin, pages?: RabbitMqPlugin): void {
     cluster.addPlugin(plugin);
     if (pages !== undefined && this.owner.hasPlugin('rabbitmq_management')) cluster.addPlugin(pages);
@@ -210,7 +211,7 @@ export class ClusterLinks implements LinkGraph {
   }
 }
 
-/** One end of a link to a name that no other link has. */
+/** Makes a name that no link in another vhost has. */
 function linkName(vhost: string, name: string): string {
   return vhost === DEFAULT_VHOST ? name : JSON.stringify([vhost, name]);
 }

@@ -13,22 +13,25 @@ import { OPTIONS } from '../options.generated';
 
 /** A queue of one end of a shovel. */
 export interface ShovelQueue {
-  /** @default the cluster that has the shovel, in the shovel's vhost */
+  /** Where the queue is. @default the cluster that has the shovel, in the shovel's vhost */
   readonly endpoint?: LinkEndpoint;
-  /** It must exist: a shovel never makes it. (Before RabbitMQ 4.0 it makes one that is missing.) */
+  /** Name of a queue that exists. Only before RabbitMQ 4.0 does a shovel make a missing queue. */
   readonly queue: string;
 }
 
 /** An exchange of one end of a shovel. */
 export interface ShovelExchange {
-  /** @default the cluster that has the shovel, in the shovel's vhost */
+  /** Where the exchange is. @default the cluster that has the shovel, in the shovel's vhost */
   readonly endpoint?: LinkEndpoint;
   /**
-   * Name of the exchange. To a source, a queue is bound that lives no longer than the connection: what is published while the
-   * link is down is lost. Bind a queue of your own and take that one where this matters.
+   * Name of the exchange. At a source, the shovel binds a queue that ends with its connection. Messages
+   * published while the link is down are lost. To keep them, bind your own queue and make it the source.
    */
   readonly exchange: string;
-  /** Key by which the queue is bound to a source, or that messages get at a destination. @default '#'; the message's own */
+  /**
+   * Binding key at a source, or routing key at a destination.
+   * @default '#' at a source, the message's own key at a destination
+   */
   readonly routingKey?: string;
 }
 
@@ -39,8 +42,8 @@ export interface StaticShovelOptions {
   readonly source: ShovelEnd;
   readonly destination: ShovelEnd;
   /**
-   * When the source forgets a message: once the destination has confirmed it, once it was sent, or at once. Only the first
-   * loses nothing when a link or a broker fails; it may deliver twice.
+   * When the source forgets a message: after the destination's confirm, after sending, or at once. Only
+   * `on-confirm` loses nothing when a link or a broker fails. It may deliver a message twice.
    * @default 'on-confirm'
    */
   readonly ackMode?: ShovelAckMode;
@@ -54,13 +57,16 @@ export interface StaticShovelOptions {
 
 /** Settings of a dynamic shovel. */
 export interface ShovelOptions extends StaticShovelOptions {
-  /** Where it is listed, and where an end without an endpoint is. @default '/' */
+  /** Vhost of the shovel, and of each end without an endpoint. @default '/' */
   readonly vhost?: string;
   /**
-   * The shovel deletes itself after so many messages, or as many as were there when it started. The definitions bring it back
-   * when they are imported again: take it out of the stack when it has done its work. RabbitMQ does not try such a shovel again
-   * once a connection of it failed (rabbitmq/rabbitmq-shovel#61), nor when a definition is imported that it has already:
-   * `rabbitmqctl clear_parameter shovel NAME` comes first. @default 'never'
+   * Number of messages after which the shovel deletes itself. `queue-length` is the number at its start. The
+   * next import of definitions brings the shovel back, so remove it from the stack when it is done.
+   *
+   * RabbitMQ does not retry such a shovel after a failed connection (rabbitmq/rabbitmq-shovel#61). Importing
+   * the same definition does not restart it either.
+   * Run `rabbitmqctl clear_parameter shovel NAME` first.
+   * @default 'never'
    */
   readonly deleteAfter?: 'never' | 'queue-length' | number;
 }
@@ -71,7 +77,7 @@ export interface ShovelHost {
   readonly cluster: ILinkedCluster;
 }
 
-/** One end, with what was left out filled in. */
+/** One end of a shovel, with its defaults filled in. */
 export interface ResolvedEnd {
   readonly endpoint: LinkEndpoint;
   readonly resource: { readonly queue: string } | { readonly exchange: string; readonly routingKey?: string };
@@ -98,10 +104,13 @@ export interface ShovelUris {
 }
 
 export const ACK_MODES: readonly ShovelAckMode[] = ['on-confirm', 'on-publish', 'no-ack'];
-/** AMQP 0-9-1 carries it in two bytes. */
+/** AMQP 0-9-1 carries the prefetch count in two bytes. */
 export const MAX_PREFETCH = 65_535;
 
-/** @throws ValidationError for an option that the broker does not take, or a shovel from and to the same place */
+/**
+ * Checks a shovel and fills in its defaults.
+ * @throws ValidationError for a bad option, or a shovel from and to the same place
+ */
 export function resolveShovel(
   subject: ErrorSubject,
   host: ShovelHost,
@@ -143,7 +152,7 @@ export function resolveShovel(
   return shovel;
 }
 
-/** From where a shovel of the cluster `own` moves messages to where. */
+/** Returns the route of a shovel of the cluster `own`. */
 export function shovelRoute(own: ILinkedCluster, { source, destination }: Shovel): Route {
   const place = ({ endpoint, resource }: ResolvedEnd): Place => {
     const [kind, name] =
@@ -153,16 +162,16 @@ export function shovelRoute(own: ILinkedCluster, { source, destination }: Shovel
   return { from: place(source), to: place(destination) };
 }
 
-/** @throws ValidationError unless it is one of the three */
+/** Checks the mode of acknowledgements. @throws ValidationError for an unknown mode */
 export function assertAckMode(subject: ErrorSubject, ackMode: string): void {
   if ((ACK_MODES as readonly string[]).includes(ackMode)) return;
   throw new ValidationError(subject, `ackMode must be one of ${ACK_MODES.join(', ')}, got "${ackMode}"`);
 }
 
 /**
- * Checks of a shovel that are possible only when everything is declared.
- * @throws ValidationError for a queue or exchange that a cluster of this app does not declare, for a pair of queues
- *   between which messages get lost, and for shovels that move messages in a circle
+ * Checks a shovel once everything is declared.
+ * @throws ValidationError for a queue or exchange that a cluster of this app does not declare
+ * @throws ValidationError for queues between which messages get lost, or shovels in a circle
  */
 export function assertShovelDeclared(host: ShovelHost, shovel: Shovel): void {
   const { subject, source, destination } = shovel;
@@ -182,15 +191,15 @@ export function assertShovelDeclared(host: ShovelHost, shovel: Shovel): void {
   assertNoRound(subject, shovelRoute(host.cluster, shovel), host.cluster.linkGraph);
 }
 
-/** The runtime parameter. Source of the names: the validators of a running 3.10.8 and 4.0.5. */
+/** Returns the runtime parameter. Source of the keys: the validators of a running 3.10.8 and 4.0.5. */
 export function shovelParameter(
   { version, cluster }: ShovelHost,
   shovel: Shovel,
   uris: ShovelUris,
 ): ParameterDefinition {
   const { source, destination } = shovel;
-  // An import starts shovels before it declares queues: one that cannot wait makes the queue, at least of the right type.
-  // 3.10.8 takes no other argument.
+  // An import starts shovels before it declares queues. A shovel that cannot wait makes the queue itself.
+  // It gets at least the right type. 3.10.8 takes no other argument.
   const wait = (side: string, end: ResolvedEnd): Record<string, unknown> => {
     if (version.predeclaredShovels) return 'queue' in end.resource ? { [`${side}-predeclared`]: true } : {};
     const type = queueOf(cluster, end)?.arguments['x-queue-type'];
@@ -258,7 +267,7 @@ function withDefaultKey(end: ResolvedEnd): ResolvedEnd {
   return { ...end, resource: { routingKey: '#', ...end.resource } };
 }
 
-/** The cluster at an end; nothing for an address. */
+/** Returns the cluster at an end, or undefined for an address. */
 function clusterOf(own: ILinkedCluster, endpoint: LinkEndpoint): ILinkedCluster | undefined {
   return endpoint.remote ? endpoint.cluster : own;
 }
@@ -299,7 +308,7 @@ function assertDeclared(
   );
 }
 
-/** A shovel asks at both ends whether its queue is there, and does not run when it is not told. */
+/** Checks that a shovel may ask whether its queue exists. It asks at both ends, and stops if refused. */
 function assertPermissionToAsk(
   subject: ErrorSubject,
   what: string,
@@ -308,7 +317,7 @@ function assertPermissionToAsk(
   queue: string,
 ): void {
   if (user === undefined || user === administratorName || !version.permissionToAsk) return;
-  // Of a user that is not declared, or may do nothing at all, the endpoint tells.
+  // The endpoint reports a user that is undeclared or has no permissions at all.
   if (!declarations.hasPermissions(user, vhost) || declarations.hasPermissionOn(user, vhost, queue)) return;
   throw new ValidationError(
     subject,
@@ -318,8 +327,9 @@ function assertPermissionToAsk(
 }
 
 /**
- * A full destination that rejects gives every message back to the source, where a quorum queue counts that as a delivery,
- * until 4.2, and drops the message at its limit. Seen on 4.0.5: 500 of 500 were gone. On 4.3.6: none.
+ * Refuses queues between which messages get lost. A full destination that rejects gives every message back to
+ * the source. Until 4.2 a quorum queue counts that as a delivery, and drops the message at its limit.
+ * Measured: 4.0.5 lost 500 of 500 messages, 4.3.6 lost none.
  */
 function assertNothingDropped(
   shovel: Shovel,

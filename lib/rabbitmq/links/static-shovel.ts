@@ -3,10 +3,13 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { resolveShovel, Shovel, ShovelHost, ShovelUris, StaticShovelOptions } from './shovel';
 import { isUnresolved } from '../../core/model/unresolved';
 
-/** The broker writes the name into headers as it is, and other characters not at all. */
+/** The broker writes the name into headers unchanged, and cannot write other characters. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._ -]{0,99}$/;
 
-/** @throws ValidationError for a name or option that the broker does not take, or a shovel from and to the same place */
+/**
+ * Checks a static shovel and fills in its defaults.
+ * @throws ValidationError for a bad name or option, or a shovel from and to the same place
+ */
 export function resolveStaticShovel(
   subject: ErrorSubject,
   host: ShovelHost,
@@ -32,7 +35,7 @@ export function resolveStaticShovel(
   return shovel;
 }
 
-/** Settings of a shovel in `advanced.config`. */
+/** Returns the settings of a shovel in `advanced.config`. */
 export function staticShovelConfig(shovel: Shovel, uris: ShovelUris): StaticShovelConfig {
   const { name, ackMode, reconnectDelaySeconds, prefetchCount, addForwardHeaders } = shovel;
   return {

@@ -1,12 +1,12 @@
 #!/bin/bash
-# Exits 0 when the image of this container has version $1 and its broker would start with the configuration below folder $2,
-# where files have the paths that they will have. Otherwise prints one sentence on standard error. An Erlang of its own reads
-# the files as a boot does: no broker notices.
+# Exits 0 when this image has version $1 and would start with the configuration below folder $2.
+# Files there have their final paths. A failure prints one sentence on standard error.
+# A separate Erlang reads the files as a boot does, so the broker notices nothing.
 set -euo pipefail
 # shellcheck source=lib/rabbitmq/node/rabbitmq-release.sh
 . "${0%/*}/rabbitmq-release"
 
-# Another version is declared, and no other image, or the broker would be asked about an upgrade.
+# Catches another version with the same image. For another image, `rabbitmq-upgrade-check` runs instead.
 if [[ ${DECLARED_VERSION:-$1} != "$1" && $release =~ ^[0-9]+\.[0-9]+ && $release. != "$1".* ]]; then
   echo "the image has RabbitMQ $release, declared is $1: change the image or the version" >&2
   exit 1
@@ -18,11 +18,11 @@ for path in "$new"/advanced.config "$new"/conf.d/*; do
   cmp -s "$path" "$now/${path#"$new"/}" || changed=yes
 done
 [[ $changed ]] || exit 0
-# What the image has besides.
+# Adds the files of the image.
 for path in "$now"/rabbitmq.conf "$now"/conf.d/*; do
   [[ ! -f $path || -e $new/${path#"$now"/} ]] || cp "$path" "$new/${path#"$now"/}"
 done
-# A boot looks whether files are there that the configuration names: those that come with it are here as yet.
+# A boot checks that files named in the configuration exist. New files are still in the staging folder.
 while IFS= read -r file; do
   sed -i "s#= *${file#"$1"}\$#= $file#" "$new"/conf.d/*
 done < <(find "$1" -type f)
@@ -30,7 +30,7 @@ done < <(find "$1" -type f)
 status=0
 report=$(ERL_LIBS=$home/plugins ERL_CRASH_DUMP_SECONDS=0 timeout 60 /opt/brokers/bin/rabbitmq-cli \
   escript "${0%/*}/rabbitmq_check" "$new" 2>&1) || status=$?
-# Anything else says nothing about the files.
+# Any other exit code says nothing about the files.
 ((status == 3)) || exit 0
 reasons=$(sed -E 's/^[ -]+//; /^(Error preparing|Are these files|$)/d' <<<"${report//"$1"/}" | awk '!seen[$0]++' | paste -sd ' ')
 /opt/brokers/bin/rabbitmq-redact <<<"rabbitmq refuses its configuration: $reasons" >&2

@@ -1,7 +1,7 @@
 #!/bin/bash
-# Runs a RabbitMQ tool, e.g. `rabbitmq-cli rabbitmqctl status`, as the broker's user. Debian's own wrapper of the tools
-# passes arguments through a second shell, which mangles quotes and dollar signs in them. A tool waits for ever for a node
-# whose packets get lost, some whatever their --timeout says: it is ended after LIMIT seconds, 90 unless told otherwise.
+# Runs a RabbitMQ tool as the broker's user, e.g. `rabbitmq-cli rabbitmqctl status`.
+# Skips Debian's wrapper, whose second shell mangles quotes and dollar signs in arguments.
+# Ends the tool after LIMIT seconds, 90 by default. When packets get lost, some tools ignore their --timeout.
 set -euo pipefail
 
 tool=$1 limit=${LIMIT:-90} status=0
@@ -11,6 +11,6 @@ command=$tool
 export HOME=/var/lib/rabbitmq
 cd "$HOME"
 timeout --kill-after=3 "$limit" setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$command" "$@" || status=$?
-# 137 when it did not end by itself.
+# 137 means that the tool had to be killed.
 [[ $status != 124 && $status != 137 ]] || echo "Error: ${tool##*/} has no answer after $limit s" >&2
 exit "$status"

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Read by the other scripts: `store`, `ram_nodes` and `nodes` as declared, and how a script fails.
+# Gives the scripts that source it the declared `store`, `ram_nodes` and `nodes`, and the function `fail`.
 # shellcheck disable=SC2034 # those who read this file use them
 
 # The metadata store and the RAM nodes, then one Erlang node name a line.

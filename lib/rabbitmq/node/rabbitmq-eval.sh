@@ -1,8 +1,9 @@
 #!/bin/bash
-# Evaluates Erlang expressions $1, which end with a dot, in the broker, or in node $2, and prints what they print and their
-# value, as `rabbitmqctl eval` does. That tool starts an Erlang of its own, which takes a second of a processor each time,
-# and Erlang's erl_call a hundredth. The tool is asked where an image has no erl_call, and when that reaches nobody, since its
-# errors tell why. In the expressions each byte is a character: names go in as numbers, as ~w prints them.
+# Evaluates the Erlang expressions $1 in the broker, or in node $2. The expressions end with a dot.
+# Prints their output and their value, as `rabbitmqctl eval` does.
+# Uses erl_call, which takes a hundredth of the processor second that rabbitmqctl takes.
+# Falls back on rabbitmqctl when erl_call is missing or reaches nobody, since its errors tell why.
+# Each byte of the expressions is one character, so pass names as numbers, as ~w prints them.
 set -euo pipefail
 
 node=${2:-$RABBITMQ_NODENAME} status=0
@@ -15,7 +16,7 @@ case $answer in
     exec /opt/brokers/bin/rabbitmq-cli rabbitmqctl --quiet --node "$node" eval "$1"
     ;;
   *)
-    # It repeats all expressions when the broker ends meanwhile. Before an error, there may be what was printed until then.
+    # erl_call repeats all expressions when the broker ends meanwhile. An error follows any earlier output.
     [[ $answer != *'input failed'* ]] || answer='the broker has ended'
     answer=${answer##*$'\n'}
     echo "Error: ${answer#Error: }" >&2

@@ -1,6 +1,7 @@
 #!/bin/bash
-# Copies lines and leaves out the passwords of AMQP URIs; each line is passed on at once. With a command in its arguments it
-# runs that, copies what it prints, and ends with its exit code, after its last line: the container ends with this process.
+# Copies lines without the passwords of AMQP URIs. Passes each line on at once.
+# Given a command, runs it, copies its output, and ends with its exit code.
+# Waits for the last line first, since the container ends with this process.
 set -euo pipefail
 
 copy() {
@@ -19,7 +20,7 @@ status=0
 wait "$child" || status=$?
 
 exec >/dev/null 2>&1
-# What the command left behind may still have the other end of the pipe.
+# Children of the command may still hold the pipe open.
 (sleep 5; kill "$copier") &
 wait "$copier" || true
 exit "$status"

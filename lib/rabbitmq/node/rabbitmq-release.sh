@@ -1,6 +1,6 @@
 #!/bin/bash
-# Read by the other scripts: `home`, the folder of RabbitMQ in this image, and `release`, what that is, e.g. 4.3.6, by the name of a
-# folder. The tool that tells it starts an Erlang, which takes seconds of a processor: it is asked where there is no such folder.
+# Gives the scripts that source it `home`, the folder of RabbitMQ, and `release`, e.g. 4.3.6.
+# Reads the release from the name of a folder. Without that folder it asks rabbitmqctl, which takes seconds.
 # shellcheck disable=SC2034 # those who read this file use them
 
 home=/usr/lib/rabbitmq/bin/rabbitmq-server

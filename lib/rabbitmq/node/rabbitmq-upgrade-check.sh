@@ -1,10 +1,12 @@
 #!/bin/bash
-# Exits 0 when the broker in this container may be followed by release or series $1, otherwise prints one sentence on standard
-# error. Prints what that one does in another way. The other arguments say so of what may run, FROM=REASON why it may not be followed,
-# FROM:CONDITION,CONDITION what must hold before. The first one that fits counts; FROM is a series, SERIES<PATCH for releases before
-# that one, or else.
+# Exits 0 when the broker in this container may be upgraded to the release or series $1.
+# Prints what $1 does differently. A refusal is one sentence on standard error.
+# The other arguments are rules, and the first rule that matches the running release counts:
+# - FROM=REASON refuses the upgrade
+# - FROM:CONDITION,CONDITION names the conditions that must hold
+# FROM is a series, SERIES<PATCH for the releases before that patch, or `else`.
 set -euo pipefail
-# What the image has: the broker need not run.
+# Reads the release from the image, so the broker need not run.
 # shellcheck source=lib/rabbitmq/node/rabbitmq-release.sh
 . "${0%/*}/rabbitmq-release"
 
@@ -15,7 +17,7 @@ refuse() {
   echo "RabbitMQ $release cannot become $to: $*" >&2
   exit 1
 }
-# An image that tells something else, e.g. of a build of one's own.
+# Accepts an image without a usual release number, e.g. a custom build.
 [[ $release =~ ^([0-9]+\.[0-9]+)(\.([0-9]+))? ]] || exit 0
 running=${BASH_REMATCH[1]} patch=${BASH_REMATCH[3]:-0}
 

@@ -1,12 +1,13 @@
 #!/bin/bash
-# Moves what clients left in the queues of this standby to the same queues of the active broker, each message after the
-# active one confirmed it. Does nothing while the active broker is away, or while a client is connected here: that one
-# may still want its messages. Can be run again after any end; an interrupted move may deliver a message twice.
+# Moves the messages that clients left on this standby to the same queues of the active broker.
+# Deletes each message only after the active broker has confirmed it.
+# Does nothing while the active broker is away, or while a client here may still want its messages.
+# May be run again at any time. An interrupted move may deliver a message twice.
 set -euo pipefail
 
 # How many messages could be moved now, which the broker notes every 2 s.
 waiting=/run/brokers/hand-back.waiting
-# Nothing of a move is left in the broker, e.g. of one that a stop of this container interrupted.
+# Exists while the broker has no leftovers of a move, e.g. of a move that a stop interrupted.
 clean=/run/brokers/hand-back.clean
 patience=60
 
@@ -23,7 +24,7 @@ answers() {
   /opt/brokers/bin/rabbitmq-health "$1"
 }
 
-# Runs a step in this broker. The management API is not used: extra lines may change its port, path and logins.
+# Runs a step in this broker. Avoids the management API: extra lines may change its port, path and logins.
 step() {
   LIMIT=$patience /opt/brokers/bin/rabbitmq-node hand-back "$@"
 }

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Becomes the command in its arguments on the host whose broker has the store. The host that stands by has nothing to do:
-# exits 0 there while another broker has the store, otherwise prints one sentence on standard error.
+# Runs the given command on the host whose broker has the store.
+# On the standby, exits 0 while another broker has the store. Otherwise prints one sentence on standard error.
 set -euo pipefail
 
 [[ ! -e /run/brokers/holds-store ]] || exec "$@"

@@ -1,10 +1,9 @@
 #!/bin/bash
-# First process of a standby broker with a store of its own: hands back in the background what clients leave here, and
-# becomes the broker.
+# Starts a standby broker that has its own store. Hands left messages back in the background.
 set -euo pipefail
 
-# A shovel whose link fails is logged with its URI; see rabbitmq-entrypoint. The copy of the broker's lines ends with the
-# broker, so what runs beside it has one of its own.
+# A failed shovel is logged with its URI; see rabbitmq-entrypoint.
+# The broker's filter ends with the broker, so the background loop has its own.
 redact=/opt/brokers/bin/rabbitmq-redact
 pause=2
 (while sleep "$pause"; do /opt/brokers/bin/warren-hand-back || true; done) > >(exec "$redact") 2>&1 &

@@ -1,6 +1,6 @@
 #!/bin/bash
-# First process of a broker whose store moves between two hosts: waits until no other broker has the store, then becomes
-# the broker. The broker's processes inherit the lock: it is free when the last of them has ended, however it ended.
+# Starts a broker whose store moves between two hosts, once no other broker has the store.
+# The broker's processes inherit the lock. It is free when the last of them has ended, in whatever way.
 set -euo pipefail
 
 # A stop before the broker runs: there is nothing to end.
@@ -16,7 +16,7 @@ touch /run/brokers/started
 exec 8>>"$store/.lock"
 if ! flock --nonblock 8; then
   echo 'warren: another broker has the store: standing by' >&2
-  # Beside this shell, which hears no signal while it waits for a command.
+  # Waits in the background, since a shell handles no signal during a foreground command.
   flock 8 &
   wait $!
 fi
