@@ -10,7 +10,8 @@ export const RABBITMQ_KIND = 'rabbitmq';
 
 /** Parts that the service of a broker is made from. */
 export interface BrokerService {
-  readonly version: RabbitMqVersion;
+  /** @default the newest known series */
+  readonly version?: RabbitMqVersion;
   /** Name of the setting for the version, if the user has left that setting out. */
   readonly versionSetting?: string;
   readonly files: readonly FileSpec[];
@@ -22,7 +23,7 @@ export interface BrokerService {
 
 /** Describes a broker as the service of a host. `hostName` becomes a part of its Erlang name. */
 export function brokerService(hostName: string, broker: BrokerService): ServiceSpec {
-  const { version, versionSetting: setting, files, secrets, ports, memoryMiB, openFiles } = broker;
+  const { version = RabbitMqVersion.NEWEST, files, secrets, ports, memoryMiB, openFiles } = broker;
   return {
     name: RABBITMQ_KIND,
     software: {
@@ -64,7 +65,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       upgrade: [
         ...nodeCommand('upgrade-check'),
         version.toString(),
-        ...(setting === undefined ? [] : answersUnlessChosen(version.line, setting).map(argumentOf)),
+        ...unchosenAnswers(broker, version.line).map(argumentOf),
         ...upgradeAnswers(version.toString()).map(argumentOf),
       ],
       reload: nodeCommand('reload'),
@@ -74,6 +75,13 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       failures: BOOT_FAILURES,
     },
   };
+}
+
+/** Refuses an upgrade to a series that is only a default, of a stack or of this library. */
+function unchosenAnswers({ version, versionSetting }: BrokerService, to: string): readonly UpgradeAnswer[] {
+  if (versionSetting !== undefined) return answersUnlessChosen(to, (from) => `${versionSetting}: '${from}'`);
+  if (version !== undefined) return [];
+  return answersUnlessChosen(to, (from) => `version: RabbitMqVersion.of('${from}')`);
 }
 
 /** Writes an answer as an argument of `rabbitmq-upgrade-check`. */

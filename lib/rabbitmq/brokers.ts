@@ -4,7 +4,6 @@ import { HostGroup } from '../core/host-group';
 import { assertLimits } from '../core/config/limits';
 import { RABBITMQ_HEARTBEAT_SECONDS, NodeType } from './config/rabbitmq-conf';
 import { settingsOf } from './config/extra-conf';
-import { NODE_PORTS } from './config/node-ports';
 import { ErrorSubject } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';
 import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
@@ -31,15 +30,16 @@ import { ILinkedCluster } from './links/link-endpoint';
 import { LinkGraph, withoutLinks } from './links/link-graph';
 import { managementPages } from './management-pages';
 import { chooseMetadataStore } from './metadata-store';
-import { NodeAdditions, NOTHING } from './node-additions';
-import { nodeConfigurationFiles } from './node-configuration';
+import { NodeAdditions, nodeConfigurationFiles } from './node-configuration';
 import { RabbitMqPlugin, resolvePlugins, withRequired } from './plugins';
 import { PolicyOptions } from './declarations/policy';
-import { RABBITMQ_PORTS, rabbitMqPorts } from './ports';
+import { NODE_PORTS, RABBITMQ_PORTS, rabbitMqPorts } from './ports';
 import { QueueOptions } from './declarations/queue';
 import { UserOptions } from './declarations/user';
 import { MetadataStore, RabbitMqVersion } from './version';
 import { VhostOptions } from './declarations/vhost';
+
+const NOTHING: NodeAdditions = { parameters: [], staticShovels: [], files: [], secrets: [] };
 
 /** A host with a broker. */
 export interface RabbitMqNode {
@@ -331,10 +331,6 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
   ): ServiceSpec {
     return brokerService(broker.name, {
       ...this.settings,
-      ...(this.settings.version === undefined
-        ? { versionSetting: this.settings.versionSetting ?? 'version' }
-        : {}),
-      version: this.version,
       files,
       secrets: [
         { name: COOKIE_SECRET, secret: this.erlangCookie, form: COOKIE_FORM, onChange: 'full-stop' },

@@ -11,9 +11,11 @@ import {
   ResourceLimit,
   STATISTICS_KEY,
 } from './config/rabbitmq-conf';
+import { ParameterDefinition } from './config/definitions';
 import { parseSetting, renderExtraConf } from './config/extra-conf';
 import { StaticShovelConfig } from './config/static-shovels';
 import { ErrorSubject } from '../core/model/errors';
+import { NamedSecret } from '../core/model/secret';
 import { ChangeEffect, FileSpec } from '../core/model/service';
 import { defined } from '../core/model/options';
 import { RabbitMqPlugin, renderEnabledPlugins, withRequired } from './plugins';
@@ -58,6 +60,15 @@ export interface NodeSettings {
   readonly extraLines?: readonly string[];
   /** @deprecated Use `extraLines`. */
   readonly extraConfiguration?: readonly string[];
+}
+
+/** Parameters, files and secrets that links add to the nodes of a group. */
+export interface NodeAdditions {
+  /** Settings of plugins. */
+  readonly parameters: readonly ParameterDefinition[];
+  readonly staticShovels: readonly StaticShovelConfig[];
+  readonly files: readonly FileSpec[];
+  readonly secrets: readonly NamedSecret[];
 }
 
 /** Settings from which the configuration files of a node are made. */

@@ -1,15 +1,21 @@
 import { parseSetting, RabbitMqSetting } from './config/extra-conf';
-import { NODE_PORTS } from './config/node-ports';
-import { Port } from '../core/connections/port';
 import { PortSpec } from '../core/model/service';
-import { tcpPort } from '../core/model/ports';
+import { NodePorts, tcpPort } from '../core/model/ports';
 import { RabbitMqPlugin } from './plugins';
+
+/** Ports that belong to one node of RabbitMQ each; see "Port Access" in its networking guide. */
+export const NODE_PORTS: Readonly<Record<'epmd' | 'clustering' | 'tools', NodePorts>> = {
+  epmd: { from: 4369, to: 4369, use: 'the Erlang port mapper' },
+  clustering: { from: 25_672, to: 25_672, use: 'traffic between RabbitMQ nodes' },
+  tools: { from: 35_672, to: 35_682, use: 'command line tools of RabbitMQ' },
+};
 
 /** Ports of a RabbitMQ node; see "Port Access" in RabbitMQ's networking guide. */
 export const RABBITMQ_PORTS = {
-  amqp: Port.amqp.from,
-  management: Port.management.from,
-  prometheus: Port.prometheus.from,
+  amqp: 5672,
+  amqps: 5671,
+  management: 15_672,
+  prometheus: 15_692,
   epmd: NODE_PORTS.epmd.from,
   clustering: NODE_PORTS.clustering.from,
   toolsFrom: NODE_PORTS.tools.from,
@@ -85,7 +91,7 @@ const PROTOCOLS: readonly Protocol[] = [
     name: 'stream',
     plugin: 'rabbitmq_stream',
     audience: 'clients',
-    port: Port.stream.from,
+    port: 5552,
     keys: /^stream\.listeners\.tcp(?:\.|$)/,
     tls: { name: 'stream-tls', keys: /^stream\.listeners\.ssl\./ },
   },
@@ -93,7 +99,7 @@ const PROTOCOLS: readonly Protocol[] = [
     name: 'mqtt',
     plugin: 'rabbitmq_mqtt',
     audience: 'clients',
-    port: Port.mqtt.from,
+    port: 1883,
     keys: /^mqtt\.listeners\.tcp(?:\.|$)/,
     tls: { name: 'mqtts', keys: /^mqtt\.listeners\.ssl\./ },
   },
@@ -101,7 +107,7 @@ const PROTOCOLS: readonly Protocol[] = [
     name: 'stomp',
     plugin: 'rabbitmq_stomp',
     audience: 'clients',
-    port: Port.stomp.from,
+    port: 61_613,
     keys: /^stomp\.listeners\.tcp(?:\.|$)/,
     tls: { name: 'stomp-tls', keys: /^stomp\.listeners\.ssl\./ },
   },
@@ -109,7 +115,7 @@ const PROTOCOLS: readonly Protocol[] = [
     name: 'web-mqtt',
     plugin: 'rabbitmq_web_mqtt',
     audience: 'clients',
-    port: Port.webMqtt.from,
+    port: 15_675,
     keys: /^web_mqtt\.tcp\.(?:port|listener)$/,
     ip: 'web_mqtt.tcp.ip',
     tls: { name: 'web-mqtt-tls', keys: /^web_mqtt\.ssl\.port$/, ip: 'web_mqtt.ssl.ip' },
@@ -118,7 +124,7 @@ const PROTOCOLS: readonly Protocol[] = [
     name: 'web-stomp',
     plugin: 'rabbitmq_web_stomp',
     audience: 'clients',
-    port: Port.webStomp.from,
+    port: 15_674,
     keys: /^web_stomp\.(?:port|tcp\.port|tcp\.listener)$/,
     ip: 'web_stomp.tcp.ip',
     tls: { name: 'web-stomp-tls', keys: /^web_stomp\.ssl\.port$/, ip: 'web_stomp.ssl.ip' },

@@ -93,13 +93,16 @@ export function upgradeAnswers(to: string): readonly UpgradeAnswer[] {
 
 /**
  * Refuses every series but the series of `to`, for a version that the user has not chosen.
- * @param setting name of the setting that chooses the version, e.g. `version`
+ * @param lineFor writes the line that chooses a series, e.g. `version: '4.2'`
  */
-export function answersUnlessChosen(to: string, setting: string): readonly UpgradeAnswer[] {
+export function answersUnlessChosen(
+  to: string,
+  lineFor: (series: string) => string,
+): readonly UpgradeAnswer[] {
   const { series } = release(to);
   return SERIES.filter((from) => from !== series).map((from) => ({
     from,
-    answer: `nobody has chosen that: add the line ${setting}: '${from}' to its settings, and it stays`,
+    answer: `nobody has chosen that: add the line ${lineFor(from)} to its settings, and it stays`,
   }));
 }
 

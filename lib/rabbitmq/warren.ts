@@ -1,7 +1,7 @@
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec } from '../core/model/host';
-import { Command, PortSpec, SCRIPTS_DIRECTORY } from '../core/model/service';
+import { Command, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { assertOptions, OptionNames } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { ITopologySource, Topology } from '../core/model/topology';
@@ -10,7 +10,7 @@ import { nodeScript } from '../core/node/script';
 import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from './brokers';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
 import { assertHandBack, HAND_BACK_USER, PLUGINS_OF_HAND_BACK } from './hand-back';
-import { scriptWithModule } from './node-scripts';
+import { changesMembers, scriptWithModule } from './node-scripts';
 import { RABBITMQ_PORTS } from './ports';
 import { QueueOptions } from './declarations/queue';
 import { UserOptions } from './declarations/user';
@@ -178,12 +178,18 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     return [first, second];
   }
 
+  /** Describes a broker that is the only member of its cluster, under the host name `member`. */
+  #alone(node: RabbitMqNode, member: string): ServiceSpec {
+    const service = this.service(node, this.files([member]));
+    return { ...service, scripts: service.scripts.filter((script) => !changesMembers(script)) };
+  }
+
   /** Describes two brokers, each alone in its cluster. */
   private independent(): readonly HostSpec[] {
     const [active, standby] = this.pair;
-    const own = this.service(standby, this.files([standby.name]));
+    const own = this.#alone(standby, standby.name);
     return [
-      this.host(active, this.service(active, this.files([active.name]))),
+      this.host(active, this.#alone(active, active.name)),
       this.host(standby, {
         ...own,
         command: [`${SCRIPTS_DIRECTORY}/warren-standby`],
@@ -201,7 +207,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
    * Describes one host of a moving broker. Its Erlang name is the warren's, which each host maps to itself.
    */
   private sharing(node: RabbitMqNode): HostSpec {
-    const service = this.service(node, this.files([this.name]));
+    const service = this.#alone(node, this.name);
     const { healthCheck, operations } = service;
     const host = this.host(node, {
       ...service,

@@ -1,5 +1,8 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { commandsOf, SCRIPTS_DIRECTORY } from '../../lib/core/model/service';
+import { forFirstBoot, withoutUnused } from '../../lib/alicloud/first-scripts';
+import { Warren } from '../../lib/rabbitmq/warren';
+import { GroupSpec } from '../../lib/core/model/host';
 import { deliveredFiles } from '../../lib/core/node/bundle';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
@@ -8,7 +11,7 @@ import { FakePlatform } from '../proxy/fake-platform';
 
 const platform = new FakePlatform();
 const stack = new TerraformStack(Testing.app(), 'stack');
-const cluster = new RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version: RabbitMqVersion.V4_3 });
+const cluster = new RabbitMqCluster(stack, 'orders', { platform });
 cluster.addUser('app', { password: Secret.generate(stack, 'app') });
 
 describe('a broker as a service', () => {
@@ -21,11 +24,32 @@ describe('a broker as a service', () => {
       ...[command, healthCheck.command, ...commandsOf(operations)],
       ...[joinedCommand, leaveCommand, settleCommand],
     ].map((words) => words?.[0]);
-    const called = scripts.flatMap(({ text }) => text.match(/\/opt\/brokers\/bin\/[a-z-]+/g) ?? []);
+    const called = scripts.flatMap(({ text }) => text.match(/\/opt\/brokers\/bin\/[\w-]+/g) ?? []);
     const sourced = scripts.flatMap(({ text }) => text.match(/(?<=^\. "\$\{0%\/\*\})\/[a-z-]+/gm) ?? []);
     const beside = sourced.map((path) => SCRIPTS_DIRECTORY + path);
     expect(beside).toContain(`${SCRIPTS_DIRECTORY}/rabbitmq-declared`);
     expect(shipped).toEqual(expect.arrayContaining([...used, ...called, ...beside]));
+  });
+
+  it('is one of three of the newest series by default, and upgrades no other series unasked', () => {
+    expect([cluster.nodes.length, cluster.version]).toEqual([3, RabbitMqVersion.V4_3]);
+    expect(operations.upgrade).toContain(
+      "4.2=nobody has chosen that: add the line version: RabbitMqVersion.of('4.2') to its settings, and it stays",
+    );
+  });
+
+  it('has only the Erlang in its user data that a machine runs', () => {
+    const modules = ({ hosts }: GroupSpec): string | undefined =>
+      hosts
+        .at(-1)
+        ?.services[0]?.scripts.flatMap(({ name }) => name.split('rabbitmq_').slice(1))
+        .sort()
+        .join(' ');
+    const pair = new FakePlatform();
+    new Warren(stack, 'mail', { platform: pair });
+    expect(modules(forFirstBoot(platform.group))).toBe('');
+    expect(modules(withoutUnused(platform.group))).toBe('leave loader members node ready streams');
+    expect(modules(forFirstBoot(pair.group))).toBe('hand_back loader node');
   });
 
   it('asks before it stops, drains, and spreads leaders over the nodes at the end', () => {

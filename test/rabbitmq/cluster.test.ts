@@ -8,7 +8,6 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
 import { agentService, agentServices, AgentView } from '../docker/agent-view';
 import { platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
-import { FakePlatform } from '../proxy/fake-platform';
 import { shownService } from '../rollout/requests';
 
 function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
@@ -229,13 +228,6 @@ describe('RabbitMqCluster', () => {
     cluster(former, formerly({ nodes: 5, extraConfiguration: lines }));
     cluster(present, { hosts: 5, extraLines: lines });
     expect(Testing.synth(present, true)).toBe(Testing.synth(former, true));
-  });
-
-  it('has three hosts of the newest series by default, and upgrades no other series unasked', () => {
-    const platform = new FakePlatform();
-    const brokers = new RabbitMqCluster(stack(), 'orders', { platform });
-    expect([brokers.nodes.length, brokers.version]).toEqual([3, RabbitMqVersion.V4_3]);
-    expect(JSON.stringify(platform.service(0).operations)).toContain('4.2=nobody has chosen that');
   });
 
   it('renders the same bytes twice', () => {

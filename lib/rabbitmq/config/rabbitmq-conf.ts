@@ -1,6 +1,7 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertHostName, assertNumberedHostName } from '../../core/model/names';
 import { assertOptions } from '../../core/model/options';
+import { OPTIONS } from '../options.generated';
 import { assertLimits, MAX_MIB } from '../../core/config/limits';
 import { assertInteger } from '../../core/config/values';
 
@@ -218,7 +219,7 @@ function assertPorts(subject: ErrorSubject, conf: RabbitMqConf): void {
 }
 
 function limit(subject: ErrorSubject, key: string, prop: string, value: ResourceLimit, max: number): string {
-  if (typeof value === 'object') assertOptions(subject, value, { relative: true, absoluteMiB: true }, prop);
+  if (typeof value === 'object') assertOptions(subject, value, OPTIONS.ResourceLimit, prop);
   const { relative, absoluteMiB }: { readonly relative?: number; readonly absoluteMiB?: number } = value;
   if ((relative === undefined) === (absoluteMiB === undefined)) {
     throw new ValidationError(

@@ -61,8 +61,8 @@ export interface AdministratorDefinition {
 export class DefinitionsBuilder implements Declarations {
   private readonly vhosts = new Map<string, VhostDefinition>();
   private readonly users = new Map<string, UserDefinition>();
-  private readonly userSecrets: NamedSecret[] = [];
-  private readonly permissions: PermissionDefinition[] = [];
+  private readonly userSecrets = new Map<string, NamedSecret>();
+  private readonly permissions = new Map<string, PermissionDefinition>();
   private readonly policies = new Map<string, PolicyDefinition>();
   private readonly exchanges = new Map<string, ExchangeDefinition>();
   private readonly queues = new Map<string, QueueDefinition>();
@@ -92,8 +92,8 @@ export class DefinitionsBuilder implements Declarations {
     const permissions = permissionDefinitions(subject, name, options.permissions ?? []);
     for (const { vhost } of permissions) this.assertVhost(subject, vhost);
     add(subject, this.users, name, user);
-    this.permissions.push(...permissions);
-    this.userSecrets.push({ name: userSecretName(name), secret: options.password });
+    for (const permission of permissions) this.permissions.set(key(permission.vhost, name), permission);
+    this.userSecrets.set(name, { name: userSecretName(name), secret: options.password });
   }
 
   /** Adds a policy. @throws ValidationError as `addVhost` does, and for an undeclared vhost */
@@ -162,18 +162,19 @@ export class DefinitionsBuilder implements Declarations {
   }
 
   public userPassword(user: string): ISecret | undefined {
-    return this.userSecrets.find(({ name }) => name === userSecretName(user))?.secret;
+    return this.userSecrets.get(user)?.secret;
   }
 
   public hasPermissions(user: string, vhost: string): boolean {
-    return this.permissions.some((permission) => permission.user === user && permission.vhost === vhost);
+    return this.permissions.has(key(vhost, user));
   }
 
   public hasPermissionOn(user: string, vhost: string, name: string): boolean {
-    return this.permissions
-      .filter((permission) => permission.user === user && permission.vhost === vhost)
-      .flatMap(({ configure, write, read }) => [configure, write, read])
-      .some((pattern) => isUnresolved(pattern) || isUnresolved(name) || patternMatches(pattern, name));
+    const permission = this.permissions.get(key(vhost, user));
+    if (permission === undefined) return false;
+    return [permission.configure, permission.write, permission.read].some(
+      (pattern) => isUnresolved(pattern) || isUnresolved(name) || patternMatches(pattern, name),
+    );
   }
 
   public exchangeList(): readonly ExchangeDefinition[] {
@@ -190,7 +191,7 @@ export class DefinitionsBuilder implements Declarations {
 
   /** Lists the passwords of the added users, under the names that the document has for them. */
   public secrets(): readonly NamedSecret[] {
-    return [...this.userSecrets];
+    return [...this.userSecrets.values()];
   }
 
   /**
@@ -230,7 +231,7 @@ export class DefinitionsBuilder implements Declarations {
           write: all,
           read: all,
         })),
-        ...this.permissions,
+        ...this.permissions.values(),
       ],
       policies: [...this.policies.values()],
       exchanges: [...this.exchanges.values()],

@@ -1,5 +1,6 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options';
+import { OPTIONS } from '../options.generated';
 import { exactPattern } from '../../core/model/regular-expression';
 import { assertNoPlaceholder } from '../../core/model/secret';
 import { assertEntityName, assertKnownText } from './entity-name';
@@ -34,7 +35,7 @@ export function patternText(subject: ErrorSubject, what: string, pattern: NamePa
     assertPattern(subject, what, pattern);
     return pattern;
   }
-  assertOptions(subject, pattern, { names: true }, what);
+  assertOptions(subject, pattern, OPTIONS.ExactNames, what);
   const given: Partial<ExactNames> = { ...pattern };
   const names = Array.isArray(given.names) ? (given.names as readonly string[]) : [];
   if (names.length === 0) {

@@ -92,7 +92,7 @@ interface Rule {
   readonly types: readonly QueueType[];
   /** Converts the checked value of the option to the value of the argument. */
   readonly render?: (value: DefinitionValue) => DefinitionValue;
-  readonly check: (
+  readonly check?: (
     subject: ErrorSubject,
     name: string,
     value: never,
@@ -107,21 +107,17 @@ const LOCAL: readonly QueueType[] = ['classic', 'quorum'];
 const ALL: readonly QueueType[] = ['classic', 'quorum', 'stream'];
 
 const count =
-  (min: number, max = MAX_COUNT): Rule['check'] =>
+  (min: number, max = MAX_COUNT): NonNullable<Rule['check']> =>
   (subject, name, value) => {
     assertCount(subject, name, value, min, max);
   };
 const oneOf =
-  (...allowed: readonly string[]): Rule['check'] =>
+  (...allowed: readonly string[]): NonNullable<Rule['check']> =>
   (subject, name, value: string) => {
     if (allowed.includes(value)) return;
     throw new ValidationError(subject, `${name} must be one of ${allowed.join(', ')}, got "${value}"`);
   };
-const flag: Rule['check'] = (subject, name, value: unknown) => {
-  if (typeof value === 'boolean') return;
-  throw new ValidationError(subject, `${name} must be true or false, got ${JSON.stringify(value)}`);
-};
-const text: Rule['check'] = (subject, name, value) => {
+const text: NonNullable<Rule['check']> = (subject, name, value) => {
   assertText(subject, name, value);
 };
 
@@ -132,8 +128,7 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
     argument: 'x-queue-mode',
     types: ['classic'],
     render: (lazy) => (lazy === true ? 'lazy' : 'default'),
-    check: (subject, name, value, { version }) => {
-      flag(subject, name, value, { version, nodes: 1 }, 'classic');
+    check: (subject, name, _value, { version }) => {
       if (version.lazyQueues) return;
       throw new ValidationError(
         subject,
@@ -189,7 +184,7 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
       );
     },
   },
-  singleActiveConsumer: { argument: 'x-single-active-consumer', types: LOCAL, check: flag },
+  singleActiveConsumer: { argument: 'x-single-active-consumer', types: LOCAL },
   leaderLocator: {
     argument: 'x-queue-leader-locator',
     types: ALL,
@@ -265,7 +260,7 @@ export function queueDefinition(
     if (value === undefined) continue;
     const rule = RULES[option];
     assertTypeHas(subject, host.version, type, option);
-    rule.check(subject, option, value as never, host, type);
+    rule.check?.(subject, option, value as never, host, type);
     values[argumentOf(option, type)] = rule.render === undefined ? value : rule.render(value);
   }
   assertDeadLettering(subject, options);

@@ -1,6 +1,5 @@
 import { PermissionDefinition, UserDefinition } from '../config/definitions';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { LIST } from '../../core/model/option-kinds';
 import { assertOptions } from '../../core/model/options';
 import { assertSecret, ISecret, secretPlaceholder } from '../../core/model/secret';
 import { assertEntityName, assertKnownName } from './entity-name';
@@ -47,7 +46,7 @@ const NOTHING = '^$';
  * @throws ValidationError for a bad name or tag, `guest`, or a password that is no secret
  */
 export function userDefinition(subject: ErrorSubject, name: string, options: UserOptions): UserDefinition {
-  assertOptions(subject, options, { password: true, tags: LIST, permissions: LIST });
+  assertOptions(subject, options, OPTIONS.UserOptions);
   assertUserName(subject, name);
   assertKnownName(subject, 'name', name);
   assertSecret(subject, 'password', options.password);

@@ -1,8 +1,8 @@
 import { VhostDefinition } from '../config/definitions';
 import { settingsOf } from '../config/extra-conf';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { LIST } from '../../core/model/option-kinds';
 import { assertOptions, defined } from '../../core/model/options';
+import { OPTIONS } from '../options.generated';
 import { assertEntityName, assertText } from './entity-name';
 
 /** Types of queues. */
@@ -25,7 +25,7 @@ export interface VhostOptions {
 
 /** Checks a vhost and returns its definition. @throws ValidationError for a bad name, text or type */
 export function vhostDefinition(subject: ErrorSubject, name: string, options: VhostOptions): VhostDefinition {
-  assertOptions(subject, options, { description: true, tags: LIST, defaultQueueType: true });
+  assertOptions(subject, options, OPTIONS.VhostOptions);
   const { description = '', tags = [], defaultQueueType } = options;
   assertEntityName(subject, 'name', name);
   assertText(subject, 'description', description);

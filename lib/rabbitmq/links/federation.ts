@@ -1,7 +1,7 @@
 import { ParameterDefinition, ParameterSettings, PolicyDefinition } from '../config/definitions';
 import { ShovelAckMode } from '../config/static-shovels';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { REQUIRED_LIST, REQUIRED_OBJECT } from '../../core/model/option-kinds';
+import { LIST, REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind, assertOptions, defined, OptionNames } from '../../core/model/options';
 import { assertEntityName, assertKnownName, assertKnownText } from '../declarations/entity-name';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
@@ -150,7 +150,7 @@ export function resolveUpstreamSet(
   upstreams: readonly string[],
   vhost: string = DEFAULT_VHOST,
 ): UpstreamSet {
-  assertKind(subject, 'upstreams', REQUIRED_LIST, upstreams);
+  assertKind(subject, 'upstreams', { ...LIST, required: true }, upstreams);
   assertEntityName(subject, 'name', name);
   assertEntityName(subject, 'vhost', vhost);
   if (name === ALL) {

@@ -15,6 +15,7 @@ import { RabbitMqPlugin } from '../plugins';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { RabbitMqVersion } from '../version';
 import { isUnresolved } from '../../core/model/unresolved';
+import { RABBITMQ_PORTS } from '../ports';
 import { OPTIONS } from '../options.generated';
 
 /** RabbitMQ closes a connection after two silent heartbeats, so a dead link is noticed in 5 to 10 s. */
@@ -169,9 +170,9 @@ export class LinkEndpoint {
       );
     }
     assertOptions(subject, options, OPTIONS.AddressLinkOptions);
-    assertOptions(subject, options.tls, { certificateAuthority: true, serverName: true }, 'tls');
+    assertOptions(subject, options.tls, OPTIONS.LinkTls, 'tls');
     assertSecret(subject, 'password', options.password);
-    const { tls, port = (tls === undefined ? Port.amqp : Port.amqps).from } = options;
+    const { tls, port = tls === undefined ? RABBITMQ_PORTS.amqp : RABBITMQ_PORTS.amqps } = options;
     assertCount(subject, 'port', port, 1, 65_535);
     if (tls !== undefined) assertTls(subject, tls);
     return LinkEndpoint.of(subject, options, {
@@ -231,7 +232,7 @@ export class LinkEndpoint {
     const cluster = this.remote ? this.cluster : own;
     // Nodes know each other by their names as well.
     const nodes = cluster?.nodes.flatMap(({ name, address }) => [address, name]) ?? [];
-    const sockets = nodes.map((node) => `${node}:${cluster?.amqpPort ?? Port.amqp.from}`);
+    const sockets = nodes.map((node) => `${node}:${cluster?.amqpPort ?? RABBITMQ_PORTS.amqp}`);
     return {
       ...defined({ graph: cluster?.linkGraph }),
       sockets: [...sockets, ...this.targets.map(({ host, port }) => `${host}:${port}`)],

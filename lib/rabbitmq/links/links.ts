@@ -3,7 +3,7 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { FileSpec } from '../../core/model/service';
 import { assertOptions } from '../../core/model/options';
 import { TopologyEnd, TopologyLink } from '../../core/model/topology';
-import { NodeAdditions } from '../node-additions';
+import { NodeAdditions } from '../node-configuration';
 import {
   assertFederated,
   resolveUpstream,

@@ -32,6 +32,7 @@ report=$(ERL_LIBS=$home/plugins ERL_CRASH_DUMP_SECONDS=0 timeout 60 /opt/brokers
   escript "${0%/*}/rabbitmq_check" "$new" 2>&1) || status=$?
 # Any other exit code says nothing about the files.
 ((status == 3)) || exit 0
-reasons=$(sed -E 's/^[ -]+//; /^(Error preparing|Are these files|$)/d' <<<"${report//"$1"/}" | awk '!seen[$0]++' | paste -sd ' ')
+reasons=$(sed -E 's/^[ -]+//; /^(Error preparing|Are these files|$)/d' <<<"${report//"$1"/}" |
+  awk '!seen[$0]++' | paste -sd ' ')
 /opt/brokers/bin/rabbitmq-redact <<<"rabbitmq refuses its configuration: $reasons" >&2
 exit 1

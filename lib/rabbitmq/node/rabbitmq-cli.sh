@@ -10,7 +10,8 @@ command=$tool
 [[ -x /usr/lib/rabbitmq/bin/$tool ]] && command=/usr/lib/rabbitmq/bin/$tool
 export HOME=/var/lib/rabbitmq
 cd "$HOME"
-timeout --kill-after=3 "$limit" setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$command" "$@" || status=$?
+timeout --kill-after=3 "$limit" \
+  setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$command" "$@" || status=$?
 # 137 means that the tool had to be killed.
 [[ $status != 124 && $status != 137 ]] || echo "Error: ${tool##*/} has no answer after $limit s" >&2
 exit "$status"

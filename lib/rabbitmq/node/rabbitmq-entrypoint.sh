@@ -19,8 +19,10 @@ touch /run/brokers/started
 # Refuses an unsupported upgrade of data whose broker was down or gone, and so could not be asked.
 # An interrupted first boot may have left no flags. The version that began with the data may therefore go on.
 flags=/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME-feature_flags begun=/var/lib/rabbitmq/begun-by
-if [[ -e $flags && $(<"$flags") != *"${REQUIRED_FLAG:-}"* && $(cat "$begun" 2>/dev/null) != "$DECLARED_VERSION" ]]; then
-  echo "[ALERT] the data of this node lack feature flag $REQUIRED_FLAG, without which RabbitMQ $DECLARED_VERSION would spoil them:" \
+if [[ -e $flags && $(<"$flags") != *"${REQUIRED_FLAG:-}"* &&
+  $(cat "$begun" 2>/dev/null) != "$DECLARED_VERSION" ]]; then
+  echo "[ALERT] the data of this node lack feature flag $REQUIRED_FLAG," \
+    "without which RabbitMQ $DECLARED_VERSION would spoil them:" \
     'declare the version that it had and upgrade from there' >&2
   exit 1
 fi
@@ -49,7 +51,8 @@ cd "$HOME"
 [[ ! -e forgotten ]] || rm -rf mnesia forgotten
 # A node that has lost its disk is still a member. The others must forget it before it can join again.
 [[ -d mnesia ]] || ! another_serves ||
-  /opt/brokers/bin/rabbitmq-cli rabbitmqctl --node "$node" forget_cluster_node "$RABBITMQ_NODENAME" &>/dev/null || true
+  /opt/brokers/bin/rabbitmq-cli rabbitmqctl --node "$node" forget_cluster_node "$RABBITMQ_NODENAME" \
+    &>/dev/null || true
 # Crash dumps go to the data volume, since the log folder ends with the container.
 export ERL_CRASH_DUMP=$HOME/erl_crash.dump ERL_CRASH_DUMP_BYTES=100000000
 run=(setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$server")

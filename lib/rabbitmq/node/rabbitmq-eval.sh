@@ -8,8 +8,8 @@ set -euo pipefail
 
 node=${2:-$RABBITMQ_NODENAME} status=0
 erl=$(readlink -f "$(command -v erl)" || true)
-answer=$(/opt/brokers/bin/rabbitmq-cli "${erl%/bin/erl}"/lib/erl_interface-*/bin/erl_call -R -sname "$node" -fetch_stdout -e \
-  2>&1 <<<"io:format(\"~p~n\", [begin ${1%.} end]).") || status=$?
+answer=$(/opt/brokers/bin/rabbitmq-cli "${erl%/bin/erl}"/lib/erl_interface-*/bin/erl_call \
+  -R -sname "$node" -fetch_stdout -e 2>&1 <<<"io:format(\"~p~n\", [begin ${1%.} end]).") || status=$?
 case $answer in
   *'{ok, ok}') printf %s "${answer%'{ok, ok}'}" ;;
   'erl_call: failed to connect'* | "erl_call: can't"* | 'Illegal argument'* | setpriv:*)

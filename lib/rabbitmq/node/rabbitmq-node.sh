@@ -104,7 +104,9 @@ case $action in
     echo "$answer" >&2 && exit "$code"
     ;;
   # A broker that is not up has nobody to send away.
-  drain) module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer" ;;
+  drain)
+    module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer"
+    ;;
   settle)
     module=rabbitmq_leaders ask 300 "$@" || fail "leaders of queues cannot be spread over the nodes: $answer"
     ;;

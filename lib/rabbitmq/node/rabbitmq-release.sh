@@ -7,5 +7,6 @@ home=/usr/lib/rabbitmq/bin/rabbitmq-server
 [[ -x $home ]] || home=$(command -v rabbitmq-server)
 home=$(readlink -f "$home")
 home=${home%/*/*}
-release=$(compgen -G "$home/plugins/rabbit-[0-9]*") || release=$(/opt/brokers/bin/rabbitmq-cli rabbitmqctl version) || release=unknown
+release=$(compgen -G "$home/plugins/rabbit-[0-9]*") ||
+  release=$(/opt/brokers/bin/rabbitmq-cli rabbitmqctl version) || release=unknown
 release=${release##*/rabbit-}

@@ -52,7 +52,8 @@ take_out(Node, Staying) ->
   try replicate(Staying) catch _:Reason -> stays(Node, Reason) end,
   change(grow, Staying),
   change(shrink, [Node]),
-  Streams = [Queue || Queue <- rabbit_amqqueue:list_by_type(stream), lists:member(Node, info(Queue, members))],
+  Streams =
+    [Queue || Queue <- rabbit_amqqueue:list_by_type(stream), lists:member(Node, info(Queue, members))],
   [ok = on_stream(delete_replica, Queue, [Node]) || Queue <- Streams],
   ok = erpc:call(Node, rabbit_maintenance, drain, [], 300000),
   try
@@ -75,7 +76,8 @@ stays(Node, Why) ->
 stop_if_empty() ->
   Deadline = erlang:monotonic_time(second) + 120,
   Queues = [Queue
-    || Queue <- classic_queues([node()]), amqqueue:get_exclusive_owner(Queue) =:= none, not has_mirror(Queue)],
+    || Queue <- classic_queues([node()]),
+       amqqueue:get_exclusive_owner(Queue) =:= none, not has_mirror(Queue)],
   try
     [fail(3, "it got ~b messages of classic queue ~ts meanwhile: stop those who publish there, "
              "consume or move the messages and try again", [Count, name_of(Queue)])
@@ -105,7 +107,7 @@ suspend_and_count(Pid) ->
   State = lists:keyfind(q, 1, tuple_to_list(sys:get_state(Pid, 9000))),
   (element(5, State)):depth(element(6, State)).
 
-%% Marks the data of a forgotten node as worthless: if its container starts again, the node joins as a new one.
+%% Marks the data of a forgotten node as worthless. After another start, the node joins as a new one.
 %% Hides the node until then. On Mnesia it would tell nodes that look for a cluster of its former one.
 -spec mark_forgotten([string()], rabbitmq_node:context()) -> term().
 mark_forgotten([Host], _) ->

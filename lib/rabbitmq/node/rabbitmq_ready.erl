@@ -21,8 +21,8 @@ ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
     || {Wrong, Types} <- [{InRam -- RamNodes, [ram, disc]}, {RamNodes -- InRam, [disc, ram]}],
        Node <- Wrong -- Ignored],
   [fail(1, "has ~s in maintenance: a restart ends that, or rabbitmq-upgrade revive", [Node])
-    || Node <- Running,
-       lists:member(rpc:call(Node, rabbit_maintenance, status_local_read, [Node], 5000), [draining, drained])],
+    || Node <- Running, State <- [rpc:call(Node, rabbit_maintenance, status_local_read, [Node], 5000)],
+       lists:member(State, [draining, drained])],
   [fail(1, "reports a network partition", [])
     || {partitions, Partitions} <- Status, {Node, Others} <- Partitions,
        not lists:member(Node, Ignored), Others -- Ignored =/= []],

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { HaproxyConfig, HaproxyListenerConfig } from '../../../lib/proxy/config/haproxy-config';
 import { HaproxyProbe } from '../../../lib/proxy/config/haproxy-probe';
-import { NODE_PORTS } from '../../../lib/rabbitmq/config/node-ports';
+import { NODE_PORTS } from '../../../lib/rabbitmq/ports';
 
 /** Three brokers behind the two ports that a pair usually has. */
 export const TYPICAL: HaproxyConfig = {
