@@ -36,7 +36,7 @@ async function compile() {
   // What was compiled from a source that is gone would otherwise be packed and run for ever.
   for (const path of readdirSync('dist', { recursive: true })) {
     const source = path.replace(/(\.d)?\.(ts|js)$/, '.ts');
-    if (/\.(ts|js|sh|py)$/.test(path) && !existsSync(source)) rmSync(join('dist', path));
+    if (/\.(ts|js|sh|py|erl|script)$/.test(path) && !existsSync(source)) rmSync(join('dist', path));
   }
   await bundleAgents();
   cpSync('lib', 'dist/lib', { recursive: true, filter: (path) => !path.endsWith('.ts') });

@@ -5,9 +5,6 @@ import { describeValue, isUnresolved } from '../model/unresolved';
 /** Longest time that HAProxy and Keepalived can count, in seconds: 2^31 - 1 ms. */
 const MAX_SECONDS = 2_147_483;
 
-export { describeValue as describeNumber, isUnresolved };
-export const isKnownNumber = (value: number): boolean => !isUnresolved(value);
-
 /** @throws ValidationError unless `value` is a whole number from `min` to `max` */
 export function assertInteger(
   subject: ErrorSubject,

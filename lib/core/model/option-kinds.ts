@@ -15,7 +15,6 @@ export const FLAG: OptionKind = {
   required: false,
 };
 export const LIST: OptionKind = { what: 'a list', matches: Array.isArray, required: false };
-export const REQUIRED_LIST: OptionKind = { ...LIST, required: true };
 
 /** Tells whether `value` is an object with `member`, whichever copy of a package it comes from. */
 export function has(value: unknown, member: string): boolean {

@@ -25,5 +25,3 @@ export function describeValue(value: string | number): string {
   const unknown = isUnresolved(value) || hasExpression(String(value));
   return unknown ? 'a Terraform expression, which is not known at synth' : String(value);
 }
-
-export const describeText = describeValue;
