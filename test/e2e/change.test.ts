@@ -98,6 +98,14 @@ describe('cdktf diff', () => {
     expect(diff.output).toContain('No changes. Your infrastructure matches the configuration.');
   });
 
+  it('shows a queue more as one changed text, for all brokers together', async () => {
+    deployment.change({ queues: ['orders', 'steady', 'payments'] });
+    const { output } = await deployment.plan();
+    deployment.change({ queues: ['orders', 'steady'] });
+    expect(output.match(/^ +\+ .*"payments"/gm), output).toHaveLength(1);
+    expect(output).toContain('Plan: 1 to add, 0 to change, 1 to destroy.');
+  });
+
   it('shows a changed idle timeout as its line of haproxy.cfg, and applying it restarts nothing', async () => {
     const before = await firstThree();
     const started = await must('docker', 'inspect', '--format', '{{.State.StartedAt}}', `${PREFIX}-proxy-1`);

@@ -12,9 +12,6 @@ const execute = promisify(execFile);
 /** Besides `dist/lib`, `docs`, `images` and `examples`. */
 const TOP_FILES = ['CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'package.json'];
 
-/** Files of `dist/lib` with the code of several modules. */
-const BUNDLES = ['alibaba-cloud.js', 'core/shared.js', 'docker-engine.js', 'more.js', 'rocketmq-cluster.js'];
-
 const project = new EmptyProject();
 const installed = project.installed('cdktf-brokers');
 
@@ -41,7 +38,7 @@ describe('the packed files', () => {
     const library = below(join(installed, 'dist', 'lib'));
     expect(library.filter((path) => !/\.(?:js|d\.ts|sh|py)$/.test(path))).toEqual([]);
     const made = library.filter((path) => !existsSync(join(ROOT, 'lib', sourceOf(path))));
-    expect(made.sort()).toEqual(BUNDLES);
+    expect(made).toEqual([]);
     const scripts = library.filter((path) => path.endsWith('.js'));
     expect(scripts.length).toBeGreaterThan(50);
     for (const path of scripts) {
@@ -116,18 +113,17 @@ describe('an application in another project', () => {
     );
   });
 
-  it('loads the modules of the main entry from three files', () => {
-    const program = `const { ValidationError } = require('cdktf-brokers');
-      const loaded = Object.keys(require.cache).flatMap((path) => /cdktf-brokers.dist.lib.(.+)$/.exec(path)?.[1] ?? []);
-      const own = require('./node_modules/cdktf-brokers/dist/lib/core/model/errors.js');
-      console.log(JSON.stringify([loaded, own.ValidationError === ValidationError]));`;
+  it('loads no other product for the entry of one, and gives the same classes as the main entry', () => {
+    const program = `const { RabbitMqCluster } = require('cdktf-brokers/rabbitmq');
+      const loaded = Object.keys(require.cache).flatMap((path) => /cdktf-brokers.dist.lib.([a-z]+)/.exec(path)?.[1] ?? []);
+      console.log(JSON.stringify([[...new Set(loaded)].sort(), require('cdktf-brokers').RabbitMqCluster === RabbitMqCluster]));`;
     writeFileSync(join(project.directory, 'loaded.cjs'), program);
     const output = execFileSync(process.execPath, ['loaded.cjs'], {
       cwd: project.directory,
       encoding: 'utf8',
     });
     expect(JSON.parse(output)).toEqual([
-      ['index.js', 'core/shared.js', 'docker-engine.js', 'rocketmq-cluster.js'],
+      ['core', 'rabbitmq'],
       true,
     ]);
   });
