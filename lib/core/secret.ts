@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { Fn, TerraformVariable, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from './model/errors';
@@ -12,7 +13,7 @@ import {
   SecretReference,
 } from './model/secret-reference';
 import { TerraformData } from './terraform/terraform-data';
-import { isUnresolved } from './model/unresolved';
+import { describeValue, isUnresolved } from './model/unresolved';
 import { OPTIONS } from './options.generated';
 
 const VARIABLE_NAME = /^[A-Za-z_][\w-]*$/;
@@ -142,5 +143,20 @@ export class Secret implements ISecret {
       'an ECS node fetches the value with its RAM role, so there is none that Terraform could use: ' +
         'use Secret.generate, Secret.fromVariable or Secret.of where a value is needed',
     );
+  }
+
+  /**
+   * Derives 64 hexadecimal digits from this secret and `label`, by SHA-256. Adds no Terraform resource, so
+   * it suits thousands of users. Derive only from a secret that nobody can guess, such as a generated one.
+   * @param label tells the derived secrets apart, e.g. the name of a user. Another label gives another value
+   * @throws ValidationError when only nodes know this secret, or when `label` is a token
+   */
+  public derive(label: string): Secret {
+    assertKind('Secret.derive', 'label', REQUIRED_TEXT, label);
+    if (isUnresolved(label))
+      throw new ValidationError('Secret.derive', `label must be known at synth, got ${describeValue(label)}`);
+    // A prefix of fixed length needs no escaping, and no value can be extended to that of another label.
+    const prefix = createHash('sha256').update(label).digest('hex').slice(0, 32);
+    return Secret.known(Fn.sha256(Fn.join('', [prefix, this.value])), true);
   }
 }

@@ -1,9 +1,11 @@
-import { App, TerraformStack, Testing } from 'cdktf';
+import { createHash } from 'node:crypto';
+import { App, TerraformOutput, TerraformStack, TerraformVariable, Testing } from 'cdktf';
 import { ValidationError } from '../../lib/core/model/errors';
 import { assertSecret } from '../../lib/core/model/secret';
 import { Secret } from '../../lib/core/secret';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { refusalOf } from '../refusal';
+import { applied } from './terraform/applied';
 
 function synthesise(build: (stack: TerraformStack) => Secret): Record<string, never> {
   const stack = new TerraformStack(new App(), 'stack');
@@ -166,5 +168,27 @@ describe('a secret that a node fetches', () => {
     expect(Secret.fromKms('x', options).reference).toMatchObject(options);
     const unknown = { endpoint: token, certificateAuthority: token, field: token };
     expect(Secret.fromKms(token, unknown).reference).toMatchObject({ name: token, ...unknown });
+  });
+});
+
+describe('Secret.derive', () => {
+  it('gives each label a value that stays the same in every release', () => {
+    const scope = new TerraformStack(new App(), 'stack');
+    const seed = Secret.of(new TerraformVariable(scope, 'seed', { default: 'seed' }).stringValue);
+    const labels = ['a', 'b', '"${x}\n'];
+    new TerraformOutput(scope, 'texts', {
+      value: labels.map((label) => seed.derive(label).value),
+      sensitive: true,
+    });
+    const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
+    expect(applied(JSON.parse(Testing.synth(scope)) as object)).toEqual(
+      labels.map((label) => sha256(`${sha256(label).slice(0, 32)}seed`)),
+    );
+  });
+
+  it('refuses a token as label, and a secret that only nodes know', () => {
+    const seed = Secret.generate(new TerraformStack(new App(), 'stack'), 'seed');
+    expect(() => seed.derive(seed.value)).toThrow('label must be known at synth');
+    expect(() => Secret.fromKms('seed').derive('a')).toThrow('there is none that Terraform could use');
   });
 });

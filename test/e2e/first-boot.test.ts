@@ -5,6 +5,7 @@ import { EcsProd } from './ecs/prod';
 import { publishRelease } from './ecs/release';
 import { ask } from './support/management';
 import { connect, drain, publish } from './support/traffic';
+import { asLastDevice, declareDevices } from './support/devices';
 
 const RELEASE = 'rabbitmq:4.3.9';
 let prod: EcsProd;
@@ -83,6 +84,8 @@ describe('a machine that another one is to replace', () => {
     const { journal, executions } = prod.provider;
     const [before, asked] = [journal.length, executions.length];
     const [machine] = prod.provider.resources('alicloud_instance');
+    // Too many for the user data of the new machine.
+    declareDevices(prod.environments.directory, 200);
     const { code, output } = await prod.replace('prod-rabbitmq-1');
     expect(code, output).toBe(0);
     expect(takenSince(before)).toEqual(['alicloud_ecs_disk_attachment', 'alicloud_instance']);
@@ -97,6 +100,15 @@ describe('a machine that another one is to replace', () => {
     expect((await drain(again, 'orders', 10)).size).toBe(10);
     await again.close();
     await prod.expectNoChanges();
+  });
+});
+
+describe('a machine whose services did not fit into its user data', () => {
+  it('has got them from the roll-out', async () => {
+    expect(String(prod.instances.instance('prod-rabbitmq-1').userData)).not.toContain('/etc/systemd/system/');
+    const connection = connect(asLastDevice(prod.outputs));
+    expect((await publish(connection, 'orders', 1)).confirmed).toHaveLength(1);
+    await connection.close();
   });
 });
 

@@ -10,6 +10,7 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
 import { RollOutSettings } from './support/roll-out-deployment';
+import { addDevices } from './support/devices';
 
 const settings = JSON.parse(readFileSync('settings.json', 'utf8')) as RollOutSettings;
 const { prefix, images, version } = settings;
@@ -51,7 +52,7 @@ const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
   platform,
   name: `${prefix}-rabbitmq`,
   version: RabbitMqVersion.of(version),
-  nodes: settings.nodes,
+  hosts: settings.nodes,
   memoryMiB: settings.memoryMiB,
   administrator: { password: administrator },
   erlangCookie: password('cookie', settings.cookie),
@@ -59,7 +60,7 @@ const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
   ...(settings.diskFreeLimitMiB === undefined
     ? {}
     : { diskFreeLimit: { absoluteMiB: settings.diskFreeLimitMiB } }),
-  ...(settings.lines === undefined ? {} : { extraConfiguration: settings.lines }),
+  ...(settings.lines === undefined ? {} : { extraLines: settings.lines }),
 });
 // One for each broker to lead.
 for (const queue of ['orders', 'returns', 'stock']) cluster.addQueue(queue);
@@ -94,4 +95,5 @@ if (settings.beside !== undefined) {
     provisioners: [{ type: 'local-exec', command: 'sleep 1' }],
   });
 }
+addDevices(stack);
 app.synth();

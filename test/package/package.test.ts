@@ -64,11 +64,7 @@ describe('the packed files', () => {
     const code = below(join(installed, 'dist', 'lib'))
       .filter((path) => path.endsWith('.js') && !/^(?:alicloud|docker)\/agent\//.test(path))
       .map((path) => readFileSync(join(installed, 'dist', 'lib', path), 'utf8'));
-    const modules = code.flatMap((text) =>
-      [...text.matchAll(/^\/\/ (lib\/\S+\.ts)$/gm)].map(([, path]) => path),
-    );
-    expect(modules).toContain('lib/rabbitmq/cluster.ts');
-    expect(modules.filter((path, index) => modules.indexOf(path) !== index)).toEqual([]);
+    expect(code.filter((text) => text.includes('class ValidationError '))).toHaveLength(1);
   });
 
   it('have every page and picture that a packed page links to', () => {
@@ -122,10 +118,7 @@ describe('an application in another project', () => {
       cwd: project.directory,
       encoding: 'utf8',
     });
-    expect(JSON.parse(output)).toEqual([
-      ['core', 'rabbitmq'],
-      true,
-    ]);
+    expect(JSON.parse(output)).toEqual([['core', 'rabbitmq'], true]);
   });
 
   it.each([

@@ -9,6 +9,7 @@ import { killTree } from './process-tree';
 
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
 const APP = join(ROOT, 'dist/stacks/main.js');
+const ENVIRONMENTS_APP = join(ROOT, 'dist/test/e2e/environments-app.js');
 const STATUS = join(ROOT, 'dist/lib/rollout/status/command.js');
 const LOOK_MILLISECONDS = 20;
 
@@ -78,7 +79,7 @@ export class Environments {
    * @throws Error with its log when it ends before
    */
   public async applyUntil(name: string, when: () => boolean): Promise<readonly string[]> {
-    await this.run(process.execPath, this.app);
+    await this.synthesise();
     const stack = join(this.directory, 'cdktf.out/stacks', name);
     const options = ['apply', '-auto-approve', '-input=false', '-no-color'];
     const child = spawn('terraform', [`-chdir=${stack}`, ...options], {
@@ -149,12 +150,16 @@ export class Environments {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
+  private synthesise(): Promise<CommandResult> {
+    return this.run(process.execPath, this.app === APP ? ENVIRONMENTS_APP : this.app);
+  }
+
   private cdktf(...args: readonly string[]): Promise<CommandResult> {
     return this.run(process.execPath, CDKTF, ...args);
   }
 
   private async terraform(name: string, ...args: readonly string[]): Promise<CommandResult> {
-    const synthesised = await this.run(process.execPath, this.app);
+    const synthesised = await this.synthesise();
     if (synthesised.code !== 0) return synthesised;
     const stack = join(this.directory, 'cdktf.out/stacks', name);
     return this.run('terraform', `-chdir=${stack}`, ...args, '-input=false', '-no-color');
