@@ -1,4 +1,4 @@
-// From the root, which loads it when it is used: most machines have no role.
+// The package root loads this module on first use. Most machines have no role.
 import { ecsRamRoleAttachment } from '@cdktf/provider-alicloud';
 import { EcsDeploymentSet } from '@cdktf/provider-alicloud/lib/ecs-deployment-set';
 import { EcsDisk } from '@cdktf/provider-alicloud/lib/ecs-disk';
@@ -54,7 +54,7 @@ export interface EcsGroupProps {
   readonly spec: () => GroupSpec;
   readonly after: readonly ITerraformDependable[];
   readonly network: INetwork;
-  /** Where host `name` is. */
+  /** Returns the vSwitch of host `name`. */
   readonly vswitchOf: (name: string) => IVswitch;
   readonly floatingAddress?: string;
   /** By the name of the host. */
@@ -66,12 +66,12 @@ export interface EcsGroupProps {
   /** Hosts whose data disks go with their machines. */
   readonly deleteDisks: readonly string[];
   readonly httpTokens: HttpTokens;
-  /** How the agent is started that brings changes; none where no machine can be reached. */
+  /** How to start the roll-out's agent. Absent when the machines cannot be reached. */
   readonly rollOut?: Pick<MachineRollOutProps, 'region' | 'agent'>;
   readonly keyPair?: string;
   readonly password?: ISecret;
   readonly ramRole?: string;
-  /** Whether a changed image is for machines that run as well. */
+  /** Whether a changed image also applies to existing machines. */
   readonly renewSystemDisks: boolean;
   /** The host whose machine may be stopped by a change. */
   readonly mayStop?: string;
@@ -79,9 +79,9 @@ export interface EcsGroupProps {
 }
 
 /**
- * The machines of one group, the disks of their data and the firewall around them. Machines are spread over hardware that
- * does not fail together. A running machine never learns of changed user data or of another image by itself: either would
- * stop it, and all of a group at once.
+ * The machines of one group, with their data disks and firewall.
+ * The machines are spread over hardware that does not fail together.
+ * Terraform ignores changed user data and images, since either would stop all machines at once.
  */
 export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource {
   /** All hosts serve; without a roll-out, their machines run and have their disks. */
@@ -119,7 +119,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const apart = [...props.machines.values()].some(({ deploymentSet }) => deploymentSet);
     const spread = apart ? this.createDeploymentSet(name) : undefined;
     const scripts = new PackedScripts(this, 'scripts');
-    // A host or a service that leaves talks to the others until it has left: only then may its rules go.
+    // A leaving host or service still talks to the others, so its rules must stay until it has left.
     const rules = group.node.children.filter((child) => child instanceof SecurityGroupRule);
     this.diskSizes = new DiskSizes(this, 'disk-sizes', props.network.vpcId, hosts);
     const members = [...rules, ...hosts.flatMap((host) => this.createHost(host, group, spread, scripts))];
@@ -139,7 +139,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     });
   }
 
-  /** Id of the machine of host `name`, a token; undefined when it is none of this group. */
+  /** Returns the instance id of host `name` as a token, or undefined for a host outside this group. */
   public instanceId(name: string): string | undefined {
     return this.instances.get(name)?.id;
   }
@@ -229,7 +229,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const machine = this.machineOf(host.name);
     const { systemDisk } = machine;
     const disk = volumesOf(host).length === 0 ? undefined : this.createDisk(host.name, vswitch);
-    // A disk calls itself by its id without the "d-"; see "Query the serial numbers of disks".
+    // A disk's serial number is its id without "d-"; see "Query the serial numbers of disks".
     const diskSerial = disk === undefined ? {} : { diskSerial: Fn.substr(disk.id, 2, -1) };
     const userData = new UserData(this, `${host.name}-user-data`, {
       ...props.userData,
@@ -270,11 +270,11 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       ...tagsOf(this, props.tags),
       userData: userData.base64,
       dependsOn: dependsOn(this, [
-        // Machines boot side by side: what they come after is waited for by the roll-out.
+        // Machines boot side by side. The roll-out waits for their dependencies.
         ...(props.rollOut === undefined ? props.after : []),
         ...(vswitch.egress === undefined ? [] : [vswitch.egress]),
       ]),
-      // One that was stopped, by hand or by a change that failed half-way, is started.
+      // Starts a machine that was stopped by hand, or by a change that failed half-way.
       status: 'Running',
       lifecycle: {
         ...machineLifecycle(declared),
@@ -319,7 +319,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     return [instance, ...role, ...(diskAttachment === undefined ? [] : [diskAttachment])];
   }
 
-  /** Traits that a roll-out changes, machine after machine. */
+  /** Returns the traits that a roll-out changes, one machine at a time. */
   private traitsOf({ instanceType, imageId, systemDisk }: HostMachine): DeclaredInstance {
     const { keyPair, renewSystemDisks } = this.props;
     const { size: sizeGiB, encrypted, kmsKeyId } = systemDisk;
@@ -356,7 +356,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       docker,
       systemDisk: encryptionOf(systemDisk),
       dataDisk: encryptionOf(dataDisk),
-      // A roll-out changes them on machines that run, and follows this text.
+      // A change of these traits starts a roll-out, which applies it to existing machines.
       ...(this.props.rollOut === undefined ? {} : { instance: instanceTraits }),
     };
     return { ...shownFiles(userData.machineFiles, scripts), machine };

@@ -44,8 +44,8 @@ const ZONE_SPREAD = 3;
 const plansOfApps = new WeakMap<IConstruct, Map<IVswitch, AddressPlan>>();
 
 /**
- * Runs hosts as ECS instances with fixed private addresses in the vSwitches of a network, spread over its zones. Each service
- * of a host is a container under systemd; cloud-init puts everything in place at the first boot.
+ * Runs hosts as ECS instances with fixed private addresses, spread over the vSwitches and zones of a network.
+ * Each service is a container under systemd. cloud-init sets a machine up at its first boot.
  */
 export class EcsPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
@@ -90,6 +90,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     this.plans = props.network.vswitches.map((vswitch) => ({ vswitch, addresses: this.planOf(vswitch) }));
   }
 
+  /** Reserves one fixed address for each host of a group, taking the zones in turn. */
   public reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[] {
     const { group, count, addresses } = request;
     const kinds = 'kinds' in request ? request.kinds : [request.role];
@@ -112,7 +113,10 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     });
   }
 
-  /** @throws ValidationError also when the hosts of the group are in several zones: such an address lives in one */
+  /**
+   * Reserves an address that moves between the hosts of `group`.
+   * @throws ValidationError also for hosts in several zones, since such an address lives in one zone
+   */
   public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
     const kinds = this.kinds.get(group);
     const [plan] = this.plans;
@@ -133,8 +137,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   }
 
   /**
-   * A fixed address in each zone of the network, by zone, for a load balancer in front of a group without a floating
-   * address. One that the cloud chose could be that of a machine which is yet to come.
+   * Reserves one address in each zone, for the load balancer of a group without a floating address.
+   * An address that the cloud chose could belong to a future machine.
    * @throws ValidationError when a vSwitch has no room
    */
   public reserveBalancerAddresses(group: string): Readonly<Record<string, string>> {
@@ -143,6 +147,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     );
   }
 
+  /** Runs a group on machines; see `IPlatform.place`. */
   public place(
     given: () => GroupSpec | SingleContainerGroup,
     after: readonly ITerraformDependable[] = [],
@@ -198,7 +203,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   }
 
   /**
-   * Id of the machine of a host, a token, e.g. for a load balancer.
+   * Returns the instance id of a host as a token, e.g. for a load balancer.
    * @throws ValidationError when no such host was placed
    */
   public instanceId(hostName: string): string {
@@ -209,12 +214,12 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     throw new ValidationError(this, `there is no host ${hostName} on this platform`);
   }
 
-  /** The network may be made elsewhere, so that no construct of this stack tells of it. */
+  /** Describes the network too, since it may come from outside this stack. */
   public describeTopology(): Partial<Topology> {
     return { areas: networkAreas(this.props.network) };
   }
 
-  /** How the agent is started. */
+  /** Returns the settings that start the agent. */
   private rollOut(): EcsGroupProps['rollOut'] {
     this.agent ??= new AgentProgram(this, 'agent', 'alicloud');
     return { region: this.region, agent: this.agent };
@@ -233,7 +238,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return regionOfZone(this, this.plans[0]?.vswitch.zone ?? '');
   }
 
-  /** One for each vSwitch of an app, whichever platform asks: hosts of two platforms never get one address. */
+  /** Returns the vSwitch's plan. All platforms of an app share it, so no address is given twice. */
   private planOf(vswitch: IVswitch): AddressPlan {
     const { root } = this.node;
     const plans = plansOfApps.get(root) ?? new Map<IVswitch, AddressPlan>();
@@ -243,7 +248,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return plan;
   }
 
-  /** Options of changes that a roll-out makes, or of those that are made without one. */
+  /** Checks the options that need a roll-out, and the options that exclude one. */
   private assertReached(): void {
     const { rollOut = true, mayStop, renewSystemDisks, systemUpdates } = this.props;
     if (rollOut && mayStop !== undefined) {
@@ -312,7 +317,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return this.plans.slice(0, spread);
   }
 
-  /** Zones that all hosts of a group are spread over. */
+  /** Returns the number of zones that a group is spread over. */
   private spreadOf(group: string, kinds: readonly string[]): number {
     return this.machines.optionsFor(group, kinds).zoneSpread ?? ZONE_SPREAD;
   }
@@ -328,7 +333,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return vswitch;
   }
 
-  /** Kinds of its own services come before those of others of its group. */
+  /** Chooses a host's machine. The kinds of its own services outrank the group's other kinds. */
   private machineOf(group: string, { name, services }: HostSpec): HostMachine {
     const asked = this.kinds.get(group) ?? [];
     const kinds = [...new Set([...services.map(({ software }) => software.kind), ...asked])];
@@ -373,7 +378,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return name;
   }
 
-  /** Members of an option. */
+  /** Checks the nested options. */
   private assertNested(): void {
     const { registryLogin, engine } = this.props;
     assertOptions(this, registryLogin, OPTIONS.RegistryLogin, 'registryLogin');

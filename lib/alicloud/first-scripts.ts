@@ -1,7 +1,7 @@
 import { GroupSpec } from '../core/model/host';
 import { commandsOf, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../core/model/service';
 
-/** `group` with the scripts that its containers start with alone: user data has a limit, and a roll-out brings the others. */
+/** Drops the scripts that only a roll-out runs. User data is limited, and the roll-out brings them. */
 export function forFirstBoot(group: GroupSpec): GroupSpec {
   return withScripts(group, ({ command, healthCheck, operations, scripts }) => {
     const first = reached(scripts, [...command, ...healthCheck.command]);
@@ -10,7 +10,7 @@ export function forFirstBoot(group: GroupSpec): GroupSpec {
   });
 }
 
-/** `group` without the scripts that nobody runs where there is no roll-out. People run `ready` and `leaveCommand`. */
+/** Drops the scripts that nobody runs without a roll-out. People still run `ready` and `leaveCommand`. */
 export function withoutUnused(group: GroupSpec): GroupSpec {
   const { leaveCommand = [] } = group;
   return withScripts(group, ({ command, healthCheck, operations, scripts }) => {
@@ -36,10 +36,10 @@ function withScripts(group: GroupSpec, choose: (service: ServiceSpec) => readonl
   return { ...group, hosts };
 }
 
-/** Those of `scripts` that are among the words of a command, and those that these run or read in turn. */
+/** Finds the scripts that `words` name, and all scripts that they run or read in turn. */
 function reached(scripts: readonly ScriptSpec[], words: readonly string[]): ReadonlySet<ScriptSpec> {
   const found = new Set(scripts.filter(({ name }) => words.includes(`${SCRIPTS_DIRECTORY}/${name}`)));
-  // What is added on the way is looked at as well.
+  // The loop also visits the scripts that it adds.
   for (const { text } of found) {
     const names = namesIn(text);
     for (const script of scripts) if (names.has(script.name)) found.add(script);
@@ -47,7 +47,7 @@ function reached(scripts: readonly ScriptSpec[], words: readonly string[]): Read
   return found;
 }
 
-/** Parts of the paths in `text`, the first of a relative one left out. */
+/** Lists the path segments in `text` that follow a slash. */
 function namesIn(text: string): ReadonlySet<string> {
   return new Set(text.match(/(?<=\/)[\w-]+/g));
 }

@@ -5,19 +5,19 @@ import { UNFINISHED_TAG } from './agent/unfinished';
 import { Assertion, TerraformCheck } from '../core/terraform/terraform-check';
 import { terraformText } from '../core/terraform/text';
 
-/** Arguments that only a first boot brings: a change in place stops the machine, and a new image wipes its system disk. */
+/** Arguments for the first boot only. A change stops the machine, and a new image wipes its system disk. */
 const OF_FIRST_BOOT = ['image_id', 'user_data'];
 
-/** Arguments that the provider changes in place by a stop or a forced reboot, of all machines at once; see its `alicloud_instance`. */
+/** Arguments whose change makes the provider stop or force-reboot all machines; see `alicloud_instance`. */
 const STOPPING = ['host_name', 'instance_type', 'key_name', 'password', 'private_ip', 'vswitch_id'];
 
-/** Arguments that it changes by making a machine anew, of those that are rendered. */
+/** Rendered arguments whose change makes the provider replace a machine. */
 const REPLACING = ['system_disk_category', 'system_disk_encrypted', 'system_disk_kms_key_id'];
 
 /** The tag that a roll-out sets until it has succeeded. */
 const MARK = `tags["${UNFINISHED_TAG}"]`;
 
-/** Arguments that it changes by making a disk anew, without its data. */
+/** Arguments whose change makes the provider replace a disk, and lose its data. */
 export const REPLACING_DISK = ['encrypted', 'kms_key_id', 'snapshot_id', 'zone_id'];
 
 /** A machine as it is declared. */
@@ -29,13 +29,13 @@ export interface DeclaredMachine {
   readonly zone: string;
   /** Whether a change may stop it. */
   readonly mayStop: boolean;
-  /** Whether a roll-out reaches it: that then starts it where it was stopped, and waits until it serves. */
+  /** Whether a roll-out reaches the machine, starts it if it is stopped, and waits until it serves. */
   readonly rolledOut: boolean;
 }
 
 /**
- * Lifecycle of a machine that no change stops, reboots or replaces by itself. Others have its address and its zone in their
- * files, so that another one is refused in the plan, before anything is touched.
+ * Returns a lifecycle under which no change stops, reboots or replaces a machine by itself.
+ * The plan refuses a new address or zone, since other hosts have both in their files.
  */
 export function machineLifecycle(machine: DeclaredMachine): TerraformResourceLifecycle {
   const { name, address, zone, mayStop, rolledOut } = machine;
@@ -58,7 +58,7 @@ export function machineLifecycle(machine: DeclaredMachine): TerraformResourceLif
   };
 }
 
-/** Has each plan and each deploy warn of machines that are still of another type or have another key pair than declared. */
+/** Warns in each plan and deploy of machines whose type or key pair is not yet as declared. */
 export function warnOfPendingChanges(
   scope: Construct,
   id: string,

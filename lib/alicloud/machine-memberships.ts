@@ -28,9 +28,9 @@ export interface MachineMembershipsProps {
 }
 
 /**
- * Has each machine released before Terraform takes its disk or deletes it, whatever the reason: fewer hosts, or `-replace`. Each has a
- * resource of its own, which exists as soon as the machine does, so that a deploy which fails at another one changes nothing about it. The
- * blocks of former hosts stay, since the end of a resource without a block runs nothing.
+ * Releases each machine before Terraform detaches its disk or deletes it, for fewer hosts or for `-replace`.
+ * Each machine gets its own resource as soon as it exists, so another machine's failure does not affect it.
+ * Former hosts keep their blocks, since Terraform runs no destroy step without a block.
  */
 export class MachineMemberships extends Construct {
   public readonly all: readonly ITerraformDependable[];
@@ -52,8 +52,8 @@ export class MachineMemberships extends Construct {
   }
 
   /**
-   * Notes a destroy of the group before `membership` ends. Runs for a destroy alone: a replacement leaves this resource as it is, and a
-   * former host has no block of it.
+   * Notes that the group is being destroyed, before `membership` ends. Only a destroy runs this step.
+   * A replacement leaves the resource alone, and a former host has no block for it.
    */
   private createDissolution(membership: TerraformData): void {
     new TerraformData(this, `${membership.node.id}-dissolution`, {

@@ -43,8 +43,8 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
 }
 
 /**
- * Brings the machines of a group to what is declared, host by host, and exists while the group serves. The agent reaches them by Cloud
- * Assistant, with what their files and secrets have become; Terraform itself would stop all of them for that.
+ * Brings a group's machines to the declared state, host by host, and is complete once the group serves.
+ * The agent delivers files and secrets through Cloud Assistant. Terraform itself would stop all machines.
  */
 export class MachineRollOut extends Construct {
   public readonly ready: TerraformData;
@@ -71,7 +71,7 @@ export class MachineRollOut extends Construct {
     const steps = [digest, hosts];
     const follows = [
       ...steps.map(({ address }) => `${address}.id`),
-      // One that was replaced, or whose disk was.
+      // A replaced machine or disk starts a roll-out.
       ...machines.flatMap(({ instance, diskAttachment }) =>
         [instance, ...(diskAttachment === undefined ? [] : [diskAttachment])].map((each) =>
           attribute(each, 'id'),
@@ -90,9 +90,9 @@ export class MachineRollOut extends Construct {
   }
 
   /**
-   * Is replaced when hosts come or go: takes those that are no longer declared out of the group, while they still run, and before
-   * Terraform deletes their machines. The same for services of a host with several. It makes nothing, so that no failure leaves it
-   * tainted, in which case Terraform would skip that.
+   * Creates the resource that is replaced when hosts or services come or go.
+   * It takes undeclared ones out of the group while they run, before Terraform deletes their machines.
+   * It runs nothing at creation: a failure would taint it, and Terraform would skip its destroy step.
    */
   private createHosts(after: readonly ITerraformDependable[]): TerraformData {
     const { spec, machines, agent } = this.props;
@@ -101,7 +101,7 @@ export class MachineRollOut extends Construct {
         hosts: machines.map(({ host }) => host),
         ...severalServices(spec().hosts),
       },
-      // The end of a resource knows no others: what it needs of them is kept here.
+      // A destroy step cannot refer to other resources, so their values are kept here.
       input: Lazy.anyValue({
         produce: () => ({ machines: this.placed(), ...defined({ role: this.role() }) }),
       }),
@@ -120,7 +120,7 @@ export class MachineRollOut extends Construct {
     });
   }
 
-  /** Asked at synth: which provider makes the machines is known only then. */
+  /** Returns the identity of the machines' provider, which is known only at synth. */
   private role(): ProviderIdentity | undefined {
     const [first] = this.props.machines;
     return first === undefined ? undefined : providerIdentity(first.instance);
@@ -136,15 +136,15 @@ export class MachineRollOut extends Construct {
   }
 
   /**
-   * Text that is one and the same in every plan that finds the machines as declared and none with the mark of a roll-out which was
-   * killed, and not known in any other: what it triggers happens then, and the next plan finds nothing to do.
+   * Returns a trigger that is unknown in the plan while a machine differs or has the unfinished tag.
+   * It always resolves to the same text, so the next plan is empty.
    */
   private triggerWhileUnfinished(): string {
     const { machines } = this.props;
     const tags = machines.map(({ instance }) => attribute(instance, 'tags'));
     const marked = `anytrue([for each in [${tags.join(', ')}] : each != null && contains(keys(coalesce(each, {})), "${UNFINISHED_TAG}")])`;
     const differing = machines.flatMap(differencesOf);
-    // Nobody knows the time of an apply when it is planned.
+    // `timestamp()` is unknown during a plan.
     return `\${${[marked, ...differing].join(' || ')} ? (timestamp() == "" ? "" : "serve") : "serve"}`;
   }
 
@@ -196,7 +196,7 @@ export class MachineRollOut extends Construct {
   }
 }
 
-/** Conditions under which a machine is not what it is to be: by a change, a failure half-way, or by hand. */
+/** Lists conditions that detect a machine that differs, after a change, a failure or a manual edit. */
 function differencesOf({ instance, instanceTraits }: RolledMachine): readonly string[] {
   const { type, keyPair, image } = instanceTraits;
   const traits = { status: 'Running', instance_type: type, key_name: keyPair, image_id: image?.id };
@@ -205,7 +205,7 @@ function differencesOf({ instance, instanceTraits }: RolledMachine): readonly st
   );
 }
 
-/** An attribute, to stand within an expression. */
+/** Returns the address of an attribute, for use within an expression. */
 function attribute({ terraformResourceType, friendlyUniqueId }: TerraformResource, name: string): string {
   return `${terraformResourceType}.${friendlyUniqueId}.${name}`;
 }

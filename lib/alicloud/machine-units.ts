@@ -2,8 +2,8 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';
 
 /**
- * Units that a machine needs, of the images of Debian, Ubuntu and Alibaba Cloud Linux and of ours. One of the same name in
- * `/etc/systemd/system` takes their place.
+ * Units that a machine needs: ours, and those of Debian, Ubuntu and Alibaba Cloud Linux.
+ * A unit of the same name in `/etc/systemd/system` would override them.
  */
 const MACHINE_UNITS: ReadonlySet<string> = new Set([
   ...['docker', 'containerd', 'brokers-data-grow'],
@@ -27,7 +27,7 @@ const MACHINE_UNITS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Checks that the units of the services of `host` take the place of none that its machine needs.
+ * Checks that no service of `host` overrides a unit that its machine needs.
  * @throws ValidationError for the name of such a unit
  */
 export function assertOwnUnits(subject: ErrorSubject, { name: host, services }: HostSpec): void {

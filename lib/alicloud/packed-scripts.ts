@@ -7,15 +7,15 @@ import { terraformText } from '../core/terraform/text';
 export interface PackedScript {
   /** Terraform expression of its text, compressed and in base64. */
   readonly expression: string;
-  /** Estimate of that: Terraform compresses a little differently. */
+  /** Estimate of the packed text. Terraform compresses a little differently. */
   readonly estimate: string;
 }
 
-/** The scripts that machines of a group have alike: one Terraform local each, and not one for each machine. */
+/** The scripts that a group's machines share. Each is one Terraform local for all machines. */
 export class PackedScripts extends Construct {
   private readonly scripts = new Map<string, readonly (PackedScript & { readonly text: string })[]>();
 
-  /** The script at `path` of those machines that have it with this text: what else they run may ask for another. */
+  /** Packs the script at `path` once for each text. Machines with other services may need another text. */
   public pack(path: string, text: string): PackedScript {
     const all = this.scripts.get(path) ?? [];
     const known = all.find((script) => script.text === text);
@@ -28,13 +28,15 @@ export class PackedScripts extends Construct {
   }
 }
 
-/** Terraform expression of the file at `path`, compressed and in base64; `text` is what Terraform reads, or a token of it. */
+/**
+ * Returns an expression for `text`, compressed and in Base64. `text` is escaped for Terraform, or a token.
+ */
 export function packedExpression(scope: Construct, path: string, text: string): string {
   const local = new TerraformLocal(scope, path.slice(1).replace(/\W+/g, '-'), text);
   return Fn.base64gzip(local.asString);
 }
 
-/** Estimate of that: Terraform compresses a little differently. */
+/** Estimates the value of `packedExpression`. Terraform compresses a little differently. */
 export function packedEstimate(text: string): string {
   return gzipSync(text).toString('base64');
 }

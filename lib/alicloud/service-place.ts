@@ -5,16 +5,16 @@ import { UNPACK_PATH } from '../core/node/bundle';
 import { DATA_DIRECTORY, HOST_DIRECTORY, serviceFolder } from '../core/node/machine-folders';
 import { containerSettings, ContainerSettings } from '../core/node/container-options';
 
-/** Folders of what belongs to containers: in them and, where a machine has one container, on the machine. */
+/** Folders in a container. A machine with one container uses the same paths. */
 const CONFIGURATION = '/etc/brokers';
 const PROGRAMS = '/opt/brokers';
 
 /**
- * Where the unit, the container and the folders of a service are on its machine. The only service of a host has the folders
- * of the machine, as a container sees them; each of several has one folder within, and never sees those of the others.
+ * Locates a service's unit, container and folders on its machine. A single service uses the machine's own
+ * folders. With several services, each has a subfolder and never sees the others.
  */
 export class ServicePlace {
-  /** Those of all services of `host`, in their order. */
+  /** Returns the places of all services of `host`, in order. */
   public static allOn(host: HostSpec): readonly ServicePlace[] {
     const alone = host.services.length === 1;
     return host.services.map((service, index) => {
@@ -36,7 +36,7 @@ export class ServicePlace {
     return `${this.service.name}.service`;
   }
 
-  /** Absolute path on the machine of what the container has at `path`, which is below `/etc/brokers` or `/opt/brokers`. */
+  /** Maps a container's `path` below `/etc/brokers` or `/opt/brokers` to its path on the machine. */
   public pathOf(path: string): string {
     return serviceFolder(path, this.folder);
   }
@@ -50,12 +50,12 @@ export class ServicePlace {
     return this.pathOf(UNPACK_PATH);
   }
 
-  /** List of the secrets that the machine fetches for it; `prepare` knows it by this name. */
+  /** Path of the list of secrets that the machine fetches for the service. `prepare` relies on the name. */
   public get fetchList(): string {
     return `${HOST_DIRECTORY}/secrets${this.alone ? '' : `-${this.service.name}`}.json`;
   }
 
-  /** Folders of its volumes below that of the data; `prepare` knows whose they are. */
+  /** Folders of the volumes, relative to the data folder. `prepare` tells their service by the prefix. */
   public get volumes(): readonly string[] {
     return this.service.volumes.map(({ name }) => (this.alone ? name : `${this.service.name}/${name}`));
   }
@@ -71,7 +71,7 @@ export class ServicePlace {
     });
   }
 
-  /** Text of the unit that runs the container from `image`. */
+  /** Renders the unit that runs the container from `image`. */
   public renderUnit(image: string, labelled: boolean): string {
     const { service, alone, previous } = this;
     return renderContainerUnit({

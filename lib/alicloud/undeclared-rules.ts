@@ -37,17 +37,17 @@ export interface UndeclaredRulesProps extends RulesProps {
 }
 
 /**
- * Rules of a security group that no construct declares, e.g. one that somebody added in the console: each plan tells of them, and each
- * deploy removes them. Terraform itself sees only the rules that it has made.
+ * Handles security group rules that no construct declares, e.g. rules added in the console.
+ * Each plan warns of them, and each deploy removes them. Terraform itself sees only its own rules.
  */
 export class UndeclaredRules extends Construct {
   public constructor(scope: Construct, id: string, props: UndeclaredRulesProps) {
     super(scope, id);
     const { firewall, after, agent, request } = props;
-    // Evaluated before the removal, also in the deploy that makes it: the words are true of both.
+    // The warning also appears in the deploy that removes the rules, so its words must fit both.
     const { found, texts } = warnOfRules(this, props, 'a deploy removes rules');
     new TerraformData(this, 'removal', {
-      // Nobody knows the time of an apply when it is planned, and the next plan finds nothing to do.
+      // `timestamp()` is unknown during a plan. The result is constant, so the next plan is empty.
       triggersReplace: `\${length(${texts}) > 0 ? (timestamp() == "" ? "" : "none") : "none"}`,
       dependsOn: [after],
       provisioners: [
@@ -71,7 +71,7 @@ export class UndeclaredRules extends Construct {
 }
 
 /**
- * Has each plan warn of rules that no construct declares.
+ * Warns in each plan of rules that no construct declares.
  * @param subject first words of the warning
  * @returns where the rules are read, and an expression for the undeclared ones
  */
@@ -95,12 +95,12 @@ export function warnOfRules(
   return { found, texts };
 }
 
-/** Those that constructs have declared by the end of synth. */
+/** Lists the declared rules. The list is complete only at synth. */
 function rulesOf({ firewall, others = [] }: RulesProps): readonly SecurityGroupRule[] {
   return [...firewall.node.children.filter((child) => child instanceof SecurityGroupRule), ...others];
 }
 
-/** Expression for `value` of each of the rules. */
+/** Returns an expression that lists `value` for each rule. */
 function eachOf(rules: readonly SecurityGroupRule[], value: string): string {
   const addresses = rules.map((rule) => `${rule.terraformResourceType}.${rule.friendlyUniqueId}`);
   return `[for each in [${addresses.join(', ')}] : ${value}]`;

@@ -34,7 +34,7 @@ import { ServicePlace } from './service-place';
 
 /** The program by which a machine fetches secrets. */
 const FETCH_PATH = `${HOST_DIRECTORY}/fetch-secrets`;
-/** The other scripts of the machine in one file, which is smaller than each for itself. */
+/** One file with the machine's other scripts, which compress better together. */
 const HOST_BUNDLE_PATH = `${HOST_DIRECTORY}/bundle`;
 const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
 /** Terraform compresses a little differently than the estimate does. */
@@ -61,13 +61,13 @@ export interface UserDataProps {
   /** Scripts of the group. */
   readonly scripts: PackedScripts;
   readonly registryLogin?: RegistryLogin;
-  /** Names the updates that its system has; a machine that starts now has those that there are. */
+  /** Name of the system's update level. A new machine counts as up to date. */
   readonly updates?: string;
   /** Whether the machine has a RAM role, with which it can fetch secrets. */
   readonly hasRole: boolean;
   /** Whether a roll-out follows the first boot. It brings services that are too large for the user data. */
   readonly rolledOut: boolean;
-  /** How the disk of the data names itself, usually a token; none for a host without volumes. */
+  /** Serial number of the data disk, usually a token. A host without volumes has none. */
   readonly diskSerial?: string;
 }
 
@@ -97,7 +97,7 @@ interface Part {
 export class UserData extends Construct {
   /** Base64, as the instance wants it. */
   public readonly base64: string;
-  /** Terraform's condition that the platform takes it. */
+  /** Terraform condition that the user data is within the cloud's limit. */
   public readonly fits: string;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
   private readonly packed = new Map<string, string>();
@@ -132,7 +132,7 @@ export class UserData extends Construct {
     });
   }
 
-  /** Files of the machine itself, and of none of its services; without the disk, which only a deploy tells. */
+  /** Files of the machine itself. They lack the disk's serial number, which only a deploy knows. */
   public get machineFiles(): readonly MachineFile[] {
     const files = this.parts().filter(
       ({ kind, path }) => ['plain', 'packed'].includes(kind) && path !== BUNDLE_PATH,
@@ -157,13 +157,13 @@ export class UserData extends Construct {
       .map(({ name, secret }) => ({ name: `${HOST_DIRECTORY}/${name}`, secret }));
   }
 
-  /** With the one that fetches secrets where a user whose password is fetched may be added until the synth. */
+  /** Lists the scripts. A role adds `fetch-secrets`, since fetched passwords may be added until synth. */
   private scriptParts(): readonly Part[] {
     const now = this.parts().filter(({ kind }) => kind === 'script');
     return this.props.hasRole ? [...now, fetchProgram()] : now;
   }
 
-  /** Known now, unlike the texts, and as for the scripts. */
+  /** Lists the paths of packed texts, which are known before the texts. A role adds the secret lists. */
   private packedPaths(): ReadonlySet<string> {
     const now = this.parts().filter(({ kind }) => kind === 'packed');
     const lists = this.props.hasRole ? this.places().map(({ fetchList }) => fetchList) : [];
@@ -208,7 +208,7 @@ export class UserData extends Construct {
     });
   }
 
-  /** The document with a marker in the place of each part that is no plain text. */
+  /** Renders the document with a marker for each part that is not plain text. */
   private template(parts: readonly Part[]): string {
     const files = parts.map(({ path, permissions, kind, text }, index): CloudInitFile => {
       if (kind === 'plain') return { path, permissions, content: text };
@@ -231,7 +231,7 @@ export class UserData extends Construct {
     return this.props.scripts.pack(path, text);
   }
 
-  /** Text as long as a part will be, where its value is not known yet. */
+  /** Returns a text as long as the part will be. */
   private estimate(part: Part): string {
     switch (part.kind) {
       case 'plain':
@@ -272,7 +272,7 @@ export class UserData extends Construct {
       { ...script(HOST_BUNDLE_PATH, bundleOf(this.hostScripts())), permissions: '0600' },
       script(UNPACK_PATH, nodeScript('unpack').text),
       { ...packed(BUNDLE_PATH, '0600', machineBundle(host)), ofService: true },
-      // Else they are in the one bundle.
+      // A single service has the host names in its bundle.
       ...(places.length === 1 ? [] : [plain(HOSTS_PATH, hostNames(host))]),
       ...this.secretParts(places),
     ];
@@ -293,7 +293,7 @@ export class UserData extends Construct {
     ];
   }
 
-  /** Values that Terraform knows, and for the others where the machine fetches them. */
+  /** Returns the secrets that Terraform knows, and the lists from which the machine fetches the others. */
   private secretParts(services: readonly ServicePlace[]): readonly Part[] {
     const places = [
       ...services.map((place) => ({
@@ -342,7 +342,7 @@ export class UserData extends Construct {
     return ServicePlace.allOn(this.props.host());
   }
 
-  /** Read by the shell scripts of the host: lists separated by spaces; no value needs quoting within single quotes. */
+  /** Renders the settings of the host's shell scripts. Lists use spaces, and no value needs escaping. */
   private settings(host: HostSpec, diskSerial = ''): string {
     const { imageOf, registryLogin } = this.props;
     const places = ServicePlace.allOn(host);
@@ -361,7 +361,7 @@ export class UserData extends Construct {
   }
 }
 
-/** Scripts for the machine that the only service of a host has in its bundle, and those that unpack each of several. */
+/** Returns `unpack` for each of several services, and `install-files`, which a single one has bundled. */
 function severalScripts(places: readonly ServicePlace[]): readonly Part[] {
   return [installFiles(), ...places.map(({ unpack }) => script(unpack, nodeScript('unpack').text))];
 }

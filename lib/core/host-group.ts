@@ -87,7 +87,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
     this.#changes += 1;
   }
 
-  /** Returns data of other constructs that `groupSpec` reads. A change of that data counts as `specChanged`. */
+  /** Returns other constructs' data that `groupSpec` reads. A change of it counts as `specChanged`. */
   protected specInputs(): unknown {
     return undefined;
   }

@@ -9,10 +9,7 @@ export interface AddressRequest {
   /** Name of the group; a group keeps its block of addresses when hosts are added. */
   readonly group: string;
   readonly count: number;
-  /**
-   * Kinds of the software that the hosts run, by which machines are chosen, in the order of their services; see
-   * `SoftwareSpec.kind`.
-   */
+  /** Kinds of the hosts' software in service order, which choose the machines; see `SoftwareSpec.kind`. */
   readonly kinds: readonly string[];
   /** @deprecated Use `kinds`. */
   readonly role?: HostRole;
@@ -20,7 +17,7 @@ export interface AddressRequest {
   readonly addresses?: readonly string[];
 }
 
-/** An `AddressRequest` from when there was one kind a host, called its role. */
+/** The former `AddressRequest`, in which a host had one kind, called its role. */
 export interface RoleAddressRequest extends Omit<AddressRequest, 'kinds' | 'role'> {
   readonly role: HostRole;
 }
@@ -46,20 +43,20 @@ export interface IPlatform {
   readonly advertisedAddresses?: AdvertisedAddresses;
 
   /**
-   * Fixed addresses for `request.count` hosts, in their order.
+   * Reserves fixed addresses for `request.count` hosts, in order.
    * @throws ValidationError for an address outside the network, or one that is taken.
    */
   reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[];
 
   /**
-   * An address that no host owns.
+   * Reserves an address that no host owns.
    * @throws ValidationError for an address outside the network, or one that is taken.
    */
   reserveFloatingAddress(group: string, address?: string): FloatingAddress;
 
   /**
-   * Places a group. `spec` is asked for the shape (hosts, containers) at once and for the files again at synth, so
-   * that what is added to a construct after its creation arrives. It answers with another object when something has changed.
+   * Places a group. Calls `spec` at once for the hosts and containers, and again at synth for the files.
+   * Later additions to a construct therefore arrive too. `spec` returns a new object after each change.
    */
   place(spec: () => GroupSpec | SingleContainerGroup, after?: readonly ITerraformDependable[]): IPlacedGroup;
 }

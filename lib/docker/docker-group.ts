@@ -30,7 +30,7 @@ export interface DockerGroupProps {
   readonly spec: () => GroupSpec;
   readonly after: readonly ITerraformDependable[];
   readonly network: Network;
-  /** By its own name, `network` need not be there for what asks for it. */
+  /** The literal name of `network`. Using it adds no dependency on the network. */
   readonly networkName: string;
   /** Names of all groups of the platform. */
   readonly groups: () => readonly string[];
@@ -46,7 +46,7 @@ export interface DockerGroupProps {
   readonly area: string;
   readonly provider: TerraformProvider;
   readonly engineContainers: EngineContainers;
-  /** Tell to whom what is on an engine belongs. */
+  /** Labels that name the owner of everything on an engine. */
   readonly labels: Readonly<Record<string, string>>;
   readonly engine?: string;
   readonly agent: AgentProgram;
@@ -55,8 +55,8 @@ export interface DockerGroupProps {
 }
 
 /**
- * The containers of one group. The agent makes them and changes them, host by host, since Terraform replaces all at once what
- * it can't change; what it has of each is in the diff as text.
+ * The containers of one group. The agent creates and changes them host by host, since Terraform would replace
+ * all at once. The diff shows their settings and files as text.
  */
 export class DockerGroup extends Construct implements IPlacedGroup, ITopologySource {
   public readonly ready: ITerraformDependable;
@@ -77,7 +77,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     if (unreachable !== undefined) throw new ValidationError(this, unreachable);
     // Users may be added until the stack is synthesised.
     this.node.addValidation({ validate: () => unreachableSecrets(this.props.spec().hosts) });
-    // Terraform made the containers for a former version of this library. The roll-out makes them anew, one after the other.
+    // Terraform made the containers in an earlier release. The roll-out replaces them one by one.
     for (const { name, services } of hosts)
       if (services.length === 1) new ForgottenResource(this, name, 'docker_container');
     for (const host of hosts) {
@@ -176,7 +176,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   /**
    * Brings the containers to the declared state, and shows that state in the plan as text.
    * Keeps the ids of `steps`, so that the next deploy finishes a deploy that was killed after one of them.
-   * `replace_triggered_by` would forget that. A deploy killed within the roll-out leaves a mark on the engine.
+   * `replace_triggered_by` would forget that. A kill within the roll-out leaves a mark on the engine.
    */
   private createRollOut(firstStart: TerraformData, steps: readonly TerraformData[]): TerraformData {
     const { spec, after, agent, engineContainers } = this.props;
@@ -210,22 +210,22 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   }
 }
 
-/** Names of all containers that a group has while it is at work. */
+/** Names all containers of a running group. */
 function containersOf(group: GroupSpec): readonly string[] {
   const several = group.hosts.some(({ services }) => services.length > 1);
   const members = group.hosts.flatMap(containerNames);
   return several ? [...members, starterName(group.name)] : members;
 }
 
-/** Tells the end of a resource whose `input` is the id of the state from which it was made; a former version left that out. */
+/** Passes the state's id from a resource's `input` to its destroy step. Earlier releases set no `input`. */
 export const OWN_STATE = { BROKERS_STATE: '${self.input == null ? "" : self.input}' };
 
-/** `labels` as the provider wants them of a resource. */
+/** Converts `labels` to the provider's form. */
 export function resourceLabels(labels: DockerGroupProps['labels']): { label: string; value: string }[] {
   return Object.entries(labels).map(([label, value]) => ({ label, value }));
 }
 
-/** Problems with the secrets of `hosts`: a container has no RAM role to fetch one with. */
+/** Lists an error for each secret that must be fetched, since a container has no RAM role. */
 function unreachableSecrets(hosts: readonly HostSpec[]): string[] {
   return hosts.flatMap((host) =>
     host.services.flatMap(({ secrets }) =>

@@ -45,7 +45,7 @@ const PROVIDER_VERSION = '>= 4.1.0, < 5.0.0';
 
 /** Settings of a `DockerPlatform`. */
 export interface DockerPlatformProps {
-  /** IPv4 network of the hosts, e.g. `172.29.0.0/24`. It is made for this platform and must be free on the engine. */
+  /** IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine. */
   readonly subnet: string;
   /** Where the images come from. */
   readonly images: IImageSource;
@@ -75,8 +75,8 @@ const DOCKER_PLATFORM_PROPS: OptionNames<DockerPlatformProps> = {
 };
 
 /**
- * Runs hosts as containers with fixed addresses on one Docker engine. Addresses are reachable from the machine itself
- * where the engine runs on Linux. The `docker` command must be on the path when the stack is applied.
+ * Runs hosts as containers with fixed addresses on one Docker engine. On Linux, the engine's machine can
+ * reach these addresses. The `docker` command must be on the path when the stack is applied.
  */
 export class DockerPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
@@ -96,7 +96,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private readonly images = new Map<string, string>();
   private readonly hostNames = new Set<string>();
 
-  /** @throws ValidationError when the subnet is no IPv4 network, or engine or network can't be called like this. */
+  /** @throws ValidationError for an invalid subnet, engine address or network name */
   public constructor(
     scope: Construct,
     id: string,
@@ -120,10 +120,12 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.engineContainers = new EngineContainers(this, 'containers', this.provider, this.preflight);
   }
 
+  /** Reserves one fixed address for each host of a group. */
   public reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[] {
     return this.plan.hosts(request.group, request.count, request.addresses);
   }
 
+  /** Reserves an address that moves between the hosts of `group`. */
   public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
     return {
       address: this.plan.floating(group, address),
@@ -132,6 +134,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     };
   }
 
+  /** Runs a group as containers; see `IPlatform.place`. */
   public place(
     given: () => GroupSpec | SingleContainerGroup,
     after: readonly ITerraformDependable[] = [],
@@ -170,6 +173,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     });
   }
 
+  /** Describes the Docker network for a picture. */
   public describeTopology(): Partial<Topology> {
     const { networkName, plan } = this;
     return {
@@ -192,7 +196,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     };
   }
 
-  /** Terraform takes one provider without an alias. */
+  /** Finds or creates the engine's provider. Terraform allows only one provider without an alias. */
   private providerIn(stack: TerraformStack): DockerProvider {
     const { engine } = this.props;
     const others = stack.node.findAll().filter((made) => made instanceof DockerProvider);
@@ -206,7 +210,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     );
   }
 
-  /** The preflight of each asks before the networks of both are made. Stacks may be alternatives, which never meet. */
+  /**
+   * Refuses overlapping subnets in one stack, since both preflights run before either network exists.
+   * Skips other stacks, which may be alternatives that never meet.
+   */
   private assertApart(stack: TerraformStack): void {
     const { engine, subnet } = this.props;
     const taken = stack.node
@@ -239,8 +246,9 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /**
-   * Is made once in the life of a state, and its id names that: whatever is on the engine by then was made from another one. A former
-   * version of this library had its preflight under this id, which its states keep, so that what they have made is theirs.
+   * Creates the resource whose id names the state.
+   * It is made once, and anything already on the engine then belongs to another state.
+   * An earlier release had its preflight under this construct id, so its states keep their deployments.
    */
   private createBeginning(): TerraformData {
     const request: Beginning = {
@@ -280,10 +288,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     return new Network(this, 'network', {
       name: this.networkName,
       provider: this.provider,
-      // What is in the way is told before anything is made.
+      // Reports conflicts before anything is made.
       dependsOn: [this.preflight],
       labels: resourceLabels({ ...this.labels, [STATE_LABEL]: this.beginning.id }),
-      // They are made with it, and one of a former version of this library is not made anew for them.
+      // Labels are set at creation. A network of an earlier release must not be replaced to get them.
       lifecycle: { ignoreChanges: ['labels'] },
       ipamConfig: [
         { subnet: this.props.subnet, gateway: this.plan.gateway, ipRange: this.plan.dynamicRange },
@@ -292,9 +300,10 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /**
-   * Is replaced when groups come or go: removes the containers of those that are no longer declared, since Terraform skips the
-   * end of a resource that the stack has not any more. It comes before all containers, so that a new group finds names and
-   * addresses of a former one free, and after all volumes, so that it ends before those of a former one go.
+   * Creates the resource that is replaced when groups come or go.
+   * It removes the containers of undeclared groups, whose own destroy steps Terraform skips.
+   * It precedes all containers, so a new group finds a former group's names and addresses free.
+   * It follows all volumes, so it is destroyed before a former group's volumes.
    */
   private createDeclaredGroups(): TerraformData {
     const request = (): AgentGroups => ({
@@ -316,10 +325,11 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /**
-   * Its end removes all containers that are left, and the network where no state has it, so that a deploy which is killed or stopped
-   * before `containers` of a group exists leaves nothing. It makes nothing, so that it is never tainted, in which case Terraform
-   * would skip its end. It does not depend on the network, since what comes after it shall not wait for that; the provider removes
-   * the network again and again while it is in use.
+   * Creates the resource whose destroy step removes leftover containers, and a network that no state has.
+   * This cleans up after a deploy that ended before a group's `containers` resource existed.
+   * It runs nothing at creation: a failure would taint it, and Terraform would skip its destroy step.
+   * It does not depend on the network, so its dependents need not wait.
+   * The provider retries removing a network that is still in use.
    */
   private createContainerRemoval(): TerraformData {
     const request: AgentPlatform = { ...defined({ engine: this.props.engine }), labels: this.labels };

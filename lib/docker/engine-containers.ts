@@ -2,11 +2,11 @@ import { ITerraformDependable, TerraformDataSource, TerraformProvider } from 'cd
 import { Construct } from 'constructs';
 
 /**
- * The data source `docker_containers`: what containers the engine has at the time of a plan. The bindings are of a release of
- * the provider that lacks it; 4.1 was the first to have it.
+ * The data source `docker_containers`: the engine's containers at plan time.
+ * It came with provider 4.1, and the bindings are older.
  */
 export class EngineContainers extends TerraformDataSource {
-  /** @param preflight comes before, and says what is wrong with an engine, where cdktf shows no error of a plan */
+  /** @param preflight runs first and explains engine problems, since cdktf shows no error of a plan */
   public constructor(
     scope: Construct,
     id: string,
@@ -22,16 +22,16 @@ export class EngineContainers extends TerraformDataSource {
   }
 
   /**
-   * Text that is one and the same in every plan that finds all of `containers` at work and nothing `unfinished`, and not known in any
-   * other: what it triggers happens then, and the next plan finds nothing to do.
-   * @param unfinished name of a container that is there, whether it runs or not, as long as something is left to do
+   * Returns a trigger that is unknown in the plan while one of `containers` is down or `unfinished` exists.
+   * It always resolves to the same text, so the next plan is empty.
+   * @param unfinished name of a container that exists, running or not, while work remains
    */
   public triggerWhileMissing(containers: readonly string[], unfinished: string): string {
     const found = `data.${this.terraformResourceType}.${this.friendlyUniqueId}.containers`;
     const done = `!contains(flatten(${found}[*].names), "/${unfinished}")`;
     const atWork = `flatten([for each in ${found} : each.names if contains(["running", "restarting", "paused"], each.state)])`;
     const all = `alltrue([for name in ${JSON.stringify(containers)} : contains(${atWork}, "/\${name}")])`;
-    // Nobody knows the time of an apply when it is planned.
+    // `timestamp()` is unknown during a plan.
     return `\${${all} && ${done} ? "there" : (timestamp() == "" ? "" : "there")}`;
   }
 }

@@ -6,15 +6,15 @@ import { RocketMqVersion } from './version';
 import { OPTIONS } from './options.generated';
 
 /**
- * Way in which the brokers of a group share its messages:
- * - `controllers`: a majority of three controllers makes another broker the master when one is gone. A message is confirmed once every
- *   copy has it that is in sync.
- * - `sync`: the master is fixed, and confirms a message once another broker has it as well.
- * - `async`: the master is fixed, and confirms a message by itself: what no other broker has yet is lost with its disk.
+ * How the brokers of a group replicate its messages:
+ * - `controllers`: a majority of three controllers elects a new master when the master is gone. A message is
+ *   confirmed once every in-sync copy has it.
+ * - `sync`: the master is fixed, and confirms a message once another broker has it too.
+ * - `async`: the master is fixed, and confirms alone. Messages not yet copied are lost with its disk.
  */
 export type RocketMqReplication = 'controllers' | 'sync' | 'async';
 
-/** Memory of one server each, in MiB, from 128, the page cache apart. */
+/** Memory of each kind of server in MiB, at least 128, without the page cache. */
 export interface RocketMqMemory {
   /** @default 256 */
   readonly nameServer?: number;
@@ -24,16 +24,18 @@ export interface RocketMqMemory {
   readonly proxy?: number;
 }
 
-/** Certificate by which clients know the proxies, and its key. */
+/** The certificate that the proxies show to clients, and its key. */
 export interface RocketMqTls {
-  /** Certificate for the name or address that clients connect to, then those that signed it, as PEM. */
+  /** PEM certificate for the name or address that clients connect to, followed by its issuers. */
   readonly certificate: string;
   /** Private key of the certificate, as PEM. */
   readonly key: ISecret;
 }
 
+/** Option names of `RocketMqTls`, to refuse misspelt ones. */
 export const ROCKETMQ_TLS: OptionNames<RocketMqTls> = OPTIONS.RocketMqTls;
 
+/** Option names of `RocketMqMemory`, to refuse misspelt ones. */
 export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = OPTIONS.RocketMqMemory;
 
 /** The user who may do everything. */
@@ -48,21 +50,26 @@ export interface RocketMqAdministrator {
 export interface RocketMqClusterProps extends HostGroupProps {
   /** @default RocketMqVersion.V5_5 */
   readonly version?: RocketMqVersion;
-  /** Hosts, 1 to 9, at least 3 with controllers. Each has a name server, its share of the brokers, and a proxy. @default 3 */
+  /**
+   * Number of hosts: 1 to 9, and at least 3 with controllers.
+   * Each runs a name server, a proxy and its share of the brokers.
+   * @default 3
+   */
   readonly hosts?: number;
   /**
-   * Groups of brokers, called `broker-a`, `broker-b` and so on: 1 to 26. Topics are spread over all of them, so that one takes messages
-   * while another one cannot. With fixed masters there are as many hosts or more.
+   * Number of broker groups, 1 to 26, named `broker-a`, `broker-b` and so on. Topics span all groups, so one
+   * group takes messages while another cannot. Fixed masters need at least as many hosts as groups.
    * @default 2, or 1 on a single host
    */
   readonly groups?: number;
-  /** Brokers of a group, each on another host. @default 2, or 1 on a single host */
+  /** Number of brokers in a group, each on a different host. @default 2, or 1 on a single host */
   readonly copies?: number;
   /** @default 'controllers' */
   readonly replication?: RocketMqReplication;
   /**
-   * Whether a slave stands in for its fixed master while that is gone. Otherwise it hands out messages all the same, and notes of none who
-   * has it, so that they come again; delayed ones wait for the master. Not for controllers, which make another broker the master.
+   * Whether a slave stands in while its fixed master is gone.
+   * Otherwise the slave still delivers messages but records no delivery, so they come again.
+   * Delayed messages then wait for the master. Not allowed with controllers, which elect a new master.
    * @default true
    */
   readonly slaveActingMaster?: boolean;
@@ -72,31 +79,39 @@ export interface RocketMqClusterProps extends HostGroupProps {
   readonly administrator?: RocketMqAdministrator;
   /** @deprecated Use `administrator.password`. */
   readonly administratorPassword?: ISecret;
-  /** Password of the servers among themselves. @default a generated one */
+  /** Password that the servers use with each other. @default a generated one */
   readonly innerPassword?: ISecret;
-  /** @default the proxies make certificates of their own, which tell clients nothing */
+  /** Certificate of the proxies. @default self-signed certificates, which clients cannot verify */
   readonly tls?: RocketMqTls;
+  /** Memory of each kind of server. */
   readonly memoryMiB?: RocketMqMemory;
   /**
-   * Whether servers show their metrics to Prometheus, by HTTP on `/metrics`: proxies on port 5557, brokers of the first group on 10913, those of
-   * the second one on 10923, and so on. Open these ports to it alone. @default false
+   * Whether servers offer Prometheus metrics over HTTP at `/metrics`. Proxies use port 5557. Brokers use
+   * 10913 in the first group, 10923 in the second, and so on. Open these ports to Prometheus only.
+   * @default false
    */
   readonly metrics?: boolean;
-  /** Limit of open files of each server, from 1024: RocketMQ asks for 655,350 in production. @default the engine's own */
+  /**
+   * Limit of open files for each server, at least 1024. RocketMQ recommends 655,350 in production.
+   * @default the engine's own
+   */
   readonly openFiles?: number;
   /** Properties of every broker's configuration, each `name=value`. @default none */
   readonly extraLines?: readonly string[];
   /** @deprecated Use `extraLines`. */
   readonly extraBrokerLines?: readonly string[];
   /**
-   * Properties of every proxy's configuration, each `name=value`, e.g. `maxDelayTimeMills=259200000` for delays of up to three days, where
-   * proxies take one. For messages of more than 4 MiB set `maxMessageSize` here and in `extraLines`. @default none
+   * Properties of every proxy's configuration, each `name=value`.
+   * For example, `maxDelayTimeMills=259200000` raises the longest delay from one day to three.
+   * For messages over 4 MiB, set `maxMessageSize` both here and in `extraLines`.
+   * @default none
    */
   readonly extraProxyLines?: readonly string[];
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
 }
 
+/** Option names of `RocketMqClusterProps`, to refuse misspelt ones. */
 export const ROCKETMQ_CLUSTER_PROPS: OptionNames<RocketMqClusterProps> = {
   ...OPTIONS.RocketMqClusterProps,
   version: having('isKnown', 'a RocketMqVersion, e.g. RocketMqVersion.V5_5', false),

@@ -39,30 +39,33 @@ import { OPTIONS } from './options.generated';
 /** An odd number, of which two are a majority. */
 const CONTROLLERS = 3;
 const MEMORY = { nameServer: 256, broker: 768, proxy: 512 };
-/** Below it a server ends for lack of memory, or takes no message of 4 MiB. */
+/** With less, a server runs out of memory or refuses messages of 4 MiB. */
 const LEAST_MEMORY_MIB = 128;
 const REPLICATIONS: readonly RocketMqReplication[] = ['controllers', 'sync', 'async'];
 
-/** From here on messages outlive the last retry of a consumer, and the longest delay of RocketMQ 4. */
+/** Shortest retention that outlasts a consumer's last retry, and the longest delay of RocketMQ 4. */
 const RETRY_HOURS = 3;
 
 /**
- * A RocketMQ cluster: a name server, a share of the brokers and a proxy on each host, users, topics and consumer groups. Clients connect
- * to the proxies, best through a `HaproxyPair` or a load balancer in front of them.
+ * A RocketMQ cluster with its users, topics and consumer groups. Each host runs a name server, a proxy and a
+ * share of the brokers. Clients connect to the proxies, ideally through a `HaproxyPair` or a load balancer.
  *
- * Neither name servers nor controllers ask who comes. Open 9878 to nobody else, and 9876 by `allowDirectClientsFrom` alone.
+ * Name servers and controllers have no authentication.
+ * Keep port 9878 closed to others, and open 9876 only through `allowDirectClientsFrom`.
  */
 export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopologySource {
+  /** The release series that the cluster runs. */
   public readonly version: RocketMqVersion;
   /** Name of the user who may do everything. */
   public readonly administratorName: string;
+  /** The administrator's password, given or generated. */
   public readonly administratorPassword: ISecret;
-  /** Port of the proxies for clients of gRPC, which are those of RocketMQ 5. */
+  /** Proxy port for gRPC, which RocketMQ 5 clients use. */
   public readonly grpcPort: number = ROCKETMQ_PORTS.grpcProxy;
   /**
-   * Port of the proxies for clients of the remoting protocol, which are those of RocketMQ 4 as well. Give its listener `balance: 'first'`:
-   * consumers at different proxies get messages twice until these know of all. Producers of transactions must not use it: see
-   * `allowDirectClientsFrom`.
+   * Proxy port for the remoting protocol, which RocketMQ 4 clients also use. Give its listener
+   * `balance: 'first'`. Consumers at different proxies get messages twice until the proxies know all
+   * consumers. Producers of transactions must not use this port; see `allowDirectClientsFrom`.
    */
   public readonly remotingPort: number = ROCKETMQ_PORTS.remotingProxy;
   private readonly hosts: ClusterHosts;
@@ -153,33 +156,42 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     return this.nodes.map(({ address }) => `${address}:${this.grpcPort}`);
   }
 
-  /** `address:port` of each name server, for clients that go to the brokers themselves. */
+  /** `address:port` of each name server, for clients that connect directly to the brokers. */
   public get nameServers(): readonly string[] {
     return this.nodes.map(({ address }) => `${address}:${ROCKETMQ_PORTS.nameServer}`);
   }
 
-  /** @throws ValidationError for a bad name or option, or a repeated name */
+  /** Declares a topic. @throws ValidationError for a bad name or option, or a repeated name */
   public addTopic(name: string, options: RocketMqTopicOptions = {}): void {
     this.declare((declared) => {
       declared.addTopic(name, options);
     });
   }
 
-  /** Consumers need one that is declared. @throws ValidationError for a bad name or option, or a repeated name */
+  /**
+   * Declares a consumer group. Consumers can use declared groups only.
+   * @throws ValidationError for a bad name or option, or a repeated name
+   */
   public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions = {}): void {
     this.declare((declared) => {
       declared.addConsumerGroup(name, options);
     });
   }
 
-  /** A user who may do what `addAcl` says. @throws ValidationError for a bad name, a plain password, or a repeated name */
+  /**
+   * Declares a user, who gets rights through `addAcl`.
+   * @throws ValidationError for a bad name, a plain password, or a repeated name
+   */
   public addUser(name: string, options: RocketMqUserOptions): void {
     this.declare((declared) => {
       declared.addUser(name, options);
     });
   }
 
-  /** @throws ValidationError for a bad option; at synth for a user who is not declared, and for two rules on one topic or group */
+  /**
+   * Grants `user` rights on topics and consumer groups.
+   * @throws ValidationError for a bad option; at synth for an undeclared user, or two rules on one resource
+   */
   public addAcl(user: string, options: RocketMqAclOptions): void {
     this.declare((declared) => {
       declared.addAcl(user, options);
@@ -187,8 +199,9 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   }
 
   /**
-   * Tells clients of the remoting protocol, on their first visit, to come back to `address`, e.g. that of a `HaproxyPair`, which passes
-   * `remotingPort` on, by the same port. Else they go on to the proxies themselves, where these are open to them.
+   * Tells remoting clients at first contact to keep using `address`, e.g. the address of a `HaproxyPair`.
+   * The address must forward `remotingPort` under the same port number.
+   * Without this call, clients go on to the proxies directly, if they can reach them.
    * @param address an address, or a name that clients know
    * @throws ValidationError for anything else
    */
@@ -198,8 +211,9 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   }
 
   /**
-   * Lets `clients` reach name servers and brokers without the proxies, by `nameServers`. Producers of the remoting protocol need that for
-   * transactions: the proxies drop their commits. Name servers ask for no password, so name only clients that you trust.
+   * Lets `clients` reach name servers and brokers directly, through `nameServers`.
+   * Remoting producers need this for transactions, since the proxies drop their commits.
+   * Name servers ask for no password, so allow only clients that you trust.
    */
   public allowDirectClientsFrom(clients: IConnectable | Peer): void {
     for (const port of directPorts(this.groupCount))
@@ -207,11 +221,12 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     this.hasDirectClients = true;
   }
 
+  /** Describes registration and replication for a picture. */
   public describeTopology(): Partial<Topology> {
     return { links: this.hosts.links() };
   }
 
-  /** Warns where clients of the remoting protocol are led to the proxies, and a topic takes transactions (apache/rocketmq issue 8313). */
+  /** Warns of transactions when remoting clients are sent to the proxies (apache/rocketmq issue 8313). */
   private warnOfLostCommits(): void {
     const topic = this.declared.transactionTopic();
     const isLed = this.nodes.some((host) => this.hosts.remotingAddress(host) !== host.address);
@@ -227,6 +242,7 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     this.specChanged();
   }
 
+  /** Describes the hosts and their servers. */
   protected groupSpec(): GroupSpec {
     return {
       name: this.hostGroupName,

@@ -33,13 +33,13 @@ export interface ClusterHostsProps {
   readonly groups: readonly BrokerGroup[];
   readonly replication: RocketMqReplication;
   readonly slaveActingMaster: boolean;
-  /** How many hosts have a controller, the first ones. */
+  /** Number of controllers. They run on the first hosts. */
   readonly controllers: number;
   readonly retentionHours: number;
-  /** Whether servers show theirs to Prometheus. */
+  /** Whether servers offer metrics to Prometheus. */
   readonly metrics: boolean;
   readonly memoryMiB: Required<RocketMqMemory>;
-  /** Password of the servers among themselves. */
+  /** Password that the servers use with each other. */
   readonly innerPassword: ISecret;
   /** Certificate of the proxies. */
   readonly tls?: RocketMqTls;
@@ -82,8 +82,8 @@ export class ClusterHosts {
   }
 
   /**
-   * Registration of brokers at name servers and controllers, and replication from the host that is to have the master of a group to its
-   * other hosts.
+   * Lists the links of a picture. Brokers register with name servers and controllers.
+   * Each group replicates from its preferred master's host to its other hosts.
    */
   public links(): readonly TopologyLink[] {
     return [...this.registration(), ...this.replicationLinks()];
@@ -103,7 +103,7 @@ export class ClusterHosts {
     );
   }
 
-  /** @throws ValidationError for a port that brokers on one host would share, of which all but the first would not start */
+  /** @throws ValidationError for a port that a host's brokers would share, so that only one could start */
   private assertOwnPorts(): void {
     const { hosts, groups, extraLines = [] } = this.props;
     const line = extraLines.find((each) => /^\w+Port=/.test(each));
@@ -147,7 +147,7 @@ export class ClusterHosts {
     return host;
   }
 
-  /** Who is who, for the scripts of all servers. */
+  /** Renders the list of members that the scripts of all servers read. */
   private membership(): string {
     const { name, hosts, groups } = this.props;
     const members = groups.map((group, place): [string, object] => [
@@ -218,11 +218,11 @@ export class ClusterHosts {
     });
   }
 
-  /** Names of the scripts that prepare the disk of a broker before it starts. */
+  /** Names the scripts that prepare a broker's disk before it starts. */
   private preparations(host: RocketMqHost, { hosts }: BrokerGroup): readonly string[] {
-    // Also of one without copies, which would restart for the script when it gets one.
+    // A broker without copies gets them too. Otherwise its first copy would restart it for the script.
     if (this.props.replication === 'controllers') return ['rocketmq-truncate', 'rocketmq-provision'];
-    // The first one is the master whatever happens.
+    // The first host always has the master.
     const isMaster = hosts.length > 1 && this.host(hosts[0]) === host;
     return [...(isMaster ? ['rocketmq-refill'] : []), 'rocketmq-provision'];
   }
@@ -288,7 +288,7 @@ export class ClusterHosts {
   }
 }
 
-/** Addresses of the servers at `port`, by the names of their hosts. */
+/** Returns the `address:port` of each host, by host name. */
 function serversOn(hosts: readonly RocketMqHost[], port: number): Readonly<Record<string, string>> {
   return Object.fromEntries(hosts.map(({ name, address }) => [name, `${address}:${port}`]));
 }

@@ -1,4 +1,6 @@
-/** Shares of a server's memory that Java gives to objects, and to buffers outside of them. The rest is for code, threads and the like. */
+/**
+ * Shares of a server's memory for Java's heap and direct buffers. The rest is for code, threads and so on.
+ */
 const SHARES = { heap: 0.45, direct: 0.3 } as const;
 
 /** Memory of a Java process, in MiB. */
@@ -7,7 +9,7 @@ export interface JavaMemory {
   readonly directMiB: number;
 }
 
-/** Parts of `memoryMiB`. A broker or proxy under load has network buffers besides, as many as it writes to. */
+/** Divides `memoryMiB`. A busy broker or proxy also needs memory for the network buffers that it fills. */
 export function javaMemory(memoryMiB: number): JavaMemory {
   return { heapMiB: Math.floor(memoryMiB * SHARES.heap), directMiB: Math.floor(memoryMiB * SHARES.direct) };
 }

@@ -5,11 +5,11 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 export interface BrokerGroup {
   /** e.g. `broker-a`. */
   readonly name: string;
-  /** Indexes of its hosts; the first one is to have the master. */
+  /** Indexes of the group's hosts. The first has the preferred master. */
   readonly hosts: readonly number[];
 }
 
-/** Groups are called by a letter. */
+/** Each group is named by a letter. */
 const MOST_GROUPS = 26;
 
 /** Numbers that place the brokers. */
@@ -20,8 +20,8 @@ export interface PlacementOptions {
 }
 
 /**
- * Places each group on hosts next to each other, and begins each a host further: no host has two brokers of one group, and masters are
- * spread. A group more moves no other.
+ * Places each group on adjacent hosts, starting one host further each time.
+ * No host has two brokers of one group, and masters are spread. Adding a group moves no other group.
  * @throws ValidationError when there are fewer hosts than copies, or more groups than letters
  */
 export function placeGroups(subject: ErrorSubject, options: PlacementOptions): readonly BrokerGroup[] {

@@ -10,29 +10,29 @@ export const ROCKETMQ_PORTS = {
   proxyMetrics: 5557,
 } as const;
 
-/** Port of the brokers of the first group; those of the n-th listen 10 (n - 1) above it. */
+/** Broker port of the first group. Each further group adds `STEP`. */
 const FIRST_BROKER = 10_911;
 const STEP = 10;
-/** A broker listens so far below its port as well, for clients with `vipChannelEnabled`. */
+/** A broker also listens this far below its port, for clients with `vipChannelEnabled`. */
 const FAST_BELOW = 2;
 
-/** Port of the brokers of a group, by its place among all. */
+/** Returns the broker port of the group with this index. */
 export function brokerPort(group: number): number {
   return FIRST_BROKER + STEP * group;
 }
 
-/** Port where a broker that listens on `port` shows its metrics: brokers of a host share its address. */
+/** Returns the metrics port of the broker on `port`. A host's brokers share its address. */
 export function brokerMetricsPort(port: number): number {
   return port + 2;
 }
 
-/** Lists the ports that a client needs without the proxies: that of name servers, and both of each of `groups` groups of brokers. */
+/** Lists the ports for clients that bypass the proxies: the name server's, and two for each broker group. */
 export function directPorts(groups: number): readonly number[] {
   const brokers = Array.from({ length: groups }, (_, group) => brokerPort(group));
   return [ROCKETMQ_PORTS.nameServer, ...brokers.flatMap((port) => [port, port - FAST_BELOW])];
 }
 
-/** Ports of a broker that listens on `port`. */
+/** Lists the ports of a broker that listens on `port`. */
 export function brokerPorts(port: number): readonly PortSpec[] {
   return [
     tcpPort('remoting', port, 'group'),

@@ -32,7 +32,7 @@ export const ROOT_CAUSE: FailurePattern = {
   fatal: false,
 };
 
-/** Parts of the cluster; each server is one. */
+/** The role of a server in the cluster. */
 export type RocketMqRole = 'name-server' | 'broker' | 'proxy';
 
 interface Program {
@@ -64,7 +64,7 @@ export interface RocketMqService {
   readonly role: RocketMqRole;
   /** Name of the host. */
   readonly host: string;
-  /** Group of a broker; its service is called like it. */
+  /** A broker's group, which also names its service. */
   readonly group?: string;
   readonly version: RocketMqVersion;
   /** Port that it listens on once it serves. */
@@ -74,12 +74,13 @@ export interface RocketMqService {
   readonly openFiles?: number;
   readonly files: readonly FileSpec[];
   readonly innerPassword: ISecret;
-  /** Besides the password of the servers. @default none */
+  /** Secrets in addition to the inner password. @default none */
   readonly secrets?: readonly ServiceSecret[];
-  /** Besides those that every server has. @default none */
+  /** Scripts in addition to the common ones. @default none */
   readonly scripts?: readonly ScriptSpec[];
 }
 
+/** Describes the container of one server. */
 export function rocketMqService(server: RocketMqService): ServiceSpec {
   const {
     role,
@@ -126,8 +127,8 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       retries: 3,
       startPeriodSeconds: 120,
     },
-    // A broker under load takes 15 s to write what it has. One that hangs is ended then, as a thread of 5.5.0 may keep it for 90 s
-    // (`TimerDequeueGetMessageService`): what it has confirmed is in files by then, and in its copies.
+    // A busy broker takes 15 s to flush. In 5.5.0, `TimerDequeueGetMessageService` may hang it for 90 s.
+    // Killing it is safe by then: confirmed messages are in its files and in its copies.
     stopTimeoutSeconds: 60,
     reservedMemoryMiB: memoryMiB,
     ...defined({ openFiles }),

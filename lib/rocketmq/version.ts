@@ -4,14 +4,16 @@ import { compareSeries, newerSeriesWarning } from '../core/model/series';
 const NEWEST = '5.5';
 
 /**
- * A release series of RocketMQ, optionally with a patch release. Earlier ones than 5.5 are refused: until 5.3.3 a slave lacks topics
- * with a type, and until 5.3.4 a controller may elect a broker that lacks messages (rocketmq issues 9403, 9897 and 9942).
+ * A RocketMQ release series, optionally with a patch release. Series before 5.5 are refused.
+ * Until 5.3.3, a slave lacks typed topics. Until 5.3.4, a controller may elect a broker that lacks messages.
+ * See RocketMQ issues 9403, 9897 and 9942.
  */
 export class RocketMqVersion {
+  /** RocketMQ 5.5. */
   public static readonly V5_5 = new RocketMqVersion('5.5');
 
   /**
-   * A later series than 5.5 is taken for that one, and a cluster of it gets a warning.
+   * Parses a version. A series after 5.5 is treated like 5.5, and its cluster gets a warning.
    * @param version a series such as `5.5` or a release such as `5.5.0`
    * @throws ValidationError for anything else, and for an earlier series
    */
@@ -40,7 +42,7 @@ export class RocketMqVersion {
     return newerSeriesWarning(this.toString(), NEWEST);
   }
 
-  /** Version as precise as it was given: `5.5` or `5.5.0`. */
+  /** Returns the version as it was given: `5.5` or `5.5.0`. */
   public toString(): string {
     return this.patch === undefined ? this.line : `${this.line}.${this.patch}`;
   }

@@ -2,30 +2,30 @@ import { randomUUID } from 'node:crypto';
 import { AgentError, pause } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
 
-/** States of an execution that is still to end. */
+/** States of an execution that has not ended yet. */
 const GOING_ON: readonly string[] = ['Pending', 'Running', 'Scheduled', 'Stopping'];
-/** Beyond the time that a command gets, until the cloud calls it late. */
+/** Extra time after a command's limit, in which the cloud must report the end. */
 const MARGIN_SECONDS = 60;
 const POLL_MILLISECONDS = { first: 200, longest: 2000 };
-/** Reasons of the cloud for which a command was not run, and which pass: the agent boots, renews itself, or has too much to do. */
+/** Temporary reasons for not running a command: Cloud Assistant is booting, upgrading or too busy. */
 const PASSING =
   /^(ClientNotRunning|ClientNotResponse|ClientIsUpgrading|DeliveryTimeout|TaskConcurrencyLimit)/;
-/** How long these are waited for on a machine that has booted. */
+/** How long to retry temporary failures on a machine that has booted. */
 const PATIENCE_SECONDS = 120;
-/** Most characters of a command in Base64: the limit was 16 KB for long, and is 24 KB by now. */
+/** Longest command in Base64 characters. This is the cloud's former limit; it now takes 24 KB. */
 export const MOST_CONTENT = 16_384;
 
 /** An execution that has ended. */
 export interface Execution {
-  /** `Success`, `Failed` for an exit code other than 0, `Timeout`, or what the cloud says else. */
+  /** `Success`, `Failed` for a non-zero exit code, `Timeout`, or another status of the cloud. */
   readonly status: string;
   /** Standard output and standard error; the cloud keeps the last 24 KB. */
   readonly output: string;
-  /** Why it could not be run, by the cloud's words. */
+  /** The cloud's reason why the command could not run. */
   readonly problem: string;
 }
 
-/** Whether the agent has not taken a command for a reason that passes. */
+/** Whether Cloud Assistant refused a command for a temporary reason. */
 export function isPassing({ problem }: Execution): boolean {
   return PASSING.test(problem);
 }
@@ -49,8 +49,8 @@ interface Statuses {
 }
 
 /**
- * Runs commands on instances, without a way into their network. The cloud keeps what it ran, and what that printed, for four weeks, and
- * shows both to whoever may ask: neither may have a secret.
+ * Runs commands on instances without access to their network. The cloud keeps commands and their output for
+ * four weeks, and shows both to anyone with permission. Neither may contain a secret.
  */
 export class CloudAssistant {
   public constructor(private readonly api: IEcsApi) {}
@@ -63,7 +63,7 @@ export class CloudAssistant {
     return answer.Instances?.Instance?.[0]?.Status === 'Running';
   }
 
-  /** Whether the agent on an instance has answered the cloud within the last two minutes, also where that was before a boot. */
+  /** Whether the instance's agent answered the cloud in the last two minutes, even before a reboot. */
   public async isOnline(instanceId: string): Promise<boolean> {
     const answer = (await this.api.request('DescribeCloudAssistantStatus', {
       InstanceId: [instanceId],
@@ -73,11 +73,11 @@ export class CloudAssistant {
   }
 
   /**
-   * Runs a shell script as root, and waits for its end.
-   * @param name what the cloud's list calls it
-   * @param seconds after which it is ended, with all that it has started
-   * @param patienceSeconds how long an agent that takes nothing is asked again
-   * @throws AgentError when the cloud does not take it, or does not tell of its end
+   * Runs a shell script as root, and waits for it to end.
+   * @param name the command's name in the cloud's list
+   * @param seconds time limit, after which the script and its children are killed
+   * @param patienceSeconds how long to retry temporary failures
+   * @throws AgentError when the cloud refuses the command, or never reports its end
    */
   public async run(
     instanceId: string,
@@ -112,7 +112,7 @@ export class CloudAssistant {
       Timeout: seconds,
       TerminationMode: 'ProcessTree',
       KeepCommand: false,
-      // Where an answer is lost, the same request is made again.
+      // Makes it safe to repeat the request after a lost answer.
       ClientToken: randomUUID(),
     })) as { readonly InvokeId?: string };
     return this.end(started.InvokeId ?? '', seconds);
@@ -129,7 +129,7 @@ export class CloudAssistant {
       const status = result?.InvocationStatus ?? 'Pending';
       if (!GOING_ON.includes(status)) {
         const output = Buffer.from(result?.Output ?? '', 'base64').toString('utf8');
-        // The script itself tells why it has ended so.
+        // The script's own output explains its exit code.
         const ran = result?.ErrorCode === 'ExitCodeNonzero';
         const problem = [result?.ErrorCode, result?.ErrorInfo].filter(
           (text) => text !== undefined && text !== '',

@@ -12,9 +12,9 @@ import Credential, {
 } from '@alicloud/credentials';
 import { AgentError, pause } from '../../rollout/agent/engine';
 
-/** Settings of the Terraform provider that say as whom it goes. Keys are not among them: those come from the environment. */
+/** Settings of the Terraform provider that choose its identity. Keys come from the environment instead. */
 export interface ProviderIdentity {
-  /** A role that is taken on with the credentials that are found, and the further settings of `assume_role`. */
+  /** Role to assume with the credentials found. The other settings of `assume_role` follow. */
   readonly roleArn?: string;
   readonly sessionName?: string;
   readonly sessionExpiration?: number;
@@ -64,7 +64,7 @@ const VARIABLES = {
 const MODES_OF_SDK = ['ChainableRamRoleArn', 'CloudSSO', 'External', 'OAuth'];
 /** As in the provider. */
 const SESSION = { name: 'terraform', seconds: 3600 } as const;
-/** The service that has the role of a machine may be away for a moment. */
+/** The service that provides a machine's role may be briefly unavailable. */
 const ATTEMPTS = 3;
 const PAUSE_MILLISECONDS = 1000;
 
@@ -72,8 +72,8 @@ const PAUSE_MILLISECONDS = 1000;
 type Settings = Readonly<Partial<Record<keyof typeof VARIABLES, string>>>;
 
 /**
- * Credentials that were asked for once: what is wrong with them is said before anything is touched.
- * @throws AgentError with what to do where there are none
+ * Finds credentials and fetches them once, so that problems show before anything changes.
+ * @throws AgentError with advice when there are none
  */
 export async function provenCredentials(
   variables: NodeJS.ProcessEnv,
@@ -94,11 +94,11 @@ export async function provenCredentials(
 }
 
 /**
- * Credentials as the Terraform provider finds them, in its order: keys, a profile of the Alibaba Cloud CLI, an address that hands them
- * out, the role of the machine that applies, an identity provider; then the role that these take on. The SDK's own chain has another
- * order and reads other files, so that it may end in another account.
- * @param identity what the provider's block says
- * @throws AgentError with what to do where there are none
+ * Finds credentials in the Terraform provider's order: keys, CLI profile, credentials URI, this machine's
+ * role, identity provider. Then assumes the configured role.
+ * The SDK's own chain has another order and reads other files, so it could pick another account.
+ * @param identity settings of the provider block
+ * @throws AgentError with advice when there are none
  */
 export function findCredentials(
   variables: NodeJS.ProcessEnv,
@@ -140,7 +140,7 @@ function settingsOf(variables: NodeJS.ProcessEnv, identity: ProviderIdentity): S
   return Object.fromEntries(entries) as Settings;
 }
 
-/** The profile that is named. Without a name the provider reads none, and one that cannot be read counts as absent. */
+/** Reads the named profile. Like the provider, reads none without a name and ignores an unreadable one. */
 function profileOf(settings: Settings): Profile {
   const { profile } = settings;
   if (profile === undefined) return {};
@@ -193,7 +193,7 @@ function keys(accessKey: string, secretKey: string, token: string | undefined): 
         .build();
 }
 
-/** The SDK knows what to do with each mode, but reads `~/.aliyun/config.json` alone. */
+/** Hands our profiles to the SDK, which knows every mode but reads only `~/.aliyun/config.json`. */
 function profileBySdk(settings: Settings): CredentialsProvider {
   const { profile = '' } = settings;
   const reader: unknown = CLIProfileCredentialsProvider.builder().withProfileName(profile).build();
@@ -202,7 +202,7 @@ function profileBySdk(settings: Settings): CredentialsProvider {
   ).getCredentialsProvider(readProfiles(settings), profile);
 }
 
-/** The SDK reads the variables of what is absent, as the provider does. */
+/** Builds OIDC credentials. Like the provider, the SDK reads missing settings from the environment. */
 function federated(
   oidc: NonNullable<ProviderIdentity['assumeRoleWithOidc']>,
   region: string,

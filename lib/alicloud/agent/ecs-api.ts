@@ -4,20 +4,20 @@ import { RuntimeOptions } from '@darabonba/typescript';
 import { AgentError, pause } from '../../rollout/agent/engine';
 
 const VERSION = '2014-05-26';
-/** Trouble of the network. */
+/** Network errors. */
 const UNREACHED = /Timeout|ECONN|ENOTFOUND|EAI_AGAIN|EPIPE|socket hang up/i;
 /**
- * The cloud's own trouble that passes, its limits of requests, and a request that meets an earlier one. A gateway on the way answers
- * without JSON.
+ * Temporary cloud errors, throttling, and conflicts with an earlier request.
+ * Also matches the answer of a gateway, which is not JSON.
  */
 const REFUSED_FOR_NOW =
   /Throttling|ServiceUnavailable|InternalError|SystemBusy|IdempotentProcessing|InstanceNotReady|InvalidOperation\.Conflict|Unexpected (token|end of JSON)|not valid JSON/i;
-/** How long what may pass is waited for, in milliseconds. An instance takes another type once in five minutes. */
+/** How long to retry temporary errors. An instance can change its type only once in five minutes. */
 const PATIENCE_MILLISECONDS = 120_000;
 const PATIENCE_BY_ACTION: Readonly<Record<string, number>> = { ModifyInstanceSpec: 360_000 };
 const PAUSE_MILLISECONDS = { first: 500, longest: 8000 };
 
-/** Regions that the central endpoint serves, as the official SDK and the provider have it; others have one of their own. */
+/** Regions that use the central endpoint, as in the official SDK and the provider. Others have their own. */
 const CENTRAL = ['cn-hangzhou-finance', 'cn-north-2-gov-1', 'cn-shanghai-finance-1', 'cn-shenzhen-finance-1'];
 
 /** Parameters of a request by their names in the API reference. */
@@ -26,19 +26,19 @@ export type Parameters = Readonly<Record<string, string | number | boolean | rea
 /** The API of ECS, as far as a roll-out needs it. */
 export interface IEcsApi {
   /**
-   * Answer to a request that may be made twice.
+   * Sends a request, which must be safe to repeat, and returns the answer.
    * @throws AgentError with the code of the cloud when it refuses
    */
   request(action: string, parameters: Parameters): Promise<unknown>;
 }
 
-/** The API of ECS in one region, by the core of the official SDK: the whole SDK is 30 MB of classes for each request. */
+/** The ECS API of one region. Uses only the core of the official SDK, whose request classes take 30 MB. */
 export class EcsApi implements IEcsApi {
   private readonly client: OpenApi;
   /** Added to the reason where the cloud cannot be reached. */
   private readonly hint: string;
 
-  /** The provider's variables for another endpoint count here too, e.g. `https://ecs-vpc.cn-hangzhou.aliyuncs.com`. */
+  /** Honours the provider's endpoint variables, e.g. `https://ecs-vpc.cn-hangzhou.aliyuncs.com`. */
   public constructor(
     private readonly region: string,
     credential: Credential,
@@ -77,7 +77,7 @@ export class EcsApi implements IEcsApi {
         ...{ action, version: VERSION, protocol: 'HTTPS', pathname: '/', method: 'POST' },
         ...{ authType: 'AK', style: 'RPC', reqBodyType: 'formData', bodyType: 'json' },
       }),
-      // Not in the address: that has a limit, and is in the SDK's errors and in the logs of others.
+      // Parameters go in the body. A URL has a length limit, and shows up in SDK errors and logs.
       new $OpenApiUtil.OpenApiRequest({
         body: OpenApiUtil.query({ RegionId: this.region, ...parameters }),
       }),
@@ -87,7 +87,7 @@ export class EcsApi implements IEcsApi {
   }
 }
 
-/** Where the API of ECS answers for `region`. */
+/** Returns the ECS endpoint of `region`. */
 export function endpointOf(region: string): string {
   return CENTRAL.includes(region) ? 'ecs.aliyuncs.com' : `ecs.${region}.aliyuncs.com`;
 }
@@ -97,7 +97,7 @@ function isServerError(error: unknown): boolean {
   return typeof statusCode === 'number' && statusCode >= 500;
 }
 
-/** Code and message of an error of the SDK, in one line. */
+/** Formats the code and message of an SDK error as one line. */
 function reasonOf(error: unknown): string {
   const { code, message } = error as { readonly code?: unknown; readonly message?: unknown };
   const words = String(message).split('\n')[0] ?? '';

@@ -3,19 +3,19 @@ import { RollOutIo } from '../../rollout/rules/control';
 import { isPassing } from './cloud-assistant';
 import { Machine } from './machine';
 
-/** How long a new machine may take until its agent of Cloud Assistant answers, unless the variable says otherwise. */
+/** How long to wait for Cloud Assistant on a new machine, unless `AGENT_VARIABLE` is set. */
 const AGENT_SECONDS = 600;
 const AGENT_VARIABLE = 'BROKERS_BOOT_SECONDS';
 /** More than the 3600 s that `host-first-boot` waits by itself. */
 const BOOT_SECONDS = 3660;
 const LOG_SECONDS = 60;
-/** Word of `host-first-boot` for a machine that has all it was made with, and whose services do not run. */
+/** Printed by `host-first-boot` when a machine has its user data but its services do not run. */
 const UNFINISHED = 'first boot: it did not end well';
 
 /**
- * Waits until the first boot of a machine has ended, which puts in place all that later commands need.
+ * Waits for a machine's first boot, which installs everything that later commands need.
  * @param script text of `host-first-boot`
- * @throws AgentError when the machine doesn't answer, or has not read what it was made with, with the last that it said
+ * @throws AgentError when the machine does not answer, or has not read its user data; quotes its boot log
  */
 export async function awaitFirstBoot(machine: Machine, script: string, io: RollOutIo): Promise<void> {
   const { name } = machine;
@@ -25,7 +25,7 @@ export async function awaitFirstBoot(machine: Machine, script: string, io: RollO
     io.print(`${name}: waits for the agent of Cloud Assistant`);
     if (!(await machine.answers(patience))) throw silent(name, patience);
   }
-  // After a stop the agent counts as there while the machine is still to boot.
+  // After a stop, Cloud Assistant still counts as online although the machine has yet to boot.
   const title = 'wait for the first boot';
   const execution = await machine.begin(title, script, BOOT_SECONDS, patience);
   if (isPassing(execution)) throw silent(name, patience);

@@ -5,9 +5,9 @@ import { IEcsApi, Parameters } from './ecs-api';
 /** How long an instance may take to stop, to start, or to be changed. */
 const CHANGE_SECONDS = 900;
 const POLL_MILLISECONDS = 2000;
-/** How long the cloud may refuse to stop or start one that it is not done with, as right after another system disk. */
+/** How long the cloud may refuse to stop or start a busy instance, e.g. after a new system disk. */
 const REFUSAL_SECONDS = 300;
-/** On the way to the status in front. */
+/** The transitional status that leads to each final status. */
 const UNDER_WAY: Readonly<Record<string, string>> = { Running: 'Starting', Stopped: 'Stopping' };
 
 /** The image of a machine, and the system disk that is made from it. */
@@ -18,15 +18,15 @@ export interface DeclaredImage {
   readonly kmsKeyId?: string;
 }
 
-/** Traits of an instance that no running one takes. */
+/** Traits that can change only while the instance is stopped. */
 export interface DeclaredInstance {
   readonly type: string;
   readonly keyPair?: string;
-  /** Where a changed one is for machines that run as well. */
+  /** Set when a changed image also applies to existing machines. */
   readonly image?: DeclaredImage;
 }
 
-/** An instance as the cloud has it. */
+/** An instance as the cloud describes it. */
 interface Description {
   readonly InstanceId?: string;
   readonly InstanceName?: string;
@@ -35,7 +35,7 @@ interface Description {
   readonly ImageId?: string;
   readonly KeyPairName?: string;
   readonly DeletionProtection?: boolean;
-  /** Not empty while something is done to it. */
+  /** Has entries while the cloud works on the instance. */
   readonly OperationLocks?: { readonly LockReason?: readonly unknown[] };
 }
 
@@ -51,7 +51,7 @@ interface KeyPairAnswer {
   };
 }
 
-/** An instance among others. */
+/** An instance in a search result. */
 export interface FoundInstance {
   readonly id: string;
   readonly status: string;
@@ -60,8 +60,8 @@ export interface FoundInstance {
 }
 
 /**
- * Instances by their name.
- * @param filter what all of them have, e.g. tags or a security group
+ * Finds instances, and returns them by name.
+ * @param filter search criteria, e.g. tags or a security group
  * @throws AgentError when the cloud does not answer
  */
 export async function findInstances(
@@ -84,14 +84,17 @@ export async function findInstances(
   return found;
 }
 
-/** An ECS instance as a resource of the cloud: what its system knows nothing of. */
+/** An ECS instance as a cloud resource, seen from outside its operating system. */
 export class Instance {
   public constructor(
     private readonly api: IEcsApi,
     private readonly id: string,
   ) {}
 
-  /** Starts the instance where it does not run. Returns whether it did. @throws AgentError with the cloud's reason */
+  /**
+   * Starts the instance unless it runs. Returns whether it had to be started.
+   * @throws AgentError with the cloud's reason
+   */
   public async start(): Promise<boolean> {
     const { Status } = await this.describe();
     if (Status === 'Running') return false;
@@ -100,7 +103,7 @@ export class Instance {
     return true;
   }
 
-  /** Names of the traits that differ from what is declared. */
+  /** Names the traits that differ from the declared ones. */
   public async differing({ type, keyPair, image }: DeclaredInstance): Promise<readonly string[]> {
     const { InstanceType, ImageId, KeyPairName } = await this.describe();
     return [
@@ -111,7 +114,8 @@ export class Instance {
   }
 
   /**
-   * Stops the instance in order, changes what differs, and starts it, also where a change is refused: it then runs as before.
+   * Shuts the instance down, changes the differing traits, and starts it.
+   * If the cloud refuses a change, the instance still starts again.
    * @param userData for the first boot of another system disk, in Base64
    * @throws AgentError with the cloud's reason, e.g. that the zone has none of that type
    */
@@ -124,7 +128,7 @@ export class Instance {
     }
   }
 
-  /** Stops or starts it, and waits until it has `status`. */
+  /** Stops or starts the instance, and waits until it has `status`. */
   private async turn(action: string, parameters: Parameters, status: string): Promise<void> {
     const deadline = Date.now() + REFUSAL_SECONDS * 1000;
     while (!(await this.isTaken(action, parameters, status, Date.now() > deadline)))
@@ -133,8 +137,9 @@ export class Instance {
   }
 
   /**
-   * Whether the cloud has taken the request. It refuses for the status of the instance where an earlier request was taken whose answer
-   * was lost, and also where it is not done with something else: then the request is made again, unless it is the `last` one.
+   * Sends a request and returns whether the cloud took it.
+   * `IncorrectInstanceStatus` may mean that an earlier request succeeded and its answer was lost.
+   * It may also mean that the instance is busy. The caller then retries, unless this try is the `last`.
    */
   private async isTaken(
     action: string,
@@ -186,7 +191,7 @@ export class Instance {
       await this.attachKeyPair(wanted);
   }
 
-  /** The cloud answers that it has processed the request, also where that failed. */
+  /** Attaches a key pair and checks the result. The cloud answers without an error even on failure. */
   private async attachKeyPair(name: string): Promise<void> {
     const answer = (await this.api.request('AttachKeyPair', {
       KeyPairName: name,

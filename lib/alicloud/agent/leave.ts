@@ -12,9 +12,8 @@ interface MachineMember extends Member {
 }
 
 /**
- * Takes the hosts that are members but no longer declared out of the group, and services of others, while they still run, and stops them,
- * so that none comes back.
- * @param machines those before the change, by host
+ * Takes undeclared hosts and services out of the group while they still run. Then stops them for good.
+ * @param machines the machines before the change, by host
  * @param before services of each host before the change
  * @throws AgentError when something cannot go without loss; nothing is stopped then
  */
@@ -55,8 +54,8 @@ export async function leave(
 }
 
 /**
- * Stops services, also for the next boots where that is `forGood`, and takes the data `disk` out of use where that is detached next. A
- * machine that does not answer is to be deleted, or has stopped.
+ * Stops services. `forGood` also disables them, and `disk` unmounts the data disk so it can be detached.
+ * Skips a machine that does not answer: it has stopped, or is about to be deleted.
  */
 export async function stopServices(
   machine: Machine,

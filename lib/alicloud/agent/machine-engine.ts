@@ -4,13 +4,13 @@ import { Machine } from './machine';
 import { FailurePattern } from '../../core/model/service';
 import { shellWord } from '../../core/node/container-options';
 
-/** Most lines of a journal that are looked through. */
+/** Most journal lines to search. */
 const MOST_LINES = 500;
-/** How long ago a service that runs again may have ended for its reason to count. */
+/** How long the reason of a failure still counts after the service has restarted. */
 const RECENT_SECONDS = 60;
-/** Words that are no reason: warnings of the engine, and commands that clean up where there is nothing. */
+/** Lines that explain no failure: engine warnings, and clean-up commands that found nothing. */
 const ASIDE = /^WARNING: |^tail: |No such container|^(?:Run|See) 'docker /;
-/** How long a busy engine may take until it refuses a container: its unit is active meanwhile. */
+/** How long a busy engine may take to refuse a container. The unit is active meanwhile. */
 const REFUSAL_SECONDS = 10;
 /** States of a unit whose container runs, or is about to. */
 const AT_WORK: readonly string[] = ['active', 'reloading'];
@@ -22,7 +22,7 @@ const PROPERTIES = [
   'ExecMainStartTimestampMonotonic',
 ];
 
-/** The Docker engine of an instance, whose containers are made by units of systemd and end with these. */
+/** The Docker engine of an instance. Its containers start and end with their systemd units. */
 export class MachineEngine extends Engine {
   public constructor(private readonly machine: Machine) {
     super();
@@ -40,7 +40,8 @@ export class MachineEngine extends Engine {
   }
 
   /**
-   * Why the unit of `container` does not run, or ends again and again, by its journal; undefined while it runs.
+   * Explains from the journal why the unit of `container` is down or keeps restarting.
+   * Returns undefined while the unit runs.
    * @throws AgentError when the machine does not tell
    */
   public override async whyDown(
@@ -67,8 +68,8 @@ export class MachineEngine extends Engine {
   }
 
   /**
-   * Undefined when the machine is off, or not there any more.
-   * @throws AgentError when it runs and does not answer: its services must not be taken for down because of that
+   * Runs `command`. Returns undefined when the machine is off or gone.
+   * @throws AgentError when a running machine does not answer, since its services may still be up
    */
   private async ask(command: string): Promise<CommandResult | undefined> {
     try {
@@ -80,22 +81,22 @@ export class MachineEngine extends Engine {
   }
 }
 
-/** Why the engine has refused the container before, where it may be about to do so again. */
+/** Finds the engine's last refusal of the container, if the current start may still be refused too. */
 function refusal(log: string, upSeconds: number): string | undefined {
   if (upSeconds > REFUSAL_SECONDS) return undefined;
   const refusals = log.split('\n').filter((line) => line.startsWith('docker: Error'));
   return refusals.at(-1);
 }
 
-/** Last lines of a log, but for what each start says again, and for what the commands around the container say. */
+/** Returns the last lines of a log, without repeats and without noise from the unit's other commands. */
 function lastWords(log: string): string {
   const lines = log.split('\n').filter((line) => line !== '' && !ASIDE.test(line));
   return [...new Set(lines.slice(-3))].join(' | ');
 }
 
 /**
- * Shell command that prints the state of a container's unit, and what the service that ended last has said on standard error: of a long
- * log the beginning is cut off, and none of the state.
+ * Builds a shell command that prints the state of a container's unit, and the log of its last ended run.
+ * The log goes to standard error, so that truncating it never cuts off the state.
  */
 function stateOf(container: string): string {
   const unit = `${container}.service`;
@@ -104,20 +105,20 @@ function stateOf(container: string): string {
     `shown=$(systemctl show ${unit} --property=${PROPERTIES.join()}) || exit`,
     'echo "$shown"',
     'value() { echo "$shown" | sed -n "s/^$1=//p"; }',
-    // By the clock that both count from the boot, since names of time zones such as CST mean several.
+    // Uses the time since boot, because time zone names such as CST are ambiguous.
     'started=$(value ExecMainStartTimestampMonotonic)',
     'seconds=$(($(cut -d. -f1 /proc/uptime) - started / 1000000))',
     'echo "UpSeconds=$seconds"',
     'state=$(value ActiveState)',
     `[ "$state $(value NRestarts)" != 'active 0' ] || exit 0`,
     'set --',
-    // What runs now may be alarmed by others, and has not ended.
+    // Skips the current run. It has not failed, but may log alerts about other hosts.
     'if [ "$state" = active ]; then',
     // The journal refuses an end before the beginning.
     `  [ "$seconds" -lt ${RECENT_SECONDS} ] || exit 0`,
     `  set -- --since=-${RECENT_SECONDS}s --until="-$seconds"s`,
     'fi',
-    // By name without what systemd says of it, which would drown the reason.
+    // The identifier filters out systemd's own messages, which would drown the reason.
     `journalctl --unit=${unit} --identifier=${container} --boot --output=cat --no-pager --lines=${MOST_LINES} "$@" >&2`,
   ].join('\n');
 }

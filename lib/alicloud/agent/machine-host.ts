@@ -18,21 +18,21 @@ const FETCHES = /^\/opt\/brokers\/host\/secrets(?:-(.+))?\.json$/;
 /** A first boot may pull an image of hundreds of MB over a slow line, several times. */
 const BOOTSTRAP_SECONDS = 3600;
 const DELIVERY_SECONDS = 600;
-/** Packages come over the same line as images. */
+/** Packages download over the same slow line as images. */
 const UPDATE_SECONDS = 3600;
 
 /** Traits of a machine that differ from what is declared, and whose change stops containers. */
 export interface MachineDifference {
-  /** Names of what differs in the container of each service, e.g. `image` or `memory`, by the service. */
+  /** Names of the differing container settings by service, e.g. `image` or `memoryMiB`. */
   readonly settings: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The machine of a host: what belongs to it and to none of its services. */
+/** The machine of a host, apart from its services. */
 export class MachineHost {
   private difference: Promise<MachineDifference> | undefined;
   private prepared: Promise<void> | undefined;
   private readonly own: readonly Copy[];
-  /** What differs in the instance itself, until it was changed. */
+  /** Changes to the instance itself that are still to be made. */
   private pending: readonly string[] = [];
   /** Names of the services that run. */
   private readonly running = new Set<string>();
@@ -54,16 +54,16 @@ export class MachineHost {
     }));
   }
 
-  /** Brings the machine what stops nothing, once, and tells what else differs. */
+  /** Delivers the files that need no stop, and returns the remaining differences. Runs once. */
   public compare(): Promise<MachineDifference> {
     this.difference ??= this.compareNow();
     return this.difference;
   }
 
   /**
-   * Gets images and updates of the system that are missing, while all containers run. No images where the engine itself is to change: it
-   * may trust another registry only then.
-   * @throws AgentError when they cannot be had
+   * Downloads missing images and system updates while all containers still run.
+   * Skips images if the engine's settings change, since only the new settings may trust the registry.
+   * @throws AgentError when a download fails
    */
   public prepare(): Promise<void> {
     this.prepared ??= this.prepareNow();
@@ -77,9 +77,10 @@ export class MachineHost {
   }
 
   /**
-   * Puts `copies` and the unit of a service in place while that is stopped, and starts it. What differs in the engine or in the whole
-   * machine changes with the first service that ran, since all that run on the host may stop then, or with the first one where none does.
-   * @throws AgentError when it does not start, or the cloud refuses the change of the machine; what can run then does
+   * Stops a service, installs `copies` and its unit, and starts it.
+   * Engine and machine changes come with the first running service, since the whole host may stop then.
+   * If no service runs, they come with the first service.
+   * @throws AgentError when the start fails or the cloud refuses a change; tries to start the service first
    */
   public renew(service: string, copies: readonly Copy[]): Promise<void> {
     return this.turns.take(async () => {
@@ -94,7 +95,7 @@ export class MachineHost {
     });
   }
 
-  /** Writes the names that the machine and its new containers know other hosts by. */
+  /** Writes the names of other hosts for the machine and its new containers. */
   public async introduce(): Promise<void> {
     await this.require('/opt/brokers/bin/install-files --hosts-only', 'host names cannot be written');
   }
@@ -140,7 +141,7 @@ export class MachineHost {
   private async renewMachine(pending: readonly string[]): Promise<void> {
     const lost = pending.includes('system disk');
     const updates = pending.includes('updates');
-    // First, since updates are for the new one.
+    // The new system disk comes first, since the updates belong on it.
     if (lost) await this.renewInstance();
     if (updates) {
       await this.stop(
@@ -150,7 +151,7 @@ export class MachineHost {
       await this.update('install');
     }
     if (updates || !lost) await this.renewInstance();
-    // Only now: a run that ends before the boot has it all to do again.
+    // Recorded last, so that a run that ends before the reboot repeats the updates.
     if (updates) await this.deliver(this.own.filter(({ to }) => to === UPDATES));
   }
 
@@ -198,7 +199,7 @@ export class MachineHost {
     return answer.trim() !== '';
   }
 
-  /** Brings files of `paths`, which stop nothing, and fetches secrets whose list has changed. */
+  /** Delivers the files at `paths`, which need no stop. Fetches secrets whose list has changed. */
   private async deliverQuietly(paths: readonly string[]): Promise<void> {
     const quiet = this.own.filter(({ to }) => paths.includes(to));
     if (quiet.length > 0) await this.deliver(quiet);

@@ -6,7 +6,7 @@ import { MachineHost } from './machine-host';
 import { NEW_UNIT } from './unit-changes';
 import { MachineAgentService } from './request';
 
-/** Beyond the time that a service takes to stop. */
+/** Added to a service's stop timeout. */
 const RESTART_MARGIN_SECONDS = 120;
 
 /** One service on one host: the container that a unit of systemd makes anew at each start. */

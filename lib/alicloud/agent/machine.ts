@@ -5,23 +5,23 @@ import { CloudAssistant, Execution, MOST_CONTENT } from './cloud-assistant';
 import { PRINT_KEY, seal, Sealed, UNSEAL } from './sealing';
 import { shellWord } from '../../core/node/container-options';
 
-/** Most bytes of an input that one command takes along: they are in Base64 in a script that is so itself. */
+/** Most input bytes in one command. They are Base64-encoded twice: in the script, and with it. */
 const PART_BYTES = 8192;
 /** Most bytes of each kind of output that are sent back. */
 const MOST_OUTPUT = 100_000;
-/** Most characters that each may be packed to: the cloud keeps the last 24,576 of both, and the exit code is in front of them. */
+/** Most characters of each packed output. The cloud keeps only the last 24,576, exit code included. */
 const MOST_PACKED = { out: 16_000, err: 8000 };
 /** Parts that are on their way together. The cloud throttles callers of hundreds of commands. */
 const PARTS_AT_ONCE = 8;
 const SHORT_SECONDS = 60;
 const POLL_MILLISECONDS = 3000;
 const PUBLIC_KEY = /^-----BEGIN PUBLIC KEY-----$[^-]+^-----END PUBLIC KEY-----$/m;
-/** Printed in place of a result by a machine that has booted since it told its key. */
+/** Printed instead of a result when the machine has rebooted since it sent its key. */
 const NO_KEY = 'no key';
 
 /** Options of a command on a machine. */
 export interface MachineCommandOptions {
-  /** For its standard input. Only the machine can read it: commands are kept by the cloud. */
+  /** Standard input. It is encrypted for the machine, since the cloud keeps commands. */
   readonly input?: string | Buffer;
   readonly limitSeconds?: number;
 }
@@ -50,17 +50,17 @@ export class Machine {
     return true;
   }
 
-  /** Whether the cloud has it running, which its agent alone does not tell: that counts as there for two minutes after a stop. */
+  /** Whether the instance runs. Cloud Assistant cannot tell: it stays online two minutes after a stop. */
   public runs(): Promise<boolean> {
     return this.assistant.isRunning(this.instanceId);
   }
 
-  /** Runs a script as it is, on a machine that may lack all but a shell, and may need `patienceSeconds` until it takes any. */
+  /** Runs a script that needs only a shell. Waits up to `patienceSeconds` for the machine to accept it. */
   public run(title: string, script: string, seconds: number, patienceSeconds?: number): Promise<Execution> {
     return this.assistant.run(this.instanceId, `cdktf-brokers: ${title}`, script, seconds, patienceSeconds);
   }
 
-  /** Runs a script like `run`, and fetches the key for later inputs by the same command where it succeeds. */
+  /** Runs a script like `run`. On success, the same command fetches the key for later inputs. */
   public async begin(
     title: string,
     script: string,
@@ -79,7 +79,7 @@ export class Machine {
   }
 
   /**
-   * Runs a shell command as root and never throws for its exit code, which is 124 when it has not ended in time.
+   * Runs a shell command as root. Never throws for the exit code, which is 124 after a timeout.
    * @throws AgentError when the machine does not take it
    */
   public async exec(command: string, options: MachineCommandOptions = {}): Promise<CommandResult> {
@@ -115,7 +115,7 @@ export class Machine {
     return this.key;
   }
 
-  /** The command with what it takes along, which goes ahead in parts where it is too much. */
+  /** Builds the script for a command and its input. Sends a large input ahead in parts. */
   private async scriptOf(command: string, seconds: number, sealed: Sealed | undefined): Promise<string> {
     if (sealed === undefined) return framed(command, seconds, ['input=/dev/null']);
     const within = framed(
@@ -151,7 +151,7 @@ export class Machine {
   }
 }
 
-/** Shell lines that put the input of a command in place; `join` makes "$work/sealed". */
+/** Returns shell lines that decrypt a command's input. `join` creates "$work/sealed". */
 function unsealing({ password, data }: Sealed, join: string): readonly string[] {
   const digest = createHash('sha256').update(data).digest('hex');
   return [
@@ -164,7 +164,7 @@ function unsealing({ password, data }: Sealed, join: string): readonly string[] 
   ];
 }
 
-/** A script that runs `command` and prints its exit code, standard output and standard error, each on a line. */
+/** Builds a script that runs `command` and prints three lines: exit code, standard output and error. */
 function framed(command: string, seconds: number, input: readonly string[]): string {
   return [
     '#!/bin/sh',
@@ -177,7 +177,7 @@ function framed(command: string, seconds: number, input: readonly string[]): str
     'umask 022',
     `timeout --kill-after=10 ${seconds} sh -c ${shellWord(command)} <"$input" >"$work/out" 2>"$work/err"`,
     'echo $?',
-    // The end of what does not fit says more than its beginning.
+    // Keeps the end of a long output, which says more than the beginning.
     'pack() {',
     `  most=${MOST_OUTPUT}`,
     '  until tail -c "$most" "$work/$1" | gzip -c | base64 -w 0 >"$work/packed"; [ "$(wc -c <"$work/packed")" -le "$2" ]; do',

@@ -1,7 +1,7 @@
 /**
- * Runs on the machine that applies the stack, started by Terraform's `local-exec`. It needs Node.js and credentials of Alibaba Cloud, as
- * the provider finds them. The build makes one file of it and all that it imports, since only this folder is copied beside the
- * synthesised stack.
+ * The ECS agent. Terraform's `local-exec` starts it on the machine that applies the stack.
+ * It needs Node.js and the provider's Alibaba Cloud credentials.
+ * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
@@ -56,7 +56,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
       console.log(JSON.stringify({ name: group.name, hosts: await machineStatuses(api, assistant, group) }));
       return;
     case 'remove-rules': {
-      // As on a first deploy.
+      // There is nothing to remove, e.g. on a first deploy.
       if (variable(process.env, 'BROKERS_UNDECLARED') === '0') return;
       const declared = stored('BROKERS_RULES') as string[];
       const removed = await removeUndeclaredRules(

@@ -8,7 +8,7 @@ import { MachineService } from './machine-service';
 import { MachineAgentGroup, MachineAgentHost } from './request';
 import { IO } from '../../rollout/agent/console';
 
-/** A host on its machine, as the rules of the roll-out see it. */
+/** Presents a host and its machine to the rules of the roll-out. */
 export function placedHost(
   api: IEcsApi,
   { scripts }: MachineAgentGroup,

@@ -14,7 +14,10 @@ import { MachineAgentGroup } from './request';
 import { isDissolved, oneAtATime } from './run-notes';
 import { IO } from '../../rollout/agent/console';
 
-/** Covers a moment of trouble of other hosts. A machine that the same run replaces serves only after the roll-out, which comes later. */
+/**
+ * How long to wait for other hosts in brief trouble.
+ * A longer wait would not help: a machine replaced in the same run serves only after the later roll-out.
+ */
 const OTHERS_SECONDS = 60;
 
 /** Contents of `BROKERS_RELEASED`: a machine that is to go. */
@@ -26,10 +29,10 @@ export interface ReleasedMachine {
 }
 
 /**
- * Has a machine end its work before Terraform takes its disk or deletes it. A host that is no longer declared leaves its group first; one
- * that gets another machine is drained and stopped as in a roll-out, while the others serve. Nothing is asked where all of the group goes,
- * nor of a machine that is off.
- * @throws AgentError with the reason why the machine has to stay; it is as it was
+ * Ends a machine's work before Terraform detaches its disk or deletes it. An undeclared host first leaves its
+ * group. A host that gets a new machine is drained and stopped as in a roll-out, while the others serve. Does
+ * nothing when the whole group is destroyed, or the machine is off.
+ * @throws AgentError with the reason why the machine must stay; it is unchanged
  */
 export async function release(
   api: IEcsApi,
@@ -53,7 +56,7 @@ export async function release(
   await oneAtATime(group.name, () => standDown(api, assistant, group, machine, found));
 }
 
-/** Takes a host out where that has not been done together with others that leave, as after a deploy that failed while the group grew. */
+/** Takes out a host that the `leave` step missed, e.g. after a deploy failed while the group grew. */
 async function takeOutUndeclared(
   assistant: CloudAssistant,
   group: MachineAgentGroup,

@@ -1,13 +1,13 @@
 import { AgentError } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
 
-/** First words of the description of a rule that stays although no construct of its group's stack declares it. */
+/** Description prefix that keeps a rule although no construct of the group's stack declares it. */
 export const DECLARED_ELSEWHERE = 'declared elsewhere';
 
 /** Refusals for a rule that is not there. */
 const GONE = /InvalidSecurityGroupRuleId\.NotFound|InvalidSecurityGroupRule\.RuleNotExist/;
 
-/** A rule as `DescribeSecurityGroupAttribute` has it; what does not apply is empty or left out. */
+/** A rule from `DescribeSecurityGroupAttribute`. Fields that do not apply are empty or missing. */
 interface Permission {
   readonly SecurityGroupRuleId: string;
   readonly Direction: 'ingress' | 'egress';
@@ -30,9 +30,9 @@ interface SecurityGroupAttribute {
 }
 
 /**
- * Removes the rules of a security group whose ids are not among `declared`, but for those that are declared elsewhere. Where a declared one
- * is missing, the cloud does not list what was deployed, and nothing is removed.
- * @returns a line for each, or one with the reason
+ * Removes a security group's rules whose ids are not in `declared`. Keeps rules declared elsewhere.
+ * Removes nothing if a declared rule is missing, since the cloud's list then does not match the deploy.
+ * @returns one line for each removed rule, or the reason why none was removed
  */
 export async function removeUndeclaredRules(
   api: IEcsApi,
@@ -58,7 +58,7 @@ export async function removeUndeclaredRules(
         SecurityGroupRuleId: [SecurityGroupRuleId],
       });
     } catch (error) {
-      // Somebody else has removed it, or this did, and the answer was lost.
+      // Somebody else removed the rule, or an earlier try did and its answer was lost.
       if (!(error instanceof AgentError && GONE.test(error.message))) throw error;
     }
   }

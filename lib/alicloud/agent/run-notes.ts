@@ -6,7 +6,7 @@ import { pause } from '../../rollout/agent/engine';
 const LONGEST_HOURS = 6;
 const POLL_MILLISECONDS = 500;
 
-/** Path of a note that agents leave for each other. One run of Terraform starts all of them in the same folder. */
+/** Returns the path of a note between agents. A Terraform run starts all agents in the same folder. */
 function noteOf(kind: string, group: string): string {
   return join(process.env['TF_DATA_DIR'] ?? '.terraform', `brokers-${kind}-${group}`);
 }
@@ -16,7 +16,7 @@ export function noteDissolved(group: string): void {
   writeFileSync(noteOf('dissolved', group), '');
 }
 
-/** Takes that back: the group is deployed. */
+/** Removes the note of `noteDissolved`, since the group is being deployed. */
 export function noteDeployed(group: string): void {
   rmSync(noteOf('dissolved', group), { force: true });
 }
@@ -27,7 +27,7 @@ export function isDissolved(group: string): boolean {
   return note !== undefined && Date.now() - note.mtimeMs < LONGEST_HOURS * 3_600_000;
 }
 
-/** Does `work` while no other agent of this folder does any for `group`. The note of one that was killed does not count. */
+/** Runs `work` under this folder's lock for `group`. Ignores the lock of a killed agent. */
 export async function oneAtATime(group: string, work: () => Promise<void>): Promise<void> {
   const note = noteOf('release', group);
   while (!isTaken(note)) await pause(POLL_MILLISECONDS);
@@ -42,7 +42,7 @@ function isTaken(note: string): boolean {
   const own = `${note}-${process.pid}`;
   writeFileSync(own, String(process.pid));
   try {
-    // At once with its text, so that nobody reads half of it.
+    // A link creates the note with its whole text at once, so nobody reads half of it.
     linkSync(own, note);
     return true;
   } catch {

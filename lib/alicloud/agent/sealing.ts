@@ -26,7 +26,7 @@ export function seal(input: string | Buffer, publicKey: string): Sealed {
   };
 }
 
-/** Prints the public key of the machine, which makes itself one at each boot: it lies in memory alone. */
+/** Prints the machine's public key. The key lives in memory only, and is generated anew after each boot. */
 export const PRINT_KEY = `#!/bin/sh
 set -eu
 umask 077

@@ -8,7 +8,7 @@ import { MachineAgentHost, MachineAgentGroup } from './request';
 import { UNKNOWN } from '../../rollout/agent/request';
 
 /**
- * How the hosts of a group stand, in their order; also where their machines are off or gone.
+ * Returns the status of a group's hosts in order, including hosts whose machines are off or gone.
  * @throws AgentError when the cloud does not answer
  */
 export async function machineStatuses(

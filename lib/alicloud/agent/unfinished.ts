@@ -1,8 +1,8 @@
 import { IEcsApi } from './ecs-api';
 
 /**
- * Tag of the machines of a group whose roll-out has not come to its end. Terraform has a resource in its state before the provisioner of
- * that has ended: after a kill the cloud alone knows, and the next plan reads it there.
+ * Tags the machines of a group whose roll-out is unfinished.
+ * Terraform records a resource before its provisioner ends. After a kill, only this tag tells the next plan.
  */
 export const UNFINISHED_TAG = 'cdktf-brokers.roll-out';
 
@@ -11,7 +11,7 @@ interface TagList {
 }
 
 /**
- * Does `work`, a roll-out over `instances`, and keeps a tag on them from before it until it has succeeded.
+ * Tags `instances`, runs the roll-out `work`, and removes the tag on success.
  * @param work is told whether an earlier roll-out did not come to its end
  * @throws AgentError when the cloud takes no tag, and whatever `work` throws
  */

@@ -22,19 +22,19 @@ export interface CloudInitDocument {
   readonly hostname: string;
   /** In their order. They belong to root. */
   readonly files: readonly CloudInitFile[];
-  /** Run one after the other, once in the life of the machine, after the files are there. No shell reads them. */
+  /** Commands that run in order, without a shell, after the files are written. A machine runs them once. */
   readonly commands: readonly (readonly string[])[];
 }
 
-/** The platform refuses more than this before its own encoding; see "Customize instance configurations with user data". */
+/** The cloud's limit before encoding; see "Customize instance configurations with user data". */
 export const USER_DATA_LIMIT_BYTES = 32 * 1024;
 
 /** Characters that YAML 1.1 refuses or takes for the end of a line, and JSON leaves as they are. */
 const UNREADABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
 /**
- * `#cloud-config` for `document`, in the schema of cloud-init 19 and later. Equal input gives equal bytes. It is JSON, which YAML 1.1
- * reads as it is meant: without quotes it would take the words 0644, yes and = for other things than texts.
+ * Renders `document` as `#cloud-config` for cloud-init 19 and later. Equal input gives equal bytes.
+ * The output is JSON, since YAML 1.1 would not read unquoted 0644, yes and = as strings.
  * @throws ValidationError for a path that is not absolute, or two files with one path
  */
 export function renderCloudInit(subject: ErrorSubject, document: CloudInitDocument): string {
@@ -52,7 +52,7 @@ export function renderCloudInit(subject: ErrorSubject, document: CloudInitDocume
     hostname: document.hostname,
     // The image's own template would overwrite our lines at every boot.
     manage_etc_hosts: false,
-    // Its schema has no empty lists.
+    // The schema of cloud-init allows no empty lists.
     ...(document.files.length === 0 ? {} : { write_files: document.files.map(written) }),
     ...(document.commands.length === 0 ? {} : { runcmd: document.commands }),
   };

@@ -4,8 +4,10 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 export type MachineOs = 'debian-12' | 'debian-13' | 'ubuntu-22.04' | 'ubuntu-24.04' | 'alinux-3';
 
 /**
- * Where a node has its Docker engine from: Docker CE from a mirror of download.docker.com, given by the address above
- * `debian`, `ubuntu` and `centos`; the package of its distribution; or the machine's image, which has it already.
+ * Where a node gets its Docker engine:
+ * - `mirror`: Docker CE from a mirror of download.docker.com. `url` is above `debian`, `ubuntu` and `centos`.
+ * - `distribution`: the distribution's package.
+ * - `image`: the machine's image already has it.
  */
 export type DockerSource =
   | { readonly kind: 'mirror'; readonly url: string }
@@ -27,15 +29,16 @@ const APT: Partial<Record<MachineOs, AptRelease>> = {
   'ubuntu-24.04': { family: 'ubuntu', codename: 'noble', packages: 'docker.io' },
 };
 
-/** Fingerprints of the keys that Docker signs its packages with; see "Install Docker Engine" for Debian and for CentOS. */
+/** Fingerprints of Docker's package signing keys; see "Install Docker Engine" for Debian and CentOS. */
 const KEY_FINGERPRINTS = {
   apt: '9DC858229FC7DD38854AE2D88D81803C0EBFCD88',
   rpm: '060A61C51B558A7F742B77AAC52FEB6B621E9F35',
 } as const;
 
 /**
- * A POSIX shell script that makes sure that a Docker engine is installed and runs. Running it twice changes nothing.
- * @throws ValidationError for a mirror that is no address, or a system whose distribution has no Docker package
+ * Renders an idempotent POSIX shell script that installs and starts a Docker engine.
+ * @throws ValidationError for a mirror that is no address, or a system whose distribution has no Docker
+ *   package
  */
 export function renderDockerInstall(subject: ErrorSubject, os: MachineOs, source: DockerSource): string {
   return [
@@ -92,8 +95,8 @@ function install(subject: ErrorSubject, os: MachineOs, source: DockerSource): re
 }
 
 /**
- * Waits up to ten minutes while another program has one of the locks, as the daily jobs of a new machine do. The own
- * waiting of apt 1.9 and later is for those of dpkg, not for those of its lists and archives.
+ * Waits up to ten minutes for apt's locks, which a new machine's daily jobs hold.
+ * From 1.9 on, apt waits for dpkg's locks itself, but not for the locks of its lists and archives.
  */
 const APT_GET: readonly string[] = [
   '  apt_get() {',
@@ -129,7 +132,7 @@ function aptFromMirror({ family, codename }: AptRelease, url: string): readonly 
   ];
 }
 
-/** Alibaba Cloud Linux 3 is compatible with release 8; its own release number would find nothing in the mirror. */
+/** Installs the packages of CentOS 8. Alibaba Cloud Linux 3 is compatible, and has none in the mirror. */
 function dnfFromMirror(url: string): readonly string[] {
   return [
     ...fetchKey(`${url}/centos/gpg`, '/etc/pki/rpm-gpg/RPM-GPG-KEY-docker', KEY_FINGERPRINTS.rpm),
@@ -146,8 +149,9 @@ function dnfFromMirror(url: string): readonly string[] {
 }
 
 /**
- * A mirror may speak plain HTTP, so its key counts only by its fingerprint. All keys of a key file would be trusted, and a
- * key that has Docker's as a subkey is exported with it: exactly one primary key is taken.
+ * Fetches Docker's key and checks its fingerprint, since a mirror may use plain HTTP.
+ * Accepts exactly one primary key, because every key in the file would be trusted.
+ * An export also includes any key that has Docker's key as a subkey.
  */
 function fetchKey(url: string, path: string, fingerprint: string): readonly string[] {
   return [

@@ -13,7 +13,7 @@ export interface EngineSettings {
    */
   readonly logFiles?: number;
   /**
-   * Mirrors of Docker Hub, e.g. `https://mirror.example.com`. Images named with their registry do not use them.
+   * Mirrors of Docker Hub, e.g. `https://mirror.example.com`. Images that name a registry skip them.
    * @default none
    */
   readonly registryMirrors?: readonly string[];
@@ -24,7 +24,10 @@ export interface EngineSettings {
   readonly insecureRegistries?: readonly string[];
 }
 
-/** `/etc/docker/daemon.json`. @throws ValidationError for a number out of range, or an address that is none */
+/**
+ * Renders `/etc/docker/daemon.json`.
+ * @throws ValidationError for a number out of range, or an invalid address
+ */
 export function renderEngineSettings(subject: ErrorSubject, settings: EngineSettings): string {
   const { logFileMiB = 10, logFiles = 5, registryMirrors = [], insecureRegistries = [] } = settings;
   for (const [name, value, highest] of [
@@ -52,7 +55,7 @@ export function renderEngineSettings(subject: ErrorSubject, settings: EngineSett
     }
   }
   const document = {
-    // Containers have the machine's network. A bridge would take 172.17.0.0/16, and cut off whom a VPC has there.
+    // Containers use the machine's network. A bridge would hide the VPC's hosts in 172.17.0.0/16.
     bridge: 'none',
     'log-driver': 'json-file',
     'log-opts': { 'max-size': `${logFileMiB}m`, 'max-file': String(logFiles) },

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-# fetch-secrets REFERENCES DIRECTORY: gets secrets from KMS or OOS with the RAM role of the instance, one file each.
-# Files that are there stay: a cookie that changed on one node alone would part it from its cluster.
-# Ends with 0: all there; 1: trying again would not help; 75: time is over. Needs Python 3.6 alone.
+# fetch-secrets REFERENCES DIRECTORY
+# Fetches secrets from KMS or OOS with the instance's RAM role, into one file each.
+# Keeps existing files: a cookie that changed on one node only would cut the node off from its cluster.
+# Exit codes: 0 all are there, 1 a retry would not help, 75 timeout. Needs only Python 3.6.
 import argparse, base64, hashlib, hmac, http.client, json, os, re, signal, ssl, sys, tempfile, time, uuid
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -11,14 +12,14 @@ STORES = {
   'kms': ('KMS secret', 'GetSecretValue', '2016-01-20', KMS, 'kms:Decrypt on its key'),
   'oos': ('OOS parameter', 'GetSecretParameter', '2019-06-01', OOS, 'kms:GetSecretValue on its KMS secret'),
 }
-# A new machine's clock may be off and its credentials new: those answers pass as well.
+# Temporary errors. They include a new machine's wrong clock and its fresh credentials.
 PASSING = 'Throttling|Unavailable|Internal|Timeout|SecurityToken|Time-?[Ss]tamp|Skew|Nonce'
 
 def end(problem, code=1):
   print('fetch-secrets: %s' % problem, file=sys.stderr)
   sys.exit(code)
 
-# ConnectionError stands for all that may pass.
+# Raises ConnectionError for every failure that may be temporary.
 def ask(connection, method, path, headers):
   try:
     connection.request(method, path, headers=headers)
@@ -38,7 +39,7 @@ def metadata(path, header, value, method='GET'):
 def sha256(text):
   return hashlib.sha256(text.encode()).hexdigest()
 
-# Signature version 3 of a POST without a body.
+# Signs a POST without a body, by signature version 3.
 def sign(headers, query, keys):
   names = ';'.join(sorted(headers))
   lines = ['POST', '/', query] + ['%s:%s' % each for each in sorted(headers.items())] + ['', names, sha256('')]
@@ -75,7 +76,7 @@ def fetch(reference, region, role, keys):
   what = '%s: %s "%s" in %s' % (reference['file'], kind, reference['name'], region)
   if status == 200:
     data = value(reference, answer) or end('%s has no text in %s' % (what, reference.get('field', 'it')))
-    # A list that an earlier version has written says nothing of forms.
+    # A list from an earlier release has no pattern.
     if not re.fullmatch(reference.get('pattern', '(?s).*'), data.decode(errors='replace')):
       end('%s %s: give it another value' % (what, reference['rule']))
     return data
@@ -117,7 +118,7 @@ def fetch_patiently(references):
       time.sleep(pause)
       pause = min(2 * pause, 15)
 
-# Whole or not at all, whenever the machine stops.
+# Writes a file atomically, even if the machine stops.
 def write(name, data):
   handle, new = tempfile.mkstemp(dir='.')
   with os.fdopen(handle, 'wb') as file:
@@ -134,7 +135,7 @@ parser.add_argument('--refresh', action='store_true')
 parser.add_argument('--timeout', type=int, default=300)
 parser.add_argument('--metadata', default='http://100.100.100.200')
 options = parser.parse_args()
-# The limits of connections are for one packet each: an answer that drips in has none.
+# Connection timeouts apply to each packet, so a trickling answer needs an overall limit.
 signal.signal(signal.SIGALRM, lambda *_: end('gave up: no whole answer', 75))
 signal.alarm(options.timeout + 30)
 try:

@@ -1,6 +1,6 @@
 #!/bin/sh
-# First boot of a machine: engine, files, images, then the services. It can be run again by hand: what is done already is
-# left as it is.
+# Sets up a machine at its first boot: engine, files, images, then services.
+# It is safe to run again by hand, and skips finished steps.
 set -eu
 
 here=/opt/brokers/host
@@ -12,7 +12,8 @@ stage() {
   printf 'brokers: %s after %d ms\n' "$1" $((($(date +%s%N) - started) / 1000000))
 }
 
-# A new machine's route, name server or registry may need a moment. TRIES: fewer where somebody waits for a machine that runs.
+# Retries a command, since a new machine's route, name server or registry may need a moment.
+# A roll-out lowers TRIES, because somebody is waiting for it.
 retry() {
   left=${TRIES:-8} pause=1
   until "$@"; do
@@ -27,7 +28,7 @@ log_in() {
   timeout 60 docker login --username "$REGISTRY_USER" --password-stdin "$REGISTRY" <"$password" >/dev/null
 }
 
-# Ends where no other try would help: a full disk, or a name that the registry does not have or does not give away.
+# Pulls an image. Exits when a retry cannot help: a full disk, an unknown image, or denied access.
 pull_image() {
   said=$(timeout 1800 docker pull --quiet "$1" 2>&1 >/dev/null) && return
   echo "$said" >&2
@@ -35,7 +36,7 @@ pull_image() {
   return 1
 }
 
-# The client writes the password into its configuration: into one of its own, in memory, that goes when this ends.
+# Pulls the missing images. The client saves the password, so it gets a temporary configuration in memory.
 pull() (
   if [ -n "$REGISTRY_USER" ]; then
     DOCKER_CONFIG=$(mktemp -d /run/brokers-registry.XXXXXX)
@@ -55,14 +56,14 @@ pull() (
 # Not fatal: a kernel without one of the settings works.
 sysctl --quiet --load /etc/sysctl.d/90-brokers.conf || true
 
-# A journal that outlives a boot, which not every system has.
+# Makes the journal survive a reboot, which not every system does by default.
 if [ ! -d /var/log/journal ]; then
   mkdir /var/log/journal
   systemd-tmpfiles --create --prefix /var/log/journal || true
   journalctl --flush || true
 fi
 
-# Limits are far above what these take: they are for a network that swallows packets.
+# The time limits are generous. They only guard against a network that drops packets.
 retry timeout 3600 "$here/install-docker"
 if ! cmp -s /etc/docker/daemon.json "$here/daemon.json.loaded"; then
   systemctl restart docker.service
@@ -81,7 +82,7 @@ units=
 for unit in $SERVICE; do [ ! -f "/etc/systemd/system/$unit" ] || units="$units $unit"; done
 # shellcheck disable=SC2086
 [ -z "$units" ] || systemctl --quiet enable $units
-# All at once: one that does not start keeps none from it.
+# Starts all units at once, so that a failing unit blocks no other.
 # shellcheck disable=SC2086
 [ -z "$units" ] || systemctl start $units
 touch "$here/booted"

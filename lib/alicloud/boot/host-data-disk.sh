@@ -1,13 +1,13 @@
 #!/bin/sh
-# Mounts the data disk by the label of its file system. Waits for it: a disk is attached after its machine runs. A file
-# system is made only on this machine's own disk, and only when there is nothing on it. With the argument "grow" it has
-# the file system use a disk that became larger, as it does by itself each minute; with "changed" it prints that word when
-# another disk is to be mounted than the one that is.
+# Mounts the data disk by its file system label. Waits for the disk, which is attached after the machine
+# starts. Formats only this machine's own disk, and only if it is blank.
+#   grow      extends the file system to an enlarged disk; a timer does this every minute
+#   changed   prints "changed" when another disk should replace the mounted one
 set -eu
 
 label=brokers-data
 target=/var/lib/brokers/data
-# DISK_SERIAL: what the disk calls itself; DISK_TIMEOUT_SECONDS
+# Sets DISK_SERIAL, the disk's serial number, and DISK_TIMEOUT_SECONDS.
 . /opt/brokers/host/settings
 
 own_disk() {
@@ -16,7 +16,7 @@ own_disk() {
   done | head -n 1
 }
 
-# The label may be on another disk than the first one had: one that was made from a snapshot.
+# Finds the labelled disk. It may be a copy of the original, made from a snapshot.
 labelled_disk() {
   if [ -n "$1" ] && [ "$(blkid -p -s LABEL -o value "$1")" = "$label" ]; then
     echo "$1"
@@ -31,7 +31,7 @@ is_blank() {
   [ "$status" -eq 2 ] && head -c 1048576 "$1" | cmp -s -n 1048576 - /dev/zero
 }
 
-# Whether the mounted disk is the one to use: it may have been detached since, or another one has come for it.
+# Checks that the mounted disk is still the right one. It may have been detached or replaced.
 is_current() {
   mounted=$(findmnt --noheadings --output SOURCE "$target") && [ -b "$mounted" ] || return 1
   wanted=$(labelled_disk "$(own_disk)")
@@ -75,7 +75,7 @@ if [ -z "$disk" ]; then
   disk=$own
 fi
 mount -t ext4 -o noatime,nodev,nosuid "$disk" "$target"
-# A broker starts also where this does not work. Neither run leaves a line in the journal, but for what fails.
+# The broker starts even if this fails. The timer's runs log only their failures.
 systemctl --quiet is-active brokers-data-grow.timer ||
   systemd-run --quiet --collect --unit=brokers-data-grow --on-calendar=minutely --timer-property=AccuracySec=1s \
     --property=LogLevelMax=notice --property=SyslogLevel=warning "$0" grow || :

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Ends once the first boot of this machine has: waits while it goes on, and changes nothing. Says so where services do not run after it: a
-# roll-out can repair that, and not a machine without settings.
+# Waits for the end of this machine's first boot, and changes nothing. Reports services that do not run, which
+# a roll-out can repair. Fails for a machine without settings, which a roll-out cannot repair.
 set -eu
 
 here=/opt/brokers/host
@@ -11,7 +11,7 @@ fail() {
   exit 1
 }
 
-# A machine of an earlier version has no such mark, but its service. Of several, each must run.
+# Checks that every service runs. A machine of an earlier release has no "booted" mark.
 serves() {
   [ -f "$here/settings" ] && . "$here/settings" || return 1
   for unit in $SERVICE; do systemctl is-active --quiet "$unit" || return 1; done
@@ -19,7 +19,7 @@ serves() {
 
 command -v cloud-init >/dev/null || fail 'this image has no cloud-init'
 until [ -e "$here/booted" ]; do
-  # Its exit code is not 0 for a boot that was not whole.
+  # cloud-init exits non-zero after an incomplete boot.
   status=$(timeout 20 cloud-init status 2>/dev/null || true)
   case $status in
     *done* | *error* | *degraded* | *disabled*)

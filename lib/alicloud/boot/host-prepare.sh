@@ -1,15 +1,15 @@
 #!/bin/sh
-# What must be there before each start of a service: the secrets that the node fetches itself, and the disk of its data.
-# The argument is the name of the service where the machine has several.
+# Prepares each start of a service: fetches its secrets and mounts the data disk.
+# The argument names the service if the machine has several.
 set -eu
 
 here=/opt/brokers/host
 data=/var/lib/brokers/data
-# VOLUMES: names; those of several services begin with the name of theirs and a slash
+# Sets VOLUMES, a list of names. With several services, each is SERVICE/NAME.
 . "$here/settings"
 
-# systemd starts the service again a second after a failure. What is refused stays refused until somebody acts: the pause
-# before the next try doubles, up to five minutes.
+# systemd restarts the service a second after a failure, but a refusal lasts until somebody acts.
+# So the pause before each try doubles, up to five minutes.
 pause_file=/run/brokers-prepare${1:+-$1}.pause
 end() {
   status=$?

@@ -1,3 +1,3 @@
 #!/bin/sh
-# Runs Python. Not every system of the RHEL 8 kind has python3 on its path; cloud-init runs with this one there.
+# Runs Python. Some systems like RHEL 8 lack python3 on the path; cloud-init uses platform-python there.
 exec "$(command -v python3 || echo /usr/libexec/platform-python)" "$@"

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Gets the updates of the system ready (`download`), or installs them (`install`): these count after the boot that follows. Settings that were
-# edited stay as they are.
+# Downloads (`download`) or installs (`install`) system updates, which take effect after the next boot.
+# Keeps edited configuration files.
 set -eu
 
-# Waits up to ten minutes while another program has one of the locks: the own waiting of apt is not for that of its lists.
+# Waits up to ten minutes for apt's locks. apt itself does not wait for the lock of its lists.
 apt_get() {
   deadline=$(($(date +%s) + 600))
   until said=$(DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get --quiet --assume-yes -o DPkg::Lock::Timeout=600 \

@@ -5,7 +5,7 @@ export const SYSCTL = [
   'net.ipv4.tcp_max_syn_backlog = 4096',
   // A broker that is swapped out is a broker that does not answer.
   'vm.swappiness = 1',
-  // RocketMQ maps files of each queue into memory, and ends where it may map no more: systems before 2024 allow 65,530.
+  // RocketMQ maps each queue's files into memory, and exits at the limit. Systems before 2024 allow 65,530.
   'vm.max_map_count = 1048576',
   '',
 ].join('\n');

@@ -8,7 +8,7 @@ export interface ContainerUnit {
   readonly settings: ContainerSettings;
   /** Whether the container gets the label that a roll-out compares. The label takes room in the user data. */
   readonly labelled: boolean;
-  /** Absolute path of the program that the container starts with; it gets the container's command as arguments. */
+  /** Absolute path of the container's first program, which gets the container's command as arguments. */
   readonly entryPoint: string;
   /** Command of the host that must succeed before each start. */
   readonly before?: readonly string[];
@@ -17,9 +17,9 @@ export interface ContainerUnit {
 }
 
 /**
- * A systemd unit that runs a container in the host's network, starts it again whenever it ends, and stops it in an
- * orderly way, together with the engine. The container is made anew at each start; what must outlive it is in its folders,
- * and what it prints in the journal.
+ * Renders a systemd unit that runs a container in the host's network.
+ * The unit restarts the container whenever it ends, and stops it cleanly together with the engine.
+ * Each start creates a new container. Its data survives in its folders, and its output in the journal.
  */
 export function renderContainerUnit(unit: ContainerUnit): string {
   const { name, settings } = unit;
@@ -34,22 +34,22 @@ export function renderContainerUnit(unit: ContainerUnit): string {
     '',
     '[Service]',
     ...(unit.before === undefined ? [] : [`ExecStartPre=${command(unit.before)}`]),
-    // What a hard power-off left behind.
+    // Removes a container that a hard power-off left behind.
     `ExecStartPre=-${command(['/usr/bin/docker', 'rm', '--force', name])}`,
     `ExecStart=${command(['/usr/bin/docker', 'run', ...runArguments(unit)])}`,
     `ExecStop=${command(['/usr/bin/docker', 'stop', name])}`,
-    // The client of the container ends a moment later: systemd would kill it, and take that for the end of the service.
+    // The docker client ends a moment later. systemd would kill it, and report that as the service's result.
     'ExecStop=-/usr/bin/timeout 10 /usr/bin/tail --sleep-interval=0.1 --pid=$MAINPID --follow /dev/null',
     'Restart=always',
     'RestartSec=1',
     'TimeoutStartSec=infinity',
     `TimeoutStopSec=${stop + 15}`,
-    // The engine's copy of the container's output goes with the container, the journal's stays: whole, whatever its amount.
+    // The engine's log goes away with the container, so the journal keeps all output, without a rate limit.
     `SyslogIdentifier=${name}`,
     'LogRateLimitIntervalSec=0',
     '',
     '[Install]',
-    // A stop of the engine, or of its socket, stops this service as well: their start has to start it.
+    // Stopping the engine or its socket stops this service, so starting them must start it again.
     'WantedBy=multi-user.target docker.service docker.socket',
     '',
   ].join('\n');
@@ -66,7 +66,7 @@ function runArguments({ name, settings, labelled, entryPoint }: ContainerUnit): 
   ];
 }
 
-/** A command line of a unit; see "Command lines" in systemd.service(5) and "Specifiers" in systemd.unit(5). */
+/** Renders a command line; see "Command lines" in systemd.service(5) and "Specifiers" in systemd.unit(5). */
 function command(words: readonly string[]): string {
   return words.map(word).join(' ');
 }

@@ -13,7 +13,7 @@ export interface HostSpec extends Partial<SingleContainer> {
   readonly name: string;
   /** Fixed private IPv4 address. */
   readonly address: string;
-  /** At least one, in the order in which they start. They share the address, so that no two listen on one port. */
+  /** At least one service, in starting order. They share the host's address, so their ports must differ. */
   readonly services: readonly ServiceSpec[];
   /** Entries of `/etc/hosts`. */
   readonly aliases: readonly HostAlias[];
@@ -21,14 +21,14 @@ export interface HostSpec extends Partial<SingleContainer> {
 
 /** In which order a change rolls over the hosts of a group. */
 export interface RollOutSpec {
-  /** Names of hosts; those of one wave are done before those of the next. @default the declared order */
+  /** Host names in waves. Each wave ends before the next begins. @default the declared order */
   readonly waves?: readonly (readonly string[])[];
 }
 
 /** Hosts that form one system. */
 export interface GroupSpec {
   readonly name: string;
-  /** Name that an earlier version of this library gave the group. Its machines and addresses are carried over. @default none */
+  /** The group's name in an earlier release. Its machines and addresses are carried over. @default none */
   readonly formerName?: string;
   readonly hosts: readonly HostSpec[];
   /** @deprecated Use `ServiceOperations.ready`. */
@@ -40,7 +40,7 @@ export interface GroupSpec {
    * @default the first service of the first host
    */
   readonly commandService?: string;
-  /** Runs once all hosts serve and the membership is new. Must be idempotent. */
+  /** Runs in every roll-out, once all hosts serve. Must be idempotent. */
   readonly joinedCommand?: Command;
   /**
    * Runs on a remaining host before another host goes away. Gets the leaving host's name, then the names of
@@ -55,24 +55,24 @@ export interface GroupSpec {
   readonly rollOut?: RollOutSpec;
 }
 
-/** Ports that the services of a host listen on, in their order. */
+/** Lists the ports of a host's services, in order. */
 export function portsOf(host: HostSpec): readonly PortSpec[] {
   return host.services.flatMap(({ ports }) => ports);
 }
 
-/** The data of all services of a host, in their order. */
+/** Lists the volumes of a host's services, in order. */
 export function volumesOf(host: HostSpec): readonly VolumeSpec[] {
   return host.services.flatMap(({ volumes }) => volumes);
 }
 
-/** Secrets of all services of `hosts`. */
+/** Lists the secrets of all services of `hosts`. */
 export function secretsOf(hosts: readonly HostSpec[]): readonly ServiceSecret[] {
   return hosts.flatMap(({ services }) => services.flatMap(({ secrets }) => secrets));
 }
 
 /**
- * Host `name` of `group`.
- * @throws Error when the group has none, although it had one when it was placed
+ * Returns host `name` of `group`.
+ * @throws Error when the group lost it after being placed
  */
 export function hostNamed(group: GroupSpec, name: string): HostSpec {
   const host = group.hosts.find((candidate) => candidate.name === name);
@@ -82,8 +82,8 @@ export function hostNamed(group: GroupSpec, name: string): HostSpec {
 }
 
 /**
- * Service `name` of `host`.
- * @throws Error when the host has none, although it had one when it was placed
+ * Returns service `name` of `host`.
+ * @throws Error when the host lost it after being placed
  */
 export function serviceNamed(host: HostSpec, name: string): ServiceSpec {
   const service = host.services.find((candidate) => candidate.name === name);
@@ -93,8 +93,8 @@ export function serviceNamed(host: HostSpec, name: string): ServiceSpec {
 }
 
 /**
- * Results of `of` for the services of `host`: that of the one that there is, or by the name of each where there are several. No
- * name of a service has a slash, so that it stands beside paths.
+ * Applies `of` to the services of `host`. Returns a single result directly, and several by service name.
+ * Service names have no slash, so they never collide with paths.
  */
 export function byService<Value>(
   host: HostSpec,
@@ -105,7 +105,7 @@ export function byService<Value>(
   return Object.fromEntries(host.services.map((service) => [service.name, of(service)]));
 }
 
-/** Names of the services of each host that has several, as `services`; nothing where none has. */
+/** Returns, as `services`, the service names of each host that has several. Empty without such a host. */
 export function severalServices(hosts: readonly HostSpec[]): {
   readonly services?: Readonly<Record<string, readonly string[]>>;
 } {

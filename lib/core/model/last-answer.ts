@@ -1,7 +1,6 @@
 /**
- * `make` that keeps its last answer for as long as it is asked for the same: a synth asks many times for a group that has not
- * changed.
- * @param same whether two inputs are the same; by default that is one object
+ * Caches the last answer of `make`. A synth asks many times for a group that has not changed.
+ * @param same compares two inputs; by default, by identity
  */
 export function keepingLast<Input, Answer>(
   make: (input: Input) => Answer,

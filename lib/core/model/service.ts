@@ -3,7 +3,7 @@ import { NamedSecret } from './secret';
 /** A program with its arguments, as an absolute path and words; no shell reads them. */
 export type Command = readonly string[];
 
-/** Action of a running service that makes a changed file or secret count. Ordered from mildest to strongest. */
+/** How a running service applies a changed file or secret, from mildest to strongest. */
 export type ChangeEffect = 'none' | 'reload' | 'restart';
 
 /** One configuration file inside the container. */
@@ -12,7 +12,7 @@ export interface FileSpec {
   readonly path: string;
   /** UTF-8 text; secrets stand in it as placeholders (see `secretPlaceholder`). */
   readonly text: string;
-  /** Parts by name that a diff shows of a text that is too long for it. @default the text */
+  /** Named parts that a diff shows instead of a long text. @default the text */
   readonly shownAs?: Readonly<Record<string, string>>;
   /** Octal, e.g. `0644`. */
   readonly mode: string;
@@ -36,7 +36,7 @@ export interface PortSpec {
   readonly from: number;
   /** Last port, inclusive; equal to `from` for a single one. */
   readonly to: number;
-  /** `clients`: applications; `operators`: people and monitoring; `group`: the other hosts of the same group only. */
+  /** `clients`: applications. `operators`: people and monitoring. `group`: only the group's other hosts. */
   readonly audience: 'clients' | 'operators' | 'group';
 }
 
@@ -46,16 +46,17 @@ export interface VolumeSpec {
   /** Absolute path inside the container. */
   readonly mountPath: string;
   /**
-   * Whether every host of the group that names it mounts the same one, at the same time. Its name is then unique in the
-   * topology. Only one platform can do that: where all hosts are on one machine.
+   * Whether all hosts of the group that name this volume mount the same one at once.
+   * Its name is then unique in the topology. This needs a platform with all hosts on one machine.
    * @default false: each host has its own
    */
   readonly shared?: boolean;
 }
 
 /**
- * A command that exits 0 while the container works, for people who look at the engine: deploys, proxies and load balancers ask for
- * themselves. It runs for as long as the container does, and each time takes an engine a tenth of a second of a processor.
+ * A command that exits 0 while the container works.
+ * It is for people who look at the engine; deploys, proxies and load balancers run their own checks.
+ * It repeats throughout the container's life, and each run costs the engine 0.1 s of processor time.
  */
 export interface HealthCheck {
   readonly command: readonly string[];
@@ -69,7 +70,7 @@ export interface HealthCheck {
 
 /** Software that a service runs. */
 export interface SoftwareSpec {
-  /** Names the software where people choose by it, e.g. images and machines: `rabbitmq`, `rocketmq-broker`. */
+  /** Key by which people choose images and machines, e.g. `rabbitmq` or `rocketmq`. */
   readonly kind: string;
   /** Name as people know it, e.g. `RabbitMQ`. */
   readonly label: string;
@@ -77,23 +78,28 @@ export interface SoftwareSpec {
   readonly look: 'broker' | 'proxy';
   /** Version line, e.g. `4.3`. */
   readonly version: string;
-  /** Default version of an earlier release, where nobody has chosen one. Its image runs where `version` has none. @default none */
+  /**
+   * An earlier release's default version, set when the user chose none.
+   * Its image runs if `version` has no image.
+   * @default none
+   */
   readonly formerVersion?: string;
-  /** Whether a deploy checks that this version runs; of others, what an image has may differ. */
+  /** Whether a deploy checks that this version runs. Otherwise the image may have another version. */
   readonly versionIsChecked: boolean;
 }
 
 /** How a platform asks a running service. Each command runs in the service's container. */
 export interface ServiceOperations {
   /**
-   * Exits 0 when the service serves, otherwise prints one sentence on standard error. A platform appends `--wait SECONDS`,
-   * which allows it to wait that long, `--explain`, which asks for all reasons, and `--without HOST` for each host whose
-   * absence or trouble does not count.
+   * Exits 0 when the service serves, otherwise prints one sentence on standard error. A platform may append:
+   * - `--wait SECONDS`: wait up to this long.
+   * - `--explain`: give all reasons.
+   * - `--without HOST`, repeatable: ignore this host's absence or trouble.
    */
   readonly ready: Command;
   /**
-   * Exits 0 when stopping this service now costs nobody anything. 75: not yet, ask again; 69: the software does not answer; any other
-   * code: no. Each prints one sentence on standard error.
+   * Exits 0 when the service can stop now without loss. Exit code 75 means ask again, 69 that the software
+   * does not answer, and any other code no. Each failure prints one sentence on standard error.
    * @default it may stop at any time
    */
   readonly mayStop?: Command;
@@ -102,21 +108,22 @@ export interface ServiceOperations {
   /** Exits 0 while this service leads others of its group, which then stop before it. @default none leads */
   readonly leads?: Command;
   /**
-   * Exits 0 when the software would start with its changed files, otherwise prints one sentence on standard error. Run before
-   * they are put in place, with a folder appended that has them under their paths.
+   * Exits 0 when the software would start with its changed files.
+   * Otherwise prints one sentence on standard error. Runs before the files are installed.
+   * The last argument is a folder that has them under their paths.
    * @default the software finds out
    */
   readonly check?: Command;
   /**
-   * Exits 0 when the running software may be followed by the declared version, otherwise prints one sentence on standard error.
-   * Asked before anything is stopped for another image. What it prints on standard output is told to whoever deploys.
+   * Exits 0 when the running software can be upgraded to the declared version. Otherwise prints one sentence
+   * on standard error. Runs before anything stops for a new image. The deploy shows its standard output.
    * @default any version may follow
    */
   readonly upgrade?: Command;
   /** Makes the running software read its changed files. @default it reads them by itself */
   readonly reload?: Command;
   /**
-   * Prints one line with the software, its release, and what it does for others of its group, e.g. `HAProxy 3.2.4, holds 10.0.0.20`.
+   * Prints one line with the software, its release and its role, e.g. `HAProxy 3.2.4, holds 10.0.0.20`.
    * @default nothing is told
    */
   readonly describe?: Command;
@@ -152,8 +159,7 @@ export interface FailurePattern {
 /** One container of a host, with all that belongs to it: pure data, the same on every platform. */
 export interface ServiceSpec {
   /**
-   * Unique on the host, e.g. `broker-a`. Unit, container, folder and volumes are named after it where a host has several
-   * services.
+   * Unique on the host, e.g. `broker-a`. Among several services, names unit, container, folder and volumes.
    */
   readonly name: string;
   readonly software: SoftwareSpec;
@@ -194,14 +200,14 @@ export type ServiceSettings = Pick<
 /** A secret as the container of a service has it, a file under `SECRETS_DIRECTORY`. */
 export interface ServiceSecret extends NamedSecret {
   /**
-   * Effect of a changed value, besides that of the files that it stands in. `full-stop`: all hosts of the group stop before one
-   * of them starts with the new value.
+   * Effect of a changed value, in addition to the effects of the files that contain it.
+   * With `full-stop`, all hosts of the group stop before any starts with the new value.
    * @default 'none'
    */
   readonly onChange?: ChangeEffect | 'full-stop';
 }
 
-/** Where the platform puts the delivered files of a service; `install-files` renders them to their own paths. */
+/** Where the platform delivers a service's files. `install-files` renders them to their own paths. */
 export const DELIVERY_DIRECTORY = '/etc/brokers/delivered';
 /** Where the platform puts one file a secret, named after it, mode 0400. */
 export const SECRETS_DIRECTORY = '/etc/brokers/secrets';

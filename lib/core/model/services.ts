@@ -10,9 +10,9 @@ interface ListeningPort {
 }
 
 /**
- * Checks the services of each host of a group, which every platform that places it needs.
- * @throws ValidationError for a host without services, a name of a service that is no host name or is used twice on a host,
- *   and for ports of two services of one host that overlap, since they share its address
+ * Checks the services of a group's hosts. Every platform needs this check.
+ * @throws ValidationError for an unknown `commandService`, a host without services, an invalid or repeated
+ *   service name, or overlapping ports on one host
  */
 export function assertServices(subject: ErrorSubject, { hosts, commandService }: GroupSpec): void {
   const all = new Set(hosts.flatMap(({ services }) => services.map(({ name }) => name)));
@@ -51,7 +51,7 @@ function assertPorts(subject: ErrorSubject, { name, services }: HostSpec): void 
   }
 }
 
-/** A service may name one of its own ports for several audiences. VRRP has no ports: its speakers tell each other apart. */
+/** Whether two services clash. One service may repeat a port for several audiences, and VRRP has no ports. */
 function collide(one: ListeningPort, other: ListeningPort): boolean {
   return (
     one.service !== other.service &&
@@ -62,7 +62,7 @@ function collide(one: ListeningPort, other: ListeningPort): boolean {
   );
 }
 
-/** e.g. `5672 (amqp) of rabbitmq`. */
+/** Describes a port, e.g. `5672 (amqp) of rabbitmq`. */
 function textOf({ service, port: { name, from, to } }: ListeningPort): string {
   return `${from}${to === from ? '' : `-${to}`} (${name}) of ${service.name}`;
 }

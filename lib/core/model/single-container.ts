@@ -12,9 +12,9 @@ import type {
 } from './service';
 import type { TopologyHost } from './topology';
 
-// Hosts as they were described while each had one container. Programs from then are answered in their words.
+// The former model, in which each host had one container. It keeps older programs working.
 
-/** What a host was there for. */
+/** The purpose of a host in the former model. */
 export type HostRole = 'rabbitmq' | 'proxy';
 
 /** Which image a container needed. */
@@ -48,20 +48,20 @@ export interface SingleContainerGroup extends Omit<GroupSpec, 'hosts' | 'readyCo
   readonly readyCommand: Command;
 }
 
-/** For an `AddressRequest`, whose `role` platforms from then read. */
+/** Returns `kinds` for an `AddressRequest`, and the `role` that older platforms read. */
 export function ofKind(kind: HostRole): { readonly kinds: readonly string[]; readonly role: HostRole } {
   return { kinds: [kind], role: kind };
 }
 
-/** `software` as a source of images from then asks for it. */
+/** Adds the `role` that older image sources read. */
 export function withRole(software: SoftwareSpec): SoftwareSpec & ImageSpec {
   return { ...software, role: software.kind as HostRole };
 }
 
-/** For a `FloatingAddress`, as constructs from then read it. */
+/** The member of a `FloatingAddress` that older constructs read. */
 export const FLOATING_INTERFACE = { interfaceName: 'eth0' } as const;
 
-/** `spec` with the container of each host as its one service, where hosts have containers. */
+/** Converts each host's container into its only service, if `spec` uses the former model. */
 export function withServices(spec: () => GroupSpec | SingleContainerGroup): () => GroupSpec {
   const converted = keepingLast(groupWithServices);
   return () => converted(spec());
@@ -100,7 +100,7 @@ function softwareOf({ role: kind, version }: ContainerSpec['image']): SoftwareSp
   return { kind, label: kind, look: kind === 'proxy' ? 'proxy' : 'broker', version, versionIsChecked: false };
 }
 
-/** Gives a host of a picture its one service, where a construct from then describes it by `image` and `ports`. */
+/** Gives a pictured host its service, if an older construct describes it by `image` and `ports`. */
 export function describedByServices(host: TopologyHost): TopologyHost {
   const { image, ports = [], disks } = host;
   if (image === undefined || Object.hasOwn(host, 'services')) return host;
@@ -111,7 +111,7 @@ export function describedByServices(host: TopologyHost): TopologyHost {
   };
 }
 
-/** Returns `host` itself, in which programs from then find `image` and `ports`. */
+/** Adds the hidden `image` and `ports` that older programs read, and returns `host` itself. */
 export function describedByImage(host: TopologyHost): TopologyHost {
   const [service] = host.services;
   if (service !== undefined) hide(host, { image: withRole(service.software), ports: service.ports });
@@ -119,8 +119,8 @@ export function describedByImage(host: TopologyHost): TopologyHost {
 }
 
 /**
- * `group` itself, in which platforms from then find the members that they read. Nobody else sees these: they are in no copy and no
- * comparison.
+ * Adds the members that older platforms read, and returns `group` itself.
+ * The members are not enumerable, so copies and comparisons skip them.
  */
 export function readableAsSingleContainers(group: GroupSpec): GroupSpec {
   for (const host of group.hosts) {

@@ -14,11 +14,11 @@ const MANIFEST_PATH = '/etc/brokers/manifest';
 /** Where `install-files` finds the lines of `/etc/hosts`. */
 export const HOSTS_PATH = '/etc/brokers/hosts';
 
-/** Where a new container finds its bundle, and the script that takes it apart before the container's command starts. */
+/** Paths of a new container's bundle, and of the script that unpacks it before the command starts. */
 export const BUNDLE_PATH = '/opt/brokers/bundle';
 export const UNPACK_PATH = '/opt/brokers/unpack';
 
-/** Longest manifest that a diff shows as text: Terraform compares texts in the square of their lines. */
+/** Longest manifest that a diff shows as text. Terraform's comparison is quadratic in the lines. */
 const MOST_SHOWN_LINES = 500;
 
 /** A file as it lands in the container, before secrets are put in. */
@@ -33,12 +33,12 @@ export interface DeliveredFile {
   readonly shownAs?: Readonly<Record<string, string>>;
 }
 
-/** Lines of `/etc/hosts` for all that `host` knows by name. */
+/** Renders the aliases of a host as lines of `/etc/hosts`. */
 export function hostNames({ aliases }: HostSpec): string {
   return aliases.map(({ address, name }) => `${address} ${name}\n`).join('');
 }
 
-/** All files of `service` on `host` in a fixed order: the manifest, the host names, then the files as declared. */
+/** Lists a service's files in a fixed order: the manifest, the host names, then the declared files. */
 export function deliveredFiles(host: HostSpec, service: ServiceSpec): readonly DeliveredFile[] {
   const files: DeliveredFile[] = [
     manifestOf(service),
@@ -77,7 +77,7 @@ function manifestOf({ files, secrets }: ServiceSpec): DeliveredFile {
 }
 
 /**
- * All files and scripts that a new container of `service` starts with, in one text: the same on every platform.
+ * Bundles the files and scripts of a new container into one text, the same on every platform.
  * @throws ValidationError when a line of a file looks like the start of the next one
  */
 export function serviceBundle(host: HostSpec, service: ServiceSpec): string {
@@ -86,8 +86,8 @@ export function serviceBundle(host: HostSpec, service: ServiceSpec): string {
 }
 
 /**
- * The same for all services of a machine. Each of several has its files in its folder, and those that are alike stand side by side, which
- * packs them small.
+ * Bundles all services of a machine. With several services, each has its files in its own folder.
+ * Similar files are adjacent, so they compress well.
  * @throws ValidationError as for one service
  */
 export function machineBundle(host: HostSpec): string {
@@ -102,7 +102,7 @@ export function machineBundle(host: HostSpec): string {
 }
 
 /**
- * Refuses what no bundle can hold.
+ * Checks that a bundle can hold the service's files.
  * @throws ValidationError when a line of a file looks like the start of the next one
  */
 export function assertBundled(host: HostSpec, service: ServiceSpec): void {
@@ -124,7 +124,7 @@ function bundledFiles(
   ];
 }
 
-/** Files in one text, as `unpack` takes it apart: each after a line with its path. Texts are whole lines. */
+/** Joins files into one text for `unpack`, each after a line with its path. Texts must be whole lines. */
 export function bundleOf(files: readonly { readonly path: string; readonly text: string }[]): string {
   return files.map(({ path, text }) => `@@file ${path}\n${text}`).join('');
 }

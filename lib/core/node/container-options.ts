@@ -1,7 +1,7 @@
 import { defined } from '../model/options';
 import { ServiceSettings } from '../model/service';
 
-/** Label with the settings that a container was made with, as JSON. Earlier releases did not always set it. */
+/** Label with a container's settings, as JSON. Earlier releases did not always set it. */
 export const SETTINGS_LABEL = 'cdktf-brokers.settings';
 
 /** Settings that a container is made with. A change of any of them replaces the container. */
@@ -27,7 +27,7 @@ export function containerSettings(
   return { image, command, environment, capabilities, volumes, healthCheck, stopTimeoutSeconds, ...limits };
 }
 
-/** Renders `settings` as options of `docker run`, for every platform. Leaves out the image and the command. */
+/** Renders `settings` as options of `docker run` for every platform, without the image and the command. */
 export function containerOptions(settings: ContainerSettings): readonly ContainerOption[] {
   const { healthCheck, memoryMiB, openFiles } = settings;
   const memory = memoryMiB === undefined ? [] : [`${memoryMiB}m`];

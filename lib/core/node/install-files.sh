@@ -1,12 +1,11 @@
 #!/bin/sh
-# Renders what the platform delivered: every file of the manifest goes to its own path with its owner and mode, with
-# the secrets in place of their markers, and the host names go to /etc/hosts. Files and secrets of an earlier delivery
-# that the manifest lacks go away. Prints effect and path of each file that changed and has not been applied yet: whoever
-# has the software read them removes /run/brokers/unapplied.
-# Runs at every start and after every delivery; running it twice changes nothing.
-#   --hosts-only           only the host names, for the machine around a container
-#   --into FOLDER SOURCE   only the files, those that stand below SOURCE as they would in /, with secrets from there, to their
-#                          paths below FOLDER
+# Installs the delivered files. Each file of the manifest gets its path, owner, mode and secrets.
+# Host names go to /etc/hosts. Files and secrets that the manifest no longer lists are removed.
+# Prints the effect and path of each change that is not applied yet.
+# Whoever applies the changes removes /run/brokers/unapplied.
+# Runs at every start and after every delivery. Running it twice changes nothing.
+#   --hosts-only           installs only the host names, for the machine around a container
+#   --into FOLDER SOURCE   installs only the files, below FOLDER; reads files and secrets with SOURCE as /
 set -eu
 
 root=/etc/brokers
@@ -15,8 +14,8 @@ into='' from=''
 if [ "${1:-}" = --into ]; then into=$2 from=$3 unapplied=/dev/null; fi
 mkdir -p /run/brokers
 
-# Literal replacement, so that no character of a secret is special. Reads the secrets from files: nothing of them is in
-# an environment or a process list.
+# Replaces markers literally, so no character of a secret is special.
+# Reads the secrets from files, so they appear in no environment or process list.
 render() {
   LC_ALL=C awk -v secrets="$from$root/secrets" '
     function secret(name, encoding,   path, line, value, count, got) {
@@ -71,7 +70,7 @@ render() {
   ' "$1"
 }
 
-# Keeps what the engine wrote and replaces our own part. The file is a mount: it is written in place, not renamed.
+# Replaces our part of /etc/hosts and keeps the engine's. The file is a mount, so it is written in place.
 install_hosts() {
   [ -f "$root/hosts" ] || return 0
   begin='# cdktf-brokers begin'
@@ -98,22 +97,22 @@ install_file() {
   if cmp -s "$new" "$path" && [ "$(stat -c %a:%U:%G "$new")" = "$(stat -c %a:%U:%G "$path")" ]; then
     rm -f "$new"
   else
-    # Noted first: once the file is in place, another run finds nothing to tell.
+    # Noted first, since a later run sees no change once the file is in place.
     echo "$effect $path" >>"$unapplied"
     mv -f "$new" "$path"
   fi
 }
 
-# The platform has put it in place already; files that it stands in have effects of their own. Where no digests were kept yet,
-# nothing says that it changed.
+# Notes a changed secret, which the platform has already installed.
+# Files that contain it have their own effects. Without earlier digests, the secret counts as unchanged.
 install_secret() {
   if [ "$1" != none ] && [ -z "$into" ] && [ -f "$2" ] && [ -f "$root/digests" ] && ! grep -qxF "$(sha256sum "$2")" "$root/digests"; then
     echo "$1 $2" >>"$unapplied"
   fi
 }
 
-# Effect and path of those in standard input that the manifest lacks. Of a file that came before effects were kept the
-# effect is not known: then the strongest.
+# Prints effect and path for each path on standard input that the manifest lacks.
+# A file without a recorded effect gets the strongest one.
 undeclared() {
   awk -v manifest="$root/manifest" -v installed="$root/installed" '
     function read(list, effects,   line, field) {
@@ -128,7 +127,7 @@ undeclared() {
   '
 }
 
-# Only what an earlier delivery put there: it is still in the folder of deliveries, or a secret.
+# Removes only secrets and earlier deliveries, which are still in the delivery folder.
 remove_undeclared() {
   find "$root/delivered" "$root/secrets" -type f 2>/dev/null | sed "s#^$root/delivered##" | undeclared |
     while read -r effect path; do

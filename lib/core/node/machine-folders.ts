@@ -1,14 +1,14 @@
-/** Folder of what belongs to the machine and not to its containers. */
+/** Folder of the machine's own files, apart from its containers. */
 export const HOST_DIRECTORY = '/opt/brokers/host';
 
-/** Folder where the disk of the data is mounted; `prepare` and `data-disk` know it. */
+/** Mount point of the data disk. `prepare` and `data-disk` use the same path. */
 export const DATA_DIRECTORY = '/var/lib/brokers/data';
 
-/** Names the updates that the system has; another name asks for those that there are by now, and for a boot. */
+/** File that names the system's update level. A new name installs current updates and reboots. */
 export const UPDATES = `${HOST_DIRECTORY}/updates`;
 
 /**
- * Absolute path on a machine of what a container has at `path`, which is below `/etc/brokers` or `/opt/brokers`.
+ * Maps a container's `path` below `/etc/brokers` or `/opt/brokers` to its path on the machine.
  * @param service name of the folder of the service, where the machine has several
  */
 export function serviceFolder(path: string, service: string | undefined): string {

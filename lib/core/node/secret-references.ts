@@ -9,14 +9,14 @@ export type FetchedSecret = SecretReference &
     readonly file: string;
   };
 
-/** Those of `secrets` that a node fetches itself, in their order. */
+/** Lists the secrets that a node fetches itself, in order. */
 export function fetchedSecrets(secrets: readonly NamedSecret[]): readonly FetchedSecret[] {
   return secrets.flatMap(({ name: file, secret: { reference }, form = PASSWORD_FORM }) =>
     reference === undefined ? [] : [{ file, ...reference, ...form }],
   );
 }
 
-/** The list that `fetch-secrets` reads, as JSON. Holds nothing secret, but may hold tokens. */
+/** Renders the JSON list that `fetch-secrets` reads. It holds nothing secret, but may hold tokens. */
 export function renderSecretReferences(secrets: readonly NamedSecret[]): string {
   return `${JSON.stringify(fetchedSecrets(secrets), null, 2)}\n`;
 }

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Starts a new container, and the first boot of a machine: takes apart what the platform put in, then becomes the command in
-# its arguments. A bundle goes away, so that a later start keeps what was delivered since.
+# Unpacks the bundles of a new container or machine, then executes its arguments.
+# Deletes each bundle, so that a later start keeps newer deliveries.
 set -eu
 
 for bundle in /opt/brokers/bundle /opt/brokers/host/bundle; do
@@ -8,7 +8,7 @@ for bundle in /opt/brokers/bundle /opt/brokers/host/bundle; do
   # One process for all folders; a bundle is made of "@@file <path>" lines, each followed by the file.
   sed -n 's/^@@file \(.*\)\/[^/]*$/\1/p' "$bundle" | sort -u | xargs mkdir -p
   awk '/^@@file \// { if (path) close(path); path = substr($0, 8); printf "" > path; next } { print > path }' "$bundle"
-  # Scripts are what lies in bin, in host, and in those of several services.
+  # Scripts are in the folders bin, host and services.
   sed -n 's#^@@file \(/opt/brokers/[bhs][^/]*/\)#\1#p' "$bundle" | xargs chmod 0755
   rm "$bundle"
 done

@@ -2,8 +2,8 @@ import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 
 /**
- * `after` as the argument `dependsOn` of a resource in `scope`: what is in the same stack, and what is no construct. Terraform
- * takes no resource of another stack for a dependency, so that such a stack is deployed before this one, as a whole.
+ * Turns `after` into `dependsOn` for a resource in `scope`. Keeps non-constructs and items of the same stack.
+ * Terraform cannot depend on another stack's resource, so that whole stack is deployed first.
  */
 export function dependsOn(scope: IConstruct, after: readonly ITerraformDependable[]): ITerraformDependable[] {
   const stack = TerraformStack.of(scope);

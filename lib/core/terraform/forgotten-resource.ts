@@ -1,12 +1,12 @@
 import { TerraformElement } from 'cdktf';
 import { Construct } from 'constructs';
 
-/** The first release that knows `removed` blocks: an older one says so before it reads them. */
+/** The first release with `removed` blocks. Older releases report this constraint before reading them. */
 const TERRAFORM_VERSION = '>= 1.7';
 
 /**
- * A `removed` block, for which cdktf has no class: takes a resource out of the state and leaves alone what it stands for. It does nothing
- * where the state has no such resource.
+ * A `removed` block, for which cdktf has no class. Removes a resource from the state without destroying it.
+ * Does nothing if the state has no such resource.
  */
 export class ForgottenResource extends TerraformElement {
   /** @param id of the construct that the resource had in `scope` */
@@ -22,7 +22,7 @@ export class ForgottenResource extends TerraformElement {
     const from = `${this.type}.${this.friendlyUniqueId}`;
     return {
       removed: [{ from, lifecycle: { destroy: false } }],
-      // An override of the stack's own, which may ask for more, comes after it.
+      // The stack's own override is applied later, and may demand a newer version.
       terraform: { required_version: TERRAFORM_VERSION },
     };
   }

@@ -5,7 +5,8 @@ import { TOKEN } from './text';
 const REFERENCE = /^\$\{[\w-]+(?:\.[\w-]+|\[\d+\])+\}$/;
 
 /**
- * Checks ids and names of resources, in which Terraform would evaluate `${` and `%{`. Free text goes through `terraformText` instead.
+ * Checks ids and names of resources, in which Terraform would evaluate `${` and `%{`.
+ * Free text goes through `terraformText` instead.
  * @param identifiers values by the names of their options
  * @throws ValidationError for a template other than a token or one plain reference
  */

@@ -2,9 +2,8 @@ import { IResolveContext, Lazy } from 'cdktf';
 import { TOKEN } from './text';
 
 /**
- * JSON in whose texts tokens stand, such as `{"pattern":"<token>"}`, with the value of each escaped as the inside of a JSON
- * text: it may have quotes and backslashes. What is known at synth is escaped there, the rest by Terraform. Numbers need
- * none of it.
+ * Escapes the tokens inside JSON strings, as in `{"pattern":"<token>"}`. Their values may have quotes and
+ * backslashes. Synth escapes known values, and Terraform the rest. Numbers need no escaping.
  */
 export function jsonWithTokens(json: string): string {
   return json.replace(TOKEN, (token) =>

@@ -2,9 +2,9 @@ import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { terraformText } from './text';
 
-/** The setting that lifts it: what Terraform says names this. */
+/** Named after the setting that lifts the guard, since Terraform's error shows this id. */
 const ID = 'deletionProtection';
-/** Its former name. */
+/** The id in earlier releases. */
 const FORMER_ID = 'deletion-protection';
 
 /** Something that no plan may remove. */
@@ -15,13 +15,13 @@ interface Guarded {
 }
 
 /**
- * Has Terraform refuse a plan that removes what is protected. The `prevent_destroy` of a resource goes when its block goes, so
- * that it counts for a replacement and not for a removal. The block of this one stays, with an instance for each name: a name
- * that is gone is an instance to destroy, which is refused before anything is touched. It depends on nothing, so that each name is guarded
- * also by a deploy that fails at another one.
+ * Makes Terraform refuse a plan that removes something protected. A resource's own `prevent_destroy`
+ * disappears with its block, so it prevents only a replacement. The guard's block stays, with one instance a
+ * name. A missing name would destroy an instance, which Terraform refuses before any change. The guard
+ * depends on nothing, so even a failed deploy guards every name.
  */
 export class RemovalGuard extends TerraformElement {
-  /** The one of the stack of `scope`. */
+  /** Returns the guard of the stack of `scope`. */
   public static of(scope: Construct): RemovalGuard {
     const stack = TerraformStack.of(scope);
     const made = stack.node.tryFindChild(ID);
@@ -35,7 +35,7 @@ export class RemovalGuard extends TerraformElement {
   }
 
   /**
-   * Guards `construct`. What is not protected any more is let go by the next apply, and can be removed by the one after.
+   * Guards `construct`. Once it is unprotected, one apply releases it and the next can remove it.
    * @param construct whose path is its name
    * @param kind what it is, for the message
    */
@@ -59,7 +59,7 @@ export class RemovalGuard extends TerraformElement {
       },
       moved: [
         { from: `terraform_data.${FORMER_ID}`, to: `terraform_data.${this.friendlyUniqueId}` },
-        // To a block that there is none of, and that therefore nothing keeps.
+        // Moves released names to a block that does not exist, so nothing protects them.
         ...released.map(({ name }) => ({
           from: instanceOf(this.friendlyUniqueId, name),
           to: instanceOf(`${this.friendlyUniqueId}-released`, name),
@@ -73,7 +73,7 @@ function instanceOf(block: string, name: string): string {
   return `terraform_data.${block}[${terraformText(JSON.stringify(name))}]`;
 }
 
-/** Arguments with which Terraform refuses to replace a resource, and to destroy it as long as its block is there. */
+/** Returns arguments that forbid replacing or destroying a resource while its block exists. */
 export function keptWhen(isProtected: boolean): { readonly lifecycle?: { readonly preventDestroy: true } } {
   return isProtected ? { lifecycle: { preventDestroy: true } } : {};
 }

@@ -10,8 +10,8 @@ export interface TerraformDataConfig extends TerraformMetaArguments {
 }
 
 /**
- * The built-in resource `terraform_data`. Unlike the `DataResource` of cdktf it takes values of any shape and starts no
- * Terraform process at synth to check its version.
+ * The built-in resource `terraform_data`. Unlike cdktf's `DataResource`, it takes values of any shape.
+ * It also starts no Terraform process at synth to check the version.
  */
 export class TerraformData extends TerraformResource {
   private readonly arguments: TerraformDataConfig;
@@ -40,7 +40,7 @@ export class TerraformData extends TerraformResource {
     return `terraform_data.${this.friendlyUniqueId}`;
   }
 
-  /** Lets `dependency` come before this one, beside those that it was made with. */
+  /** Adds a resource that must come before this one. */
   public addDependency({ terraformResourceType, friendlyUniqueId }: TerraformResource): void {
     this.dependsOn = [...(this.dependsOn ?? []), `${terraformResourceType}.${friendlyUniqueId}`];
   }

@@ -4,15 +4,15 @@ import { Lazy } from 'cdktf';
 export const TOKEN = /\$\{TfToken\[[^\]]*\]\}/g;
 const TOKEN_OR_MARKER = /\$\{TfToken\[[^\]]*\]\}|[$%]\{/g;
 /**
- * Lines of a text that stays one to read in what is synthesised. Terraform 1.11 takes 7 s for 8,500 lines, 29 s for 17,000, and
- * 1 s for the same as one literal.
+ * Most lines of a text that stays readable in the synthesised stack.
+ * Terraform 1.11 takes 7 s for 8,500 lines and 29 s for 17,000, but 1 s for one literal.
  */
 const MOST_LINES = 1500;
 
 /**
- * `text` as a Terraform string that evaluates to exactly `text`: `${` and `%{` are doubled, tokens of cdktf stay what they
- * are. The one place where text is escaped; see "Template sequences" in the Terraform language's documentation. A long text
- * becomes one literal, since Terraform reads a template in the square of its lines.
+ * Escapes `text` so that Terraform evaluates it to exactly `text`. Doubles `${` and `%{`, and keeps tokens.
+ * All text is escaped here; see "Template sequences" in Terraform's documentation.
+ * A long text becomes one literal, since Terraform's time for a template is quadratic in its lines.
  */
 export function terraformText(text: string): string {
   if (lineCount(text) > MOST_LINES) return `\${${terraformLiteral(text)}}`;
@@ -20,8 +20,8 @@ export function terraformText(text: string): string {
 }
 
 /**
- * `text` as a quoted literal, to stand within an expression; see "Quoted Strings" in the Terraform language's documentation.
- * What a token has at synth is escaped as well.
+ * Quotes `text` for use within an expression; see "Quoted Strings" in Terraform's documentation.
+ * Also escapes token values that are known at synth.
  */
 export function terraformLiteral(text: string): string {
   const pieces = text.split(new RegExp(`(${TOKEN.source})`));

@@ -9,13 +9,14 @@ export interface UndeclaredProps {
   readonly declared: () => readonly string[];
   /** Expression for the texts of what exists and is not declared. */
   readonly existing: () => string;
-  /** What to say of `texts`, an expression for all of them. */
+  /** Builds the warning from `texts`, an expression for all undeclared entries. */
   readonly warning: (texts: string) => string;
 }
 
 /**
- * What somebody added by hand to a list of which Terraform sees only the entries that it has made: each plan warns of it. A plan that
- * changes what is declared looks for nothing, since the entries that it is about to remove look the same; neither does the first.
+ * Warns in each plan of entries added by hand to a list in which Terraform sees only its own.
+ * The first plan skips the check.
+ * So does a plan that changes the declarations, since entries about to be removed look undeclared too.
  */
 export class Undeclared extends Construct {
   /** Expression for the texts. */
@@ -23,7 +24,7 @@ export class Undeclared extends Construct {
 
   public constructor(scope: Construct, id: string, { declared, existing, warning }: UndeclaredProps) {
     super(scope, id);
-    // Has the time of the last plan that changed it.
+    // Holds the time of the last plan that changed the declarations.
     const changed = new TerraformData(this, 'changed', {
       triggersReplace: Lazy.listValue({ produce: () => [...declared()].sort() }),
       input: '${plantimestamp()}',

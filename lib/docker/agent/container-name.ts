@@ -1,4 +1,4 @@
-/** Name of the container of a service: that of the host where it is the only one. */
+/** Names the container of a service. A host's only service uses the host's name. */
 export function containerName(
   host: { readonly name: string; readonly services: readonly unknown[] },
   service: { readonly name: string },
@@ -15,14 +15,14 @@ export function containerNames(host: {
 }
 
 /**
- * Name of the container that stands for a roll-out of `group` that has not come to its end. It never runs. Terraform has a resource in
- * its state before the provisioner of that has ended: after a kill the engine alone knows.
+ * Names the container that marks an unfinished roll-out of `group`. The container never runs.
+ * Terraform records a resource before its provisioner ends, so after a kill only the engine knows.
  */
 export function unfinishedName(group: string): string {
   return `${group}.roll-out`;
 }
 
-/** Name of the container that starts the services of `group` again with the engine, where a host has several. */
+/** Names the container that restarts a group's services with the engine, if a host has several. */
 export function starterName(group: string): string {
   return `${group}.starter`;
 }

@@ -6,17 +6,17 @@ import { AgentGroup } from './request';
 import { DeclaredHost } from '../../rollout/agent/request';
 import { ContainerSettings, containerOptions, settingsLabel } from '../../core/node/container-options';
 
-/** Format of `docker inspect` for the value of a label, empty without it. Some formats would have `<no value>` for it. */
+/** Returns a `docker inspect` format for a label. A missing label gives an empty text, not `<no value>`. */
 export function valueOf(label: string): string {
   return `{{with index .Config.Labels "${label}"}}{{.}}{{end}}`;
 }
 
 /** Log of a container that is kept: three files of 10 MB. */
 const LOG_OPTIONS = ['--log-driver=json-file', '--log-opt=max-size=10m', '--log-opt=max-file=3'];
-/** Beyond the time that a container takes to stop. */
+/** Added to a container's stop timeout. */
 const STOP_MARGIN_SECONDS = 60;
 
-/** Where a container has its place: its host's name and address, or the network of another container. */
+/** A container's network: its host's name and address, or the network of another container. */
 export type Place = 'host' | { readonly networkOf: string };
 
 /** A container to be made. */
@@ -63,7 +63,7 @@ export async function createContainer(
   );
 }
 
-/** Begins the command for a container that serves no client. It stays until it is removed, and starts with the engine. */
+/** Begins the command for a helper container, which starts with the engine and stays until removed. */
 export function helperOptions(name: string, labels: Readonly<Record<string, string>>): readonly string[] {
   return [
     ...['run', '--detach', '--init', '--restart=unless-stopped', '--pull=never', '--cap-drop=ALL'],
@@ -73,7 +73,7 @@ export function helperOptions(name: string, labels: Readonly<Record<string, stri
 }
 
 /**
- * The container that holds the address of a host with several services, whose containers share its network. It does nothing.
+ * Creates the idle container that holds a host's address. The host's services share its network.
  * @throws AgentError when the engine refuses
  */
 export async function createNetworkHolder(
@@ -93,7 +93,7 @@ export async function createNetworkHolder(
   );
 }
 
-/** Result of `start`, and who has the address of `host` where the engine refuses because of that. */
+/** Runs `start`. If the host's address is taken, the error names the container that has it. */
 async function atItsAddress<T>(
   engine: Engine,
   { network }: AgentGroup,
@@ -114,20 +114,20 @@ async function atItsAddress<T>(
   }
 }
 
-/** Stops a container in its own time and removes it; volumes with a name stay. One that is gone already is fine. */
+/** Stops a container gracefully and removes it, if it exists. Named volumes stay. */
 export async function removeContainer(
   engine: Engine,
   name: string,
   stopTimeoutSeconds: number,
 ): Promise<void> {
   await stopContainer(engine, name, stopTimeoutSeconds);
-  // What holds the address of a host has its image's volumes, without a name.
+  // The holder of a host's address has anonymous volumes from its image.
   const { code, stderr } = await engine.run(['rm', '--force', '--volumes', name]);
   if (code !== 0 && !/No such container|already in progress/.test(stderr))
     throw new AgentError(`the container cannot be removed: ${lastLine(stderr)}`);
 }
 
-/** Stops a container in its own time. One that is gone already is fine. */
+/** Stops a container gracefully, if it exists. */
 export async function stopContainer(engine: Engine, name: string, stopTimeoutSeconds: number): Promise<void> {
   const { code, stderr } = await engine.run(
     ['stop', '--time', String(stopTimeoutSeconds), name],

@@ -7,12 +7,12 @@ import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { Turns } from '../../rollout/agent/turns';
 import { AgentGroup, AgentGroups, AgentPlatform } from './request';
 
-/** Time that a container which is removed gets to stop, where the stack does not say it any more. */
+/** Stop timeout of a container whose settings the stack no longer has. */
 const STOP_SECONDS = 60;
-/** The same when all of a platform goes, data included. Below the 30 s for which the provider tries to remove a network in use. */
+/** Stop timeout when a platform goes with its data. The provider retries a network in use for only 30 s. */
 const END_SECONDS = 20;
 
-/** The group of `request` on the engine, as the rules of the roll-out see it. */
+/** Presents `group` and its containers to the rules of the roll-out. */
 export function groupControl(engine: Engine, group: AgentGroup): ReturnType<typeof groupControlOf> {
   const hosts = group.hosts.map((host) => {
     const turns = new Turns();
@@ -24,7 +24,7 @@ export function groupControl(engine: Engine, group: AgentGroup): ReturnType<type
   return groupControlOf(group, hosts);
 }
 
-/** Makes the containers that are missing, side by side, tells of each host, and waits for none of them to serve. */
+/** Creates the missing containers side by side and reports each. Does not wait for them to serve. */
 export async function createMissing(engine: Engine, group: AgentGroup): Promise<void> {
   const { hosts } = groupControl(engine, group);
   const made = await Promise.allSettled(
@@ -59,7 +59,7 @@ export async function removeHosts(
   );
 }
 
-/** Containers of services that a host with several has not any more. */
+/** Finds the containers of undeclared services on hosts with several services. */
 export async function formerServices(engine: Engine, group: AgentGroup): Promise<readonly FoundContainer[]> {
   const containers = await labelled(engine, { ...group.labels, [GROUP_LABEL]: group.name });
   return containers.filter(({ name, host }) => {
@@ -72,7 +72,7 @@ export async function formerServices(engine: Engine, group: AgentGroup): Promise
 /** Removes the containers of groups that are not declared any more. Their volumes stay. */
 export async function removeOtherGroups(engine: Engine, { labels, groups }: AgentGroups): Promise<void> {
   const containers = await labelled(engine, labels);
-  // One without a group was made by Terraform, for a former version of this library, and goes with its resource.
+  // Terraform made the containers without a group for an earlier release. They go with their resources.
   const others = containers.filter(({ group }) => group !== '' && !groups.includes(group));
   for (const group of new Set(others.map((each) => each.group)))
     console.log(`${group}: is not declared any more, its containers are removed`);
@@ -80,8 +80,8 @@ export async function removeOtherGroups(engine: Engine, { labels, groups }: Agen
 }
 
 /**
- * Removes what a platform still has when nothing else of it is left but volumes: all containers, and then the network, which is in
- * no state where a deploy was killed while the provider waited for it.
+ * Removes a platform's remaining containers, then its network. Volumes stay.
+ * The state lacks the network if a deploy was killed while the provider waited for it.
  */
 export async function removePlatform(engine: Engine, { labels }: AgentPlatform): Promise<void> {
   await removeContainers(engine, await labelled(engine, labels), END_SECONDS);
@@ -97,7 +97,7 @@ export interface FoundContainer {
   readonly group: string;
 }
 
-/** All containers with `labels`, whether they run or not. */
+/** Lists all containers with `labels`, running or not. */
 export async function labelled(
   engine: Engine,
   labels: Readonly<Record<string, string>>,
@@ -115,7 +115,7 @@ export async function labelled(
     });
 }
 
-/** Options of a list of the engine that keep what has all of `labels`. */
+/** Returns options that filter an engine's list by all of `labels`. */
 export function labelFilters(labels: AgentPlatform['labels']): readonly string[] {
   return Object.entries(labels).map(([label, value]) => `--filter=label=${label}=${value}`);
 }
@@ -126,7 +126,7 @@ export async function removeContainers(
   containers: readonly FoundContainer[],
   stopSeconds = STOP_SECONDS,
 ): Promise<void> {
-  // What holds the network of others is called like its host: it goes last.
+  // The holder of a shared network has its host's name, and goes last.
   const holders = containers.filter(({ name, host }) => name === host);
   const others = containers.filter(({ name, host }) => name !== host);
   for (const each of [others, holders]) {

@@ -21,7 +21,7 @@ export class DockerService extends ContainerService {
     private readonly group: AgentGroup,
     private readonly host: DeclaredHost,
     service: DeclaredService,
-    /** The services of a host are made in turns: they share what holds its address. */
+    /** A host's services are made in turns, since they share the holder of its address. */
     private readonly turns: Turns,
   ) {
     super(engine, containerName(host, service), service);
@@ -34,7 +34,7 @@ export class DockerService extends ContainerService {
     const found = await this.engine.inspect(this.container, format);
     if (found === undefined) return { presence: 'absent', settings: [], current: false, fullStop: [] };
     const [status = '', place = '', group = '', ...label] = found.split('\n');
-    // One without a group was made by Terraform, for a former version of this library: nothing is known of its settings.
+    // Terraform made a container without a group for an earlier release. Its settings are unknown.
     if (label.join('\n').trim() === '' && group !== '') throw this.network.otherServices('several services');
     const settings = differingSettings(label.join('\n'), this.declared.settings);
     this.imageDiffers = settings.includes('image') || settings.includes('all');

@@ -4,14 +4,14 @@ import { Engine, pause } from '../../rollout/agent/engine';
 import { STATE_LABEL } from './labels';
 import { AgentGroup } from './request';
 
-/** How long the engine may take to make a network. What has not been started by then is made by the roll-out. */
+/** How long to wait for the network. After that, the roll-out makes the containers. */
 const NETWORK_SECONDS = 10;
 const POLL_MILLISECONDS = 100;
 
 /**
- * Makes the containers of a group that has none, side by side, as soon as the engine has its network, and waits for none of them to
- * serve. What fails is left to the roll-out, which makes it anew and tells why it cannot. Does nothing on an engine with containers
- * of groups other than `declared`: those may have the names and the addresses until they are removed.
+ * Creates a group's first containers side by side, as soon as the network exists.
+ * Does not wait for them to serve. Leaves failures to the roll-out, which retries and explains them.
+ * Does nothing while groups outside `declared` have containers, which may hold the names and addresses.
  */
 export async function startFirst(
   engine: Engine,
@@ -30,14 +30,14 @@ export async function startFirst(
   }
 }
 
-/** Whether the network is there, or comes in time. One of somebody else, or of another state, of the same name, is not ours. */
+/** Waits for our network, and returns whether it came. Ignores a namesake of another owner or state. */
 async function hasNetwork(engine: Engine, { network, labels }: AgentGroup, state: string): Promise<boolean> {
   const deadline = Date.now() + NETWORK_SECONDS * 1000;
   const format = `{{.Name}} {{.Label "${STATE_LABEL}"}}`;
   for (;;) {
     const { stdout } = await engine.run(['network', 'ls', ...labelFilters(labels), '--format', format]);
     const found = stdout.split('\n');
-    // One of a former version of this library has no state.
+    // A network of an earlier release has no state label.
     if ([`${network} ${state}`, `${network} `].some((own) => found.includes(own))) return true;
     if (Date.now() > deadline) return false;
     await pause(POLL_MILLISECONDS);

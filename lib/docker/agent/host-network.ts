@@ -15,7 +15,7 @@ interface Holder {
   readonly startedAt: string;
 }
 
-/** Address of a host: that of its only container, or of one that does nothing else, whose network several services share. */
+/** The address of a host. Its only container holds it, or an idle container that several services share. */
 export class HostNetwork {
   public constructor(
     private readonly engine: Engine,
@@ -29,7 +29,7 @@ export class HostNetwork {
   }
 
   /**
-   * Whether a container that runs can be reached at the address of its host, and was not left in a network that is gone.
+   * Whether a running container is reachable at its host's address, and not stuck in a vanished network.
    * @param place the answer to `PLACE`
    * @throws AgentError when the host would move: others know it by the address that it has
    */
@@ -55,7 +55,7 @@ export class HostNetwork {
   }
 
   /**
-   * The container that holds the address for several services; undefined where there is none that runs.
+   * Finds the running container that holds the address for several services.
    * @throws AgentError when the host has had one service so far
    */
   public async holder(): Promise<Holder | undefined> {
@@ -69,7 +69,7 @@ export class HostNetwork {
     return { id, startedAt };
   }
 
-  /** The failure of a host that has had `services` so far, with data in volumes of other names. */
+  /** Builds the error for a host that had `services` before, whose data is in differently named volumes. */
   public otherServices(services: string): AgentError {
     return new AgentError(
       `has had ${services} so far, declared are ${this.host.services.length}, whose data would lie elsewhere: give the ` +

@@ -2,7 +2,7 @@
 export const STACK_LABEL = 'cdktf-brokers.stack';
 /** Names its network, which tells two deployments of a stack apart. */
 export const NETWORK_LABEL = 'cdktf-brokers.network';
-/** Names the state whose network it is: an id that Terraform drew. One made by a former version of this library lacks it. */
+/** Names the state that owns a network, by an id from Terraform. Networks of earlier releases lack it. */
 export const STATE_LABEL = 'cdktf-brokers.state';
 /** Names the group that a container belongs to. */
 export const GROUP_LABEL = 'cdktf-brokers.group';

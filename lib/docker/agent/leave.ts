@@ -5,8 +5,8 @@ import { formerServices, removeContainers, removeHosts } from './docker-hosts';
 import { AgentGroup } from './request';
 
 /**
- * Takes the hosts that are members but no longer declared out of the group, and services of others, while they still run, and removes
- * their containers. Volumes stay.
+ * Takes undeclared hosts and services out of the group while they still run. Then removes their containers.
+ * Volumes stay.
  * @param members hosts before the change
  * @throws AgentError when something cannot go without loss; nothing is removed then
  */

@@ -1,6 +1,7 @@
 /**
- * Runs on the machine that applies the stack, started by Terraform's `local-exec`. It needs Node.js and the `docker` command.
- * The build makes one file of it and all that it imports, since only this folder is copied beside the synthesised stack.
+ * The Docker agent. Terraform's `local-exec` starts it on the machine that applies the stack.
+ * It needs Node.js and the `docker` command.
+ * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { rollOut } from '../../rollout/rules/roll-out';
 import { groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
@@ -20,7 +21,7 @@ import { AgentGroup, AgentGroups, AgentPlatform } from './request';
 /** Id of the state that is applied. Empty where an earlier release has written the state. */
 const STATE = process.env['BROKERS_STATE'] ?? '';
 
-/** Does `work`, which stops or removes what a state has made, unless another state has taken that over. */
+/** Runs `work`, which stops or removes things, unless another state has taken the deployment over. */
 async function ending(
   { engine: address, labels }: AgentPlatform,
   work: (engine: Engine) => Promise<void>,

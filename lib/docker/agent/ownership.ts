@@ -9,8 +9,9 @@ export interface Beginning extends AgentPlatform {
 }
 
 /**
- * Comes before all else, once in the life of a state. What is on the engine already is none of this state's: it is left alone, unless
- * `takenOver` names its network. Then its containers and its network go, and its volumes stay for those that are made next.
+ * Runs first, once in the life of a state. Anything already on the engine belongs to another state.
+ * It is left alone unless `takenOver` names its network.
+ * A take-over removes the containers and the network, and keeps the volumes for the new containers.
  * @throws AgentError when something is there
  */
 export async function begin(
@@ -42,7 +43,7 @@ export async function begin(
 }
 
 /**
- * Whether the network of a deployment, where there is one, was made from the state with this id, or by a former version of this library.
+ * Whether the deployment's network, if any, was made by this state or by an earlier release.
  * @throws AgentError when the engine does not tell
  */
 export async function isOwn(

@@ -21,8 +21,8 @@ interface NetworkDescription {
 }
 
 /**
- * Checks what would otherwise fail half-way: that the engine answers, has the images and that subnet and names are free.
- * @throws AgentError naming the image that is missing, the network that has the subnet, or the container that has the name
+ * Checks before any change that the engine answers and has the images, and that subnet and names are free.
+ * @throws AgentError naming the missing image, or the network or container that is in the way
  */
 export async function preflight(engine: Engine, request: Preflight): Promise<void> {
   const { network, subnet, images } = request;
@@ -39,7 +39,7 @@ export async function preflight(engine: Engine, request: Preflight): Promise<voi
     );
   }
   assertFreeNames(request, containers.stdout);
-  // It exits non-zero when a network went away meanwhile, and prints the others all the same.
+  // `network inspect` fails if a network has just gone, but still prints the others.
   for (const other of JSON.parse(described.stdout || '[]') as NetworkDescription[]) {
     for (const { Subnet: taken } of other.IPAM.Config ?? []) {
       if (other.Name !== network && taken !== undefined && overlaps(subnet, taken)) {
@@ -51,7 +51,7 @@ export async function preflight(engine: Engine, request: Preflight): Promise<voi
   }
 }
 
-/** One line a container: its name, then its labels, one after the other. */
+/** Returns a format with one line a container: its name, then its labels. */
 function containerFormat({ labels }: Preflight): string {
   return [
     '{{.Names}}',
@@ -59,7 +59,7 @@ function containerFormat({ labels }: Preflight): string {
   ].join('\t');
 }
 
-/** A container of ours stays or is replaced; one of somebody else keeps its name. */
+/** Refuses names that foreign containers have. Our own containers stay or are replaced. */
 function assertFreeNames({ hosts, labels }: Preflight, listing: string): void {
   for (const line of listing.split('\n')) {
     const [names = '', stack = '', ...values] = line.split('\t');

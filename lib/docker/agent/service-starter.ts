@@ -9,8 +9,9 @@ const SOCKET = '/run/engine.sock';
 const USUAL_SOCKET = '/var/run/docker.sock';
 
 /**
- * Starts services again after a restart of the engine. Before release 29 that starts all containers side by side, and leaves one down whose
- * network belongs to a container that does not run yet. Perl is in every image of Debian and Ubuntu.
+ * Restarts services after an engine restart. Before release 29, the engine starts all containers at once.
+ * It leaves a container down if the holder of its network does not run yet.
+ * Every Debian and Ubuntu image has Perl.
  */
 const START_SERVICES = String.raw`
 use strict;
@@ -32,9 +33,9 @@ for (1 .. 120) {
 sleep 86400 while 1;`;
 
 /**
- * Has services start again with the engine that share the address of their host, by a container of its own, which has the engine's socket
- * and no network. Does nothing where each host has one service, or where that container is there. An image without Perl has none to start
- * them: the container then waits in vain, and the deploy says so.
+ * Creates a container that restarts, with the engine, the services that share a host's address. The container
+ * has the engine's socket and no network. Does nothing if it already runs, or if each host has one service.
+ * Without Perl in the image, the container only sleeps and the deploy warns.
  */
 export async function provideStarter(engine: Engine, group: AgentGroup): Promise<void> {
   if (group.hosts.every(({ services }) => services.length === 1)) return;

@@ -4,8 +4,8 @@ import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
 import { AgentGroup } from './request';
 
 /**
- * Does `work`, a roll-out of `group`, and keeps a mark on the engine from before it until it has succeeded: the next plan finds what a
- * deploy that was killed has left to do.
+ * Marks the engine, runs the roll-out `work`, and removes the mark on success.
+ * The mark tells the next plan that a killed deploy left work undone.
  * @param work is told whether an earlier roll-out did not come to its end
  * @throws AgentError when the engine takes no mark, and whatever `work` throws
  */

@@ -3,20 +3,21 @@ import { secretPlaceholder } from '../../core/model/secret';
 import { SecretForm } from '../../core/model/secret-form';
 import { Properties, renderProperties } from './properties';
 
-/** Stands in files for the user of the servers among themselves: its name comes from its password, and the entry point puts it in. */
+/** Placeholder for the servers' inner user. The entry point derives the name from the password. */
 export const INNER_USER = '@inner@';
-/** Name of the secret that is its password; the scripts on the nodes know it. */
+/** Name of the secret with the inner user's password. The node scripts use the same name. */
 export const INNER_PASSWORD = 'inner-password';
-/** It stands as JSON in properties of Java, which take a backslash away and read other letters than ASCII as others. */
+/** The password is JSON inside Java properties, which drop backslashes and garble non-ASCII letters. */
 export const INNER_PASSWORD_FORM: SecretForm = {
   pattern: String.raw`(?: *[!#-\[\]-~])+ *`,
   rule: 'must be ASCII text without double quotes and backslashes, and not blank',
 };
 
 /**
- * How the brokers of a group share its messages. `controllers`: `address:port` of those that choose the master. Else the master is
- * fixed, and confirms a message once `acknowledging` brokers have it, itself among them; `id` is 0 for the master, and unique in the
- * group; with `slaveActingMaster` a slave stands in for one that is gone.
+ * How the brokers of a group replicate its messages. `controllers` has the `address:port` of the controllers
+ * that elect the master. Otherwise the master is fixed, and confirms a message once `acknowledging` brokers
+ * have it, itself included. `id` is unique in the group, and 0 for the master. With `slaveActingMaster`, a
+ * slave stands in for a missing master.
  */
 export type ReplicationConfig =
   | { readonly controllers: readonly string[] }
@@ -57,14 +58,14 @@ const WAYS: Readonly<Record<string, string>> = {
   enableSlaveActingMaster: 'use slaveActingMaster',
 };
 
-/** Settings by which a server shows its metrics to Prometheus, in the files of brokers and of proxies. */
+/** Returns the Prometheus settings of a broker or proxy. */
 export function metricsProperties(address: string, port: number | undefined): Properties {
   if (port === undefined) return {};
   return { metricsExporterType: 'PROM', metricsPromExporterHost: address, metricsPromExporterPort: port };
 }
 
 /**
- * Configuration of a broker. Pure: equal input gives equal bytes.
+ * Renders a broker's configuration. Equal input gives equal bytes.
  * @throws ValidationError for an extra line that is no property, or one that contradicts ours
  */
 export function renderBrokerConf(subject: ErrorSubject, config: BrokerConfig): string {
@@ -80,25 +81,28 @@ export function renderBrokerConf(subject: ErrorSubject, config: BrokerConfig): s
     namesrvAddr: nameServers.join(';'),
     storePathRootDir: directory,
     storePathCommitLog: `${directory}/commitlog`,
-    // Every half a second what is new goes to the disk, and not only from 16 KiB on, which takes up to 10 s.
+    // Flushes new data every half second. By default, less than 16 KiB waits up to 10 s.
     flushCommitLogLeastPages: 0,
     deleteWhen: '04',
     fileReservedTime: retentionHours,
     ...unlessSet(extraLines, {
-      // Has a message that is due later than half of the time for which messages are kept be written anew before its first copy is deleted.
-      // RocketMQ's own window is two days, whatever that time is.
+      // Rewrites a message that is due after half the retention time, before its first copy is deleted.
+      // RocketMQ's own window is two days, whatever the retention.
       timerRollWindowSlot: Math.min(retentionHours * 1800, 2 * 24 * 3600),
       enableMixedMessageType: true,
     }),
-    // Else it deletes its oldest messages, consumed or not, on a disk that is 85 % full. It takes no more of them from 90 % on.
+    // Otherwise the broker deletes its oldest messages, even unconsumed ones, when the disk is 85 % full.
+    // At 90 % it refuses new messages.
     cleanFileForciblyEnable: false,
     autoCreateTopicEnable: false,
     autoCreateSubscriptionGroup: false,
-    // Without it a slave refuses to be read from, also when its master is gone.
+    // Otherwise a slave refuses reads, even when its master is gone.
     slaveReadEnable: true,
-    // How often a slave tells what it has, in milliseconds: nobody counts on one that has started before it did, which took 5 s.
+    // How often a slave reports its offset, in milliseconds.
+    // A started slave counts only after its first report, which takes 5 s by default.
     haSendHeartbeatInterval: 1000,
-    // A broker burns a core for this long after its start, 10 s by default: `TransactionMetricsFlushService` waits without sleeping.
+    // A broker keeps a core busy for this long after its start, 10 s by default.
+    // `TransactionMetricsFlushService` waits without sleeping.
     transactionMetricFlushInterval: 1000,
     ...metricsProperties(address, metricsPort),
     ...replication(config),
@@ -107,7 +111,7 @@ export function renderBrokerConf(subject: ErrorSubject, config: BrokerConfig): s
   return renderProperties(subject, properties, extraLines, WAYS);
 }
 
-/** Those of `defaults` that `lines` do not set. */
+/** Returns the `defaults` that `lines` do not set. */
 function unlessSet(lines: readonly string[] = [], defaults: Properties): Properties {
   const isSet = (name: string): boolean => lines.some((line) => line.startsWith(`${name}=`));
   return Object.fromEntries(Object.entries(defaults).filter(([name]) => !isSet(name)));
@@ -120,10 +124,10 @@ function replication({ replication: how, directory }: BrokerConfig): Properties 
       brokerRole: 'SLAVE',
       enableControllerMode: true,
       controllerAddr: how.controllers.join(';'),
-      // On the disk of the data: without them a broker is a new one to the controllers.
+      // These files belong on the data disk. Without them, the controllers see a new broker.
       storePathBrokerIdentity: `${directory}/brokerIdentity`,
       storePathEpochFile: `${directory}/epochFileCheckpoint`,
-      // A message is confirmed once all brokers have it that the controllers count on.
+      // A message is confirmed once all in-sync brokers have it.
       allAckInSyncStateSet: true,
       minInSyncReplicas: 1,
     };
@@ -140,19 +144,19 @@ function replication({ replication: how, directory }: BrokerConfig): Properties 
 }
 
 /**
- * Whether a slave hands out delayed messages, and notes who has what, while its master is gone. What it has to write then, other groups
- * keep. A master that comes back learns from it what was consumed.
+ * Sets whether a slave delivers delayed messages and records deliveries while its master is gone.
+ * Other groups store the slave's writes meanwhile. A returning master learns from it what was consumed.
  */
 function acting(slaveActingMaster: boolean): Properties {
   return { enableSlaveActingMaster: slaveActingMaster, enableRemoteEscape: slaveActingMaster };
 }
 
-/** Has a slave end with whole messages, from which a master with an empty disk can be filled. */
+/** Makes a slave's log end with a whole message, so that it can refill a master's empty disk. */
 function copying(): Properties {
   return {
-    // Most bytes that a slave gets at once, 32 KiB by default: all that is new, so that what it has ends with a whole message.
+    // Sends a slave all new bytes at once, so its log ends with a whole message. The default is 32 KiB.
     haTransferBatchSize: 2 * 1024 * 1024,
-    // How many files of its log a master reads again that has got them from a slave: all. By default messages before the last 10 are never found.
+    // A refilled master rereads all its log files. By default it finds messages in the last 10 only.
     commitLogRecoverMaxNum: 1_000_000,
   };
 }

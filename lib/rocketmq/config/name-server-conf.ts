@@ -13,11 +13,11 @@ export interface ControllerConfig {
 /** Settings of a name server. */
 export interface NameServerConfig {
   readonly port: number;
-  /** @default none: masters are those that are declared, and a slave stands in for one that is gone */
+  /** @default none: masters are fixed, and a slave stands in for a missing master */
   readonly controller?: ControllerConfig;
 }
 
-/** Configuration of a name server. Pure: equal input gives equal bytes. */
+/** Renders a name server's configuration. Equal input gives equal bytes. */
 export function renderNameServerConf(subject: ErrorSubject, { port, controller }: NameServerConfig): string {
   return renderProperties(subject, {
     listenPort: port,
@@ -26,7 +26,7 @@ export function renderNameServerConf(subject: ErrorSubject, { port, controller }
 }
 
 function elected({ peers, self, directory }: ControllerConfig): Properties {
-  // A name of a peer must not have the hyphen that parts it from its address.
+  // A hyphen separates a peer's name from its address, so the name must have none.
   const nameOf = (host: string): string => host.replaceAll('-', '_');
   return {
     enableControllerInNamesrv: true,

@@ -5,7 +5,7 @@ import { assertExtraLines, assertNoContradiction } from '../../core/config/extra
 export type Properties = Readonly<Record<string, string | number | boolean>>;
 
 /**
- * A file of properties, with the lines of a user after ours.
+ * Renders a properties file, with the user's lines after ours.
  * @throws ValidationError as `assertExtraProperties`
  */
 export function renderProperties(
@@ -19,9 +19,9 @@ export function renderProperties(
 }
 
 /**
- * @param extra lines of a user, besides `properties`
- * @param ways what sets a computed property instead, by its name; others are fixed
- * @throws ValidationError for a line that is no property, or one that contradicts ours
+ * Checks the user's `extra` lines against `properties`.
+ * @param ways the option to use instead, by property name; other properties are fixed
+ * @throws ValidationError for a line that is no property, repeats one, or contradicts ours
  */
 export function assertExtraProperties(
   subject: ErrorSubject,

@@ -27,37 +27,38 @@ const WAYS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Configuration of a proxy. Pure: equal input gives equal bytes.
+ * Renders a proxy's configuration. Equal input gives equal bytes.
  * @throws ValidationError for an extra line that is no property, or one that contradicts ours
  */
 export function renderProxyJson(subject: ErrorSubject, config: RocketMqProxyConfig): string {
   const { cluster, address, remotingAddress = address, nameServers, grpcPort, remotingPort } = config;
   const provider = (kind: string): string => `org.apache.rocketmq.proxy.auth.Proxy${kind}MetadataProvider`;
-  // A text in a text: the password is one that needs no escaping.
+  // This is JSON inside JSON. The password's form needs no escaping.
   const credentials = { accessKey: INNER_USER, secretKey: secretPlaceholder(INNER_PASSWORD, 'raw') };
   const settings: Properties = {
     rocketMQClusterName: cluster,
     proxyMode: 'CLUSTER',
     namesrvAddr: nameServers.join(';'),
-    // Else it takes one of the addresses that it finds.
+    // Otherwise the proxy picks any of the host's addresses.
     localServeAddr: address,
     remotingAccessAddr: remotingAddress,
     grpcServerPort: grpcPort,
     remotingListenPort: remotingPort,
-    // Clients come back to the port that they asked at, which may be another one of what stands in front.
+    // Clients return to the port that they first used, which may be a load balancer's own port.
     useEndpointPortFromRequest: true,
     // How long a proxy may send to a broker that is no master any more, 20 s by default.
     topicRouteServiceCacheRefreshSeconds: 2,
-    // How long it refuses a changed password or a new right, and lets former ones in, 20 s by default.
+    // How long a proxy keeps using old passwords and rights, 20 s by default.
     userCacheRefreshSeconds: 2,
     aclCacheRefreshSeconds: 2,
-    // A consumer that died at another proxy keeps its queues for so long, 2 minutes by default. Clients tell every 30 s that they live.
+    // How long a consumer that died at another proxy keeps its queues, 2 minutes by default.
+    // Clients send a heartbeat every 30 s.
     channelExpiredTimeout: 70_000,
     ...metricsProperties(address, config.metricsPort),
     tlsTestModeEnable: false,
     tlsKeyPath: '/run/rocketmq/tls.key',
     tlsCertPath: '/run/rocketmq/tls.crt',
-    // Without it the brokers know no client of a proxy, and let none in.
+    // Otherwise the brokers recognise no client of a proxy, and refuse them all.
     enableAclRpcHookForClusterMode: true,
     authenticationEnabled: true,
     authenticationMetadataProvider: provider('Authentication'),

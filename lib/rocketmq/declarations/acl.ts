@@ -3,17 +3,18 @@ import { assertOptions } from '../../core/model/options';
 import { assertRocketMqName } from './names';
 import { OPTIONS } from '../options.generated';
 
-/** Action that a rule allows: `Pub` sends, `Sub` receives, `Get` asks for offsets, which a consumer that pulls needs. */
+/** An allowed action. `Pub` sends and `Sub` receives. `Get` reads offsets, which pull consumers need. */
 export type RocketMqAclAction = 'Pub' | 'Sub' | 'Get' | 'List' | 'Create' | 'Update' | 'Delete';
 
 const ACTIONS: readonly RocketMqAclAction[] = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete'];
 
-/** Rights of a user. Names may end with `*`, which stands for any end. */
+/** Rights of a user. A name may end with the wildcard `*`. */
 export interface RocketMqAclOptions {
   /** @default none */
   readonly topics?: readonly string[];
   /** @default none */
   readonly consumerGroups?: readonly string[];
+  /** Allowed actions, at least one. */
   readonly actions: readonly RocketMqAclAction[];
 }
 
@@ -24,7 +25,10 @@ export interface AclRule {
   readonly actions: readonly RocketMqAclAction[];
 }
 
-/** @throws ValidationError for a bad name, an unknown action, or rights on nothing */
+/**
+ * Turns `options` into one rule for each topic and consumer group.
+ * @throws ValidationError for a bad name, an unknown action, or rights on nothing
+ */
 export function aclRules(
   subject: ErrorSubject,
   user: string,

@@ -6,7 +6,7 @@ import { OPTIONS } from '../options.generated';
 
 /** Settings of consumers that share the messages of topics. */
 export interface RocketMqConsumerGroupOptions {
-  /** How often a message is delivered again, 0 to 10,000, before it goes to the group's dead letters. @default 16 */
+  /** How often a message is redelivered before it becomes a dead letter, 0 to 10,000. @default 16 */
   readonly retries?: number;
   /** Whether a message waits for the one before it; for topics of type FIFO. @default false */
   readonly ordered?: boolean;
@@ -19,7 +19,7 @@ export interface ConsumerGroupDeclaration {
   readonly ordered: boolean;
 }
 
-/** @throws ValidationError for a bad name or option */
+/** Checks a consumer group and fills in its defaults. @throws ValidationError for a bad name or option */
 export function consumerGroupDeclaration(
   subject: ErrorSubject,
   name: string,

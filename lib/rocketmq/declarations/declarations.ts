@@ -24,7 +24,7 @@ interface User extends RocketMqUserOptions {
   readonly kind: 'Super' | 'Normal';
 }
 
-/** Collects what is declared in a cluster, in the order in which it is added. */
+/** Collects the declarations of a cluster, in the order in which they are added. */
 export class RocketMqDeclarations {
   private readonly topics = new Map<string, TopicDeclaration>();
   private readonly consumerGroups = new Map<string, ConsumerGroupDeclaration>();
@@ -71,7 +71,7 @@ export class RocketMqDeclarations {
     return [...this.topics.values()].find(({ type }) => type === 'TRANSACTION' || type === 'MIXED')?.name;
   }
 
-  /** Passwords under the names that the nodes know them by. */
+  /** Lists the passwords under their names on the nodes. */
   public secrets(): readonly NamedSecret[] {
     return [...this.users.values()].map(({ name, password }) => ({
       name: secretNameOf('user', name),
@@ -80,7 +80,7 @@ export class RocketMqDeclarations {
   }
 
   /**
-   * Everything that the nodes make, in JSON.
+   * Renders all declarations as JSON for the nodes.
    * @throws ValidationError for a rule of a user who is not declared, and for two rules on one resource
    */
   public render(): string {

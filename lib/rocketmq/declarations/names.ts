@@ -2,7 +2,7 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 
 /** Longest name of a topic; see `TopicValidator` of RocketMQ. */
 const MOST_CHARACTERS = 127;
-/** Longest name of a consumer group: servers put words before it. */
+/** Longest name of a consumer group. It leaves room for the servers' prefixes. */
 const MOST_CHARACTERS_OF_GROUP = 120;
 
 /** Topics that every broker makes for itself; see `TopicValidator` of RocketMQ. */

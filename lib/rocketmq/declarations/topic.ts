@@ -5,8 +5,8 @@ import { assertTopicName } from './names';
 import { OPTIONS } from '../options.generated';
 
 /**
- * Messages that a topic takes: plain ones, those in order within a group of messages, delayed ones, those of transactions, or all of these,
- * as applications of RocketMQ 4 send them to one topic.
+ * The messages that a topic takes: plain, ordered within a message group, delayed, or transactional.
+ * `MIXED` takes all kinds, since RocketMQ 4 applications send them to one topic.
  */
 export type RocketMqTopicType = 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'MIXED';
 
@@ -20,8 +20,8 @@ export interface RocketMqTopicOptions {
   /** Cannot be changed while there are messages of another type. @default 'NORMAL' */
   readonly type?: RocketMqTopicType;
   /**
-   * Queues in each group of brokers, 1 to 1024: so many consumers of a group can share the work. When they become fewer, the others take no
-   * new messages, and hand out those they have.
+   * Queues in each broker group, 1 to 1024. This many consumers of a group can share the work.
+   * After a decrease, the surplus queues take no new messages but still deliver their old ones.
    * @default 8
    */
   readonly queues?: number;
@@ -39,6 +39,7 @@ export interface TopicDeclaration {
 }
 
 /**
+ * Checks a topic and fills in its defaults.
  * @param own topics that the brokers of the cluster make for themselves
  * @throws ValidationError for a bad name or option
  */

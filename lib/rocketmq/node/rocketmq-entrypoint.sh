@@ -1,16 +1,16 @@
 #!/bin/bash
-# First process of a container of RocketMQ: puts the files in place, then becomes the server as its own user.
-# MAIN: its class; HEAP_MIB, DIRECT_MIB: memory; the arguments are its own.
+# Entry point of a RocketMQ container. Installs the files, then runs the server as the user rocketmq.
+# MAIN is the server's class. HEAP_MIB and DIRECT_MIB are its memory. The arguments go to the server.
 set -euo pipefail
 
-# A stop before the server runs: there is nothing to end.
+# Before the server runs, a stop has nothing to shut down.
 trap 'exit 0' TERM
 
 /opt/brokers/bin/install-files >/dev/null
 rm -f /run/brokers/unapplied
 data=/var/lib/rocketmq
 [[ $(stat -c %U "$data") == rocketmq ]] || chown -R rocketmq: "$data"
-# A broker writes settings that are changed while it runs into its file: that is a copy, which goes with the next start.
+# A broker writes runtime changes into its configuration. So it gets a copy, which each start replaces.
 install -d -o rocketmq -g rocketmq /run/rocketmq
 touch /run/brokers/started
 inner=$(/opt/brokers/bin/rocketmq-prepare password)
@@ -22,10 +22,12 @@ for file in /etc/rocketmq/*.conf /etc/rocketmq/proxy.json; do
   sed "s/@inner@/$inner/" "$file" >"$copy"
 done
 
-# A broker keeps 4 MiB for each thread that has ever written a message, of which it has a hundred, and refuses messages once Java's limit
-# for such buffers is reached. Netty takes them from the system instead where it may, so that only what is written to counts.
+# A broker keeps 4 MiB for each of its hundred threads that has ever written a message.
+# It refuses messages once these buffers reach Java's limit.
+# With these options Netty allocates them from the system, so only written pages count.
 options=(--add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dio.netty.maxDirectMemory=2147483648)
-# A proxy without a broker to ask ends itself. It wants a certificate, and would take a minute of a busy machine to make one.
+# A proxy exits if no broker answers.
+# It also needs a certificate, and would take a minute to make one on a busy machine.
 if [[ $ROLE == proxy ]]; then
   key=/etc/brokers/secrets/proxy-tls-key
   if [[ -e $key ]]; then
@@ -39,9 +41,10 @@ if [[ $ROLE == proxy ]]; then
   chown rocketmq: /run/rocketmq/tls.*
   until /opt/brokers/bin/rocketmq-prepare masters 2>/dev/null; do sleep 0.5; done
 else
-  # Nobody asks the other servers for TLS: half of what their start costs is a certificate of their own making.
+  # Nobody uses TLS with the other servers, and generating a certificate takes half of their start.
   options+=(-Dtls.server.mode=disabled)
-  # Brokers have those that prepare their disk. Bash hears a stop while it waits, and not before a program in front of it has ended.
+  # Only brokers have these scripts, which prepare their disk.
+  # They run in the background, since bash handles a stop during `wait` but not during a foreground program.
   for prepare in /opt/brokers/bin/rocketmq-{refill,truncate,provision}; do
     [[ -e $prepare ]] || continue
     "$prepare" "$data/store" &

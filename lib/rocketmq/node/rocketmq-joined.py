@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-# Completes a cluster whose servers all run: users and their rules, topics and consumer groups on every broker, masters on different
-# hosts, and a message through each group. Runs on one host. Running it twice changes nothing.
+# Completes a cluster once all its servers run. Creates users, rules, topics and consumer groups on every
+# broker. Spreads the masters over the hosts, and sends a message through each group. Runs on one host.
+# Running it twice changes nothing.
 import json, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -13,10 +14,10 @@ DECLARED = json.load(open('/etc/rocketmq/declared.json'))
 TOPICS, PROVIDE_TOPICS, PROVIDE_GROUPS, SEND = 21, 18, 225, 10
 DELETE_USER, USERS = 3003, 3005
 CREATE_ACL, UPDATE_ACL, DELETE_ACL, GET_ACL = 3006, 3007, 3008, 3009
-# Written to once in each deploy.
+# Each deploy writes once to this topic.
 PROBE = {'name': remoting.PROBE, 'type': 'NORMAL', 'readQueues': 1, 'writeQueues': 1, 'permission': 6}
-# In it the proxies tell each other of their consumers. Without it those of the remoting protocol that are at different proxies know nothing of
-# each other, and each gets all messages.
+# The proxies tell each other of their consumers through this group.
+# Without it, remoting consumers at different proxies do not know each other, and each gets all messages.
 PROXIES = {'name': 'CID_DefaultHeartBeatSyncerTopic', 'ordered': False, 'retries': 16}
 
 def provide_rules(address, user):
@@ -36,18 +37,18 @@ def provide_rules(address, user):
       remoting.command(address, DELETE_ACL, {'subject': subject, 'policyType': 'Custom', 'resource': resource})
 
 def forget_former_users(address, inner):
-  """Of the servers themselves, which all sign as `inner` by now."""
+  """Deletes the servers' former inner users. All servers sign as `inner` by now."""
   for user in remoting.found(address, USERS, {'filter': 'inner-'}) or []:
     if user['username'].startswith('inner-') and user['username'] != inner:
       remoting.command(address, DELETE_USER, {'username': user['username']})
 
 def provide_topics(address, topics):
-  """In one request, since a broker writes and tells all of its topics after each."""
+  """Updates all topics in one request, since a broker saves and announces all topics after each."""
   known = remoting.command(address, TOPICS, {})['topicConfigTable']
   changed = []
   for topic in topics:
     its = known.get(topic['name'], {})
-    # Those that take no messages any more may still have some.
+    # Queues that take no new messages may still hold old ones.
     read_queues = max(topic['readQueues'], its.get('readQueueNums', 0))
     held = (its.get('readQueueNums'), its.get('writeQueueNums'), its.get('perm'), (its.get('attributes') or {}).get('message.type', 'NORMAL'))
     if held != (read_queues, topic['writeQueues'], topic['permission'], topic['type']):
@@ -63,7 +64,7 @@ def provide_groups(address, groups):
     for group in groups]})
 
 def spread_masters():
-  """Has no host lead two groups where another one could lead: no more than that, since clients wait for a new master."""
+  """Moves a master only off a host that leads two groups, since clients must wait for a new master."""
   masters = dict((group, remoting.master_of(group)) for group in CLUSTER['groups'])
   for group in CLUSTER['groups']:
     first = next(iter(remoting.members(group).values()))
@@ -84,19 +85,19 @@ def send_probe(group):
     raise Trouble('%s does not take a message: %s' % (group, remoting.reason(header)))
 
 def topics():
-  """Lists the declared topics, and those for retries and dead letters of consumer groups: clients ask for their routes before they are used."""
+  """Lists declared, retry and dead-letter topics. Clients ask for their routes before they are used."""
   of_groups = [dict(PROBE, name=kind + group['name']) for group in DECLARED['consumerGroups'] for kind in ('%RETRY%', '%DLQ%')]
   return list(dict((topic['name'], topic) for topic in of_groups + [PROBE] + DECLARED['topics']).values())
 
 def provide(address, inner):
-  # One that was to go, or whose host was, takes messages again.
+  # A broker that was about to leave, alone or with its host, takes messages again.
   remoting.configure(address, 'brokerPermission=6')
   forget_former_users(address, inner)
   for user in DECLARED['users']:
     remoting.provide_user(address, user['name'], remoting.secret(user['secret']), user['kind'])
     if user['kind'] != 'Super':
       provide_rules(address, user)
-  # A slave asks its master for them once a minute: one that took over before could not hand out its messages.
+  # A slave copies them only once a minute. If it took over sooner, it could not deliver its messages.
   provide_topics(address, topics())
   provide_groups(address, [PROXIES] + DECLARED['consumerGroups'])
 

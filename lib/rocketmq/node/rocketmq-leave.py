@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-# rocketmq-leave HOST... or HOST/BROKER...: prepares the cluster for the end of hosts, or of brokers of hosts that stay. A group that goes
-# as a whole takes no more messages, and has to be empty: consumers get the time for that as long as they go on. Of another one, a copy
-# that has everything stays and leads. Running it twice changes nothing. Exits 3 where something would be lost.
+# rocketmq-leave HOST... or HOST/BROKER...
+# Prepares the cluster for losing hosts, or brokers of remaining hosts. A group that leaves entirely stops
+# taking messages and must become empty. Its consumers get time for as long as they make progress. In any
+# other group, a complete copy stays and leads.
+# Running it twice changes nothing. Exits 3 if something would be lost.
 import sys, time
 
 sys.dont_write_bytecode = True
@@ -10,20 +12,20 @@ import rocketmq_remoting as remoting
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 ALL_TOPICS, ALL_OFFSETS, HIGHEST, LOWEST, TIMED, LEVELS = 21, 43, 30, 31, 61, 45
 STAYS = 3
-# Has those that wait for a retry or a delay by level: level 1 in queue 0, and so on.
+# Holds messages that wait for a retry or a delay level: level 1 in queue 0, and so on.
 WAITING = 'SCHEDULE_TOPIC_XXXX'
-# Other topics whose messages are for the servers alone, besides those that begin with rmq_sys_.
+# The servers' own topics, apart from the topics that begin with rmq_sys_.
 OWN = (WAITING, remoting.PROBE, CLUSTER['name'] + '_REPLY_TOPIC', 'DefaultHeartBeatSyncerTopic', 'OFFSET_MOVED_EVENT', 'TRANS_CHECK_MAX_TIME_TOPIC')
-# How long consumers may get nothing before they are given up, in seconds. A broker looks every 30 s which transactions have ended.
+# Seconds to wait for consumers that make no progress. A broker checks for ended transactions every 30 s.
 PATIENCE = 45
-# What gRPC consumers have taken comes back once its time is over, unless they acknowledge it: after a minute for those that get messages pushed. The
-# broker keeps its notes on that for as long, also on what was acknowledged.
+# A message that a gRPC consumer takes but does not acknowledge comes back, after a minute for push consumers.
+# The broker keeps its records for that long, even for acknowledged messages.
 TAKEN, TAKEN_PATIENCE = 'messages that consumers have taken and may give back', 90
-# A broker hands out what comes back some seconds after it has dropped its note.
+# A broker redelivers a message some seconds after dropping its record.
 SETTLED = 30
 
 def left_in(address):
-  """Numbers of messages that consumers have still to get from a broker, by what they are."""
+  """Counts the messages that consumers have yet to get from a broker, by kind."""
   def ask(kind, topic, queue):
     return int(remoting.told(address, kind, {'topic': topic, 'queueId': queue}, signed=True)['offset'])
   def behind(topic, queue, next_one):
@@ -54,13 +56,13 @@ def empty(group):
     if not left and time.monotonic() - since > SETTLED:
       return
     if left and time.monotonic() - since > (TAKEN_PATIENCE if list(left) == [TAKEN] else PATIENCE):
-      # Of those that were taken it notes more than their number.
+      # Taken messages get no count, since the broker has more records than messages.
       counts = ', '.join(what if what == TAKEN else '%d %s' % (count, what) for what, count in sorted(left.items()))
       raise Trouble('%s takes no more messages, and has %s: consume them and deploy again' % (group, counts), STAYS)
     time.sleep(1)
 
 def keep(group, staying):
-  """Makes sure that the brokers at `staying` have all messages of a group, and lead it where that can change."""
+  """Ensures that a broker in `staying` has all of a group's messages, and leads if masters can move."""
   master = remoting.master_of(group)
   if CLUSTER['controllers']:
     able = [address for address in staying if address in remoting.addresses(remoting.copies(group)['inSyncReplicas'])]

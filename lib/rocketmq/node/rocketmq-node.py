@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-# rocketmq-node ACTION: what a roll-out asks of the server in this container, whose role is in the environment.
-#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it serves
-#   may-stop     exits 0 when nobody loses by it; 75: ask again
-#   hand-over    has another broker lead before this one stops
-#   leads        exits 0 for the master of a group
-#   readmit      before a restart by hand: has controllers that have lost their disks take this broker in again
-#   describe     prints the software, its release and its role
+# rocketmq-node ACTION
+# Answers a roll-out for the server in this container. The server's role is in the environment.
+#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when the server serves
+#   may-stop    exits 0 when a stop loses nothing; 75 means ask again
+#   hand-over   makes another broker the master before this broker stops
+#   leads       exits 0 for the master of a group
+#   readmit     lets controllers that lost their disks accept this broker; restart it by hand afterwards
+#   describe    prints the software, its release and its role
 import argparse, glob, os, socket, sys, time
 
 sys.dont_write_bytecode = True
@@ -37,7 +38,7 @@ def serve_names(without):
     remoting.controller(without)
 
 def knows(info, address):
-  """Whether the controllers, which told `info` of a group, know the broker at `address`."""
+  """Whether the controllers' `info` on a group includes the broker at `address`."""
   return bool(info) and address in remoting.addresses(info['inSyncReplicas']) + remoting.addresses(info['notInSyncReplicas'])
 
 def serve_messages(without):
@@ -107,7 +108,10 @@ def leads(_):
   sys.exit(0 if ROLE == 'broker' and remoting.master_of(GROUP) == own_address() else 1)
 
 def readmit(_):
-  """They refuse a broker with an identity that they do not know, and make the first one master that comes without any, whatever it lacks."""
+  """
+  Removes this broker's identity, since controllers refuse an identity that they do not know.
+  They elect the first broker without an identity, whatever messages it lacks.
+  """
   info = remoting.replicas(GROUP)
   if knows(info, own_address()):
     raise Trouble('the controllers know this broker')

@@ -1,14 +1,16 @@
 #!/usr/bin/env python3
-# rocketmq-prepare ACTION: what the entry point needs before the server starts.
-#   password   has the brokers know the servers' user of a changed password, and prints its name
-#   logs       has the server keep less of its logs
-#   masters    exits 0 once a master answers and has the topic of the proxies: a proxy ends that cannot make it within 3 s
+# rocketmq-prepare ACTION
+# Prepares the start of a server for the entry point.
+#   password   creates the inner user of a changed password on the brokers, and prints its name
+#   logs       limits the size of the server's logs
+#   masters    exits 0 once a master answers and has the proxies' topic;
+#              a proxy exits if it cannot create that topic within 3 s
 import glob, os, re, sys, zipfile
 
 sys.dont_write_bytecode = True
 import rocketmq_remoting as remoting
 
-# As the proxies make it.
+# The topic with the settings that the proxies would give it.
 TOPIC = {'topic': 'DefaultHeartBeatSyncerTopic', 'defaultTopic': 'TBW102', 'readQueueNums': 1, 'writeQueueNums': 1, 'perm': 6,
   'topicFilterType': 'SINGLE_TAG', 'topicSysFlag': 0, 'order': 'false'}
 
@@ -16,9 +18,9 @@ def password() -> None:
   print(remoting.take_password())
 
 def logs() -> None:
-  """By RocketMQ's own rules a server writes up to 9 GB, on the disk of the messages; 18 logs of three such files each are 540 MB at most."""
+  """Limits the 18 logs to three files each, 540 MB in all. By default they take 9 GB of the data disk."""
   archive, = glob.glob('/opt/rocketmq/lib/rocketmq-proxy-*.jar')
-  # Every server finds those of the proxies first.
+  # Every server finds the proxy's log settings first.
   rules = zipfile.ZipFile(archive).read('rmq.proxy.logback.xml').decode()
   os.makedirs('/opt/rocketmq/conf', exist_ok=True)
   with open('/opt/rocketmq/conf/rmq.logback.xml', 'w') as file:

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-# rocketmq-provision DIRECTORY: gives a broker that knows no users yet, whose store is in DIRECTORY, those of another broker, with their rules, topics and
-# consumer groups. Proxies ask any broker that is registered whom to let in. It runs before that: RocketMQ writes users itself, so that it is started
-# for them once, where nobody else reaches it.
+# rocketmq-provision DIRECTORY
+# Copies users, rules, topics and consumer groups from another broker into a store that has no users yet.
+# Runs before the broker registers, since proxies authenticate clients at any registered broker.
+# Only RocketMQ can write users, so this script starts it once where nobody else can reach it.
 import json, os, shutil, signal, socket, subprocess, sys
 from typing import Any, Dict, List, Optional, Tuple
 
@@ -13,11 +14,11 @@ CONFIGURATION = '/run/rocketmq/broker.conf'
 USERS, RULES, CREATE_RULES, TOPICS, GROUPS = 3005, 3010, 3006, 21, 201
 PORT = int(os.environ['PORT'])
 START_SECONDS = 120
-# As RocketMQ tells of them.
+# An object in an answer of RocketMQ.
 Told = Dict[str, Any]
 
 def brokers() -> List[str]:
-  """Addresses of all that are registered."""
+  """Lists the addresses of all registered brokers."""
   for name_server in remoting.CLUSTER['nameServers'].values():
     try:
       table = remoting.told(name_server, remoting.CLUSTER_INFO).get('brokerAddrTable') or {}
@@ -27,7 +28,7 @@ def brokers() -> List[str]:
   return []
 
 def known() -> Optional[Tuple[List[Told], List[Told], Dict[str, Told]]]:
-  """Users, rules and files of the first broker that has any users but those of the servers; None in a cluster that is new."""
+  """Returns users, rules and files of the first broker with declared users, or None in a new cluster."""
   for address in brokers():
     try:
       users = remoting.command(address, USERS, {})
@@ -39,13 +40,13 @@ def known() -> Optional[Tuple[List[Told], List[Told], Dict[str, Told]]]:
   return None
 
 def without_own(topics: Told) -> Told:
-  """Leaves out what that broker has for itself."""
+  """Leaves out the source broker's own topics."""
   table = topics['topicConfigTable']
   return {'topicConfigTable': dict(
     (name, table[name]) for name in table if name not in remoting.CLUSTER['groups'] and not name.startswith('rmq_sys_'))}
 
 def start() -> 'subprocess.Popen[bytes]':
-  """RocketMQ with an empty store and the servers' own user."""
+  """Starts RocketMQ with an empty store and the inner user."""
   with open(CONFIGURATION) as file:
     lines = [line for line in file if line.startswith(('auth', 'initAuth', 'innerClient'))]
   own = {'brokerName': 'provision', 'brokerIP1': '127.0.0.1', 'bindAddress': '127.0.0.1', 'listenPort': PORT, 'timerWheelEnable': 'false',
@@ -69,7 +70,7 @@ def write(users: List[Told], rules: List[Told]) -> None:
 
 def provision() -> None:
   shutil.rmtree(OTHER, ignore_errors=True)
-  # Moved there last.
+  # The users are moved into place last, so they prove a finished run.
   if os.path.exists(CONFIG + '/users'):
     return
   there = known()
@@ -85,7 +86,7 @@ def provision() -> None:
   try:
     write(users, rules)
   finally:
-    # It has each user on the disk when it answers.
+    # RocketMQ writes each user to disk before it answers.
     server.send_signal(signal.SIGKILL)
     server.wait()
   for name, content in files.items():

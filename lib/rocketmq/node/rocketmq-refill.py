@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-# rocketmq-refill DIRECTORY: completes the log of a fixed master, whose store is in DIRECTORY, before it starts: all of it on an empty disk, its end
-# where the last stop was none, since a power cut takes what was in memory alone. Its slaves have it. A master that starts without it gives other
-# messages the places that they have filled: neither ever gets the other's, and both confirm them.
+# rocketmq-refill DIRECTORY
+# Completes a fixed master's log from its slaves before the master starts. DIRECTORY is the store. An empty
+# disk gets the whole log. An unclean stop needs the log's end, since a power cut loses unflushed data.
+# Otherwise the master would write new messages at offsets that its slaves have already filled. Neither side
+# would get the other's messages, yet both would confirm them.
 import glob, os, re, shutil, socket, struct, sys, time
 
 sys.dont_write_bytecode = True
@@ -9,24 +11,24 @@ import rocketmq_remoting as remoting
 
 STORE, GROUP = sys.argv[1], os.environ['BROKER_GROUP']
 LOG = STORE + '/commitlog'
-# RocketMQ has it while it runs, and reads its log again where it is left.
+# Exists while RocketMQ runs. If it is left over, RocketMQ rereads its log.
 UNCLEAN = STORE + '/abort'
-# It has it until the log has been filled.
+# Exists until the log has been filled.
 UNFILLED = STORE + '/unfilled'
 RUNTIME = 28
-# More than a broker takes in the half a second after which it writes.
+# More bytes than a broker receives in the half second between flushes.
 UNWRITTEN = 64 << 20
-# How long slaves are waited for by a master that has its messages, but for the last ones. One without any waits as long as it takes.
+# Seconds that a master waits for slaves if it lacks only its last messages. An empty master waits for ever.
 PATIENCE = 60
 
 def file_size():
-  """Bytes of a file of the log."""
+  """Returns the size of a log file in bytes."""
   with open('/run/rocketmq/broker.conf') as file:
     chosen = re.search(r'^mappedFileSizeCommitLog=(\d+)', file.read(), re.MULTILINE)
   return int(chosen.group(1)) if chosen else 1 << 30
 
 def written():
-  """Offset up to which this disk has the log for sure. Files that are made in advance are holes."""
+  """Returns the offset up to which this disk surely has the log. Preallocated files are holes."""
   for path in sorted(glob.glob(LOG + '/*'), reverse=True):
     with open(path, 'rb') as file:
       end = os.lseek(file.fileno(), 0, os.SEEK_HOLE)
@@ -35,12 +37,12 @@ def written():
   return 0
 
 def offsets(address):
-  """Where the log of a broker begins and ends."""
+  """Returns where a broker's log begins and ends."""
   table = remoting.told(address, RUNTIME, signed=True)['table']
   return int(table['commitLogMinOffset']), int(table['commitLogMaxOffset'])
 
 def longest_of(slaves, patience):
-  """The slave with the longest log, its begin and its end. All are asked."""
+  """Asks all slaves, and returns the address, first offset and end of the longest log."""
   known, since = {}, time.monotonic()
   while len(known) < len(slaves):
     for host in set(slaves).difference(known):
@@ -60,7 +62,7 @@ def exactly(stream, count):
   return data
 
 def copy(address, begin, end):
-  """Gets a part of the log as a slave does: it tells how much it has, and gets offset, length and bytes from there on."""
+  """Copies part of the log like a slave: reports its offset, then receives offset, length and bytes."""
   size, files = file_size(), {}
   host, port = address.rsplit(':', 1)
   with socket.create_connection((host, int(port) + 1), 10) as connection:

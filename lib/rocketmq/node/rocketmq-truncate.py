@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
-# rocketmq-truncate DIRECTORY: has a broker whose master the controllers choose forget the end of its log, whose store is in DIRECTORY, before it
-# starts to copy from another one, which may lack that end. RocketMQ itself cuts it off later, leaves its bytes in the file, and takes them for messages of
-# the new master at the next start (docs/decisions/0017-a-copy-forgets-what-nobody-confirmed.md).
+# rocketmq-truncate DIRECTORY
+# Cuts off the end of a broker's log before the broker follows an elected master, which may lack that end.
+# DIRECTORY is the store. RocketMQ cuts the log later too, but leaves the bytes in the file. At the next start
+# it takes them for messages of the new master. See docs/contributing/decisions.md#rocketmq-truncation.
 import glob, mmap, os, shutil, struct, subprocess, sys, time
 
 sys.dont_write_bytecode = True
@@ -9,25 +10,25 @@ import rocketmq_remoting as remoting
 
 STORE, GROUP = sys.argv[1], os.environ['BROKER_GROUP']
 LOG = STORE + '/commitlog'
-# By what the controllers know this broker.
+# Identifies this broker to the controllers.
 IDENTITY = STORE + '/brokerIdentity'
-# When each master began, as lines EPOCH-OFFSET below their number and a checksum, 0 for none.
+# Where each master began: a line count, a checksum (0 for none), then lines EPOCH-OFFSET.
 EPOCHS = STORE + '/epochFileCheckpoint'
-# Times and offsets, and where in it the one is up to which all brokers in sync had the log.
+# A file of times and offsets, and the position in it of the offset that all in-sync brokers had reached.
 CHECKPOINT, CONFIRMED = STORE + '/checkpoint', 32
-# Begin of a message, after its length.
+# Marks the start of a message, after its length.
 MAGIC = (0xdaa320a7, 0xdaa320ab)
-# How long a broker waits for each one that may start as well and lead, in seconds: more than that needs for its start.
+# Seconds to wait for each other broker that may start and lead. This is longer than a start takes.
 PATIENCE = 30
 
 def epochs():
-  """Each master's number and the offset where it began, as far as this broker knows."""
+  """Lists each master's epoch and first offset, as far as this broker knows."""
   return [tuple(int(part) for part in line.split('-')) for line in remoting.text_of(EPOCHS).splitlines()[2:]]
 
 def follows():
   """
-  Whether another broker leads and does without this one. One that others count on may have to lead, and keeps all it has: of those that start
-  together, the last master does so first.
+  Whether another broker leads without this broker. An in-sync broker may have to lead, so it keeps its whole
+  log. Among brokers that start together, the last master leads first.
   """
   own, since = int(remoting.text_of(IDENTITY).split('#')[2]), time.monotonic()
   while True:
@@ -50,11 +51,11 @@ def follows():
     time.sleep(0.2)
 
 def files():
-  """Path, first offset and size of each file of the log."""
+  """Lists the path, first offset and size of each log file."""
   return [(path, int(os.path.basename(path)), os.path.getsize(path)) for path in sorted(glob.glob(LOG + '/*'))]
 
 def confirmed():
-  """End of the last whole message that all brokers in sync had."""
+  """Returns the end of the last whole message that all in-sync brokers had."""
   with open(CHECKPOINT, 'rb') as file:
     end, = struct.unpack_from('>q', file.read(), CONFIRMED)
   for path, begin, size in files():
@@ -70,24 +71,24 @@ def confirmed():
   return end
 
 def forget_after(end):
-  """May be ended at any point, and begun again."""
+  """Erases the log after `end`. Safe to interrupt and repeat."""
   for path, begin, size in files():
     if begin >= end:
       os.remove(path)
     elif begin + size > end:
       subprocess.check_call(['fallocate', '--punch-hole', '--offset', str(end - begin), '--length', str(begin + size - end), path])
-  # Without a log there is nothing that a master began.
+  # An empty log has no epochs.
   kept = ['%d-%d' % epoch for epoch in epochs() if epoch[1] < end and files()]
   with open(EPOCHS + '.new', 'w') as file:
     file.write('\n'.join([str(len(kept)), '0'] + kept + ['']))
   shutil.chown(EPOCHS + '.new', 'rocketmq', 'rocketmq')
-  # The broker reads its former content where there is none in the file.
+  # The broker falls back to the backup when the file is empty.
   if os.path.exists(EPOCHS + '.bak'):
     os.remove(EPOCHS + '.bak')
   os.replace(EPOCHS + '.new', EPOCHS)
 
 def truncate():
-  # One that has not been a copy yet has nothing to forget.
+  # A broker that has never been a copy has nothing to erase.
   if all(os.path.exists(path) and os.path.getsize(path) for path in (IDENTITY, EPOCHS, CHECKPOINT)) and epochs() and follows():
     forget_after(confirmed())
   remoting.explain('')

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-# Talks to the servers of a RocketMQ cluster by the frames of its remoting protocol: milliseconds, where its own tool starts a Java
-# machine. Read by the other scripts. Needs Python 3.6 alone.
+# Speaks RocketMQ's remoting protocol for the other scripts. Needs only Python 3.6.
+# A request takes milliseconds, whereas RocketMQ's own tool starts a JVM.
 import base64, hashlib, hmac, json, os, re, socket, struct, sys, time
 
 CLUSTER_INFO, CONTROLLER_INFO, IN_SYNC, ELECT = 106, 1005, 1006, 1002
@@ -10,7 +10,7 @@ TOPIC, PROVIDE_TOPIC = 351, 17
 # Code of an answer.
 NO_SUCH_TOPIC = 17
 SECRETS = '/etc/brokers/secrets/'
-# Password that is signed with in this container; see `take_password`.
+# The password that this container signs with; see `take_password`.
 OWN_PASSWORD = '/var/lib/rocketmq/inner-password'
 # Topic that a deploy writes to.
 PROBE = 'cdktf-brokers-probe'
@@ -20,13 +20,13 @@ HOST = os.environ.get('HOST_NAME', '')
 REASON = '/run/rocketmq/reason'
 
 class Trouble(Exception):
-  """Sentence for people; `code` is the exit code."""
+  """A failure with a sentence for people. `code` is the exit code."""
   def __init__(self, sentence, code=1):
     super().__init__(sentence)
     self.code = code
 
 class Refusal(Trouble):
-  """By a server; `answer` is the code of its answer."""
+  """A server's refusal. `answer` is its response code."""
   def __init__(self, address, header):
     super().__init__('%s refuses: %s' % (address, reason(header)))
     self.answer = header['code']
@@ -39,7 +39,7 @@ def secret(name):
   return text_of(SECRETS + name)
 
 def inner_user(password):
-  """User of the servers among themselves: one for each password, so that both work while servers restart for a changed one."""
+  """Names the inner user after its password, so that old and new both work while servers restart."""
   return 'inner-' + hashlib.sha256(password.encode()).hexdigest()[:8]
 
 def frame(code, fields, body, signed):
@@ -55,7 +55,7 @@ def frame(code, fields, body, signed):
   return struct.pack('>ii', 4 + len(header) + len(body), len(header)) + header + body
 
 def ask(address, code, fields={}, body=b'', signed=False, seconds=3):
-  """Header and body of the answer. Raises OSError where nobody answers."""
+  """Returns the header and body of the answer. Raises OSError if nobody answers."""
   host, port = address.rsplit(':', 1)
   request = frame(code, fields, body, signed)
   try:
@@ -72,32 +72,32 @@ def ask(address, code, fields={}, body=b'', signed=False, seconds=3):
   return json.loads(data[4:4 + size].decode()), data[4 + size:]
 
 def reason(header):
-  """Why a server refused, by the header of its answer; None when it did not."""
+  """Returns why a server refused, or None if it did not."""
   return (header.get('remark') or 'code %s' % header['code']).split('\n')[0] if header['code'] != 0 else None
 
 def told(address, code, *args, **options):
-  """Body of the answer, as JSON where it is some. Raises Refusal where the server refuses."""
+  """Returns the answer's JSON body, or else its header fields. Raises Refusal if the server refuses."""
   header, body = ask(address, code, *args, **options)
   if reason(header):
     raise Refusal(address, header)
-  # Numbers are keys without quotes here.
+  # RocketMQ writes numeric keys without quotes.
   return json.loads(re.sub(r'([{,])(\d+):', r'\1"\2":', body.decode())) if body[:1] in (b'{', b'[') else header.get('extFields', {})
 
 def command(address, code, fields, body=None):
   return told(address, code, fields, b'' if body is None else json.dumps(body).encode(), signed=True, seconds=30)
 
 def found(address, code, fields):
-  """What a broker has; None where it has no such thing."""
+  """Returns an object from a broker, or None if it does not exist."""
   try:
     return command(address, code, fields) or None
   except Refusal as refusal:
-    # Whoever is too busy to answer may well have it.
+    # A broker that is too busy to answer may still have the object.
     if refusal.answer != NO_SUCH_TOPIC:
       raise
     return None
 
 def topic_on(address, name):
-  """Settings of a topic on a broker; empty where it has none."""
+  """Returns a topic's settings on a broker, empty for an unknown topic."""
   return found(address, TOPIC, {'topic': name}) or {}
 
 def provide_user(address, name, password, kind):
@@ -110,13 +110,14 @@ def provide_user(address, name, password, kind):
 
 def take_password():
   """
-  Signs with the password that is declared once all brokers know the user that has it, and returns that. They get to know it by the former
-  one. Asked again each time, since one may be away.
+  Creates the declared password's user on all brokers, signing with the former password.
+  Switches to the declared password once all brokers know the user. Returns the user's name.
+  Each call tries again, since a broker may be away.
   """
   password = secret('inner-password')
   user = inner_user(password)
   former = text_of(OWN_PASSWORD) if os.path.exists(OWN_PASSWORD) else None
-  # Nothing is written without need, since a server has to start on a full disk as well.
+  # Avoids needless writes, since a server must also start on a full disk.
   if former == password:
     return user
   away = False
@@ -124,7 +125,7 @@ def take_password():
     try:
       provide_user(address, user, password, 'Super')
     except Trouble:
-      # Another server has done this, and a deploy that has ended since has forgotten the former user.
+      # Another server has done this, and a finished deploy has since deleted the former user.
       pass
     except OSError:
       away = True
@@ -137,11 +138,11 @@ def take_password():
   return user
 
 def members(group):
-  """Addresses of the brokers of a group by their host; the first one is to be its master."""
+  """Returns the addresses of a group's brokers by host. The first is the preferred master."""
   return CLUSTER['groups'][group]
 
 def explain(sentence):
-  """Keeps why the server does not run yet, for `explained`."""
+  """Records why the server does not run yet, for `explained`."""
   with open(REASON, 'w') as file:
     file.write(sentence)
 
@@ -155,12 +156,12 @@ def host_of(address):
   return next((host for each in CLUSTER['groups'].values() for host, its in each.items() if its == address), address)
 
 def registered(name_server, group):
-  """Addresses of the brokers of a group that a name server knows, by their number; 0 is the master."""
+  """Returns the addresses of a group's brokers at a name server, by id. The master has id 0."""
   table = told(name_server, CLUSTER_INFO).get('brokerAddrTable') or {}
   return table.get(group, {}).get('brokerAddrs', {})
 
 def controller(without=()):
-  """Address of the controller that leads."""
+  """Returns the address of the leading controller."""
   for host, address in CLUSTER['controllers'].items():
     if host in without:
       continue
@@ -173,29 +174,30 @@ def controller(without=()):
   raise Trouble('no controller leads: a majority of %s has to run' % ', '.join(CLUSTER['controllers']))
 
 def replicas(group, without=()):
-  """Master of a group, and those of its brokers that have all it has, and those that have not; None where the controllers do not know it."""
+  """Returns a group's master and its in-sync and lagging brokers, or None for an unknown group."""
   return (told(controller(without), IN_SYNC, body=json.dumps([group]).encode()).get('replicasInfoTable') or {}).get(group)
 
 def copies(group, without=()):
-  """What `replicas` returns, of a group that the controllers know."""
+  """Like `replicas`, but raises Trouble if the controllers do not know the group."""
   info = replicas(group, without)
   if not info:
     raise Trouble('the controllers do not know %s yet' % group)
   return info
 
 def leader(info, group):
-  """Address of the master in what `copies` returns."""
+  """Returns the master's address from a result of `copies`."""
   if not info.get('masterAddress'):
     raise Trouble('no broker leads %s' % group)
   return info['masterAddress']
 
 def master_of(group):
-  """Address of the master of a group."""
+  """Returns the address of a group's master."""
   return leader(copies(group), group) if CLUSTER['controllers'] else next(iter(members(group).values()))
 
 def copied_to(group, address):
   """
-  Whether the broker at `address` has all that a fixed master had a moment ago. RocketMQ itself calls one in sync that lacks up to 256 MiB.
+  Whether the broker at `address` has everything that a fixed master had a moment ago.
+  RocketMQ itself calls a broker in sync although it lacks up to 256 MiB.
   """
   master, host = master_of(group), address.rsplit(':', 1)[0]
   def status():
@@ -214,7 +216,7 @@ def configure(address, setting):
   told(address, CONFIGURE, body=setting.encode(), signed=True)
 
 def until(seconds, what, holds):
-  """The first answer of `holds` that says yes. Who does not answer is asked again: others may keep its processor busy."""
+  """Returns the first true answer of `holds`. Retries a silent server, whose processor may be busy."""
   deadline = time.monotonic() + seconds
   while True:
     trouble = Trouble('%s, not after %d s' % (what, seconds))
@@ -223,7 +225,7 @@ def until(seconds, what, holds):
       if answer:
         return answer
     except (OSError, Trouble) as refusal:
-      # A broker that changes its role refuses what it is asked meanwhile.
+      # A broker refuses requests while it changes its role.
       trouble = refusal
     if time.monotonic() > deadline:
       raise trouble
@@ -231,8 +233,9 @@ def until(seconds, what, holds):
 
 def hand_over(group, to=None):
   """
-  Makes another broker the master of a group, the one at `to` or any that is in sync. The former one takes no messages from then on, also
-  after this: one that does while another is elected, or before it knows of that, loses what it confirms (RocketMQ 5.5.0).
+  Makes the broker at `to`, or any in-sync broker, the master of a group. The former master stops taking
+  messages, and stays that way afterwards. In RocketMQ 5.5.0, a master loses messages that it confirms during
+  an election, or before it learns the result.
   """
   master = until(30, 'the controllers know the master of %s' % group, lambda: master_of(group))
   info = copies(group)
@@ -244,7 +247,7 @@ def hand_over(group, to=None):
   until(30, '%s takes no messages' % host_of(master), lambda: configure(master, 'brokerPermission=4') or True)
   try:
     time.sleep(1)
-    # The controllers never forget a broker whose host has left or whose disk was lost: it is not waited for.
+    # Waits for live brokers only. The controllers never forget a broker that left or lost its disk.
     until(60, 'the copies of %s are in sync' % group, lambda: not any(copy['alive'] for copy in copies(group)['notInSyncReplicas'] or []))
     fields = {'clusterName': CLUSTER['name'], 'brokerName': group, 'brokerId': chosen['brokerId'], 'designateElect': 'true'}
     def elected():
@@ -262,7 +265,7 @@ def hand_over(group, to=None):
   return master
 
 def main(work):
-  """Runs `work`, which may raise; a sentence takes the place of a stack of calls."""
+  """Runs `work`, and prints a failure as a sentence instead of a stack trace."""
   try:
     work()
   except Trouble as trouble:

@@ -12,7 +12,7 @@ const START_TIMEOUT_SECONDS = 60;
 const ASK_SECONDS = 180;
 /** Default time limit of a command that moves or imports data. */
 export const WORK_SECONDS = 3600;
-/** Answers of `mayStop` by its exit code: 124 is that of `timeout`, and of the engine's own limit. */
+/** Answers of `mayStop` by exit code. 124 comes from `timeout`, or from the engine's own limit. */
 const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
   75: 'not-yet',
   69: 'unknown',
@@ -21,13 +21,13 @@ const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
 
 /** Lists what `install-files` has put in place and the software has not read. Exists during a delivery. */
 export const UNAPPLIED = '/run/brokers/unapplied';
-/** Folders of a container with files whose check is to come: as they are delivered, and with secrets as they would be installed. */
+/** Container folders for files that await their check: as delivered, and rendered with secrets. */
 const STAGED = '/etc/brokers/staged';
 const RENDERED = '/run/brokers/staged';
 const MARKER = '@@secret';
 /** Exists once the entry point has put the first files in place. */
 const STARTED = '/run/brokers/started';
-/** Waits 2 s for that, in the container: the engine works longer for each command than this does. */
+/** Waits 2 s for `STARTED` inside the container, which is cheaper than polling through the engine. */
 const AWAIT_STARTED = `for i in $(seq 40); do [ ! -e ${STARTED} ] || break; sleep 0.05; done; [ -e ${STARTED} ] || exit 1`;
 
 /** Prints `x` for each sum that fails and `.` for the others. Thousands of paths would not fit an answer. */
@@ -35,29 +35,29 @@ const FAILED_LINES = `sed -e 's/.*: OK$/./' -e t -e 's/.*/x/' | tr -d '\\n'`;
 /** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
 const COMPARE = `rm -rf ${STAGED} ${RENDERED}; [ ! -e ${UNAPPLIED} ] || echo unapplied; sha256sum -c - 2>/dev/null | ${FAILED_LINES}`;
 
-/** Paths of what differs in a container, and whether an earlier delivery was not acted on. */
+/** The differing paths in a container, and whether an earlier delivery is still unapplied. */
 interface Difference {
   readonly paths: ReadonlySet<string>;
   readonly unapplied: boolean;
 }
 
-/** How a service stands, for people. */
+/** The status of a service, for people. */
 export interface ServiceStatus {
   /** Why it does not serve; absent while it does. */
   readonly problem?: string;
   /** When its container was started, as ISO 8601; absent where there is none. */
   readonly since?: string;
-  /** Software, release and role, as it tells. */
+  /** Software, release and role, as the service reports them. */
   readonly description?: string;
-  /** Digest of the files and scripts that are there; absent where nobody can look. */
+  /** Digest of the delivered files and scripts. Absent when they cannot be read. */
   readonly configuration?: string;
-  /** Paths of those that are not as declared. */
+  /** Paths of the files and scripts that are not as declared. */
   readonly differing: readonly string[];
 }
 
 /**
- * One service on one host, as its container: what is delivered to it and asked of it is the same wherever that runs. How it is made,
- * started and stopped is the platform's.
+ * The container of one service on one host. Deliveries and questions are the same on every platform.
+ * Each platform's subclass creates, starts and stops the container.
  */
 export abstract class ContainerService implements IServiceControl {
   public readonly name: string;
@@ -66,7 +66,7 @@ export abstract class ContainerService implements IServiceControl {
   protected readonly secrets: readonly (Copy & DeclaredSecret)[];
   /** Scripts, files and secrets together. */
   protected readonly copies: readonly Copy[];
-  /** Whether another image comes, of which the software that runs knows nothing. */
+  /** Whether the image changes. The running software cannot check files for another image. */
   protected imageDiffers = false;
 
   protected constructor(
@@ -118,7 +118,7 @@ export abstract class ContainerService implements IServiceControl {
     const notes = this.secrets
       .filter(({ to }) => paths.has(to))
       .map(({ onChange, to }) => `${onChange === 'full-stop' ? 'restart' : onChange} ${to}\n`);
-    // Noted first, so that one that ends half-way is repeated.
+    // Noted first, so that an interrupted delivery is repeated.
     await this.note(notes.join(''));
     const changed = this.copies.filter(({ to }) => paths.has(to));
     await copyInto(this.engine, this.container, changed);
@@ -149,7 +149,7 @@ export abstract class ContainerService implements IServiceControl {
     try {
       return await this.askReady(query);
     } catch (error) {
-      // An engine that is busy, or starts again, is waited for as a service is.
+      // Waits for a busy or restarting engine as for a service.
       if (error instanceof AgentError) return error.message;
       throw error;
     }
@@ -168,7 +168,7 @@ export abstract class ContainerService implements IServiceControl {
     if (answer.code === 0) return undefined;
     const down = await this.downReason();
     if (down !== undefined) return down;
-    // Its scripts may be there before what they read.
+    // The scripts may be in place before the files that they read.
     return (await this.isStarted()) ? lastLine(answer.stderr) : 'is starting';
   }
 
@@ -177,7 +177,7 @@ export abstract class ContainerService implements IServiceControl {
     if (mayStop === undefined) return { answer: 'yes' };
     const { code, stderr } = await this.exec(mayStop, { limitSeconds: this.limit('mayStop') });
     if (code === 0) return { answer: 'yes' };
-    // The engine's word on a container that has ended meanwhile, or on itself, is not the script's.
+    // The failure may come from the engine or an ended container, and not from the script.
     if ((await this.downReason()) !== undefined) return { answer: 'yes' };
     return { answer: MAY_STOP_ANSWERS[code] ?? 'no', reason: lastLine(stderr) };
   }
@@ -198,15 +198,15 @@ export abstract class ContainerService implements IServiceControl {
     try {
       return await this.downReason();
     } catch (error) {
-      // Nobody knows then, and `ready` says so.
+      // The state is unknown, which `ready` reports.
       if (error instanceof AgentError) return undefined;
       throw error;
     }
   }
 
   /**
-   * How it stands, with all reasons. Changes nothing.
-   * @param without hosts that are down, which is told of them and not of this one
+   * Returns the status with all reasons. Changes nothing.
+   * @param without hosts that are down, which their own status reports
    */
   public async status(without: readonly string[]): Promise<ServiceStatus> {
     const [problem, since] = await Promise.all([
@@ -215,7 +215,7 @@ export abstract class ContainerService implements IServiceControl {
     ]);
     const { describe } = this.declared.operations;
     const described = describe === undefined ? undefined : await this.told(describe);
-    // What is not known here, such as the address of something that Terraform makes, cannot be compared.
+    // Skips files with values that only Terraform knows, such as the address of a resource.
     const copies = [...this.delivered, ...this.scripts].filter(({ text }) => !text.includes(UNKNOWN));
     const listed = await this.told(['sha256sum', ...copies.map(({ to }) => to)]);
     const sums = listed?.split('\n') ?? [];
@@ -227,13 +227,13 @@ export abstract class ContainerService implements IServiceControl {
     };
   }
 
-  /** What `command` prints; undefined when it fails. */
+  /** Returns the output of `command`, or undefined when it fails. */
   private async told(command: readonly string[]): Promise<string | undefined> {
     const { code, stdout } = await this.exec(command, { limitSeconds: this.limit('describe') });
     return code === 0 ? stdout.trim() : undefined;
   }
 
-  /** Runs `command`, which its own limits end. @throws AgentError with its last line when it fails */
+  /** Runs `command` and returns its output. @throws AgentError with its last line when it fails */
   public async requireAnswer(command: readonly string[], limitSeconds: number): Promise<string> {
     const answer = await this.exec(command, { limitSeconds });
     if (answer.code !== 0) throw new AgentError(lastLine(answer.stderr) || lastLine(answer.stdout));
@@ -256,8 +256,8 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   /**
-   * How a container that runs stands, once it has what asks for nothing.
-   * @param settings names of those that differ
+   * Delivers the changes that need no reload or restart, then returns the running container's state.
+   * @param settings names of the differing settings
    */
   protected async inspectRunning(settings: readonly string[]): Promise<ServiceState> {
     const found = await this.differingOnceStarted();
@@ -275,8 +275,9 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   /**
-   * Output of `script`, as soon as the entry point has put the files in place; undefined for a container that ends again and again.
-   * @throws AgentError when nothing can be run in it in time: what it does for others may go on all the same
+   * Runs `script` once the entry point has installed the files, and returns its output.
+   * Returns undefined for a container that keeps ending, or does not start in time.
+   * @throws AgentError when the container runs no command in time; it may still be serving
    */
   private async onceStarted(script = 'true', input?: string): Promise<string | undefined> {
     const deadline = Date.now() + START_TIMEOUT_SECONDS * 1000;
@@ -302,8 +303,8 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   /**
-   * Brings what asks for nothing: scripts, and files that only they read, such as the list of members. Those that are to be
-   * asked about a change know of it before it comes. Resolves to what differs after it.
+   * Delivers scripts, and files that only scripts read, such as the list of members.
+   * The scripts then know of a change before they are asked about it. Returns the remaining differences.
    */
   private async putQuietly({ paths, unapplied }: Difference): Promise<Difference> {
     const quiet = this.declared.files.flatMap(({ path, deliveredTo, onChange, text }) => {
@@ -336,7 +337,7 @@ export abstract class ContainerService implements IServiceControl {
     return printed === undefined ? undefined : differenceIn(printed, this.copies);
   }
 
-  /** Lines of `sha256sum` for all that is declared. */
+  /** Returns the `sha256sum` lines of everything declared. */
   private sums(): string {
     return this.copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join('');
   }
@@ -349,7 +350,7 @@ function differenceIn(printed: string, copies: readonly Copy[]): Difference {
   return { paths: new Set(failed.map(({ to }) => to)), unapplied: lines.includes('unapplied') };
 }
 
-/** The line of `sha256sum` for a file with `text`. */
+/** Returns the `sha256sum` line of a file with `text`. */
 function sumOf(path: string, text: string): string {
   return `${digestOfText(text)}  ${path}`;
 }
@@ -358,7 +359,7 @@ function digestOfText(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** A line of `install-files`, e.g. `reload /etc/app.conf`. */
+/** Parses a line of `install-files`, e.g. `reload /etc/app.conf`. */
 function changeIn(line: string): PutChange {
   const [, effect = 'restart', path = line] = /^(none|reload|restart) (.*)$/.exec(line) ?? [];
   return { effect: effect as Effect, path };

@@ -11,8 +11,8 @@ export interface Copy {
 }
 
 /**
- * Copies texts into a container, whether it runs or not, through a pipe: among them are secrets, which no folder of this machine
- * shall have, not even when the agent is killed.
+ * Copies texts into a running or stopped container.
+ * Uses a pipe, so that no secret reaches this machine's disk, even if the agent is killed.
  * @throws AgentError when the engine does not take them
  */
 export async function copyInto(engine: Engine, container: string, copies: readonly Copy[]): Promise<void> {
@@ -23,8 +23,8 @@ export async function copyInto(engine: Engine, container: string, copies: readon
 }
 
 /**
- * A `tar` archive of `copies` and of the folders that they lie in, all owned by root, as `docker cp` reads it. Folders get mode
- * 0755 in the container, also those that it has already.
+ * Packs `copies` and their folders into a `tar` archive for `docker cp`, all owned by root.
+ * Folders get mode 0755 in the container, even existing ones.
  */
 export function archiveOf(copies: readonly Copy[]): Promise<Buffer> {
   const folders = new Set<string>();

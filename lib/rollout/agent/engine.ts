@@ -2,9 +2,9 @@ import { RollOutError } from '../rules/control';
 import { failedStartIn, reasonIn } from './reason';
 import { FailurePattern } from '../../core/model/service';
 
-/** Most lines of a log that are looked through. */
+/** Most log lines to search. */
 const MOST_LINES = 500;
-/** How long ago a container that runs again may have ended for its reason to count. */
+/** How long the reason of a failure still counts after the container has restarted. */
 const RECENT_SECONDS = 60;
 
 /** Result of a finished `docker` command. */
@@ -14,17 +14,17 @@ export interface CommandResult {
   readonly stderr: string;
 }
 
-/** A failure that is told to the person as one sentence, without a stack trace. */
+/** A failure that is printed as one sentence, without a stack trace. */
 export class AgentError extends RollOutError {}
 
-/** How long one command may take, unless the caller says otherwise: an engine whose packets get lost never answers. */
+/** Default time limit of a command. An engine whose packets get lost never answers. */
 export const LIMIT_SECONDS = 120;
-/** Exit code of a command that was ended after its limit, as of `timeout`. */
+/** Exit code of a command that ran out of time, as with `timeout`. */
 export const TIMED_OUT = 124;
 
 /**
- * Runs a command with so many bytes of standard input. A busy engine may miss that its client has closed that, before the command has
- * begun: who reads to the end would wait for ever.
+ * Feeds a command a fixed number of input bytes. A busy engine may miss that its client closed the input
+ * before the command began. Reading to the end would then hang.
  */
 const FED = ['sh', '-c', 'head -c "$0" | "$@"'];
 
@@ -45,7 +45,7 @@ export abstract class Engine {
   }
 
   /**
-   * Runs `docker` with `args` and never throws for its exit code, which is 124 when it has not ended in time.
+   * Runs `docker` with `args`. Never throws for the exit code, which is 124 after a timeout.
    * @param input bytes for its standard input
    * @throws AgentError when there is no `docker` command
    */
@@ -55,7 +55,7 @@ export abstract class Engine {
     limitSeconds?: number,
   ): Promise<CommandResult>;
 
-  /** Runs `command` in the container of `host`, where it goes on when it is late. */
+  /** Runs `command` in the container named `host`. The command may keep running there after a timeout. */
   public exec(
     host: string,
     command: readonly string[],
@@ -68,8 +68,8 @@ export abstract class Engine {
   }
 
   /**
-   * Answer of the engine about `container`, in `format`; undefined when there is no such container.
-   * @throws AgentError when the engine does not tell: a container must not be taken for gone because of that
+   * Inspects `container` with `format`. Returns undefined when there is no such container.
+   * @throws AgentError when the engine does not answer, since the container may still exist
    */
   public async inspect(container: string, format: string): Promise<string | undefined> {
     const found = await this.run(['inspect', '--type=container', '--format', format, container]);
@@ -79,7 +79,7 @@ export abstract class Engine {
   }
 
   /**
-   * Why the container of `host` does not run, or ends again and again, by its log; undefined while it runs.
+   * Explains from its log why container `host` is down or keeps restarting. Undefined while it runs.
    * @throws AgentError when the engine does not tell
    */
   public async whyDown(host: string, failures: readonly FailurePattern[] = []): Promise<string | undefined> {
@@ -89,7 +89,7 @@ export abstract class Engine {
     const [status = 'gone', exitCode = 'unknown', restarts = '0', started = ''] = state.trim().split(' ');
     if (status === 'running') {
       if (restarts === '0') return undefined;
-      // What runs now may be alarmed by others, and has not ended.
+      // Skips the current run. It has not failed, but may log alerts about other hosts.
       const reason = failedStartIn(await this.logs(host, `${RECENT_SECONDS}s`, started), failures);
       return reason === undefined ? undefined : `container ${host} ends again and again: ${reason}`;
     }
@@ -105,12 +105,12 @@ export abstract class Engine {
   }
 }
 
-/** The last line that says something. */
+/** Returns the last line that is not blank. */
 export function lastLine(text: string): string {
   return text.trim().split('\n').at(-1)?.trim() ?? '';
 }
 
-/** The last line of the engine itself: below it the command that was run may say no more than that it failed. */
+/** Returns the engine's own last line. The client may add a line that only says that it failed. */
 export function engineReason(stderr: string): string {
   const lines = stderr.split('\n').filter((line) => !/^(Error: )?failed to start containers: /.test(line));
   return lastLine(lines.join('\n')).replace(/^Error response from daemon: /, '');

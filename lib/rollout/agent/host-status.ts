@@ -2,14 +2,14 @@ import { ServiceStatus } from './container-service';
 import { AgentError } from './engine';
 import { ContainerHost } from './group-control';
 
-/** One service of a host and how it stands. */
+/** The status of one service of a host. */
 export interface HostStatus extends ServiceStatus {
   readonly host: string;
   readonly service: string;
 }
 
 /**
- * How all services of `hosts` stand, in their order; also where some do not answer.
+ * Returns the status of all services of `hosts` in order, even if some do not answer.
  * @param gone names of hosts of the same group that cannot be asked
  */
 export async function hostStatuses(
@@ -21,7 +21,7 @@ export async function hostStatuses(
     services.map(({ service }) =>
       service.whyDown().then(
         (reason) => ({ down: reason !== undefined, silent: undefined }),
-        // Whoever did not answer is not waited for again.
+        // A service that did not answer is not asked again.
         (error: unknown) => ({ down: true, silent: silentStatus(error) }),
       ),
     ),
@@ -40,7 +40,7 @@ export async function hostStatuses(
   );
 }
 
-/** The status of a service that does not answer. @throws any other error */
+/** Returns the status of a service that does not answer. @throws any other error */
 function silentStatus(error: unknown): ServiceStatus {
   if (error instanceof AgentError) return { problem: error.message, differing: [] };
   throw error;

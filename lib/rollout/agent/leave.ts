@@ -16,8 +16,9 @@ export interface Member {
 }
 
 /**
- * Takes `leaving` out of a group, last one first, while they still run, and prepares it for the end of services of hosts that stay. A run
- * that ends half-way leaves a note on each host that it touched: if that is declared again, the next roll-out restarts it.
+ * Takes `leaving` out of a group while they still run, last one first. Also prepares the group for losing
+ * services of remaining hosts. An interrupted run leaves a note on each host that it touched. If such a host
+ * is declared again, the next roll-out restarts it.
  * @param ending services of hosts that stay, each as `HOST/SERVICE`
  * @throws AgentError when something cannot go without loss
  */
@@ -53,8 +54,8 @@ export async function takeOut(
 }
 
 /**
- * Notes that a member has to be restarted, which its leaving concerns. Nothing where that does not run: such a container is made anew.
- * @returns takes the note back
+ * Notes that a leaving member needs a restart. Skips a stopped container, which is replaced anyway.
+ * @returns a function that removes the note
  */
 async function noteRestart(group: DeclaredGroup, member: Member): Promise<() => Promise<void>> {
   if (!(await takesCommands(group, member))) return () => Promise.resolve();
@@ -67,7 +68,7 @@ async function noteRestart(group: DeclaredGroup, member: Member): Promise<() => 
   return () => edit(`sed -i '$d' ${UNAPPLIED} && { test -s ${UNAPPLIED} || rm ${UNAPPLIED}; }`);
 }
 
-/** The first member that stays and runs; where none runs, the first one, which says why not. */
+/** Picks the first remaining member that runs. If none runs, picks the first, whose error says why. */
 async function speakerOf(group: DeclaredGroup, members: readonly Member[]): Promise<Member | undefined> {
   const staying = group.hosts
     .filter(({ services }) => services.some(({ name }) => name === group.commandService))

@@ -1,4 +1,4 @@
-/** Lets actions that share something be done one after the other, in the order in which they ask. */
+/** Runs actions one after the other, in the order in which they arrive. */
 export class Turns {
   private last: Promise<unknown> = Promise.resolve();
 

@@ -15,7 +15,9 @@ export class AgentProgram extends TerraformAsset {
     return { type: 'local-exec', command: `node ${this.path}/main.js ${action}`, environment };
   }
 
-  /** Runs `action` when Terraform destroys or replaces the resource. `environment` may refer to `self` only. */
+  /**
+   * Runs `action` when Terraform destroys or replaces the resource. `environment` may refer to `self` only.
+   */
   public onDestroy(action: string, environment: Record<string, string>): LocalExecProvisioner {
     return { ...this.onCreate(action, environment), when: 'destroy' };
   }

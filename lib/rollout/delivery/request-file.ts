@@ -147,7 +147,7 @@ class Markers {
 
   private resolve(token: string): string | number {
     const secret = this.secrets.get(token);
-    // Terraform would hide all output of an agent with a sensitive variable. It never shows or keeps variables.
+    // A sensitive variable would hide all the agent's output. Terraform never shows or keeps variables.
     const value =
       secret === undefined
         ? String(this.context.resolve(token))

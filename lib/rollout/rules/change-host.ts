@@ -6,28 +6,28 @@ import { Run, Target, ask } from './targets';
 /** From the weakest to the strongest. */
 const EFFECTS: readonly Effect[] = ['none', 'reload', 'restart'];
 
-/** Need of one service of a host, and its cause. */
+/** The action that one service needs, and its cause. */
 interface Step {
   readonly target: Found;
   readonly effect: Effect | 'replace';
   readonly due: readonly string[];
 }
 
-/** A change that has been made, and what is to be seen of it. */
+/** A change that has been made and awaits confirmation. */
 export interface Change {
   /** Services that must serve before it is done. */
   readonly services: readonly Found[];
-  /** Services that then note it. */
+  /** Services that then record the change as applied. */
   readonly noting: readonly Found[];
   /** Whether something was stopped for it. */
   readonly stopped: boolean;
 }
 
 /**
- * Brings services of one host to what is declared, by the least that their changes ask for. Does not wait until they serve.
+ * Brings one host's services to the declared state by the mildest action. Does not wait until they serve.
  * @param all every service of the group
- * @param own the services of the host that differ
- * @param counted whether a service is counted on: not one that did not serve when the run began and is still to be changed
+ * @param own the host's services that differ
+ * @param counted false for a service that did not serve when the run began, and is still to be changed
  * @throws RollOutError when a service refuses its change, or must not stop
  */
 export async function changeHost(
@@ -53,7 +53,7 @@ export async function changeHost(
   };
 }
 
-/** Puts files in place, unless the container is to be made anew: what is needed for them is known only then. */
+/** Installs the files, which reveals the action that they need. Skips a container that will be replaced. */
 async function prepare(run: Run, target: Found): Promise<Step> {
   const { settings } = target.state;
   if (settings.length > 0) return { target, effect: 'replace', due: settings };

@@ -1,33 +1,37 @@
 /**
- * Interfaces that the roll-out asks of a platform: a group of hosts, each with the services that run on it. A platform reaches them;
- * the rules (`roll-out.ts`) decide which is asked for what, and when.
+ * The interfaces that a platform gives the roll-out: a group of hosts, each with its services.
+ * The platform reaches the services. The rules in `roll-out.ts` decide what to ask and when.
  *
- * A run may be killed between any two calls, and in the middle of one. So every call may be made again, and `inspect` tells
- * all that is left to do.
+ * A run may be killed between calls or during one.
+ * So every call must be repeatable, and `inspect` must report all remaining work.
  */
 
-/** A failure that is told to a person as one sentence, or several lines, without a stack trace. Shows no secret. */
+/** A failure that is printed as a sentence or a few lines, without a stack trace. Contains no secret. */
 export class RollOutError extends Error {}
 
-/** How a service stands before anything is done to it. */
+/** The state of a service before any change. */
 export interface ServiceState {
   /**
-   * `absent`: there is no container. `down`: there is one that has ended, or that ends again and again. `running`: commands
-   * can be run in it, whether the software serves or not.
+   * - `absent`: there is no container.
+   * - `down`: the container has ended, or keeps restarting.
+   * - `running`: the container takes commands, whether the software serves or not.
    */
   readonly presence: 'absent' | 'down' | 'running';
-  /** Settings of the container that differ from the declared ones, e.g. `image` or `memory`: it must be made anew. */
+  /** Container settings that differ, e.g. `image` or `memoryMiB`. Any of them needs a new container. */
   readonly settings: readonly string[];
   /**
-   * Whether declared files, scripts and secrets are in place and the software has taken notice. False too when an earlier run
-   * ended between `put` or `beforeStop` and `settled`.
+   * Whether the declared files, scripts and secrets are installed and applied.
+   * Also false when an earlier run ended after `put` or `beforeStop`, but before `settled`.
    */
   readonly current: boolean;
-  /** Secrets that differ and of which the group can't have two at a time, e.g. `erlang-cookie`. Such a service counts as not current. */
+  /**
+   * Differing secrets that must be equal across the group, e.g. `erlang-cookie`.
+   * A service with such a secret is not current.
+   */
   readonly fullStop: readonly string[];
 }
 
-/** Effect of a changed file, script or secret on its service; the later in this list, the stronger. */
+/** Effect of a changed file, script or secret on its service, from weakest to strongest. */
 export type Effect = 'none' | 'reload' | 'restart';
 
 /** A file, script or secret that was changed. */
@@ -38,11 +42,11 @@ export interface PutChange {
 
 /** How a service is asked whether it serves. */
 export interface ReadyQuery {
-  /** Hosts whose absence or trouble does not count, e.g. an alarm that they raise for all. Never the host that is asked. */
+  /** Other hosts whose absence or trouble is ignored, e.g. an alarm that they raise for all. */
   readonly without: readonly string[];
-  /** How long the answer may wait for the service to serve; without it, the answer is for now. */
+  /** How long to wait for the service to serve. Without it, the answer is immediate. */
   readonly waitSeconds?: number;
-  /** Whether the sentence shall say why, at the price of some seconds. */
+  /** Whether to give all reasons, which takes some seconds. */
   readonly explain?: boolean;
 }
 
@@ -51,67 +55,76 @@ export type MayStop =
   | { readonly answer: 'yes' }
   | { readonly answer: 'not-yet' | 'unknown' | 'no'; readonly reason: string };
 
-/** One service on one host. Every call throws `RollOutError` with a reason that does not name the host: the rules add it. */
+/** One service on one host. A failing call throws `RollOutError`, to which the rules add the host's name. */
 export interface IServiceControl {
   readonly name: string;
 
-  /** How the service stands. Waits, not for ever, for a container that starts to have its first files. Changes nothing. */
+  /**
+   * Returns the service's state. Waits a limited time for a starting container's first files.
+   * May deliver scripts and files that need no reload or restart.
+   */
   inspect(): Promise<ServiceState>;
 
   /**
-   * Throws when the software would not start with the files to come; all is as it was. Asked of each running service that
-   * differs, also of one that is to be made anew. Resolves where the software that runs can't tell, e.g. since another image
-   * comes. Lines on what another image does in another way; empty when there is nothing to tell.
+   * Throws when the software would not start with the new files. Changes nothing.
+   * Called for each running service that differs, even one that will be replaced.
+   * Passes when the running software cannot tell, e.g. because the image changes.
+   * @returns lines on how a new image behaves differently, or an empty text
    */
   check(): Promise<string>;
 
   /**
-   * Puts files, scripts and secrets in place in the running container and tells what changed. What earlier runs changed
-   * without coming to `settled` is told again, also when it is now as it was before.
+   * Installs files, scripts and secrets in the running container, and returns the changes.
+   * Includes changes of earlier runs that never reached `settled`, even if they were reverted.
    */
   put(): Promise<readonly PutChange[]>;
 
   /** Lets the software read its files again, while it serves. */
   reload(): Promise<void>;
 
-  /** Stops the software in its own time and starts it with the files that are in place. Does not wait until it serves. */
+  /** Stops the software gracefully and starts it with the installed files. Does not wait until it serves. */
   restart(): Promise<void>;
 
   /**
-   * Makes the container anew, or for the first time, with declared settings, files and secrets; afterwards the service is
-   * current. Data stays. Stops the old one in its own time. Does not wait until it serves.
+   * Creates or replaces the container with the declared settings, files and secrets. The service is then
+   * current. Stops the old container gracefully and keeps its data. Does not wait until it serves.
    */
   replace(): Promise<void>;
 
-  /** Stops the software in its own time; the container stays. */
+  /** Stops the software gracefully. The container stays. */
   stop(): Promise<void>;
 
-  /** Notes that the software has taken notice of what was put. */
+  /** Records that the software has applied the changes of `put`. */
   settled(): Promise<void>;
 
   /**
-   * Undefined when it serves, else one sentence; also when the container is down. Members that count are the declared ones,
-   * not those of an earlier deploy whose files are still in the container: a group grows and shrinks while it is asked.
+   * Returns undefined when the service serves, otherwise one sentence, even if the container is down.
+   * Only declared members count, even if the container still has an earlier deploy's files.
+   * A group grows and shrinks while it is asked.
    */
   ready(query: ReadyQuery): Promise<string | undefined>;
 
   /**
-   * Whether the service may stop: `not-yet` and `unknown` are asked again, `no` fails. Yes without the method. Yes too when the
-   * software in the container is not up, so that stopping it costs nothing: else no deploy could heal it. `unknown` is for software
-   * that does not answer: where it does not serve either, it is stopped after its time.
+   * Whether the service may stop. `not-yet` and `unknown` are retried, `no` fails, and no method means yes.
+   * Software that is not up must answer yes: stopping it costs nothing, and lets a deploy heal it. `unknown`
+   * means that the software does not answer. If it does not serve either, it is stopped after the timeout.
    */
   mayStop?(): Promise<MayStop>;
 
   /**
-   * Hands over what the service does for others (drain, lead), right before it stops. Notes that a restart is due first: if a
-   * run ends after this, the next `inspect` says not current and the next `put` tells of a restart, which takes it back.
+   * Drains the service or hands over its lead, right before it stops. First notes that a restart is due.
+   * If the run then ends, the next `inspect` reports not current.
+   * The next `put` asks for a restart, which undoes the hand-over.
    */
   beforeStop?(): Promise<void>;
 
   /** Whether this service leads its group, so that it is better stopped last. */
   leads?(): Promise<boolean>;
 
-  /** Why the container does not run, or ends again and again: one sentence that names the container. Undefined while it runs. */
+  /**
+   * Says in one sentence, with the container's name, why it is down or keeps restarting.
+   * Returns undefined while it runs.
+   */
   whyDown(): Promise<string | undefined>;
 }
 
@@ -119,7 +132,7 @@ export interface IServiceControl {
 export interface IHostControl {
   readonly name: string;
   readonly services: readonly IServiceControl[];
-  /** Why the host takes no commands, with its name, e.g. since its machine does not boot. @default it takes them */
+  /** Why the host takes no commands, e.g. a failed boot. Names the host. @default it is reachable */
   readonly unreachable?: string;
 }
 
@@ -135,22 +148,22 @@ export interface IGroupControl {
    * @default 300
    */
   readonly mayStopTimeoutSeconds?: number;
-  /** Whether an earlier run did not come to its end: what it stopped is settled by this one. @default false */
+  /** Whether an earlier run was left unfinished, so that this run must call `settle`. @default false */
   readonly resumed?: boolean;
   /**
-   * Names of hosts in the order in which they are changed: all of a wave before the next one. Hosts in none come last.
+   * Host names in waves. Each wave is changed before the next, and unlisted hosts come last.
    * @default - the declared order
    */
   readonly waves?: readonly (readonly string[])[];
 
-  /** Tells the group that all of it serves. Lines of what that changed; empty when it changed nothing. */
+  /** Tells the group that all hosts serve. Returns a line for each change that this made. */
   joined?(): Promise<string>;
 
-  /** Spreads work over the group again after hosts have stopped or come, e.g. leaders. Lines to print. */
+  /** Rebalances work, e.g. leaders, after hosts have stopped or joined. Returns lines to print. */
   settle?(): Promise<string>;
 }
 
-/** Machine that the rules run on, as far as they need it. */
+/** The console and the clock that the rules use. */
 export interface RollOutIo {
   /** Prints one line of progress. */
   print(line: string): void;

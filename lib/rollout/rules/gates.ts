@@ -2,17 +2,17 @@ import { MayStop, RollOutError } from './control';
 import { lines, stillOpen } from './readiness';
 import { Run, Target, ask } from './targets';
 
-/** How long `mayStop` may say `not-yet` unless the group says otherwise: replicas of a large queue take minutes to catch up. */
+/** Default for how long `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
 const MAY_STOP_SECONDS = 300;
-/** How long a service is left alone before it is asked again whether it may stop, in milliseconds. */
+/** Pause before a service is asked again whether it may stop. */
 const POLL_MILLISECONDS = 1000;
 
 /**
- * Passes when `stops`, services of one host, may be stopped, and has them hand over what they do for others.
+ * Waits until `stops`, services of one host, may stop. Then makes them hand over their work.
  * @param others services of the other hosts that must serve meanwhile
- * @param serves whether a service serves now. One that doesn't is not held up by the others, and need not hand over: a setting
- * that has broken it must be able to be taken back
- * @throws RollOutError when one must not stop, or not within the time
+ * @param serves whether a service serves now. A broken service neither waits for others nor must hand over,
+ *   so that a bad setting can be reverted.
+ * @throws RollOutError when a service must not stop, or still objects after the timeout
  */
 export async function passGates(
   run: Run,
@@ -71,8 +71,8 @@ async function awaitLeave(
 }
 
 /**
- * Whether `target` may stop. One that doesn't serve may be unable to tell: it is given its time, but whatever has broken it
- * must be able to be taken back.
+ * Asks whether `target` may stop. A broken service may be unable to answer.
+ * It then gets its time but does not fail the run, so that the cause can be reverted.
  */
 async function askLeave(target: Target, serves: boolean): Promise<MayStop> {
   try {
@@ -93,7 +93,7 @@ async function handOver(run: Run, target: Target, serves: boolean): Promise<void
   }
 }
 
-/** Prints each reason for which `label` waits once. */
+/** Returns a function that prints each reason for waiting once. */
 function announcer(run: Run, label: string): (reason: string) => void {
   const shown = new Set<string>();
   return (reason) => {

@@ -1,12 +1,12 @@
 import { RollOutError, ServiceState } from './control';
 import { Run, Target, ask, hostsOf, sideBySide } from './targets';
 
-/** A service, and how it stood at the start of the run. */
+/** A service and its state at the start of the run. */
 export interface Found extends Target {
   readonly state: ServiceState;
 }
 
-/** Lists the services that were made since they did not run, and the reasons of those that could not be made. */
+/** The missing services that were made, and the reasons why others could not be made. */
 export interface Made {
   readonly made: readonly Found[];
   readonly failures: ReadonlyMap<Found, string>;
@@ -17,15 +17,15 @@ export function hasWork({ state }: Found): boolean {
   return state.presence === 'running' && (state.settings.length > 0 || !state.current || mustStop(state));
 }
 
-/** Whether `found` has a secret that the others can't take over one after the other. */
+/** Whether a secret changes that hosts cannot adopt one by one. */
 function mustStop(state: ServiceState): boolean {
   return state.fullStop.length > 0;
 }
 
 /**
- * Makes all services that do not run, at the same time, since nothing stops by that. Those that run with a secret of which
- * the group can't have two stop first, all together: this is the only thing that takes a group down.
- * @returns what was made, and what could not be made, with the reason
+ * Makes all services that do not run, side by side, since this stops nothing.
+ * First stops all services with a changed `full-stop` secret together. Nothing else takes a group down.
+ * @returns the services made, and the failures with their reasons
  */
 export async function makeMissing(run: Run, all: readonly Found[]): Promise<Made> {
   const stops = all.filter(({ state }) => state.presence === 'running' && mustStop(state));

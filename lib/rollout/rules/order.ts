@@ -1,14 +1,11 @@
 import { IGroupControl, RollOutError } from './control';
 import { Run, Target, ask, sideBySide } from './targets';
 
-/** How long a service that has complained may take to say that it serves after all, in milliseconds. */
+/** How long a service that reported trouble may take to recover. */
 const PATIENCE_MILLISECONDS = 5000;
 const POLL_MILLISECONDS = 500;
 
-/**
- * Those of `targets` that have trouble of their own: one that only suffers from other hosts is none of them, e.g. from
- * an alarm that one host raises for all.
- */
+/** Finds the `targets` with trouble of their own. Ignores trouble from other hosts, such as their alarms. */
 export async function brokenOf(run: Run, targets: readonly Target[]): Promise<readonly Target[]> {
   const answers = await sideBySide(targets, async (target) => {
     const reason = await troubleOf(run, target);
@@ -22,7 +19,7 @@ async function troubleOf(run: Run, target: Target): Promise<string | undefined> 
   const without = run.group.hosts.map(({ name }) => name).filter((name) => name !== target.host);
   const ready = (): Promise<string | undefined> => ask(target, (service) => service.ready({ without }));
   let reason = await ready();
-  // From the first answer on: one that has waited for a host that is cut off tells of a moment that is over.
+  // Counts from the first answer, which may be stale after waiting for an unreachable host.
   const deadline = run.io.now() + PATIENCE_MILLISECONDS;
   while (reason !== undefined && run.io.now() < deadline) {
     await run.io.pause(POLL_MILLISECONDS);
@@ -32,10 +29,10 @@ async function troubleOf(run: Run, target: Target): Promise<string | undefined> 
 }
 
 /**
- * The one of `hosts` that is changed next: one that does not serve, else one of the earliest wave; among equals the first
- * declared one that does not lead. Who leads is asked each time, since a lead moves when its host stops.
+ * Picks the next host to change: a broken host, or else a host of the earliest wave.
+ * Among equals, picks the first that does not lead. Asks each time, since the lead moves when its host stops.
  * @param hosts names of the hosts that are still to be changed, at least one
- * @param troubleOf 2 for a host of which nothing serves that is to be changed, 1 for one of which something does, else 0
+ * @param troubleOf 2 if all of a host's changing services are broken, 1 for any other broken host, else 0
  */
 export async function nextHost(
   run: Run,
@@ -69,7 +66,7 @@ function waveOf(group: IGroupControl, host: string): number {
   return wave === -1 ? waves.length : wave;
 }
 
-/** Whether one of a host's services leads. One that can't tell doesn't: the order is a courtesy, no condition. */
+/** Whether any of a host's services leads. No answer counts as no, since the order is only a preference. */
 async function leads(run: Run, targets: readonly Target[]): Promise<boolean> {
   for (const target of targets) {
     try {

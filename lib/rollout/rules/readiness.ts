@@ -1,12 +1,15 @@
 import { RollOutError } from './control';
 import { Run, Target, ask, hostsOf, sideBySide } from './targets';
 
-/** How long a service is left alone before it is asked again, in milliseconds: longer each time, since some answers last. */
+/** Pause before a service is asked again. It grows each time, since some states last long. */
 const POLL_MILLISECONDS = { first: 200, longest: 1000 };
-/** How long a question waits by itself: asking costs a booting machine more than waiting. The first is to have news soon. */
+/**
+ * How long one question waits. Asking costs a booting machine more than waiting.
+ * The first wait is short, to give news soon.
+ */
 const WAIT_SECONDS = { first: 3, later: 10 };
 
-/** A reason why a service does not serve, and the sentence with the name of the host or of its container. */
+/** Why a service does not serve, and the same reason as a sentence that names the host or container. */
 interface Complaint {
   readonly reason: string;
   readonly sentence: string;
@@ -14,15 +17,15 @@ interface Complaint {
 
 /**
  * Waits until all of `targets` serve.
- * @param announced whether it has been told before of all hosts that they serve
- * @throws RollOutError with one line a host that does not, when the group's time is over
+ * @param announced whether all hosts were already reported as serving
+ * @throws RollOutError after the group's timeout, with one line for each host that does not serve
  */
 export async function awaitServing(run: Run, targets: readonly Target[], announced: boolean): Promise<void> {
   const complaints = await complaintsOf(run, targets, [], announced);
   if (complaints.length > 0) throw notServing(run, complaints);
 }
 
-/** The failure of a group that has not served within its time. */
+/** Builds the error for a group that does not serve in time. */
 export function notServing({ group }: Run, complaints: readonly string[]): RollOutError {
   return new RollOutError(
     lines(`${group.name} does not serve after ${group.readyTimeoutSeconds} s:`, complaints),
@@ -30,10 +33,10 @@ export function notServing({ group }: Run, complaints: readonly string[]): RollO
 }
 
 /**
- * Waits until all of `targets` serve or the group's time is over, and tells of each host when it serves.
- * @param without hosts whose absence or trouble does not count
- * @param announced whether that has been told before, so that only what holds them up is news
- * @returns one sentence a host that does not serve
+ * Waits until all of `targets` serve or the group's time is over. Reports each host when it serves.
+ * @param without hosts whose absence or trouble is ignored
+ * @param announced whether the hosts were already reported, so that only delays are printed
+ * @returns one sentence for each host that does not serve
  */
 export async function complaintsOf(
   run: Run,
@@ -44,10 +47,10 @@ export async function complaintsOf(
   const { io } = run;
   const started = io.now();
   const seconds = (): string => ((io.now() - started) / 1000).toFixed(1);
-  // Hosts that start together complain of the same.
+  // Hosts that start together give the same reasons.
   const shown = new Set<string>();
   const told = ({ reason, sentence }: Complaint): void => {
-    // An amount that changes while one waits is no other reason.
+    // A number that changes during the wait does not make a new reason.
     const kind = reason.replace(/(?<= )\d+(?= )/g, '#');
     if (!shown.has(kind)) io.print(`${seconds()} s ${sentence}`);
     shown.add(kind);
@@ -91,20 +94,20 @@ export async function stillOpen(
   return answers.filter((answer) => answer !== undefined);
 }
 
-/** `reason`, or why the container is down, which says more. */
+/** Builds a complaint from `reason`, or from why the container is down, which says more. */
 async function complaintOf(target: Target, reason: string): Promise<Complaint> {
   const down = await ask(target, (service) => service.whyDown());
   if (down !== undefined) {
-    // Some containers have the name of their host, and others the same one on each.
+    // Some containers are named after their host. Others have the same name on every host.
     const tells = down.split(/[^\w.-]+/).includes(target.host);
     return { reason: down, sentence: tells ? down : `${target.label}: ${down}` };
   }
-  // Some reasons name the host of which they tell.
+  // Some reasons already name their host.
   const named = reason.startsWith(`${target.label} `);
   return { reason, sentence: named ? reason : `${target.label}: ${reason}` };
 }
 
-/** A heading with `items` below it. */
+/** Formats a heading with `items` below it. */
 export function lines(heading: string, items: readonly string[]): string {
   return [heading, ...items.map((item) => `  ${item}`)].join('\n');
 }

@@ -6,10 +6,10 @@ import { RollOver } from './roll-over';
 import { Run, Target, ask, hostsOf, labelled, sideBySide, targetsOf } from './targets';
 
 /**
- * Brings all services of `group` to what is declared: what is missing at once, what runs host by host, each only while the
- * others serve. A run that ended half-way is gone on with by the next one.
- * @throws RollOutError with host, service and reason as soon as something fails. Hosts that come later are as they were. A host that is
- * unreachable or cannot be made keeps no change from those that run
+ * Brings all services of `group` to the declared state. Makes missing services at once.
+ * Changes running services host by host, each only while the others serve. Continues an interrupted run.
+ * Running hosts get their changed files even if another host is unreachable or cannot be made.
+ * @throws RollOutError with host, service and reason at the first failure; later hosts are unchanged
  */
 export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void> {
   const run = { group, io };
@@ -22,7 +22,7 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
   if (unreachable.size > 0 && all.some(({ state }) => state.fullStop.length > 0))
     throw new RollOutError([...unreachable.values()].join('\n'));
   const changed = all.filter(hasWork);
-  // Before anything is done, so that a bad file costs nothing.
+  // Checks first, so that a bad file costs nothing.
   const told = await sideBySide(changed, (target) => ask(target, (service) => service.check()));
   for (const text of new Set(told)) printLines(run, text);
   const rolled = changed.filter(({ state }) => state.fullStop.length === 0);
@@ -36,8 +36,8 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
 }
 
 /**
- * Brings what runs its changed files, which does not wait for what cannot be made. A container that is to be made anew stays: what has kept
- * the others from being made may keep it down as well.
+ * Delivers changed files to the running services, without waiting for services that cannot be made.
+ * Replaces no container, since the same cause could keep the new container down.
  * @throws RollOutError with the reasons, in any case
  */
 async function changeOthers(
@@ -74,12 +74,12 @@ function unreachableOf({ hosts }: IGroupControl): ReadonlyMap<string, string> {
   );
 }
 
-/** Whether `found` runs and stays up when those that are missing are made. */
+/** Whether a service runs, and stays up while the missing services are made. */
 function isKept({ state }: Found): boolean {
   return state.presence === 'running' && state.fullStop.length === 0;
 }
 
-/** Waits until the whole group serves, tells it so, and waits again when that, by its own words, changed something. */
+/** Waits until the group serves, and calls `joined`. Waits again if `joined` reports a change. */
 async function joinUp(run: Run, all: readonly Found[], announced: boolean): Promise<void> {
   await awaitServing(run, all, announced);
   const { group } = run;

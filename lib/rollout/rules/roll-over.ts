@@ -5,12 +5,12 @@ import { nextHost } from './order';
 import { complaintsOf, notServing } from './readiness';
 import { Run, Target, ask, hostsOf } from './targets';
 
-/** A change of a host that has not served within its time, and what it complained of. */
+/** A change whose host did not serve in time, with the host's complaints. */
 interface LateChange extends Change {
   readonly complaints: readonly string[];
 }
 
-/** The part of a run that changes hosts which run, one after the other. */
+/** Changes the running hosts of a group, one after the other. */
 export class RollOver {
   /** Hosts that are still to be changed. */
   private readonly open: Set<string>;
@@ -38,9 +38,10 @@ export class RollOver {
   }
 
   /**
-   * Changes all hosts, once the services that were `made` before serve.
+   * Waits for the services just `made`, then changes all hosts.
    * @returns whether something was stopped
-   * @throws RollOutError at the first host that refuses its change, must not stop, or doesn't serve again in time
+   * @throws RollOutError at the first host that refuses its change, must not stop, or doesn't serve again in
+   *   time
    */
   public async roll(made: readonly Found[]): Promise<boolean> {
     let stopped = false;
@@ -56,7 +57,7 @@ export class RollOver {
     return stopped;
   }
 
-  /** @throws RollOutError that tells of those that are late as well: they may be why it fails */
+  /** @throws RollOutError that also names the late hosts, which may be the cause */
   private async change(host: string): Promise<Change> {
     const own = this.rolled.filter((found) => found.host === host);
     try {
@@ -68,8 +69,8 @@ export class RollOver {
   }
 
   /**
-   * Waits until the services of `change` serve. While hosts are broken and still to be changed, one that doesn't serve is no
-   * failure yet: it may need them, e.g. for a majority, and they have nothing to lose.
+   * Waits until the changed services serve. A timeout is no failure while broken hosts await their change.
+   * The services may need those hosts, e.g. for a majority, and broken hosts have nothing to lose.
    */
   private async conclude({ services, noting, stopped }: Change): Promise<void> {
     const hosts = hostsOf(services);
@@ -108,7 +109,7 @@ export class RollOver {
     return this.open.has(host) && this.broken.has(label);
   }
 
-  /** Trouble of a host by the numbers of `nextHost`. */
+  /** Rates a host's trouble for `nextHost`. */
   private troubleOf(host: string): number {
     const own = this.all.filter((target) => target.host === host);
     if (!own.some((target) => this.isBroken(target))) return 0;

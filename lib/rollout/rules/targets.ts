@@ -12,11 +12,11 @@ export interface Run {
 export interface Target {
   readonly host: string;
   readonly service: IServiceControl;
-  /** Its name to people: that of the host, and of the service where the host has several. */
+  /** Name in messages: the host, plus the service if the host has several. */
   readonly label: string;
 }
 
-/** All services of a group, by host in declared order. */
+/** Lists all services of a group, by host in declared order. */
 export function targetsOf(group: IGroupControl): readonly Target[] {
   return group.hosts.flatMap(({ name: host, services }) =>
     services.map((service) => ({
@@ -27,13 +27,13 @@ export function targetsOf(group: IGroupControl): readonly Target[] {
   );
 }
 
-/** Names of the hosts of `targets`, each once, in their order. */
+/** Names the hosts of `targets`, each once, in order. */
 export function hostsOf(targets: readonly Target[]): readonly string[] {
   return [...new Set(targets.map(({ host }) => host))];
 }
 
 /**
- * Result of one call of a target's service.
+ * Calls a target's service.
  * @throws RollOutError with the target's label before the reason
  */
 export async function ask<T>(target: Target, call: (service: IServiceControl) => Promise<T>): Promise<T> {
@@ -41,7 +41,7 @@ export async function ask<T>(target: Target, call: (service: IServiceControl) =>
 }
 
 /**
- * Result of `call`.
+ * Runs `call`.
  * @throws RollOutError with `label` before the reason
  */
 export async function labelled<T>(label: string, call: () => Promise<T>): Promise<T> {
@@ -54,8 +54,7 @@ export async function labelled<T>(label: string, call: () => Promise<T>): Promis
 }
 
 /**
- * Results of `action` for each of `items`, all at the same time. Returns or throws only when all have ended, so that nothing
- * goes on behind a failure.
+ * Runs `action` for all `items` at once. Waits for all to end, so that nothing continues after a failure.
  * @throws RollOutError with the messages of all that failed
  */
 export async function sideBySide<T, R>(

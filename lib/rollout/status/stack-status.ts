@@ -19,14 +19,14 @@ interface SynthesisedStack {
   };
 }
 
-/** A group and how its hosts stand. */
+/** A group and the status of its hosts. */
 export interface GroupStatus {
   readonly name: string;
   readonly hosts: readonly HostStatus[];
 }
 
 /**
- * Asks how the hosts of a stack stand, by the agents that would roll it out. Nothing is asked of Terraform and its state.
+ * Asks a stack's roll-out agents for the status of its hosts. Needs neither Terraform nor its state.
  * @param directory of the synthesised stack, e.g. `cdktf.out/stacks/prod`
  * @throws Error with one sentence when the engine or the cloud does not answer
  */

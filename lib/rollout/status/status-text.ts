@@ -4,7 +4,7 @@ import { GroupStatus } from './stack-status';
 /** A longer text, such as a reason, widens no column. */
 const MOST_WIDTH = 48;
 
-/** One line a host, below the name of its group: whether it serves, since when, what runs there and with which files. */
+/** Formats one line a service below its group: whether it serves, since when, its software and its files. */
 export function statusText(groups: readonly GroupStatus[]): string {
   return groups.flatMap(({ name, hosts }) => [name, ...table(hosts.map(cells))]).join('\n');
 }
@@ -22,14 +22,14 @@ function cells(status: HostStatus, _: number, all: readonly HostStatus[]): reado
   ];
 }
 
-/** Time of this machine, to the minute. */
+/** Formats a time in this machine's zone, to the minute. */
 function minutes(time: string): string {
   const date = new Date(time);
   const local = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
   return local.toISOString().slice(0, 16).replace('T', ' ');
 }
 
-/** Columns as wide as what is in them; long reasons push only their own line. */
+/** Aligns the columns. A long reason shifts only its own line. */
 function table(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = [0, 1, 2].map((column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0).filter((width) => width <= MOST_WIDTH), 0),
