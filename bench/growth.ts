@@ -17,7 +17,7 @@ const platform = new DockerPlatform(stack, 'docker', {
 });
 for (let number = 1; number <= Number(process.argv[2]); number++) {
   const version = RabbitMqVersion.V4_3;
-  const cluster = new RabbitMqCluster(stack, `cluster-${number}`, { platform, nodes: 3, version });
+  const cluster = new RabbitMqCluster(stack, `cluster-${number}`, { platform, hosts: 3, version });
   cluster.addQueue('orders');
 }
 app.synth();

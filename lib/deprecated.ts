@@ -1,4 +1,4 @@
-import * as earlier from './core/model/single-container';
+import * as earlier from './core/model/container-spec';
 import { IRabbitMqTarget } from './proxy/listener-target';
 import { RabbitMqBrokers, RabbitMqBrokersShape } from './rabbitmq/brokers';
 import { RabbitMqBrokersProps } from './rabbitmq/brokers-props';

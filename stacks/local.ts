@@ -8,6 +8,7 @@ import { RabbitMqBrokers } from '../lib/rabbitmq/brokers';
 import { RABBITMQ_ARCHITECTURES, ArchitectureName } from './architectures';
 import { renamedOption } from '../lib/core/model/renamed-option';
 import { defined } from '../lib/core/model/options';
+import { MetadataStore } from '../lib/rabbitmq/version';
 
 /** What can be varied of the local stack. */
 export interface LocalStackProps {
@@ -32,6 +33,8 @@ export interface LocalStackProps {
   readonly idleTimeoutSeconds?: number;
   /** How long a deploy waits for the brokers. @default 180 */
   readonly readyTimeoutSeconds?: number;
+  /** Not for a warren. @default what the version of the brokers chooses */
+  readonly metadataStore?: MetadataStore;
   /** @default the engine of the environment, see `DockerPlatformProps.engine` */
   readonly engine?: string;
 }
@@ -62,6 +65,7 @@ export class LocalStack extends TerraformStack {
       memoryMiB: 1024,
       ...defined({
         hosts: renamedOption(this, props, 'hosts', 'nodes'),
+        metadataStore: props.metadataStore,
         readyTimeoutSeconds: props.readyTimeoutSeconds,
       }),
     });

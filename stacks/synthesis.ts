@@ -1,7 +1,8 @@
 import { App } from 'cdktf';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { ValidationError } from '../lib/core/model/errors';
+import { removeFormerRequests } from '../lib/rollout/delivery/request-file';
 
 const FOLDER = 'CDKTF_OUTDIR';
 const MANIFEST = 'manifest.json';
@@ -25,6 +26,8 @@ export function synthesise(variables: NodeJS.ProcessEnv, create: () => App): voi
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       renameSync(join(own, path), join(folder, path));
     }
+    for (const path of files.filter((file) => basename(file) === 'cdk.tf.json'))
+      removeFormerRequests(join(folder, dirname(path)));
   } finally {
     variables[FOLDER] = folder;
     rmSync(own, { recursive: true });

@@ -8,7 +8,7 @@ import zipfile
 
 HA = 'org/apache/rocketmq/store/ha/'
 # A master whose copy is gone asks the controllers whether it may go on alone, and goes on without their answer
-# (docs/decisions/0015-a-master-waits-for-its-controllers.md). In `removeConnection`: notifySyncStateSetChanged(left); and then
+# (docs/contributing/decisions.md#rocketmq-masters). In `removeConnection`: notifySyncStateSetChanged(left); and then
 # syncStateSet.clear(); syncStateSet.addAll(left);
 ASKS = bytes.fromhex('b60037')
 GOES_ON = bytes.fromhex('2ab40011 b900380100 2ab40011 2d b900390200 57')
@@ -16,7 +16,7 @@ DOES_NOTHING = bytes(len(GOES_ON))
 STEPS = {
   HA + 'autoswitch/AutoSwitchHAService.class': (ASKS + GOES_ON, ASKS + DOES_NOTHING),
   # A fixed master sends a slave with an empty disk the last file of its log alone, and this way all files
-  # (docs/decisions/0016-a-copy-has-the-whole-log.md). The only call of that name is the one that finds where to begin.
+  # (docs/contributing/decisions.md#rocketmq-refill). The only call of that name is the one that finds where to begin.
   HA + 'DefaultHAConnection$WriteSocketService.class': (b'getMaxOffset', b'getMinOffset'),
 }
 

@@ -17,6 +17,7 @@ import { UserData, UserDataProps } from './user-data';
 import { RequestFile } from '../rollout/delivery/request-file';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { secretsDigest } from '../rollout/delivery/secrets';
+import { hasExpression } from '../core/model/unresolved';
 
 /** A machine that a roll-out changes. */
 export interface RolledMachine extends MemberMachine {
@@ -153,7 +154,7 @@ export class MachineRollOut extends Construct {
     return {
       ...declaredGroup(this.request, spec, (host) => this.declareHost(host)),
       region,
-      ...defined({ identity: this.role() }),
+      ...defined({ identity: withTokens(this.role()) }),
       tags: Object.entries(tags),
       scripts: { firstBoot: nodeScript('host-first-boot').text, update: nodeScript('host-update').text },
     };
@@ -208,4 +209,12 @@ function differencesOf({ instance, instanceTraits }: RolledMachine): readonly st
 /** Returns the address of an attribute, for use within an expression. */
 function attribute({ terraformResourceType, friendlyUniqueId }: TerraformResource, name: string): string {
   return `${terraformResourceType}.${friendlyUniqueId}.${name}`;
+}
+
+/** Turns references that a provider block writes out, such as `${var.role}`, into tokens. */
+function withTokens(identity: ProviderIdentity | undefined): ProviderIdentity | undefined {
+  if (identity === undefined) return undefined;
+  return JSON.parse(JSON.stringify(identity), (_, value: unknown) =>
+    typeof value === 'string' && hasExpression(value) ? Lazy.stringValue({ produce: () => value }) : value,
+  ) as ProviderIdentity;
 }

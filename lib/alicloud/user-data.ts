@@ -13,7 +13,7 @@ import { SYSCTL } from './boot/sysctl';
 import { ValidationError } from '../core/model/errors';
 import { HostSpec, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
-import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { SECRETS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ISecret, NamedSecret } from '../core/model/secret';
 import { NOT_EMPTY } from '../core/model/secret-form';
 import { describeReference } from '../core/model/secret-reference';
@@ -25,17 +25,25 @@ import {
   machineBundle,
   UNPACK_PATH,
 } from '../core/node/bundle';
-import { nodeScript, pythonScript } from '../core/node/script';
+import { nodeScript } from '../core/node/script';
 import { fetchedSecrets, renderSecretReferences } from '../core/node/secret-references';
 import { terraformText } from '../core/terraform/text';
 import { packedEstimate, packedExpression, PackedScript, PackedScripts } from './packed-scripts';
 import { HOST_DIRECTORY, UPDATES } from '../core/node/machine-folders';
 import { ServicePlace } from './service-place';
+import {
+  HOST_BUNDLE_PATH,
+  Part,
+  severalScripts,
+  plain,
+  fetchProgram,
+  script,
+  packed,
+  installFiles,
+  marginOf,
+  inOneBundle,
+} from './user-data-parts';
 
-/** The program by which a machine fetches secrets. */
-const FETCH_PATH = `${HOST_DIRECTORY}/fetch-secrets`;
-/** One file with the machine's other scripts, which compress better together. */
-const HOST_BUNDLE_PATH = `${HOST_DIRECTORY}/bundle`;
 const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
 /** Terraform compresses a little differently than the estimate does. */
 const ESTIMATE_MARGIN_BYTES = 512;
@@ -77,16 +85,6 @@ export interface MachineFile {
   /** Octal, e.g. `0644`. */
   readonly permissions: string;
   readonly text: string;
-}
-
-/** A file of the document: plain text, text to be packed, a script of the group, or a secret. */
-interface Part {
-  readonly path: string;
-  readonly permissions: string;
-  readonly kind: 'plain' | 'packed' | 'script' | 'secret';
-  readonly text: string;
-  /** Whether the part belongs to a service, so that a roll-out can bring it after the first boot. */
-  readonly ofService?: boolean;
 }
 
 /**
@@ -193,10 +191,11 @@ export class UserData extends Construct {
     return Buffer.byteLength(this.render(parts, (part) => this.estimate(part)));
   }
 
-  /** Leaves out the services where they do not fit and a roll-out can bring them. */
+  /** Leaves the services to the roll-out where they may not fit. Without a roll-out, packs them tighter. */
   private fitting(parts: readonly Part[]): readonly Part[] {
-    if (!this.props.rolledOut || this.sizeOf(parts) <= USER_DATA_LIMIT_BYTES - ESTIMATE_MARGIN_BYTES)
-      return parts;
+    const margin = this.secrets().reduce((sum, secret) => sum + marginOf(secret), ESTIMATE_MARGIN_BYTES);
+    if (this.sizeOf(parts) + margin <= USER_DATA_LIMIT_BYTES) return parts;
+    if (!this.props.rolledOut) return inOneBundle(parts);
     const names = bundleOf([installFiles(), { path: HOSTS_PATH, text: hostNames(this.props.host()) }]);
     return [...parts.filter(({ ofService }) => ofService !== true), packed(BUNDLE_PATH, '0600', names)];
   }
@@ -359,29 +358,4 @@ export class UserData extends Construct {
       .map(([name, value]) => `${name}='${value}'\n`)
       .join('');
   }
-}
-
-/** Returns `unpack` for each of several services, and `install-files`, which a single one has bundled. */
-function severalScripts(places: readonly ServicePlace[]): readonly Part[] {
-  return [installFiles(), ...places.map(({ unpack }) => script(unpack, nodeScript('unpack').text))];
-}
-
-function plain(path: string, text: string): Part {
-  return { path, permissions: '0644', kind: 'plain', text };
-}
-
-function fetchProgram(): Part {
-  return script(FETCH_PATH, pythonScript('fetch-secrets').text);
-}
-
-function script(path: string, text: string): Part {
-  return { path, permissions: '0755', kind: 'script', text };
-}
-
-function packed(path: string, permissions: string, text: string): Part {
-  return { path, permissions, kind: 'packed', text };
-}
-
-function installFiles(): Part {
-  return script(`${SCRIPTS_DIRECTORY}/install-files`, nodeScript('install-files').text);
 }

@@ -2,7 +2,7 @@ import { ErrorSubject, ValidationError } from './model/errors';
 import { REQUIRED_OBJECT } from './model/option-kinds';
 import { assertKind } from './model/options';
 import { SoftwareSpec } from './model/service';
-import { HostRole } from './model/single-container';
+import { HostRole } from './model/container-spec';
 
 /** One image for all versions of a software, or one a series, e.g. `{ '3.10': 'rabbitmq:3.10.25' }`. */
 export type ImageName = string | Readonly<Record<string, string>>;

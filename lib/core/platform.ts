@@ -1,7 +1,8 @@
 import { ITerraformDependable } from 'cdktf';
 import { IConnectable } from './connections/connections';
 import { GroupSpec } from './model/host';
-import { HostRole, SingleContainerGroup } from './model/single-container';
+import { HostRole } from './model/container-spec';
+import { SingleContainerGroup } from './model/single-container';
 import { AdvertisedAddresses } from './model/advertised-addresses';
 
 /** Asks for the fixed addresses of a group's hosts. */

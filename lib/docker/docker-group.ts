@@ -71,7 +71,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     private readonly props: DockerGroupProps,
   ) {
     super(scope, id);
-    this.request = new RequestFile(this, 'request', props.spec, (spec) => this.declare(spec));
+    this.request = new RequestFile(this, 'request-file', props.spec, (spec) => this.declare(spec));
     const { hosts } = props.spec();
     const [unreachable] = unreachableSecrets(hosts);
     if (unreachable !== undefined) throw new ValidationError(this, unreachable);
@@ -85,7 +85,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       const settings = host.services.map((service) => this.settingsOf(host, service));
       for (const name of settings.flatMap(({ volumes }) => Object.keys(volumes))) this.addVolume(name);
     }
-    const secrets = secretsDigest(this, 'secrets', () => secretsOf(props.spec().hosts));
+    const secrets = secretsDigest(this, 'secrets-digest', () => secretsOf(props.spec().hosts));
     const firstStart = this.createFirstStart();
     const containers = this.createContainers();
     const rollOut = this.createRollOut(firstStart, [

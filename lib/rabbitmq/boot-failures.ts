@@ -26,4 +26,4 @@ export const BOOT_FAILURES: readonly FailurePattern[] = [
   `${logged(ANY_LEVEL, PROCESS)}(?<=(?=${GIVES_UP})[^]*)${REASON}`,
   // The console, where the boot failed before logging began.
   `^(?!${logged(ANY_LEVEL, PROCESS)})(?<=(?=${CONSOLE_GIVES_UP})[^]*)${REASON}`,
-].map((pattern) => ({ pattern, fatal: true }));
+].map((pattern) => ({ pattern, fatal: true, keyword: 'BOOT FAILED' }));

@@ -40,7 +40,10 @@ export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = OPTIONS.RocketMqMemo
 
 /** The user who may do everything. */
 export interface RocketMqAdministrator {
-  /** @default 'administrator' */
+  /**
+   * After a change the former user keeps all rights, until you delete it on the brokers.
+   * @default 'administrator'
+   */
   readonly name?: string;
   /** @default a generated password */
   readonly password?: ISecret;

@@ -3,7 +3,7 @@ import { ErrorSubject, ValidationError } from '../../lib/core/model/errors';
 import { RabbitMqBrokers } from '../../lib/rabbitmq/brokers';
 import { RabbitMqBrokersProps } from '../../lib/rabbitmq/brokers-props';
 import { QueueOptions } from '../../lib/rabbitmq/declarations/queue';
-import { RabbitMqVersion } from '../../lib/rabbitmq/version';
+import { MetadataStore, RabbitMqVersion } from '../../lib/rabbitmq/version';
 
 /** What a stack decides for any brokers; the architecture decides everything else. */
 export type StackChoices = Pick<
@@ -27,6 +27,8 @@ export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersPro
   readonly hosts?: number;
   /** @deprecated Use `hosts`. */
   readonly nodes?: number;
+  /** Not for a warren. @default what the version of the brokers chooses */
+  readonly metadataStore?: MetadataStore;
   /** Names of the queues to declare, of the type that the architecture is about. */
   readonly queues: readonly string[];
   /** Names of quorum queues beside those, e.g. the successors of mirrored ones. @default none */

@@ -42,7 +42,11 @@ export function topology(
   platform: EcsPlatform,
   nodes = 3,
 ): { readonly cluster: RabbitMqCluster; readonly pair: HaproxyPair } {
-  const cluster = new RabbitMqCluster(stack, 'rabbitmq', { platform, nodes, version: RabbitMqVersion.V4_3 });
+  const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
+    platform,
+    hosts: nodes,
+    version: RabbitMqVersion.V4_3,
+  });
   const pair = new HaproxyPair(stack, 'proxy', { platform, listeners: [HaproxyListener.amqp(cluster)] });
   return { cluster, pair };
 }

@@ -350,7 +350,7 @@ it('one broker alone is in the first zone', () => {
     const network = new Network(stack, 'network', { cidr: '10.0.0.0/16', zones: ['us-west-1a'] });
     new RabbitMqCluster(stack, 'rabbitmq', {
       platform: platformIn(stack, { network }),
-      nodes: 1,
+      hosts: 1,
       version: RabbitMqVersion.V4_3,
     });
   });
@@ -363,7 +363,7 @@ describe('two platforms of one network', () => {
       const network = new Network(stack, 'network', { cidr, zones: ['cn-hangzhou-h'] });
       for (const name of ['east', 'west']) {
         const platform = platformIn(new Construct(stack, name), { network, ...broker({ zoneSpread: 1 }) });
-        new RabbitMqCluster(stack, `brokers-${name}`, { platform, nodes: 3, version: RabbitMqVersion.V4_3 });
+        new RabbitMqCluster(stack, `brokers-${name}`, { platform, hosts: 3, version: RabbitMqVersion.V4_3 });
       }
     });
     return Object.values(ofType(made, 'alicloud_instance')).map((instance) => String(instance['private_ip']));

@@ -12,7 +12,7 @@ it.each([
   const stack = stackOf((scope) => {
     const platform = platformIn(scope);
     const version = RabbitMqVersion.V4_3;
-    new RabbitMqCluster(scope, 'rabbitmq', { platform, nodes: 3, version, ...defined({ addresses }) });
+    new RabbitMqCluster(scope, 'rabbitmq', { platform, hosts: 3, version, ...defined({ addresses }) });
   });
   const { removed } = JSON.parse(Testing.synth(stack, true)) as {
     readonly removed: readonly { from: string }[];

@@ -12,7 +12,7 @@ function movedMachines(...ids: readonly string[]): string[] {
     const platform = platformIn(made);
     const cluster = new RabbitMqCluster(made, 'orders', {
       platform,
-      nodes: 3,
+      hosts: 3,
       version: RabbitMqVersion.V4_3,
     });
     for (const id of ids) new HaproxyPair(made, id, { platform, listeners: [HaproxyListener.amqp(cluster)] });

@@ -69,8 +69,8 @@ describe('links between two regions', () => {
       const { here, there } = regions(stack);
       createFederatedSites(stack, {
         sites: {
-          one: { platform: here, name: 'one', nodes: 1 },
-          two: { platform: there, name: 'two', nodes: 1 },
+          one: { platform: here, name: 'one', hosts: 1 },
+          two: { platform: there, name: 'two', hosts: 1 },
         },
         exchange: 'events',
         queue: 'jobs',
@@ -97,7 +97,7 @@ describe('links between two regions', () => {
       const { here, there } = regions(stack);
       const { cluster, pair } = topology(stack, there, 1);
       cluster.addQueue('orders');
-      const near = new RabbitMqCluster(stack, 'near', { platform: here, nodes: 1, version: SITE_VERSION });
+      const near = new RabbitMqCluster(stack, 'near', { platform: here, hosts: 1, version: SITE_VERSION });
       near.addQueue('orders');
       const endpoint = LinkEndpoint.pair(pair, 'amqp', cluster, { user: cluster.administratorName });
       near.addShovel('orders', { source: { queue: 'orders' }, destination: { endpoint, queue: 'orders' } });
@@ -123,7 +123,7 @@ function linkedStacks(password: (far: TerraformStack) => Secret): App {
     const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
       platform,
       name: id,
-      nodes: 1,
+      hosts: 1,
       version: SITE_VERSION,
     });
     cluster.addQueue('orders');

@@ -29,7 +29,7 @@ it('is enough for a broker with all of it, and for no more', () => {
       const platform = platformIn(stack);
       new RabbitMqCluster(stack, 'rabbitmq', {
         platform,
-        nodes: 3,
+        hosts: 3,
         version: RabbitMqVersion.V4_3,
         memoryMiB,
       });

@@ -116,6 +116,14 @@ describe('the roll-out of a group of machines', () => {
     expect(groupOf(named).identity).toEqual({ profile: 'prod' });
   });
 
+  it('gets from Terraform a reference that the block of the provider writes out', () => {
+    const named = resourcesOf((stack) => {
+      useProvider(stack, new AlicloudProvider(stack, 'other', { alias: 'other', profile: '${var.profile}' }));
+      topology(stack, platformIn(stack));
+    });
+    expect(Object.values(commandOf(named, 'hosts-serve').environment)).toContain('${var.profile}');
+  });
+
   it('has no secret but in variables that no state and no diff shows', () => {
     const withLogin = build((stack) => ({
       registryLogin: {

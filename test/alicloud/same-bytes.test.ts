@@ -20,7 +20,7 @@ const SHARED = ['/opt/brokers/bundle', '/opt/brokers/unpack'];
 function build(stack: TerraformStack, platform: IPlatform): void {
   const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
     platform,
-    nodes: 3,
+    hosts: 3,
     version: RabbitMqVersion.V4_3,
     memoryMiB: 2048,
     openFiles: 65_536,

@@ -52,7 +52,7 @@ const CASES: readonly Misspelt[] = [
     'a disk',
     (extra) =>
       new RabbitMqCluster(newStack(), 'rabbit', {
-        nodes: 1,
+        hosts: 1,
         version: RabbitMqVersion.V4_3,
         platform: machines({ dataDisk: { sizeGiB: 20, ...extra } }),
       }),

@@ -163,7 +163,7 @@ describe('a secret', () => {
       stackOf((stack) => {
         new RabbitMqCluster(stack, 'rabbitmq', {
           platform: platformIn(stack, { ramRole: 'brokers' }),
-          nodes: 3,
+          hosts: 3,
           version: RabbitMqVersion.V4_3,
           erlangCookie: Secret.fromKms('prod/cookie'),
         });
@@ -200,7 +200,7 @@ describe('a secret', () => {
       resourcesOf((stack) => {
         new RabbitMqCluster(stack, 'rabbitmq', {
           platform: platformIn(stack),
-          nodes: 3,
+          hosts: 3,
           version: RabbitMqVersion.V4_3,
           erlangCookie: Secret.fromOosParameter('cookie'),
         });
@@ -231,6 +231,23 @@ describe('user data that is too large', () => {
       '@@file /opt/brokers/bin/install-files',
       '@@file /etc/brokers/hosts',
     ]);
+  });
+
+  it('has the same files in one bundle where that makes it fit without a roll-out', () => {
+    const unpacked = (written: ReturnType<typeof files>) =>
+      Object.fromEntries(
+        Object.entries(written)
+          .flatMap(([path, { text }]) =>
+            path.endsWith('/bundle') ? text.split(/^@@file /m).slice(1) : [`${path}\n${text}`],
+          )
+          .filter((file) => !file.includes('"queues": ['))
+          .map((file) => [file.split('\n', 1).join(), file]),
+      );
+    const loose = files(1, false);
+    let tight = loose;
+    for (let queues = 320; '/opt/brokers/host/bundle' in tight; queues += 30) tight = files(queues, false);
+    expect(tight).not.toBe(loose);
+    expect(unpacked(tight)).toEqual(unpacked(loose));
   });
 
   it('is refused without a roll-out, with its biggest parts', () => {

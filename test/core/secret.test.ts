@@ -181,7 +181,7 @@ describe('Secret.derive', () => {
       sensitive: true,
     });
     const sha256 = (text: string) => createHash('sha256').update(text).digest('hex');
-    expect(applied(JSON.parse(Testing.synth(scope)) as object)).toEqual(
+    expect(applied(JSON.parse(Testing.synth(scope, true)) as object)).toEqual(
       labels.map((label) => sha256(`${sha256(label).slice(0, 32)}seed`)),
     );
   });

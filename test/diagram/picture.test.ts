@@ -353,7 +353,7 @@ describe('a picture', () => {
           subnet: name === 'north' ? '172.30.0.0/24' : '172.31.0.0/24',
           images: Images.onEngine({ rabbitmq: 'rabbitmq', proxy: 'proxy' }),
         });
-        new RabbitMqCluster(stack, `${name}-orders`, { platform, nodes: 1, version });
+        new RabbitMqCluster(stack, `${name}-orders`, { platform, hosts: 1, version });
       }
     });
     expect(lines(picture, 'uses')).toEqual([
@@ -380,7 +380,7 @@ describe('a picture', () => {
 
   it('leads to the hosts of a cluster that nothing stands in front of', () => {
     const picture = draw((stack) => {
-      new RabbitMqCluster(stack, 'orders', { platform: docker(stack), nodes: 1, version });
+      new RabbitMqCluster(stack, 'orders', { platform: docker(stack), hosts: 1, version });
     });
     expect(lines(picture, 'uses')).toEqual(['clients > orders-1', 'operators > orders-1']);
   });
@@ -388,7 +388,7 @@ describe('a picture', () => {
   it('says what is asked for health alone', () => {
     const picture = draw((stack) => {
       const platform = docker(stack);
-      const cluster = new RabbitMqCluster(stack, 'orders', { platform, nodes: 3, version });
+      const cluster = new RabbitMqCluster(stack, 'orders', { platform, hosts: 3, version });
       new HaproxyPair(stack, 'proxy', { platform, listeners: [HaproxyListener.amqp(cluster)] });
     });
     expect(written(picture, 'passes on')).toEqual(['passes on', '5672 amqp', '15672 health check']);

@@ -56,7 +56,7 @@ export function site(scope: Construct, name: string, region: string, cidr: strin
   });
   const cluster = new RabbitMqCluster(scope, `${name}-rabbitmq`, {
     platform,
-    nodes,
+    hosts: nodes,
     version: RabbitMqVersion.V4_3,
   });
   const pair = new HaproxyPair(scope, `${name}-proxy`, {

@@ -261,7 +261,11 @@ describe('DockerPlatform', () => {
       .filter(([, content]) => JSON.stringify(content).includes('terraform_data.cookie.'))
       .map(([id]) => id.replace(/_[0-9A-F]{8}$/, ''));
     // The hash says when there is something to roll out.
-    expect(having.sort()).toEqual(['docker_app_first-start', 'docker_app_roll-out', 'docker_app_secrets']);
+    expect(having.sort()).toEqual([
+      'docker_app_first-start',
+      'docker_app_roll-out',
+      'docker_app_secrets-digest',
+    ]);
     const [rollOut] = provisionersOf(resources, 'roll-out');
     const naming = Object.entries(rollOut?.environment ?? {}).filter(([, text]) => text.includes('cookie.'));
     expect(naming).toEqual([['BROKERS_VALUE_1', `\${nonsensitive(sensitive(base64encode(${value})))}`]]);
@@ -280,6 +284,18 @@ describe('DockerPlatform', () => {
         follows: expect.stringContaining(`${addressOf(resources, 'app_secrets')}.id`) as unknown,
       },
     });
+  });
+
+  it('rolls out when a host gets the secret that another host has', () => {
+    const digest = (...ids: readonly ('a' | 'b')[]): unknown => {
+      const s = stack();
+      const all = { a: Secret.generate(s, 'a'), b: Secret.generate(s, 'b') };
+      platformIn(s).place(() =>
+        group(...ids.map((id, at) => host(`app-${at}`, { secrets: [{ name: 'key', secret: all[id] }] }))),
+      );
+      return one(resourcesOf(s), 'terraform_data', 'app_secrets')['triggers_replace'];
+    };
+    expect(digest('a', 'b', 'a')).not.toBe(digest('a', 'b', 'b'));
   });
 
   it('changes hosts in one roll-out, after the members, and all that it reads', () => {

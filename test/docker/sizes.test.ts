@@ -7,6 +7,7 @@ import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { refusalOf } from '../refusal';
 import { group, host, resourcesOf, stack } from './fixture';
 import { agentServices } from './agent-view';
+import { Secret } from '../../lib/core/secret';
 
 const images = Images.onEngine({ rabbitmq: 'rabbitmq:test', rocketmq: 'rocketmq:test' });
 const platformOf = (scope: TerraformStack): DockerPlatform =>
@@ -15,7 +16,7 @@ const platformOf = (scope: TerraformStack): DockerPlatform =>
 function brokers(fill: (cluster: RabbitMqCluster, scope: TerraformStack) => void): TerraformStack {
   const scope = stack();
   const version = RabbitMqVersion.V4_3;
-  fill(new RabbitMqCluster(scope, 'mq', { platform: platformOf(scope), nodes: 1, version }), scope);
+  fill(new RabbitMqCluster(scope, 'mq', { platform: platformOf(scope), hosts: 1, version }), scope);
   return scope;
 }
 
@@ -36,6 +37,20 @@ describe('the size of a stack on Docker', () => {
     expect(refusalOf(() => resourcesOf(scope))).toBe(
       'ValidationError: app: a group takes at most 15000 different secrets and Terraform expressions, got 15001: declare fewer users with a password of their own',
     );
+  });
+
+  it.each([
+    ['generated', 1, (scope: TerraformStack, name: string) => Secret.generate(scope, name)],
+    ['derived', 0, (_: TerraformStack, name: string, seed: Secret) => seed.derive(name)],
+  ])('with 500 %s passwords gets %i warnings', (_, count, password) => {
+    const made = brokers((cluster, scope) => {
+      const seed = Secret.generate(scope, 'seed');
+      for (let user = 0; user < 500; user += 1)
+        cluster.addUser(`u${user}`, { password: password(scope, `u${user}`, seed) });
+    });
+    resourcesOf(made);
+    const notes = made.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => String(data)));
+    expect(notes.filter((note) => note.includes('secret.derive(name)'))).toHaveLength(count);
   });
 
   it('has room for 40,000 topics of RocketMQ', () => {

@@ -39,7 +39,7 @@ it('two sites of two regions are connected and let each other in, settle, and go
   const site = (scope: Construct, name: string, network: Network): SiteProps => ({
     platform: platformIn(scope, { network, machines, deletionProtection: false }),
     name,
-    nodes: 1,
+    hosts: 1,
   });
   createFederatedSites(stack, {
     sites: { one: site(stack, 'one', near), two: site(north, 'two', far) },

@@ -192,7 +192,7 @@ test('a group above another does not renumber the machines below: it is refused 
     const platform = platformIn(app, { deletionProtection: false });
     for (const [id, addresses] of Object.entries(pinned)) {
       const options = defined({ addresses });
-      new RabbitMqCluster(app, id, { platform, nodes: 1, version: RabbitMqVersion.V4_3, ...options });
+      new RabbitMqCluster(app, id, { platform, hosts: 1, version: RabbitMqVersion.V4_3, ...options });
     }
     return resourcesAlone(app);
   };

@@ -70,9 +70,9 @@ function withStranger(group: GroupSpec, name: string, cookie: Secret | undefined
 
 if (rabbitmqVersion !== undefined) {
   // The stacks run what their architecture says; a stack of one's own names the series that its data is of.
-  const create: Architecture['create'] = (scope, id, { queues, quorumQueues = [], nodes = 3, ...props }) => {
+  const create: Architecture['create'] = (scope, id, { queues, quorumQueues = [], ...props }) => {
     const version = RabbitMqVersion.of(rabbitmqVersion);
-    const cluster = new RabbitMqCluster(scope, id, { ...props, nodes, version });
+    const cluster = new RabbitMqCluster(scope, id, { ...props, version });
     declareQueues(cluster, { queues, quorumQueues }, { type: 'quorum' });
     return cluster;
   };

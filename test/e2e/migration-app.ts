@@ -32,7 +32,7 @@ function addNewCluster(from: RabbitMqCluster): void {
   const fresh = new RabbitMqCluster(stack, 'new', {
     platform: stack.platform,
     name: `${prefix}-new`,
-    nodes: 1,
+    hosts: 1,
     version: RabbitMqVersion.V4_3,
     memoryMiB: 1024,
   });

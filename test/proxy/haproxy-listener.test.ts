@@ -82,7 +82,7 @@ describe('HaproxyListener.amqp', () => {
     const platform = new FakePlatform();
     const cluster = new RabbitMqCluster(stack, 'orders', {
       platform,
-      nodes: 1,
+      hosts: 1,
       version: RabbitMqVersion.V4_3,
     });
     expect(text(cluster)).toThrow(

@@ -192,3 +192,8 @@ describe('architectures', () => {
     );
   });
 });
+
+it('hands the metadata store of a local stack to its brokers', () => {
+  expect(local('quorum', { metadataStore: 'khepri' }).resource).toEqual(local('quorum').resource);
+  expect(() => local('quorum', { metadataStore: 'mnesia' })).toThrow('must be khepri, got mnesia');
+});

@@ -32,6 +32,8 @@ export class MachineHost {
   private difference: Promise<MachineDifference> | undefined;
   private prepared: Promise<void> | undefined;
   private readonly own: readonly Copy[];
+  /** Files of the services that this roll-out has made so far. A new system disk loses them. */
+  private readonly renewed: Copy[] = [];
   /** Changes to the instance itself that are still to be made. */
   private pending: readonly string[] = [];
   /** Names of the services that run. */
@@ -131,10 +133,11 @@ export class MachineHost {
     if (whole) this.pending = [];
     const stopping = this.own.filter(({ to }) => to === unitPath(service) || (whole && to === ENGINE));
     const lost = pending.includes('system disk');
+    this.renewed.push(...copies, ...stopping);
     if (!lost) await this.deliver([...copies, ...stopping]);
     if (pending.length > 0) await this.renewMachine(pending);
     // A new system disk has only the user data. That lacks some scripts, and services that are too large.
-    if (lost) await this.deliver([...copies, ...stopping]);
+    if (lost) await this.deliver(this.renewed);
     await this.bootstrap('the service cannot be started');
   }
 

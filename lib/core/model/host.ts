@@ -1,5 +1,5 @@
 import { Command, PortSpec, ServiceSecret, ServiceSpec, VolumeSpec } from './service';
-import { SingleContainer } from './single-container';
+import { SingleContainer } from './container-spec';
 
 /** A host name that the services resolve without DNS. */
 export interface HostAlias {

@@ -154,6 +154,8 @@ export interface FailurePattern {
   readonly pattern: string;
   /** Whether a match proves a failed start, even in a container that runs again. */
   readonly fatal: boolean;
+  /** Text that the log must contain before a costly pattern is tried. @default the pattern is always tried */
+  readonly keyword?: string;
 }
 
 /** One container of a host, with all that belongs to it: pure data, the same on every platform. */

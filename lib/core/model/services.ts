@@ -14,7 +14,11 @@ interface ListeningPort {
  * @throws ValidationError for an unknown `commandService`, a host without services, an invalid or repeated
  *   service name, or overlapping ports on one host
  */
-export function assertServices(subject: ErrorSubject, { hosts, commandService }: GroupSpec): void {
+export function assertServices(
+  subject: ErrorSubject,
+  { hosts, commandService, limitSeconds }: GroupSpec,
+): void {
+  assertTimeLimits(subject, limitSeconds);
   const all = new Set(hosts.flatMap(({ services }) => services.map(({ name }) => name)));
   if (commandService !== undefined && !all.has(commandService))
     throw new ValidationError(
@@ -33,7 +37,33 @@ export function assertServices(subject: ErrorSubject, { hosts, commandService }:
         `services of one host must have different names, got ${twice} twice on ${host.name}: rename one`,
       );
     assertPorts(subject, host);
+    for (const { operations } of host.services) {
+      assertTimeLimits(subject, operations.limitSeconds);
+      for (const { pattern } of operations.failures ?? []) assertFailurePattern(subject, pattern);
+    }
   }
+}
+
+function assertTimeLimits(
+  subject: ErrorSubject,
+  limits: Readonly<Partial<Record<string, number>>> = {},
+): void {
+  for (const [name, seconds] of Object.entries(limits)) {
+    if (seconds === undefined || (Number.isInteger(seconds) && seconds > 0)) continue;
+    throw new ValidationError(subject, `limitSeconds.${name} must be a whole number from 1, got ${seconds}`);
+  }
+}
+
+function assertFailurePattern(subject: ErrorSubject, pattern: string): void {
+  try {
+    if (new RegExp(pattern).source.includes('(?<reason>')) return;
+  } catch {
+    // The message below covers a syntax error, too.
+  }
+  throw new ValidationError(
+    subject,
+    `a failure pattern must be a regular expression with a group (?<reason>…), got ${pattern}`,
+  );
 }
 
 function assertPorts(subject: ErrorSubject, { name, services }: HostSpec): void {

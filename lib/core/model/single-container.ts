@@ -1,46 +1,10 @@
-import type { GroupSpec, HostSpec } from './host';
+import { GroupSpec, HostSpec } from './host';
 import { keepingLast } from './last-answer';
-import type { NamedSecret } from './secret';
-import type {
-  Command,
-  FileSpec,
-  PortSpec,
-  ScriptSpec,
-  ServiceSettings,
-  ServiceSpec,
-  SoftwareSpec,
-} from './service';
-import type { TopologyHost } from './topology';
+import { Command, ServiceSpec, SoftwareSpec } from './service';
+import { TopologyHost } from './topology';
+import { HostRole, ImageSpec, ContainerSpec, SingleContainer } from './container-spec';
 
 // The former model, in which each host had one container. It keeps older programs working.
-
-/** The purpose of a host in the former model. */
-export type HostRole = 'rabbitmq' | 'proxy';
-
-/** Which image a container needed. */
-export interface ImageSpec extends Pick<SoftwareSpec, 'kind' | 'version'> {
-  readonly role: HostRole;
-}
-
-/** The one container of a host. */
-export interface ContainerSpec extends ServiceSettings, Pick<ServiceSpec, 'volumes'> {
-  readonly image: Pick<ImageSpec, 'role' | 'version'>;
-  readonly reloadCommand?: Command;
-}
-
-/** Members that a host had besides its name, its address and its aliases. */
-export interface SingleContainer {
-  /** @deprecated Use `services`. */
-  readonly container: ContainerSpec;
-  /** @deprecated Use `ServiceSpec.files`. */
-  readonly files: readonly FileSpec[];
-  /** @deprecated Use `ServiceSpec.scripts`. */
-  readonly scripts: readonly ScriptSpec[];
-  /** @deprecated Use `ServiceSpec.secrets`. */
-  readonly secrets: readonly NamedSecret[];
-  /** @deprecated Use `ServiceSpec.ports`. */
-  readonly ports: readonly PortSpec[];
-}
 
 /** A group of such hosts, with the command that asked each whether it serves. */
 export interface SingleContainerGroup extends Omit<GroupSpec, 'hosts' | 'readyCommand'> {

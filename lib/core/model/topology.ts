@@ -1,6 +1,7 @@
 import { HostSpec } from './host';
 import { PortSpec, SoftwareSpec, VolumeSpec } from './service';
-import { describedByImage, describedByServices, ImageSpec } from './single-container';
+import { ImageSpec } from './container-spec';
+import { describedByImage, describedByServices } from './single-container';
 
 /** A frame around hosts: a network, or a zone of one. */
 export interface TopologyArea {

@@ -1,5 +1,6 @@
 import { IResolveContext, Lazy } from 'cdktf';
 import { TOKEN } from './text';
+import { hasExpression } from '../model/unresolved';
 
 /**
  * Escapes the tokens inside JSON strings, as in `{"pattern":"<token>"}`. Their values may have quotes and
@@ -13,6 +14,6 @@ export function jsonWithTokens(json: string): string {
 
 function insideOfText(context: IResolveContext, token: string): string {
   const value = String(context.resolve(token));
-  if (!value.includes('${')) return JSON.stringify(value).slice(1, -1);
+  if (!hasExpression(value)) return JSON.stringify(value).slice(1, -1);
   return `\${trimsuffix(trimprefix(jsonencode("${value}"), "\\""), "\\"")}`;
 }

@@ -1,4 +1,5 @@
 import { Lazy } from 'cdktf';
+import { hasExpression } from '../model/unresolved';
 
 /** A token of cdktf in a text. */
 export const TOKEN = /\$\{TfToken\[[^\]]*\]\}/g;
@@ -33,7 +34,7 @@ function resolved(token: string): string {
   return Lazy.stringValue({
     produce: (context) => {
       const value = String(context.resolve(token));
-      return value.includes('${') ? value : insideOfLiteral(value);
+      return hasExpression(value) ? value : insideOfLiteral(value);
     },
   });
 }

@@ -9,7 +9,7 @@ export function reasonIn(log: string, failures: readonly FailurePattern[]): stri
     .split('\n')
     .map((line) => line.trimEnd())
     .join('\n');
-  for (const { pattern } of failures) {
+  for (const { pattern } of failures.filter(({ keyword = '' }) => text.includes(keyword))) {
     const reasons = [...text.matchAll(new RegExp(pattern, 'gm'))].map(({ groups }) => groups?.['reason']);
     if (reasons.length > 0) return [...new Set(reasons)].slice(0, MOST_MATCHES).join(' ');
   }

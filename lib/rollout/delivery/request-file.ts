@@ -1,8 +1,8 @@
 import { IResolveContext, Lazy, TerraformStack, Token } from 'cdktf';
 import { Construct } from 'constructs';
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { ValidationError } from '../../core/model/errors';
 import { DeclaredGroup, Marker, REQUEST_VARIABLE, VALUE_VARIABLE } from '../agent/request';
 import { GroupSpec } from '../../core/model/host';
@@ -74,11 +74,12 @@ export class RequestFile extends Construct {
   /** Writes the file into the folder of the stack, once that has been synthesised. */
   public write(directory: string): void {
     if (this.rendered === undefined) return;
-    const folder = join(directory, FOLDER);
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(join(directory, this.rendered.path), this.rendered.text);
-    for (const file of readdirSync(folder).map((name) => join(folder, name)))
-      if (Date.now() - statSync(file).mtimeMs > KEPT_MILLISECONDS) rmSync(file, { force: true });
+    const path = join(directory, this.rendered.path);
+    mkdirSync(dirname(path), { recursive: true });
+    // A running agent must not read half a file.
+    writeFileSync(`${path}.${process.pid}`, this.rendered.text);
+    renameSync(`${path}.${process.pid}`, path);
+    removeFormerRequests(directory);
   }
 
   private variables(others: (rendered: Rendered) => Variables): Variables {
@@ -114,6 +115,15 @@ export class RequestFile extends Construct {
       spec,
       preparing: context.preparing,
     };
+  }
+}
+
+/** Removes the requests that no synth has written for a day from the folder of a synthesised stack. */
+export function removeFormerRequests(directory: string): void {
+  const folder = join(directory, FOLDER);
+  for (const name of existsSync(folder) ? readdirSync(folder) : []) {
+    const written = statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+    if (Date.now() - written > KEPT_MILLISECONDS) rmSync(join(folder, name), { force: true });
   }
 }
 

@@ -1,5 +1,5 @@
 /** How Terraform watches and checks the secrets of a group without showing them. */
-import { Fn, IResolveContext, Lazy, TerraformElement } from 'cdktf';
+import { Annotations, Aspects, Fn, IResolveContext, Lazy, TerraformElement } from 'cdktf';
 import { Construct } from 'constructs';
 import { ISecret, NamedSecret } from '../../core/model/secret';
 import { PASSWORD_FORM } from '../../core/model/secret-form';
@@ -9,6 +9,8 @@ import { terraformLiteral } from '../../core/terraform/text';
 
 /** Results of checks that share a local value. Terraform copies the whole value for each condition. */
 const CHECKS_A_LOCAL = 50;
+/** Terraform writes the whole state after each resource that it creates. */
+const MOST_QUICK_RESOURCES = 500;
 
 /**
  * Resolves `secret` to the bare expression `sensitive(…)`. Callers build on that text, since each function
@@ -44,6 +46,11 @@ export class SecretConditions extends TerraformElement {
     private readonly secrets: () => readonly NamedSecret[],
   ) {
     super(scope, id, 'local');
+    Aspects.of(this).add({
+      visit: () => {
+        this.warnOfManyResources();
+      },
+    });
   }
 
   public override toTerraform(): object {
@@ -70,6 +77,16 @@ export class SecretConditions extends TerraformElement {
       resource: { terraform_data: { [this.checked.friendlyUniqueId]: { lifecycle: { precondition } } } },
     };
   }
+
+  private warnOfManyResources(): void {
+    if (this.secrets().length <= MOST_QUICK_RESOURCES) return;
+    const { length } = this.cdktfStack.node.findAll().filter((each) => each instanceof TerraformData);
+    if (length <= MOST_QUICK_RESOURCES) return;
+    Annotations.of(this).addWarning(
+      `each Secret.generate is a resource, and an apply takes time in the square of its resources, got ${length}: ` +
+        'generate one secret, and give each user secret.derive(name)',
+    );
+  }
 }
 
 function fits(context: IResolveContext, { secret, form = PASSWORD_FORM }: NamedSecret): string {
@@ -77,8 +94,12 @@ function fits(context: IResolveContext, { secret, form = PASSWORD_FORM }: NamedS
   return `\${nonsensitive(sensitive(can(regex(${pattern}, ${secretExpression(context, secret)}))))}`;
 }
 
-/** Lists once each secret that Terraform knows. The hosts of a group have most secrets in common. */
+/** Lists the secrets that Terraform knows. Lists a secret once when all hosts have the same value for it. */
 function distinct(secrets: readonly NamedSecret[]): readonly NamedSecret[] {
-  const known = secrets.filter(({ secret }) => secret.reference === undefined);
-  return [...new Map(known.map((each) => [`${each.name} ${each.secret.value}`, each])).values()];
+  const byName = new Map<string, readonly NamedSecret[]>();
+  for (const each of secrets.filter(({ secret }) => secret.reference === undefined))
+    byName.set(each.name, [...(byName.get(each.name) ?? []), each]);
+  return [...byName.values()].flatMap((all) =>
+    new Set(all.map(({ secret }) => secret.value)).size === 1 ? all.slice(0, 1) : all,
+  );
 }

@@ -1,6 +1,6 @@
 import { GroupSpec } from '../../../lib/core/model/host';
 import { tcpPort } from '../../../lib/core/model/ports';
-import { PortSpec, ServiceSpec } from '../../../lib/core/model/service';
+import { PortSpec, ServiceOperations, ServiceSpec } from '../../../lib/core/model/service';
 import { assertServices } from '../../../lib/core/model/services';
 import { group, host, service } from '../../docker/fixture';
 
@@ -83,4 +83,17 @@ describe('the services of a host', () => {
   ])('are not %s', (_, services, message) => {
     expect(check(...services)).toThrow(message);
   });
+});
+
+it.each<[Partial<GroupSpec>, Partial<ServiceOperations>, string]>([
+  [{ commandService: 'other' }, {}, 'commandService must name a service of the group, got other: use app'],
+  [{ limitSeconds: { leave: 0.5 } }, {}, 'limitSeconds.leave must be a whole number from 1, got 0.5'],
+  [{}, { limitSeconds: { ready: 0 } }, 'limitSeconds.ready must be a whole number from 1, got 0'],
+  [{}, { failures: [{ pattern: '(?<reason>', fatal: true }] }, 'must be a regular expression'],
+  [{}, { failures: [{ pattern: 'FATAL.*', fatal: true }] }, 'with a group (?<reason>…), got FATAL.*'],
+])('refuses a group with %j and operations with %j', (spec, operations, message) => {
+  const made = group(host('app-1', { operations: { ready: ['ready'], ...operations } }));
+  expect(() => {
+    assertServices('app', { ...made, ...spec });
+  }).toThrow(message);
 });

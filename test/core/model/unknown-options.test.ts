@@ -27,7 +27,7 @@ function cluster(extra: Extra = {}): RabbitMqCluster {
 }
 
 function clusterProps(): RabbitMqClusterProps {
-  return { platform: new FakePlatform(), version: RabbitMqVersion.V4_3, nodes: 1 };
+  return { platform: new FakePlatform(), version: RabbitMqVersion.V4_3, hosts: 1 };
 }
 
 function password(): Secret {
@@ -53,7 +53,7 @@ const CASES: readonly Misspelt[] = [
   ],
   [
     'a Warren',
-    (extra) => new Warren(newStack(), 'rabbit', { ...clusterProps(), nodes: 2, ...extra }),
+    (extra) => new Warren(newStack(), 'rabbit', { ...clusterProps(), hosts: 2, ...extra }),
     'handback',
     'handBack',
   ],

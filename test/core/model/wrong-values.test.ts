@@ -32,7 +32,7 @@ class Site {
 
   public rabbitmq(settings: Members = {}): RabbitMqCluster {
     const { V4_3: version } = RabbitMqVersion;
-    return new RabbitMqCluster(this.stack, 'mq', { platform: this.platform, nodes: 3, version, ...settings });
+    return new RabbitMqCluster(this.stack, 'mq', { platform: this.platform, hosts: 3, version, ...settings });
   }
 
   public rocketmq(settings: Members = {}): RocketMqCluster {
