@@ -247,14 +247,7 @@ function shared(
       ...(backup.includes(node.name) ? { backup: true } : {}),
       ...(target.reclaims === true && !backup.includes(node.name) ? { reclaims: true } : {}),
     })),
-    ...defined({
-      balance,
-      timeouts,
-      maxConnections,
-      essential,
-      nodePorts: target.nodePorts,
-      extraLines,
-    }),
+    ...defined({ balance, timeouts, maxConnections, essential, nodePorts: target.nodePorts, extraLines }),
   };
 }
 

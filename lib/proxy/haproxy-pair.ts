@@ -5,8 +5,8 @@ import { HaproxyConfig, HaproxyStatistics } from './config/haproxy-config';
 import { assertLimits } from '../core/config/limits';
 import { KeepalivedConfig, renderKeepalived, VrrpTimers } from './config/keepalived';
 import { ValidationError } from '../core/model/errors';
-import { GroupSpec, HostAlias, HostSpec } from '../core/model/host';
-import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { GroupSpec, HostSpec } from '../core/model/host';
+import { FileSpec, PortSpec } from '../core/model/service';
 import { ofKind } from '../core/model/single-container';
 import { has, OptionKind } from '../core/model/option-kinds';
 import { renamedOption } from '../core/model/renamed-option';
@@ -16,12 +16,7 @@ import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { FloatingAddress } from '../core/platform';
 import { HaproxyListener } from './haproxy-listener';
-import {
-  checkHaproxyVersion,
-  DEFAULT_HAPROXY_VERSION,
-  FORMER_HAPROXY_VERSION,
-  HaproxyVersion,
-} from './haproxy-version';
+import { checkHaproxyVersion, DEFAULT_HAPROXY_VERSION, HaproxyVersion } from './haproxy-version';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 import { OPTIONS } from './options.generated';
 
@@ -129,7 +124,6 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   /** The address that clients use. */
   public readonly floatingAddress: string;
   public readonly statisticsPassword: ISecret;
-  private readonly version: HaproxyVersion;
   private readonly floating: FloatingAddress;
   private readonly statistics: HaproxyStatistics;
   private readonly pair: readonly [ProxyHost, ProxyHost];
@@ -145,8 +139,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     assertOptions(this, props.vrrp, OPTIONS.VrrpOptions, 'vrrp');
     assertOptions(this, props.extraLines, OPTIONS.HaproxyExtraLines, 'extraLines');
     assertLimits(this, props);
-    this.version = props.version ?? DEFAULT_HAPROXY_VERSION;
-    checkHaproxyVersion(this, this.version);
+    checkHaproxyVersion(this, props.version ?? DEFAULT_HAPROXY_VERSION);
     const { password, ...statistics } = props.statistics ?? {};
     const defaults = { port: PORTS.statistics, uri: '/haproxy_stats', refreshSeconds: 30, user: 'admin' };
     this.statistics = withDefaults(defaults, statistics);
@@ -235,16 +228,27 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const haproxy = this.haproxy();
     const [first, second] = this.pair;
     const text = renderHaproxy(haproxy);
-    const hosts = [
-      this.host(first, second, PRIORITIES[0], haproxy, text),
-      this.host(second, first, PRIORITIES[1], haproxy, text),
-    ];
+    const describe = (host: ProxyHost, other: ProxyHost, priority: number): HostSpec => {
+      const keepalived = renderKeepalived(this.keepalived(host, other, priority));
+      const service = proxyService({
+        ...this.props,
+        haproxy,
+        floatingAddress: this.floatingAddress,
+        statisticsPassword: this.statisticsPassword,
+        files: [
+          configuration('/etc/haproxy/haproxy.cfg', text),
+          configuration('/etc/keepalived/keepalived.conf', keepalived),
+        ],
+        ports: this.ports,
+      });
+      return { ...host, services: [service], aliases: this.hosts };
+    };
     return {
       name: this.hostGroupName,
       ...(this.props.name === undefined && this.hostGroupName !== FORMER_NAME
         ? { formerName: FORMER_NAME }
         : {}),
-      hosts,
+      hosts: [describe(first, second, PRIORITIES[0]), describe(second, first, PRIORITIES[1])],
       readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? 60,
     };
   }
@@ -272,55 +276,13 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
       host: host.name,
       group: this.hostGroupName,
       address: host.address,
-      peers: [other.address],
+      peer: other.address,
       floatingAddress: this.floatingAddress,
       prefixLength: this.floating.prefixLength,
       virtualRouterId: virtualRouterId ?? routerId(this.hostGroupName),
       priority,
-      check: {
-        path: `${SCRIPTS_DIRECTORY}/proxy-check`,
-        arguments: [String(this.healthPort)],
-        user: 'nobody',
-      },
+      healthPort: this.healthPort,
     };
-  }
-
-  private host(
-    host: ProxyHost,
-    other: ProxyHost,
-    priority: number,
-    haproxy: HaproxyConfig,
-    text: string,
-  ): HostSpec {
-    const aliases: readonly HostAlias[] = this.pair.map(({ name, address }) => ({ name, address }));
-    return {
-      name: host.name,
-      address: host.address,
-      services: [
-        this.service(haproxy, [
-          configuration('/etc/haproxy/haproxy.cfg', text),
-          configuration(
-            '/etc/keepalived/keepalived.conf',
-            renderKeepalived(this.keepalived(host, other, priority)),
-          ),
-        ]),
-      ],
-      aliases,
-    };
-  }
-
-  private service(haproxy: HaproxyConfig, files: readonly FileSpec[]): ServiceSpec {
-    const { memoryMiB } = this.props;
-    return proxyService({
-      version: this.version,
-      ...(this.props.version === undefined ? { formerVersion: FORMER_HAPROXY_VERSION } : {}),
-      haproxy,
-      floatingAddress: this.floatingAddress,
-      statisticsPassword: this.statisticsPassword,
-      files,
-      ports: this.ports,
-      ...defined({ memoryMiB }),
-    });
   }
 
   /** Ports that the hosts listen on, and who needs to reach them. */

@@ -10,6 +10,7 @@ import {
 } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
 import { defined } from '../core/model/options';
+import { DEFAULT_HAPROXY_VERSION, FORMER_HAPROXY_VERSION } from './haproxy-version';
 
 /** Names the software, the one service of a host, its unit and its container. */
 export const PROXY_KIND = 'proxy';
@@ -38,10 +39,8 @@ const SCRIPTS = [
 
 /** Parts that the service of a proxy is made from. */
 export interface ProxyService {
-  /** Series of HAProxy, e.g. `3.2`. */
-  readonly version: string;
-  /** See `SoftwareSpec.formerVersion`. */
-  readonly formerVersion?: string;
+  /** Series of HAProxy, if the user has chosen one. */
+  readonly version?: string;
   readonly haproxy: HaproxyConfig;
   /** The address that the hosts of a pair hand to each other. */
   readonly floatingAddress: string;
@@ -53,7 +52,7 @@ export interface ProxyService {
 
 /** Describes HAProxy and Keepalived as the service of a host. */
 export function proxyService(proxy: ProxyService): ServiceSpec {
-  const { version, formerVersion, haproxy, floatingAddress, files, ports, memoryMiB } = proxy;
+  const { version, haproxy, floatingAddress, files, ports, memoryMiB } = proxy;
   const healthPort = String(haproxy.health.port);
   return {
     name: PROXY_KIND,
@@ -61,9 +60,9 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       kind: PROXY_KIND,
       label: 'HAProxy',
       look: 'proxy',
-      version,
+      version: version ?? DEFAULT_HAPROXY_VERSION,
       versionIsChecked: false,
-      ...defined({ formerVersion }),
+      ...(version === undefined ? { formerVersion: FORMER_HAPROXY_VERSION } : {}),
     },
     command: [`${SCRIPTS_DIRECTORY}/proxy-entrypoint`],
     environment: { FLOATING_ADDRESS: floatingAddress, HEALTH_PORT: healthPort },

@@ -2,7 +2,7 @@ import { HostGroupProps } from '../core/host-group';
 import { having } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
-import { NodeSettings } from './node-configuration';
+import { NodeSettings } from './config/rabbitmq-conf';
 import { RabbitMqPlugin } from './plugins';
 import { RabbitMqVersion } from './version';
 import { OPTIONS } from './options.generated';

@@ -319,7 +319,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
       name: broker.name,
       address: broker.address,
       services: ['software' in service ? service : this.service(broker, service, additions)],
-      aliases: this.brokers.map(({ name, address }) => ({ name, address })),
+      aliases: [...this.brokers],
     };
   }
 

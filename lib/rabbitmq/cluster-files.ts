@@ -8,8 +8,8 @@ import { FileSpec } from '../core/model/service';
 import { secretPlaceholder } from '../core/model/secret';
 import { SecretForm } from '../core/model/secret-form';
 import { jsonWithTokens } from '../core/terraform/json';
-import { DEFINITIONS_PATH } from './node-configuration';
 import { MetadataStore } from './version';
+import { DEFINITIONS_PATH } from './config/rabbitmq-conf';
 
 /** Names under which the nodes know these secrets. */
 export const COOKIE_SECRET = 'erlang-cookie';

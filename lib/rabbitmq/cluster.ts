@@ -34,21 +34,12 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
     super(scope, id, props, (subject) => {
       if (new.target === RabbitMqCluster) assertOptions(subject, props, CLUSTER_PROPS);
       const hosts = sizeOf(subject, props);
-      return {
-        hosts,
-        copies: hosts,
-        ...defined({ metadataStore: props.metadataStore }),
-      };
+      return { hosts, copies: hosts, ...defined({ metadataStore: props.metadataStore }) };
     });
     const { ramNodes = [] } = props;
-    const { version, metadataStore } = this;
-    assertRamNodes(this, { version, nodes: this.nodes.length, metadataStore }, ramNodes);
+    assertRamNodes(this, this.metadataStore, ramNodes);
     this.ramNodes = this.nodes.map(({ name }) => name).filter((_, index) => ramNodes.includes(index + 1));
-    this.links = new ClusterLinks({
-      version: this.version,
-      cluster: this,
-      hasPlugin: (plugin) => this.hasPlugin(plugin),
-    });
+    this.links = new ClusterLinks(this, () => this.hasPlugin('rabbitmq_management'));
     this.place();
   }
 

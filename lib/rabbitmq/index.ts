@@ -1,6 +1,6 @@
 export type { DefinitionValue, DefinitionValues } from './config/definitions';
 export type { ShovelAckMode } from './config/static-shovels';
-export type { LogLevel, ResourceLimit } from './config/rabbitmq-conf';
+export type { LogLevel, NodeSettings, ResourceLimit } from './config/rabbitmq-conf';
 export type { BindingOptions } from './declarations/binding';
 export * from './brokers';
 export * from './brokers-props';
@@ -12,7 +12,7 @@ export type { FederationQueueType, UpstreamOptions } from './links/federation';
 export * from './links/link-endpoint';
 export type { LinkedBrokers, LinkGraph, Place, Route, Source } from './links/link-graph';
 export { mirroredQueues, type MirroringOptions, type Promotion } from './mirroring';
-export type { NodeAdditions, NodeSettings } from './node-configuration';
+export type { NodeAdditions } from './node-configuration';
 export type { RabbitMqPlugin } from './plugins';
 export type { ExactNames, NamePattern } from './declarations/pattern';
 export type { PolicyOptions, PolicyScope } from './declarations/policy';

@@ -16,10 +16,6 @@ export const RABBITMQ_PORTS = {
   amqps: 5671,
   management: 15_672,
   prometheus: 15_692,
-  epmd: NODE_PORTS.epmd.from,
-  clustering: NODE_PORTS.clustering.from,
-  toolsFrom: NODE_PORTS.tools.from,
-  toolsTo: NODE_PORTS.tools.to,
   streamsFrom: 6000,
   streamsTo: 6500,
 } as const;
@@ -156,13 +152,13 @@ export function rabbitMqPorts(
   return [
     ...open.filter(({ from }, index) => open.findIndex((port) => port.from === from) === index),
     tcpPort('amqp', RABBITMQ_PORTS.amqp, 'group'),
-    tcpPort('epmd', RABBITMQ_PORTS.epmd, 'group'),
+    tcpPort('epmd', NODE_PORTS.epmd.from, 'group'),
     tcpRange(
       'clustering',
-      valueOf(settings, 'distribution.listener.port_range.min') ?? RABBITMQ_PORTS.clustering,
-      valueOf(settings, 'distribution.listener.port_range.max') ?? RABBITMQ_PORTS.clustering,
+      valueOf(settings, 'distribution.listener.port_range.min') ?? NODE_PORTS.clustering.from,
+      valueOf(settings, 'distribution.listener.port_range.max') ?? NODE_PORTS.clustering.from,
     ),
-    tcpRange('tools', RABBITMQ_PORTS.toolsFrom, RABBITMQ_PORTS.toolsTo),
+    tcpRange('tools', NODE_PORTS.tools.from, NODE_PORTS.tools.to),
     tcpRange(
       'streams',
       valueOf(settings, 'stream.replication.port_range.min') ?? RABBITMQ_PORTS.streamsFrom,

@@ -1,24 +1,21 @@
 import { Annotations } from 'cdktf';
-import { IConstruct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
-import { MetadataStore, RabbitMqVersion } from './version';
-
-/** The cluster that has RAM nodes. */
-export interface RamNodeHost {
-  readonly version: RabbitMqVersion;
-  readonly metadataStore: MetadataStore;
-  /** Number of all nodes. */
-  readonly nodes: number;
-}
+import { MetadataStore } from './version';
+import { RabbitMqBrokers } from './brokers';
 
 /**
  * Checks the numbers of the RAM nodes, and warns against RAM nodes.
  * @throws ValidationError for an unknown or repeated number, or a cluster without disc nodes
  * @throws ValidationError for a metadata store without RAM nodes
  */
-export function assertRamNodes(cluster: IConstruct, host: RamNodeHost, ramNodes: readonly number[]): void {
+export function assertRamNodes(
+  cluster: RabbitMqBrokers,
+  metadataStore: MetadataStore,
+  ramNodes: readonly number[],
+): void {
   if (ramNodes.length === 0) return;
-  const { version, metadataStore, nodes } = host;
+  const { version } = cluster;
+  const nodes = cluster.nodes.length;
   const got = `[${ramNodes.join(', ')}]`;
   if (!version.ramNodes || metadataStore !== 'mnesia') {
     throw new ValidationError(

@@ -70,7 +70,6 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   public readonly reclaims: boolean;
   /** Whether each broker has messages of its own. */
   public readonly independentStores: boolean;
-  private readonly store: WarrenStore;
 
   /** Places both brokers on their platform. @throws ValidationError for bad input, naming the rule */
   public constructor(scope: Construct, id: string, props: WarrenProps) {
@@ -84,7 +83,6 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
         return shapeOf(subject, props);
       },
     );
-    this.store = store;
     this.independentStores = store === 'independent';
     this.reclaims = this.independentStores && props.handBack !== 'as-connections-end';
     this.backup = [this.pair[1].name];
@@ -102,7 +100,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   }
 
   public override get ports(): readonly PortSpec[] {
-    if (this.store === 'moving') return super.ports;
+    if (!this.independentStores) return super.ports;
     // A standby reaches the active broker as a client when it hands messages back.
     const own = super.ports.filter(
       ({ from, audience }) => from !== RABBITMQ_PORTS.amqp || audience !== 'group',
@@ -116,7 +114,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
    *   stores
    */
   public override addQueue(name: string, options: QueueOptions = {}): void {
-    if (options.type === 'stream' && this.store === 'independent') {
+    if (options.type === 'stream' && this.independentStores) {
       throw new ValidationError(
         this,
         `a stream would be split over two independent stores, got "${name}": use store 'moving' or a RabbitMqCluster`,
@@ -130,7 +128,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
    * @throws ValidationError for independent stores: the standby hands messages back without a proxy
    */
   public override expectProxyProtocol(): void {
-    if (this.store === 'independent') {
+    if (this.independentStores) {
       throw new ValidationError(
         this,
         "proxyProtocol would shut out the standby, which hands messages back without a proxy: use store 'moving' or a RabbitMqCluster",
@@ -155,7 +153,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   }
 
   public describeTopology(): Partial<Topology> {
-    if (this.store === 'moving') return {};
+    if (!this.independentStores) return {};
     const ports = [{ name: 'amqp', port: RABBITMQ_PORTS.amqp }];
     return {
       links: [{ kind: 'messages', name: 'hand-back', from: [this.standby], to: [this.active], ports }],
@@ -165,17 +163,13 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   protected groupSpec(): GroupSpec {
     return {
       name: this.name,
-      hosts: this.store === 'moving' ? this.nodes.map((node) => this.sharing(node)) : this.independent(),
+      hosts: this.independentStores ? this.independent() : this.nodes.map((node) => this.sharing(node)),
       readyTimeoutSeconds: this.readyTimeoutSeconds,
     };
   }
 
   private get pair(): readonly [RabbitMqNode, RabbitMqNode] {
-    const [first, second] = this.nodes;
-    if (first === undefined || second === undefined) {
-      throw new ValidationError(this, 'the platform must reserve two addresses: use another platform');
-    }
-    return [first, second];
+    return this.nodes as readonly [RabbitMqNode, RabbitMqNode];
   }
 
   /** Describes a broker that is the only member of its cluster, under the host name `member`. */

@@ -163,9 +163,8 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
 
   /** Declares a topic. @throws ValidationError for a bad name or option, or a repeated name */
   public addTopic(name: string, options: RocketMqTopicOptions = {}): void {
-    this.declare((declared) => {
-      declared.addTopic(name, options);
-    });
+    this.declared.addTopic(name, options);
+    this.specChanged();
   }
 
   /**
@@ -173,9 +172,8 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
    * @throws ValidationError for a bad name or option, or a repeated name
    */
   public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions = {}): void {
-    this.declare((declared) => {
-      declared.addConsumerGroup(name, options);
-    });
+    this.declared.addConsumerGroup(name, options);
+    this.specChanged();
   }
 
   /**
@@ -183,9 +181,8 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
    * @throws ValidationError for a bad name, a plain password, or a repeated name
    */
   public addUser(name: string, options: RocketMqUserOptions): void {
-    this.declare((declared) => {
-      declared.addUser(name, options);
-    });
+    this.declared.addUser(name, options);
+    this.specChanged();
   }
 
   /**
@@ -193,9 +190,8 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
    * @throws ValidationError for a bad option; at synth for an undeclared user, or two rules on one resource
    */
   public addAcl(user: string, options: RocketMqAclOptions): void {
-    this.declare((declared) => {
-      declared.addAcl(user, options);
-    });
+    this.declared.addAcl(user, options);
+    this.specChanged();
   }
 
   /**
@@ -235,11 +231,6 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
       `topic ${topic} takes transactions, and the proxies drop commits of the remoting protocol (RocketMQ 4), so that such messages come ` +
         'late or never: send them by gRPC, or call allowDirectClientsFrom and give those producers nameServers',
     );
-  }
-
-  private declare(change: (declared: RocketMqDeclarations) => void): void {
-    change(this.declared);
-    this.specChanged();
   }
 
   /** Describes the hosts and their servers. */

@@ -276,15 +276,7 @@ export class ClusterHosts {
     role: RocketMqRole,
     server: Omit<RocketMqService, 'role' | 'host' | 'version' | 'innerPassword' | 'openFiles'>,
   ): ServiceSpec {
-    const { version, innerPassword, openFiles } = this.props;
-    return rocketMqService({
-      ...server,
-      role,
-      host: host.name,
-      version,
-      innerPassword,
-      ...defined({ openFiles }),
-    });
+    return rocketMqService({ ...this.props, ...server, role, host: host.name });
   }
 }
 

@@ -11,7 +11,6 @@ import {
 } from '../core/model/service';
 import { defined } from '../core/model/options';
 import { nodeScript, pythonScript } from '../core/node/script';
-import { javaMemory } from './java-memory';
 import { RocketMqVersion } from './version';
 
 /** Names the software where images and machines are chosen. */
@@ -21,6 +20,11 @@ export const DATA_DIRECTORY = '/var/lib/rocketmq';
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
 const CONFIGURATION = '/run/rocketmq';
+/**
+ * Shares of a server's memory for Java's heap, and for the network buffers that a busy server fills.
+ * The rest is for code, threads and so on.
+ */
+const SHARES = { heap: 0.45, direct: 0.3 } as const;
 
 /** Begins a line of a Java stack trace. */
 const FRAME = String.raw`[ \t]+(?:at \S+\(|\.\.\. \d+ more)`;
@@ -82,21 +86,8 @@ export interface RocketMqService {
 
 /** Describes the container of one server. */
 export function rocketMqService(server: RocketMqService): ServiceSpec {
-  const {
-    role,
-    host,
-    group,
-    version,
-    port,
-    ports,
-    memoryMiB,
-    openFiles,
-    files,
-    secrets = [],
-    scripts = [],
-  } = server;
+  const { role, host, group, version, port, ports, memoryMiB, openFiles, files } = server;
   const { label, main, arguments: words } = PROGRAMS[role];
-  const { heapMiB, directMiB } = javaMemory(memoryMiB);
   return {
     name: group ?? role,
     software: {
@@ -112,8 +103,8 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       HOST_NAME: host,
       PORT: String(port),
       MAIN: main,
-      HEAP_MIB: String(heapMiB),
-      DIRECT_MIB: String(directMiB),
+      HEAP_MIB: String(Math.floor(memoryMiB * SHARES.heap)),
+      DIRECT_MIB: String(Math.floor(memoryMiB * SHARES.direct)),
       ...defined({ BROKER_GROUP: group }),
     },
     // The entry point hands files to the server's user and then becomes it.
@@ -138,9 +129,12 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       ...['rocketmq-node', 'rocketmq-prepare'].map(pythonScript),
       // Python finds a module by this name.
       { ...pythonScript('rocketmq_remoting'), name: 'rocketmq_remoting.py' },
-      ...scripts,
+      ...(server.scripts ?? []),
     ],
-    secrets: [{ name: INNER_PASSWORD, secret: server.innerPassword, form: INNER_PASSWORD_FORM }, ...secrets],
+    secrets: [
+      { name: INNER_PASSWORD, secret: server.innerPassword, form: INNER_PASSWORD_FORM },
+      ...(server.secrets ?? []),
+    ],
     ports,
     operations: {
       ready: [NODE, 'ready'],

@@ -1,12 +1,13 @@
 import { renderDefinitions } from '../../lib/rabbitmq/config/definitions';
 import { membershipFile } from '../../lib/rabbitmq/cluster-files';
 import { DefinitionsBuilder } from '../../lib/rabbitmq/declarations/definitions-builder';
-import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
+import { nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
 import { resolvePlugins } from '../../lib/rabbitmq/plugins';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { engineImages } from '../../scripts/engine-images';
 import { until } from './proxy-container';
 import { Broker, SCRIPT_FILES } from './rabbitmq-broker';
+import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 
 const HOST = 'broker-1';
 const VERSION = RabbitMqVersion.of(engineImages().rabbitmqVersion);

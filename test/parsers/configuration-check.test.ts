@@ -2,11 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { SCRIPT_FILES } from './rabbitmq-broker';
-import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
+import { nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { provideSeries } from '../e2e/support/test-images';
+import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 
 const BIN = '/opt/brokers/bin';
 const CHECKED = '/tmp/checked';

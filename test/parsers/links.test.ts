@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
-import { DEFINITIONS_PATH } from '../../lib/rabbitmq/node-configuration';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
 import { delivered } from '../rabbitmq/links/linked-clusters';
@@ -12,6 +11,7 @@ import { platformIn, stack } from '../docker/fixture';
 import { until } from './proxy-container';
 import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
 import { engineImages } from '../../scripts/engine-images';
+import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 
 const HOST = 'solo-1';
 /** Everything that URIs, JSON, Erlang and shells treat in a special way. */

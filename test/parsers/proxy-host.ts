@@ -34,12 +34,12 @@ export function keepalivedText({ own, floating, other }: ProxyPlace): string {
     host: 'proxy-1',
     group: 'proxy',
     address: own,
-    peers: [other],
+    peer: other,
     floatingAddress: floating,
     prefixLength: 24,
     virtualRouterId: 51,
     priority: 250,
-    check: { path: '/opt/brokers/bin/proxy-check', arguments: ['8405'], user: 'nobody' },
+    healthPort: 8405,
   });
 }
 

@@ -3,12 +3,13 @@ import { stretched } from '../../scripts/patience';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
-import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
+import { nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { engineImages } from '../../scripts/engine-images';
 import { docker, ProxyContainer, until } from './proxy-container';
 import { ProxyPlace, startProxy } from './proxy-host';
 import { ADMINISTRATOR, Broker } from './rabbitmq-broker';
+import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 
 const NETWORK = `proxy-protocol-${process.pid}`;
 const SUBNET = '172.31.80.0/24';

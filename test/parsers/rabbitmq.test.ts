@@ -1,10 +1,14 @@
 import fc from 'fast-check';
 import { renderAdvancedConfig } from '../../lib/rabbitmq/config/advanced-config';
 import { renderDefinitions } from '../../lib/rabbitmq/config/definitions';
-import { renderPeerDiscovery, renderRabbitMqConf } from '../../lib/rabbitmq/config/rabbitmq-conf';
+import {
+  DEFINITIONS_PATH,
+  renderPeerDiscovery,
+  renderRabbitMqConf,
+} from '../../lib/rabbitmq/config/rabbitmq-conf';
 import { parseSetting, renderExtraConf } from '../../lib/rabbitmq/config/extra-conf';
 import { DefinitionsBuilder } from '../../lib/rabbitmq/declarations/definitions-builder';
-import { DEFINITIONS_PATH, nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
+import { nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
 import { exactPattern } from '../../lib/core/model/regular-expression';
 import { patternProblem } from '../../lib/rabbitmq/declarations/pattern';
 import { RabbitMqPlugin, resolvePlugins, withRequired } from '../../lib/rabbitmq/plugins';
@@ -245,19 +249,13 @@ describe('a real broker', () => {
 
     it('takes any configuration that we render', async () => {
       const confs = fc.sample(anyRabbitMqConf, 40).map((conf) => renderRabbitMqConf('test', conf));
-      const peers = fc
-        .sample(anyPeerDiscovery, 10)
-        .map((discovery) => renderPeerDiscovery('test', discovery));
+      const peers = fc.sample(anyPeerDiscovery, 10).map(renderPeerDiscovery);
       const texts = [...confs, ...peers, renderRabbitMqConf('test', TYPICAL)];
       expect(await complaints(CONFIGURATION, texts)).toEqual([]);
     });
 
-    it('takes any advanced.config that we render', async () => {
-      const texts = [
-        renderAdvancedConfig('test', { quorumGroupSize: 7 }),
-        renderAdvancedConfig('test', { quorumGroupSize: 99 }),
-      ];
-      expect(await complaints(ERLANG_TERMS, [...texts, '[broken.'])).toEqual([
+    it('takes the advanced.config that we render', async () => {
+      expect(await complaints(ERLANG_TERMS, [renderAdvancedConfig([]), '[broken.'])).toEqual([
         expect.stringContaining('[broken.'),
       ]);
     });

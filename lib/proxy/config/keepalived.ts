@@ -1,32 +1,7 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertHostName, assertNumberedHostName } from '../../core/model/names';
 import { assertExtraLines, assertNoContradiction } from '../../core/config/extra-lines';
 import { assertInteger, assertIpv4, assertSeconds } from '../../core/config/values';
-import { isUnresolved } from '../../core/model/unresolved';
-
-/** A program that exits 0 while this host may hold the floating address. */
-export interface KeepalivedCheck {
-  /** Absolute path. Keepalived refuses a symbolic link, and a file that others than root may write. */
-  readonly path: string;
-  /** Arguments that need no quoting. */
-  readonly arguments?: readonly string[];
-  /** User that runs the program. The image must have this user. */
-  readonly user: string;
-  /**
-   * Whole seconds: Keepalived takes no fractions.
-   * @default 1
-   */
-  readonly intervalSeconds?: number;
-  /**
-   * Whole seconds after which a run counts as failed.
-   * @default 2
-   */
-  readonly timeoutSeconds?: number;
-  /** Successful runs in a row before the host may take the address. @default 2 */
-  readonly rise?: number;
-  /** Failed runs in a row before the host gives up the address. @default 2 */
-  readonly fall?: number;
-}
+import { SCRIPTS_DIRECTORY } from '../../core/model/service';
 
 /** How the hosts of a pair tell each other that they live. Must be the same on both. */
 export interface VrrpTimers {
@@ -51,8 +26,8 @@ export interface KeepalivedConfig extends VrrpTimers {
   readonly group: string;
   /** Own IPv4 address. */
   readonly address: string;
-  /** IPv4 addresses of the other hosts. */
-  readonly peers: readonly string[];
+  /** IPv4 address of the other host. */
+  readonly peer: string;
   readonly floatingAddress: string;
   /** Length of the network's prefix, e.g. 24. */
   readonly prefixLength: number;
@@ -63,7 +38,8 @@ export interface KeepalivedConfig extends VrrpTimers {
    * A host takes over from a stopping host after (256 - priority) / 256 of `advertSeconds`.
    */
   readonly priority: number;
-  readonly check: KeepalivedCheck;
+  /** Port on which HAProxy says whether this host may hold the floating address. */
+  readonly healthPort: number;
   /** Lines that are added unchanged to the end of the `vrrp_instance` block. They may not open a block. */
   readonly extraLines?: readonly string[];
 }
@@ -79,9 +55,6 @@ const WAYS = {
   unicast_peer: 'use addresses',
   virtual_ipaddress: 'use floatingAddress',
 };
-const PATH = /^(?:\/[A-Za-z0-9._-]+)+$/;
-const WORD = /^[A-Za-z0-9._:/=-]+$/;
-const USER = /^[a-z_][a-z0-9_-]*$/;
 
 /**
  * Renders `keepalived.conf` for Keepalived 2.2.7 to 2.3. Equal input gives equal bytes.
@@ -92,7 +65,6 @@ const USER = /^[a-z_][a-z0-9_-]*$/;
  */
 export function renderKeepalived(config: KeepalivedConfig): string {
   assertKeepalived(config);
-  const { check } = config;
   const instance = instanceLines(config);
   const extra = config.extraLines ?? [];
   assertNoContradiction(`keepalived of ${config.host}`, instance, extra, settingOf, WAYS);
@@ -103,17 +75,19 @@ export function renderKeepalived(config: KeepalivedConfig): string {
     `  router_id ${config.host}`,
     '  vrrp_version 3',
     '  enable_script_security',
-    `  script_user ${check.user}`,
+    '  script_user nobody',
     // Turns off real-time scheduling, which needs a further capability, and the warning about it.
     '  max_auto_priority -1',
     '}',
     '',
     'vrrp_script proxy {',
-    `  script "${[check.path, ...(check.arguments ?? [])].join(' ')}"`,
-    `  interval ${check.intervalSeconds ?? 1}`,
-    `  timeout ${check.timeoutSeconds ?? 2}`,
-    `  rise ${check.rise ?? 2}`,
-    `  fall ${check.fall ?? 2}`,
+    // Keepalived refuses a symbolic link, and a file that others than root may write.
+    `  script "${SCRIPTS_DIRECTORY}/proxy-check ${config.healthPort}"`,
+    // Keepalived takes whole seconds only.
+    '  interval 1',
+    '  timeout 2',
+    '  rise 2',
+    '  fall 2',
     '  init_fail',
     '}',
     '',
@@ -135,7 +109,7 @@ function instanceLines(config: KeepalivedConfig): readonly string[] {
     `down_timer_adverts ${config.missedAdverts ?? 5}`,
     `unicast_src_ip ${config.address}`,
     'unicast_peer {',
-    ...config.peers.map((peer) => `  ${peer}`),
+    `  ${config.peer}`,
     '}',
     'check_unicast_src',
     // Neighbours that missed the first announcement hear the next ones.
@@ -168,14 +142,10 @@ function settingOf(line: string): string {
 
 function assertKeepalived(config: KeepalivedConfig): void {
   const subject = `keepalived of ${config.host}`;
-  assertNumberedHostName(subject, config.host);
-  assertHostName(subject, config.group);
   assertAddresses(subject, config);
   assertInteger(subject, 'prefixLength', config.prefixLength, 1, 32);
   assertInteger(subject, 'virtualRouterId', config.virtualRouterId, 1, 255);
-  assertInteger(subject, 'priority', config.priority, 1, 254);
   assertTimers(subject, config);
-  assertCheck(subject, config.check);
   assertExtraLines(subject, config.extraLines, (line) =>
     /[{}]/.test(line)
       ? `extra line must not open or close a block, got "${line}": write plain settings`
@@ -183,12 +153,8 @@ function assertKeepalived(config: KeepalivedConfig): void {
   );
 }
 
-function assertAddresses(subject: ErrorSubject, { address, peers, floatingAddress }: KeepalivedConfig): void {
-  if (peers.length === 0) {
-    // Without peers Keepalived before 2.2.4 would fall back to multicast.
-    throw new ValidationError(subject, 'peers must not be empty, got none: name the other host');
-  }
-  const all = [address, ...peers, floatingAddress];
+function assertAddresses(subject: ErrorSubject, { address, peer, floatingAddress }: KeepalivedConfig): void {
+  const all = [address, peer, floatingAddress];
   for (const candidate of all) assertIpv4(subject, candidate);
   const twice = all.find((candidate, index) => all.indexOf(candidate) !== index);
   if (twice === undefined) return;
@@ -199,7 +165,7 @@ function assertAddresses(subject: ErrorSubject, { address, peers, floatingAddres
  * Checks the timers of a pair.
  * @throws ValidationError for a time that VRRP version 3 cannot carry
  */
-export function assertTimers(subject: ErrorSubject, { advertSeconds, missedAdverts }: VrrpTimers): void {
+function assertTimers(subject: ErrorSubject, { advertSeconds, missedAdverts }: VrrpTimers): void {
   if (advertSeconds !== undefined) {
     assertSeconds(subject, 'advertSeconds', advertSeconds);
     const hundredths = advertSeconds * 100;
@@ -211,19 +177,4 @@ export function assertTimers(subject: ErrorSubject, { advertSeconds, missedAdver
     }
   }
   if (missedAdverts !== undefined) assertInteger(subject, 'missedAdverts', missedAdverts, 1, 100);
-}
-
-function assertCheck(subject: ErrorSubject, check: KeepalivedCheck): void {
-  assertWord(subject, 'path of the check', check.path, PATH);
-  for (const argument of check.arguments ?? []) assertWord(subject, 'argument of the check', argument, WORD);
-  assertWord(subject, 'user of the check', check.user, USER);
-  for (const name of ['intervalSeconds', 'timeoutSeconds', 'rise', 'fall'] as const) {
-    const value = check[name];
-    if (value !== undefined) assertInteger(subject, name, value, 1, 1000);
-  }
-}
-
-function assertWord(subject: ErrorSubject, name: string, value: string, pattern: RegExp): void {
-  if (pattern.test(value) || isUnresolved(value)) return;
-  throw new ValidationError(subject, `${name} must be a plain word, got "${value}"`);
 }

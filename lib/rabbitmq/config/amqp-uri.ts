@@ -32,19 +32,15 @@ export function renderAmqpUri(uri: AmqpUri): string {
   const scheme = tls === undefined ? 'amqp' : 'amqps';
   const login = `${percentEncoded(uri.user)}:${secretPlaceholder(uri.passwordSecretName, 'uri')}`;
   const host = uri.host.includes(':') ? `[${uri.host}]` : uri.host;
-  const query: readonly (readonly [string, string])[] = [
-    ['heartbeat', String(uri.heartbeatSeconds)],
-    ['connection_timeout', String(Math.round(uri.connectTimeoutSeconds * 1000))],
-    ...(tls === undefined
-      ? []
-      : ([
-          ['cacertfile', tls.certificateAuthorityPath],
-          ['verify', 'verify_peer'],
-          ['server_name_indication', tls.serverName],
-        ] as const)),
+  const query = [
+    `heartbeat=${uri.heartbeatSeconds}`,
+    `connection_timeout=${Math.round(uri.connectTimeoutSeconds * 1000)}`,
   ];
-  const parameters = query.map(([name, value]) => `${name}=${value}`).join('&');
-  return `${scheme}://${login}@${host}:${uri.port}/${percentEncoded(uri.vhost)}?${parameters}`;
+  if (tls !== undefined) {
+    const { certificateAuthorityPath: path, serverName } = tls;
+    query.push(`cacertfile=${path}`, 'verify=verify_peer', `server_name_indication=${serverName}`);
+  }
+  return `${scheme}://${login}@${host}:${uri.port}/${percentEncoded(uri.vhost)}?${query.join('&')}`;
 }
 
 /** Renders the URI of a vhost on the node itself, which needs no network and no login. */

@@ -103,10 +103,7 @@ export function renderDefinitions(document: DefinitionsDocument): string {
 
 /** Counts the items of `document`. */
 export function countDefinitions(document: DefinitionsDocument): number {
-  return (Object.values(document) as readonly (readonly unknown[])[]).reduce(
-    (sum, items) => sum + items.length,
-    0,
-  );
+  return Object.values(document).flat().length;
 }
 
 /**
@@ -124,17 +121,17 @@ export function definitionsByName(document: DefinitionsDocument): Readonly<Recor
     bindings,
     parameters = [],
   } = ordered(document);
-  const items: [string, object][] = [
-    ...vhosts.map((item): [string, object] => [`vhost ${item.name}`, item]),
-    ...users.map((item): [string, object] => [`user ${item.name}`, item]),
-    ...permissions.map((item): [string, object] => [`permission of ${item.user} in ${item.vhost}`, item]),
-    ...policies.map((item): [string, object] => [`policy ${item.name} in ${item.vhost}`, item]),
-    ...exchanges.map((item): [string, object] => [`exchange ${item.name} in ${item.vhost}`, item]),
-    ...queues.map((item): [string, object] => [`queue ${item.name} in ${item.vhost}`, item]),
-    ...bindings.map((item): [string, object] => [nameOfBinding(item), item]),
-    ...parameters.map((item): [string, object] => [`${item.component} ${item.name} in ${item.vhost}`, item]),
-  ];
-  return Object.fromEntries(items.map(([name, item]) => [name, JSON.stringify(item)]));
+  const entry = (name: string, item: object): [string, string] => [name, JSON.stringify(item)];
+  return Object.fromEntries([
+    ...vhosts.map((item) => entry(`vhost ${item.name}`, item)),
+    ...users.map((item) => entry(`user ${item.name}`, item)),
+    ...permissions.map((item) => entry(`permission of ${item.user} in ${item.vhost}`, item)),
+    ...policies.map((item) => entry(`policy ${item.name} in ${item.vhost}`, item)),
+    ...exchanges.map((item) => entry(`exchange ${item.name} in ${item.vhost}`, item)),
+    ...queues.map((item) => entry(`queue ${item.name} in ${item.vhost}`, item)),
+    ...bindings.map((item) => entry(nameOfBinding(item), item)),
+    ...parameters.map((item) => entry(`${item.component} ${item.name} in ${item.vhost}`, item)),
+  ]);
 }
 
 /** Names a binding by everything that tells two bindings apart. */

@@ -1,9 +1,12 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertHostName, assertNumberedHostName } from '../../core/model/names';
 import { assertOptions } from '../../core/model/options';
 import { OPTIONS } from '../options.generated';
-import { assertLimits, MAX_MIB } from '../../core/config/limits';
-import { assertInteger } from '../../core/config/values';
+import { MAX_MIB } from '../../core/config/limits';
+import { assertInteger, assertOneOf } from '../../core/config/values';
+import { RabbitMqPlugin, withRequired } from '../plugins';
+import { RABBITMQ_PORTS } from '../ports';
+import { RabbitMqVersion } from '../version';
+import { settingsOf } from './extra-conf';
 
 /** A limit as a share of the memory, or as a size. */
 export type ResourceLimit = { readonly relative: number } | { readonly absoluteMiB: number };
@@ -11,68 +14,52 @@ export type ResourceLimit = { readonly relative: number } | { readonly absoluteM
 /** How much a node writes to its console. */
 export type LogLevel = 'debug' | 'info' | 'warning' | 'error' | 'critical' | 'none';
 
+/** Settings of a node that people may change. */
+export interface NodeSettings {
+  /**
+   * Memory use at which publishers are blocked. A share is from 0.1 to 0.9.
+   * A size must be below `memoryMiB`.
+   * @default 0.6 of the memory, as RabbitMQ 4
+   */
+  readonly memoryWatermark?: ResourceLimit;
+  /**
+   * Free disk space below which publishers are blocked. A share is from 0.1 to 10.
+   * RabbitMQ's own limit is 50 MB.
+   * @default the size of the memory, the least that RabbitMQ's production checklist advises
+   */
+  readonly diskFreeLimit?: ResourceLimit;
+  /** Time without an answer after which a node counts as gone, 5 to 600. @default 8 */
+  readonly netTickTimeSeconds?: number;
+  /**
+   * Heartbeat that the broker proposes to clients; 0 for none. Clients may ask for less. A proxy or load
+   * balancer that would close idle connections sooner is refused.
+   * @default 60, as RabbitMQ
+   */
+  readonly heartbeatSeconds?: number;
+  /** @default 'info' */
+  readonly logLevel?: LogLevel;
+  /** Lines in the format of `rabbitmq.conf`, for settings without an option here. @default none */
+  readonly extraLines?: readonly string[];
+  /** @deprecated Use `extraLines`. */
+  readonly extraConfiguration?: readonly string[];
+}
+
 /** Settings in a node's own configuration file. Everything else keeps the broker's default. */
-export interface RabbitMqConf {
+export interface RabbitMqConf extends Omit<NodeSettings, 'extraConfiguration'> {
+  readonly version: RabbitMqVersion;
+  readonly plugins: readonly RabbitMqPlugin[];
   /** Shown in management pages and logs, and the same on every node. */
   readonly clusterName: string;
-  readonly amqpPort: number;
-  /** Absent without the plugin. */
-  readonly managementPort?: number;
-  /** Absent without the plugin. */
-  readonly prometheusPort?: number;
   /**
    * Memory of the container. Relative limits and the memory of quorum queues are shares of it.
    * @default the machine's, which is wrong in a container with a limit
    */
   readonly memoryMiB?: number;
   /**
-   * Memory use at which publishers are blocked. A share is from 0.1 to 0.9.
-   * @default 0.6, as RabbitMQ 4 itself has
-   */
-  readonly memoryWatermark?: ResourceLimit;
-  /**
-   * Free disk space below which publishers are blocked. A share is from 0.1 to 10. RabbitMQ's own limit is 50
-   * MB.
-   * @default the size of the memory, the least that RabbitMQ's production checklist advises
-   */
-  readonly diskFreeLimit?: ResourceLimit;
-  /** Time without an answer after which a node counts as gone, 5 to 600. */
-  readonly netTickTimeSeconds: number;
-  /**
-   * How long a quorum queue waits for the node of a consumer before it redelivers that consumer's messages.
-   * Only for versions with this setting.
-   * @default the broker's, 60,000
-   */
-  readonly consumerDisconnectedTimeoutMilliseconds?: number;
-  /** Heartbeat that the broker proposes to clients, 0 for none. */
-  readonly heartbeatSeconds: number;
-  /** Whether a node in a minority stops serving. Only for versions and stores with this setting. */
-  readonly pauseMinority: boolean;
-  /** Whether to forbid logins without a user. Only for versions that would allow them. */
-  readonly refuseAnonymousLogin: boolean;
-  /**
-   * Whether a client may redeclare a quorum queue as a classic queue or without a type. Most frameworks do
-   * so. Only for versions with this setting.
-   * @default false
-   */
-  readonly relaxesRedeclaration?: boolean;
-  /**
    * Whether to close AMQP connections that do not begin with the PROXY protocol, version 1 or 2.
    * @default false
    */
   readonly proxyProtocol?: boolean;
-  /**
-   * Whether to let other files decide on the statistics of the management pages. The official image has a
-   * file that switches them off.
-   * @default false: they are on where the pages are
-   */
-  readonly keepsStatistics?: boolean;
-  /** Whether to permit the statistics explicitly, for versions that deprecate them. @default false */
-  readonly permitsStatistics?: boolean;
-  /** @default 'info' */
-  readonly logLevel?: LogLevel;
-  /** Absolute path of the definitions. */
-  readonly definitionsPath: string;
 }
 
 /** Whether a node keeps metadata on its disk, or in memory only. */
@@ -84,58 +71,63 @@ export interface PeerDiscovery {
   readonly nodes: readonly string[];
   /** Type that a node gets when it joins. @default 'disc' */
   readonly nodeType?: NodeType;
-  /** Attempts before a new node gives up. @default 30 */
-  readonly retryLimit?: number;
-  /** Pause between two attempts. @default 1000 */
-  readonly retryIntervalMilliseconds?: number;
 }
 
 /** RabbitMQ's own default, see "heartbeat" in its configuration guide. */
 export const RABBITMQ_HEARTBEAT_SECONDS = 60;
+/** Where a node finds its definitions. */
+export const DEFINITIONS_PATH = '/etc/rabbitmq/definitions.json';
+/**
+ * RabbitMQ's default of 60 s stalls clients for a minute when a node is cut off. With 8 s, a new leader was
+ * measured after 7 to 10 s.
+ */
+const NET_TICK_TIME_SECONDS = 8;
+/**
+ * RabbitMQ's default of 60 s holds messages back for a minute when the node of a consumer dies. With a single
+ * active consumer, the whole queue waits. 10 s still let two nodes reconnect. An extra line overrides this.
+ */
+const CONSUMER_DISCONNECTED_TIMEOUT_MILLISECONDS = 10_000;
 
 /** The setting by which a quorum queue gives up a consumer whose node is away. */
-export const CONSUMER_DISCONNECTED_TIMEOUT_KEY = 'consumer_disconnected_timeout';
-/** The setting that lets clients redeclare a quorum queue without its type. */
-export const REDECLARATION_KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';
+const CONSUMER_DISCONNECTED_TIMEOUT_KEY = 'consumer_disconnected_timeout';
+/** The setting that lets clients redeclare a quorum queue without its type, as most frameworks do. */
+const REDECLARATION_KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';
 /** The setting that removes statistics of queues and connections from the management pages and API. */
-export const STATISTICS_KEY = 'management_agent.disable_metrics_collector';
+const STATISTICS_KEY = 'management_agent.disable_metrics_collector';
 /** The setting that keeps the statistics in a series that deprecates them. */
-export const PERMIT_STATISTICS_KEY = 'deprecated_features.permit.management_metrics_collection';
+const PERMIT_STATISTICS_KEY = 'deprecated_features.permit.management_metrics_collection';
 
-const MAX_PORT = 65_535;
 /** Two octets, see connection.tune in the specification of AMQP 0-9-1. */
 const MAX_HEARTBEAT_SECONDS = 65_535;
 const LOG_LEVELS: readonly LogLevel[] = ['debug', 'info', 'warning', 'error', 'critical', 'none'];
 
 /**
  * Renders the node's own settings in the format of `rabbitmq.conf`. Equal input gives equal bytes.
- * @throws ValidationError for a value out of range, two listeners on one port, or a watermark that the memory
- *   never reaches
+ * @throws ValidationError for a value out of range, or a watermark that the memory never reaches
  */
 export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): string {
-  assertHostName(subject, conf.clusterName);
-  assertPorts(subject, conf);
-  const { memoryMiB, netTickTimeSeconds, heartbeatSeconds, logLevel = 'info' } = conf;
-  const { consumerDisconnectedTimeoutMilliseconds: consumerTimeout } = conf;
-  assertLimits(subject, { memoryMiB });
+  const { version, memoryMiB, logLevel = 'info' } = conf;
+  const netTickTimeSeconds = conf.netTickTimeSeconds ?? NET_TICK_TIME_SECONDS;
+  const heartbeatSeconds = conf.heartbeatSeconds ?? RABBITMQ_HEARTBEAT_SECONDS;
   assertBelowMemory(subject, conf);
   assertInteger(subject, 'netTickTimeSeconds', netTickTimeSeconds, 5, 600);
   assertInteger(subject, 'heartbeatSeconds', heartbeatSeconds, 0, MAX_HEARTBEAT_SECONDS);
-  if (!LOG_LEVELS.includes(logLevel)) {
-    throw new ValidationError(
-      subject,
-      `logLevel must be one of ${LOG_LEVELS.join(', ')}, got "${logLevel as string}"`,
-    );
-  }
-  const statistics = conf.managementPort !== undefined && conf.keepsStatistics !== true;
+  assertOneOf(subject, 'logLevel', logLevel, LOG_LEVELS);
+  const plugins = withRequired(conf.plugins);
+  const extra = settingsOf(conf.extraLines ?? []);
+  const unlessSet = (key: string, value: number | boolean): string =>
+    extra.has(key) ? '' : `${key} = ${value}`;
+  const management = plugins.includes('rabbitmq_management');
+  // The official image has a file that switches the statistics off.
+  const statistics = management && !extra.has(STATISTICS_KEY) && !extra.has(PERMIT_STATISTICS_KEY);
   return lines([
     `cluster_name = ${conf.clusterName}`,
-    `listeners.tcp.default = ${conf.amqpPort}`,
+    `listeners.tcp.default = ${RABBITMQ_PORTS.amqp}`,
     conf.proxyProtocol === true ? 'proxy_protocol = true' : '',
-    conf.managementPort === undefined ? '' : `management.tcp.port = ${conf.managementPort}`,
-    conf.prometheusPort === undefined ? '' : `prometheus.tcp.port = ${conf.prometheusPort}`,
+    management ? `management.tcp.port = ${RABBITMQ_PORTS.management}` : '',
+    plugins.includes('rabbitmq_prometheus') ? `prometheus.tcp.port = ${RABBITMQ_PORTS.prometheus}` : '',
     statistics ? `${STATISTICS_KEY} = false` : '',
-    statistics && conf.permitsStatistics === true ? `${PERMIT_STATISTICS_KEY} = true` : '',
+    statistics && version.permitsStatistics ? `${PERMIT_STATISTICS_KEY} = true` : '',
     memoryMiB === undefined ? '' : `total_memory_available_override_value = ${memoryMiB}MiB`,
     limit(
       subject,
@@ -146,19 +138,21 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
     ),
     limit(subject, 'disk_free_limit', 'diskFreeLimit', conf.diskFreeLimit ?? { relative: 1 }, 10),
     writeAheadLog(memoryMiB),
-    conf.pauseMinority ? 'cluster_partition_handling = pause_minority' : '',
+    version.partitionHandling ? 'cluster_partition_handling = pause_minority' : '',
     `net_ticktime = ${netTickTimeSeconds}`,
-    consumerTimeout === undefined ? '' : `${CONSUMER_DISCONNECTED_TIMEOUT_KEY} = ${consumerTimeout}`,
-    conf.relaxesRedeclaration === true ? `${REDECLARATION_KEY} = true` : '',
+    version.consumerDisconnectedTimeout
+      ? unlessSet(CONSUMER_DISCONNECTED_TIMEOUT_KEY, CONSUMER_DISCONNECTED_TIMEOUT_MILLISECONDS)
+      : '',
+    version.relaxedRedeclaration ? unlessSet(REDECLARATION_KEY, true) : '',
     `heartbeat = ${heartbeatSeconds}`,
-    conf.refuseAnonymousLogin ? 'anonymous_login_user = none' : '',
+    version.anonymousLogin ? 'anonymous_login_user = none' : '',
     'log.console = true',
     `log.console.level = ${logLevel}`,
     // The container's engine keeps the log: no colours in it, and no second copy on the container's disk.
     'log.console.use_colors = off',
     'log.file = false',
     'definitions.import_backend = local_filesystem',
-    `definitions.local.path = ${conf.definitionsPath}`,
+    `definitions.local.path = ${DEFINITIONS_PATH}`,
     'definitions.skip_if_unchanged = true',
   ]);
 }
@@ -167,25 +161,15 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
  * Renders the settings by which a new node finds its cluster. A node reads them only at its first start, so a
  * change needs no restart. The size hint delays queues until the cluster is complete, so that each queue gets
  * all its copies.
- * @throws ValidationError for a name that is no host name or stands twice, or a number out of range
  */
-export function renderPeerDiscovery(subject: ErrorSubject, discovery: PeerDiscovery): string {
-  const { nodes, nodeType = 'disc', retryLimit = 30, retryIntervalMilliseconds = 1000 } = discovery;
-  for (const node of nodes) assertNumberedHostName(subject, node);
-  const twice = nodes.find((node, index) => nodes.indexOf(node) !== index);
-  if (twice !== undefined) {
-    throw new ValidationError(subject, `nodes must have different names, got "${twice}" twice: rename one`);
-  }
-  assertInteger(subject, 'number of nodes', nodes.length, 1, 99);
-  assertInteger(subject, 'retryLimit', retryLimit, 1, 10_000);
-  assertInteger(subject, 'retryIntervalMilliseconds', retryIntervalMilliseconds, 100, 600_000);
+export function renderPeerDiscovery({ nodes, nodeType }: PeerDiscovery): string {
   return lines([
     'cluster_formation.peer_discovery_backend = classic_config',
     ...nodes.map((node, index) => `cluster_formation.classic_config.nodes.${index + 1} = rabbit@${node}`),
     nodeType === 'ram' ? 'cluster_formation.node_type = ram' : '',
     `cluster_formation.target_cluster_size_hint = ${nodes.length}`,
-    `cluster_formation.discovery_retry_limit = ${retryLimit}`,
-    `cluster_formation.discovery_retry_interval = ${retryIntervalMilliseconds}`,
+    'cluster_formation.discovery_retry_limit = 30',
+    'cluster_formation.discovery_retry_interval = 1000',
   ]);
 }
 
@@ -199,23 +183,6 @@ export function renderPeerDiscovery(subject: ErrorSubject, discovery: PeerDiscov
 function writeAheadLog(memoryMiB: number | undefined): string {
   if (memoryMiB === undefined || memoryMiB >= 8192) return '';
   return `raft.wal_max_size_bytes = ${Math.max(Math.floor(memoryMiB / 16), 16) * 1024 * 1024}`;
-}
-
-function assertPorts(subject: ErrorSubject, conf: RabbitMqConf): void {
-  const taken = new Map<number, string>();
-  for (const prop of ['amqpPort', 'managementPort', 'prometheusPort'] as const) {
-    const port = conf[prop];
-    if (port === undefined) continue;
-    assertInteger(subject, prop, port, 1, MAX_PORT);
-    const other = taken.get(port);
-    if (other !== undefined) {
-      throw new ValidationError(
-        subject,
-        `${prop} must differ from ${other}, got ${port} for both: change one`,
-      );
-    }
-    taken.set(port, prop);
-  }
 }
 
 function limit(subject: ErrorSubject, key: string, prop: string, value: ResourceLimit, max: number): string {

@@ -1,4 +1,4 @@
-import { parseSetting } from '../config/extra-conf';
+import { settingsOf } from '../config/extra-conf';
 import { RabbitMqPlugin } from '../plugins';
 import { DEFAULT_VHOST } from './vhost';
 import type { ExchangeType } from './exchange';
@@ -31,7 +31,7 @@ export class BrokerExchanges {
     private readonly plugins: readonly RabbitMqPlugin[],
     extraLines: readonly string[],
   ) {
-    const settings = new Map(extraLines.map(parseSetting).map((each) => [each?.key, each?.value]));
+    const settings = settingsOf(extraLines);
     this.eventVhost = settings.get('event_exchange.vhost') ?? settings.get('default_vhost') ?? DEFAULT_VHOST;
   }
 

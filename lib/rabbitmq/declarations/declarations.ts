@@ -1,5 +1,14 @@
 import { ExchangeDefinition, PolicyDefinition, QueueDefinition } from '../config/definitions';
 import { ISecret } from '../../core/model/secret';
+import { RabbitMqPlugin } from '../plugins';
+import { RabbitMqVersion } from '../version';
+
+/** The brokers that a policy, exchange or queue is declared on. */
+export interface DeclarationHost {
+  readonly version: RabbitMqVersion;
+  readonly plugins: readonly RabbitMqPlugin[];
+  readonly nodes: number;
+}
 
 /** Declarations of a cluster, which shovels and upstreams are checked against. */
 export interface Declarations {

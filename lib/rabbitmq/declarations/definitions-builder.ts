@@ -14,7 +14,7 @@ import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
 import { assertKind } from '../../core/model/options';
 import { ISecret, NamedSecret, secretPlaceholder } from '../../core/model/secret';
 import { assertBindable, bindingDefinition, BindingOptions } from './binding';
-import { Declarations } from './declarations';
+import { DeclarationHost, Declarations } from './declarations';
 import { BrokerExchanges } from './broker-exchanges';
 import { exchangeDefinition, ExchangeOptions } from './exchange';
 import { patternWithout, wronglyMirrored } from '../mirroring';
@@ -245,11 +245,7 @@ export class DefinitionsBuilder implements Declarations {
     return new BrokerExchanges(withRequired(this.plugins), this.options.extraLines ?? []);
   }
 
-  private host(): {
-    readonly version: RabbitMqVersion;
-    readonly nodes: number;
-    readonly plugins: readonly RabbitMqPlugin[];
-  } {
+  private host(): DeclarationHost {
     return { version: this.version, nodes: this.options.nodes, plugins: this.plugins };
   }
 
@@ -275,20 +271,12 @@ export class DefinitionsBuilder implements Declarations {
 
   private assertReferences(): void {
     for (const { vhost, name, arguments: values } of this.exchanges.values()) {
-      this.assertTarget(
-        this.subject('exchange', name),
-        'alternateExchange',
-        vhost,
-        values['alternate-exchange'],
-      );
+      const subject = this.subject('exchange', name);
+      this.assertTarget(subject, 'alternateExchange', vhost, values['alternate-exchange']);
     }
     for (const { vhost, name, arguments: values } of this.queues.values()) {
-      this.assertTarget(
-        this.subject('queue', name),
-        'deadLetterExchange',
-        vhost,
-        values['x-dead-letter-exchange'],
-      );
+      const subject = this.subject('queue', name);
+      this.assertTarget(subject, 'deadLetterExchange', vhost, values['x-dead-letter-exchange']);
     }
     for (const { vhost, name, definition } of this.policies.values()) {
       const subject = this.subject('policy', name);

@@ -75,3 +75,11 @@ export function assertDeclarableName(subject: ErrorSubject, what: string, name: 
     );
   }
 }
+
+/** Checks a tag as `assertEntityName` does. @throws ValidationError for a comma as well */
+export function assertTag(subject: ErrorSubject, tag: string): void {
+  assertEntityName(subject, 'tag', tag);
+  if (tag.includes(',')) {
+    throw new ValidationError(subject, `tag must not contain a comma, got "${tag}": pass an entry a tag`);
+  }
+}

@@ -3,10 +3,10 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
 import { assertArguments } from './arguments';
 import { assertDeclarableName } from './entity-name';
-import { pluginOfExchangeType, RabbitMqPlugin } from '../plugins';
-import { RabbitMqVersion } from '../version';
+import { pluginOfExchangeType } from '../plugins';
 import { DEFAULT_VHOST } from './vhost';
 import { OPTIONS } from '../options.generated';
+import { DeclarationHost } from './declarations';
 
 /** Types of exchanges, including the types that need a certain version or plugin. */
 export type ExchangeType =
@@ -47,7 +47,7 @@ const CORE_TYPES: readonly string[] = ['direct', 'fanout', 'topic', 'headers'];
  */
 export function exchangeDefinition(
   subject: ErrorSubject,
-  broker: { readonly version: RabbitMqVersion; readonly plugins: readonly RabbitMqPlugin[] },
+  broker: DeclarationHost,
   name: string,
   options: ExchangeOptions,
 ): ExchangeDefinition {
@@ -72,7 +72,7 @@ export function exchangeDefinition(
 
 function assertExchangeType(
   subject: ErrorSubject,
-  { version, plugins }: { readonly version: RabbitMqVersion; readonly plugins: readonly RabbitMqPlugin[] },
+  { version, plugins }: DeclarationHost,
   type: string,
 ): void {
   if (CORE_TYPES.includes(type)) return;

@@ -61,7 +61,15 @@ export function declaredExchange({ vhost, name }: Pick<Declared, 'vhost' | 'name
   return { kind: 'exchange', vhost, name, scopes: ['all', 'exchanges'] };
 }
 
-export function declaredQueue({ vhost, name, arguments: values }: QueueDefinition): Declared {
+/** Lists the exchanges, then the queues. */
+export function declaredIn(declarations: Declarations): readonly Declared[] {
+  return [
+    ...declarations.exchangeList().map(declaredExchange),
+    ...declarations.queueList().map(declaredQueue),
+  ];
+}
+
+function declaredQueue({ vhost, name, arguments: values }: QueueDefinition): Declared {
   const type = values['x-queue-type'] as QueueType;
   const own = type === 'stream' ? 'streams' : `${type}_queues`;
   return { kind: 'queue', vhost, name, scopes: ['all', 'queues', own], type };
@@ -78,12 +86,8 @@ export function assertApplied(
   version: RabbitMqVersion,
   subjectOf: (policy: PolicyDefinition) => ErrorSubject,
 ): void {
-  const items = [
-    ...declarations.exchangeList().map(declaredExchange),
-    ...declarations.queueList().map(declaredQueue),
-  ];
   const policies = new Policies(declarations.policyList());
-  for (const item of items) {
+  for (const item of declaredIn(declarations)) {
     const [first, second] = policies.matching(item).filter((policy) => hasEffect(policy, item, version));
     if (first === undefined) continue;
     if (second?.priority === first.priority) {

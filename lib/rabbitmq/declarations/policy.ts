@@ -4,11 +4,12 @@ import { assertOptions } from '../../core/model/options';
 import { assertEntityName } from './entity-name';
 import { assertCount } from '../numbers';
 import { NamePattern, patternText } from './pattern';
-import { RabbitMqPlugin } from '../plugins';
 import { POLICY_KEYS, PolicyTarget, policyTargets } from './policy-keys';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from './vhost';
 import { OPTIONS } from '../options.generated';
+import { DeclarationHost } from './declarations';
+import { assertOneOf } from '../../core/config/values';
 
 /** Queues and exchanges that a policy applies to. Single types of queues: from 3.12. */
 export type PolicyScope = 'all' | 'queues' | 'classic_queues' | 'quorum_queues' | 'streams' | 'exchanges';
@@ -30,13 +31,6 @@ export interface PolicyOptions {
   readonly priority?: number;
 }
 
-/** The broker that a policy is set on. */
-export interface PolicyHost {
-  readonly version: RabbitMqVersion;
-  readonly plugins: readonly RabbitMqPlugin[];
-  readonly nodes: number;
-}
-
 const TARGETS: Readonly<Record<PolicyScope, readonly PolicyTarget[]>> = {
   all: ['classic', 'quorum', 'stream', 'exchange'],
   queues: ['classic', 'quorum', 'stream'],
@@ -52,7 +46,7 @@ const TARGETS: Readonly<Record<PolicyScope, readonly PolicyTarget[]>> = {
  */
 export function policyDefinition(
   subject: ErrorSubject,
-  host: PolicyHost,
+  host: DeclarationHost,
   name: string,
   options: PolicyOptions,
 ): PolicyDefinition {
@@ -74,10 +68,7 @@ export function policyDefinition(
 }
 
 function assertScope(subject: ErrorSubject, version: RabbitMqVersion, applyTo: string): void {
-  if (!Object.hasOwn(TARGETS, applyTo)) {
-    const known = Object.keys(TARGETS).join(', ');
-    throw new ValidationError(subject, `applyTo must be one of ${known}, got "${applyTo}"`);
-  }
+  assertOneOf(subject, 'applyTo', applyTo, Object.keys(TARGETS));
   if (['classic_queues', 'quorum_queues', 'streams'].includes(applyTo) && !version.policiesByQueueType) {
     throw new ValidationError(
       subject,
@@ -88,7 +79,7 @@ function assertScope(subject: ErrorSubject, version: RabbitMqVersion, applyTo: s
 
 function assertKey(
   subject: ErrorSubject,
-  { version, plugins }: PolicyHost,
+  { version, plugins }: DeclarationHost,
   applyTo: PolicyScope,
   key: string,
   value: DefinitionValue,
@@ -121,7 +112,11 @@ function assertKey(
 }
 
 /** Checks `ha-params`, which is a number of nodes or a list of names, depending on `ha-mode`. */
-function assertMirroring(subject: ErrorSubject, { nodes }: PolicyHost, definition: DefinitionValues): void {
+function assertMirroring(
+  subject: ErrorSubject,
+  { nodes }: DeclarationHost,
+  definition: DefinitionValues,
+): void {
   const mode = definition['ha-mode'];
   const params = definition['ha-params'];
   if (mode === undefined && Object.keys(definition).some((key) => key.startsWith('ha-'))) {

@@ -5,8 +5,10 @@ import { assertArguments } from './arguments';
 import { assertDeclarableName, assertText } from './entity-name';
 import { assertCount, MAX_COUNT, MAX_MILLISECONDS } from '../numbers';
 import { RabbitMqVersion } from '../version';
-import { assertQueueType, DEFAULT_VHOST, QueueType } from './vhost';
+import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
 import { OPTIONS } from '../options.generated';
+import { DeclarationHost } from './declarations';
+import { assertOneOf } from '../../core/config/values';
 
 /** Settings of a queue. Each names the types that have it. Other types and versions refuse it. */
 export interface QueueOptions {
@@ -80,12 +82,6 @@ export interface QueueOptions {
   readonly arguments?: DefinitionValues;
 }
 
-/** The broker that a queue is declared on. */
-export interface QueueHost {
-  readonly version: RabbitMqVersion;
-  readonly nodes: number;
-}
-
 interface Rule {
   /** AMQP name of the argument. */
   readonly argument: string;
@@ -96,7 +92,7 @@ interface Rule {
     subject: ErrorSubject,
     name: string,
     value: never,
-    host: QueueHost,
+    host: DeclarationHost,
     type: QueueType,
   ) => void;
 }
@@ -111,15 +107,6 @@ const count =
   (subject, name, value) => {
     assertCount(subject, name, value, min, max);
   };
-const oneOf =
-  (...allowed: readonly string[]): NonNullable<Rule['check']> =>
-  (subject, name, value: string) => {
-    if (allowed.includes(value)) return;
-    throw new ValidationError(subject, `${name} must be one of ${allowed.join(', ')}, got "${value}"`);
-  };
-const text: NonNullable<Rule['check']> = (subject, name, value) => {
-  assertText(subject, name, value);
-};
 
 /** The arguments in the order in which they are checked. */
 const RULES: Readonly<Record<ArgumentOption, Rule>> = {
@@ -138,20 +125,22 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
   },
   messageTtlMilliseconds: { argument: 'x-message-ttl', types: LOCAL, check: count(0, MAX_MILLISECONDS) },
   expiresMilliseconds: { argument: 'x-expires', types: LOCAL, check: count(1, MAX_MILLISECONDS) },
-  deadLetterExchange: { argument: 'x-dead-letter-exchange', types: LOCAL, check: text },
-  deadLetterRoutingKey: { argument: 'x-dead-letter-routing-key', types: LOCAL, check: text },
+  deadLetterExchange: { argument: 'x-dead-letter-exchange', types: LOCAL, check: assertText },
+  deadLetterRoutingKey: { argument: 'x-dead-letter-routing-key', types: LOCAL, check: assertText },
   deadLetterStrategy: {
     argument: 'x-dead-letter-strategy',
     types: ['quorum'],
-    check: oneOf('at-most-once', 'at-least-once'),
+    check: (subject, name, value) => {
+      assertOneOf(subject, name, value, ['at-most-once', 'at-least-once']);
+    },
   },
   maxLength: { argument: 'x-max-length', types: LOCAL, check: count(0) },
   maxLengthBytes: { argument: 'x-max-length-bytes', types: ALL, check: count(0) },
   overflow: {
     argument: 'x-overflow',
     types: LOCAL,
-    check: (subject, name, value, host, type) => {
-      oneOf('drop-head', 'reject-publish', 'reject-publish-dlx')(subject, name, value, host, type);
+    check: (subject, name, value, _host, type) => {
+      assertOneOf(subject, name, value, ['drop-head', 'reject-publish', 'reject-publish-dlx']);
       if (type !== 'quorum' || value !== 'reject-publish-dlx') return;
       throw new ValidationError(
         subject,
@@ -171,12 +160,7 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
     types: LOCAL,
     check: (subject, name, value, { version }, type) => {
       assertCount(subject, name, value, version.consumerTimeoutFloorMilliseconds, MAX_MILLISECONDS);
-      if (!version.isAtLeast(3, 12)) {
-        throw new ValidationError(
-          subject,
-          `${name} comes with RabbitMQ 3.12, got version ${version.toString()}: leave it out`,
-        );
-      }
+      assertSince(subject, name, version, [3, 12]);
       if (type === 'quorum' || !version.isAtLeast(4, 3)) return;
       throw new ValidationError(
         subject,
@@ -189,12 +173,8 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
     argument: 'x-queue-leader-locator',
     types: ALL,
     check: (subject, name, value, host, type) => {
-      oneOf('client-local', 'balanced')(subject, name, value, host, type);
-      if (type !== 'classic' || host.version.isAtLeast(4, 0)) return;
-      throw new ValidationError(
-        subject,
-        `${name} of classic queues comes with RabbitMQ 4.0, got version ${host.version.toString()}: leave it out`,
-      );
+      assertOneOf(subject, name, value, ['client-local', 'balanced']);
+      if (type === 'classic') assertSince(subject, `${name} of classic queues`, host.version, [4, 0]);
     },
   },
   initialGroupSize: {
@@ -220,11 +200,7 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
     types: ['stream'],
     check: (subject, name, value, { version }) => {
       assertCount(subject, name, value, 16, 255);
-      if (version.isAtLeast(3, 13)) return;
-      throw new ValidationError(
-        subject,
-        `${name} comes with RabbitMQ 3.13, got version ${version.toString()}: leave it out`,
-      );
+      assertSince(subject, name, version, [3, 13]);
     },
   },
 };
@@ -233,7 +209,6 @@ const ARGUMENT_OPTIONS = Object.keys(RULES) as ArgumentOption[];
 const OPTION_OF_ARGUMENT: Readonly<Record<string, string>> = {
   'x-queue-type': 'type',
   'x-initial-cluster-size': 'initialGroupSize',
-  'x-queue-mode': 'lazy',
   ...Object.fromEntries(ARGUMENT_OPTIONS.map((option) => [RULES[option].argument, option])),
 };
 
@@ -243,14 +218,14 @@ const OPTION_OF_ARGUMENT: Readonly<Record<string, string>> = {
  */
 export function queueDefinition(
   subject: ErrorSubject,
-  host: QueueHost,
+  host: DeclarationHost,
   name: string,
   options: QueueOptions,
 ): QueueDefinition {
   assertOptions(subject, options, OPTIONS.QueueOptions);
   const { type = 'quorum', durable = true, autoDelete = false } = options;
   assertDeclarableName(subject, 'name', name);
-  assertQueueType(subject, 'type', type);
+  assertOneOf(subject, 'type', type, QUEUE_TYPES);
   assertLifetime(subject, host.version, type, durable, autoDelete);
   assertArguments(subject, options.arguments ?? {}, OPTION_OF_ARGUMENT);
   assertStorage(subject, host.version, options.arguments ?? {});
@@ -271,6 +246,19 @@ function argumentOf(option: ArgumentOption, type: QueueType): string {
   return option === 'initialGroupSize' && type === 'stream'
     ? 'x-initial-cluster-size'
     : RULES[option].argument;
+}
+
+function assertSince(
+  subject: ErrorSubject,
+  what: string,
+  version: RabbitMqVersion,
+  series: readonly [number, number],
+): void {
+  if (version.isAtLeast(...series)) return;
+  throw new ValidationError(
+    subject,
+    `${what} comes with RabbitMQ ${series.join('.')}, got version ${version.toString()}: leave it out`,
+  );
 }
 
 function assertLifetime(

@@ -2,7 +2,7 @@ import { PermissionDefinition, UserDefinition } from '../config/definitions';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options';
 import { assertSecret, ISecret, secretPlaceholder } from '../../core/model/secret';
-import { assertEntityName, assertKnownName } from './entity-name';
+import { assertEntityName, assertKnownName, assertTag } from './entity-name';
 import { NamePattern, patternText } from './pattern';
 import { secretNameOf } from '../../core/model/secret-name';
 import { DEFAULT_VHOST } from './vhost';
@@ -51,10 +51,7 @@ export function userDefinition(subject: ErrorSubject, name: string, options: Use
   assertKnownName(subject, 'name', name);
   assertSecret(subject, 'password', options.password);
   for (const tag of options.tags ?? []) {
-    assertEntityName(subject, 'tag', tag);
-    if (tag.includes(',')) {
-      throw new ValidationError(subject, `tag must not contain a comma, got "${tag}": pass an entry a tag`);
-    }
+    assertTag(subject, tag);
     const known = TAGS.find((candidate) => candidate === tag.trim().toLowerCase());
     if (known !== undefined && known !== tag) {
       throw new ValidationError(subject, `tag must be spelt as RabbitMQ does, got "${tag}": use ${known}`);

@@ -1,9 +1,10 @@
 import { VhostDefinition } from '../config/definitions';
 import { settingsOf } from '../config/extra-conf';
-import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { ErrorSubject } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
 import { OPTIONS } from '../options.generated';
-import { assertEntityName, assertText } from './entity-name';
+import { assertEntityName, assertTag, assertText } from './entity-name';
+import { assertOneOf } from '../../core/config/values';
 
 /** Types of queues. */
 export type QueueType = 'quorum' | 'classic' | 'stream';
@@ -29,13 +30,8 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   const { description = '', tags = [], defaultQueueType } = options;
   assertEntityName(subject, 'name', name);
   assertText(subject, 'description', description);
-  for (const tag of tags) {
-    assertEntityName(subject, 'tag', tag);
-    if (tag.includes(',')) {
-      throw new ValidationError(subject, `tag must not contain a comma, got "${tag}": pass an entry a tag`);
-    }
-  }
-  if (defaultQueueType !== undefined) assertQueueType(subject, 'defaultQueueType', defaultQueueType);
+  for (const tag of tags) assertTag(subject, tag);
+  if (defaultQueueType !== undefined) assertOneOf(subject, 'defaultQueueType', defaultQueueType, QUEUE_TYPES);
   const type = defined({ default_queue_type: defaultQueueType });
   const texts = { description, tags: [...tags] };
   return { name, ...texts, metadata: { ...texts, ...type } };
@@ -51,14 +47,4 @@ export function withDefaultQueueType(
     ...vhost,
     metadata: { ...vhost.metadata, default_queue_type: vhost.metadata.default_queue_type ?? type },
   }));
-}
-
-/** Checks the type of a queue. @throws ValidationError for an unknown type */
-export function assertQueueType(
-  subject: ErrorSubject,
-  prop: string,
-  type: string,
-): asserts type is QueueType {
-  if ((QUEUE_TYPES as readonly string[]).includes(type)) return;
-  throw new ValidationError(subject, `${prop} must be one of ${QUEUE_TYPES.join(', ')}, got "${type}"`);
 }

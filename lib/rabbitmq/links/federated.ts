@@ -3,7 +3,7 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { Upstream, UpstreamSet, upstreamsOf } from './federation';
 import { ILinkedCluster } from './link-endpoint';
 import { assertComesOnce, Source } from './link-graph';
-import { Declared, declaredExchange, declaredQueue, Policies } from '../declarations/policy-match';
+import { Declared, declaredExchange, declaredIn, Policies } from '../declarations/policy-match';
 import { isUnresolved } from '../../core/model/unresolved';
 
 /** Exchanges and queues that one cluster fetches, and from where. */
@@ -47,12 +47,8 @@ export function assertFetched(
   const { cluster, upstreams, sets } = federation;
   const { declarations } = cluster;
   for (const upstream of upstreams) assertNamesUsed(upstream, federation);
-  const declared = [
-    ...declarations.exchangeList().map(declaredExchange),
-    ...declarations.queueList().map(declaredQueue),
-  ];
   const policies = new Policies(declarations.policyList());
-  for (const item of declared) {
+  for (const item of declaredIn(declarations)) {
     const [policy] = policies.matching(item);
     if (policy === undefined) continue;
     const used = upstreamsOf(policy, upstreams, sets);
@@ -66,9 +62,9 @@ export function assertFetched(
 function assertNoStream(
   subject: ErrorSubject,
   { pattern }: PolicyDefinition,
-  { kind, name, scopes }: Declared,
+  { name, type }: Declared,
 ): void {
-  if (kind !== 'queue' || !scopes.includes('streams')) return;
+  if (type !== 'stream') return;
   throw new ValidationError(
     subject,
     `federation is for exchanges, classic and quorum queues, got pattern ${JSON.stringify(pattern)} that also matches the ` +
@@ -86,10 +82,8 @@ function assertThere(
   const name = names[kind] ?? here;
   if (cluster === undefined || isUnresolved(name)) return;
   const { declarations, clusterName } = cluster;
-  const [isExchange, isQueue] = [
-    declarations.hasExchange(endpoint.vhost, name),
-    declarations.queue(endpoint.vhost, name) !== undefined,
-  ];
+  const isExchange = declarations.hasExchange(endpoint.vhost, name);
+  const isQueue = declarations.queue(endpoint.vhost, name) !== undefined;
   if (kind === 'exchange' ? isExchange : isQueue) return;
   const [call, other] = kind === 'exchange' ? ['addExchange', 'queue'] : ['addQueue', 'exchange'];
   const mixedUp = isExchange || isQueue ? `, where ${other} "${name}" is` : '';

@@ -8,11 +8,12 @@ import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
 import { sameBrokers } from './link-graph';
 import { assertCount, MAX_MILLISECONDS } from '../numbers';
 import { patternMatches } from '../declarations/pattern';
-import { assertAckMode, MAX_PREFETCH } from './shovel';
+import { ACK_MODES, MAX_PREFETCH } from './shovel';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
+import { assertOneOf } from '../../core/config/values';
 
 /** Type of the queue in which an upstream keeps messages until a federated exchange fetches them. */
 export type FederationQueueType = 'classic' | 'quorum';
@@ -98,7 +99,7 @@ const POLICY_KEYS = [
  */
 export function resolveUpstream(
   subject: ErrorSubject,
-  { version, cluster }: { readonly version: RabbitMqVersion; readonly cluster: ILinkedCluster },
+  cluster: ILinkedCluster,
   name: string,
   options: UpstreamOptions,
 ): Upstream {
@@ -113,7 +114,7 @@ export function resolveUpstream(
   assertCount(subject, 'maxHops', maxHops, 1, 255);
   assertCount(subject, 'prefetchCount', prefetchCount, 1, MAX_PREFETCH);
   assertCount(subject, 'reconnectDelaySeconds', reconnectDelaySeconds, 1, 86_400);
-  assertAckMode(subject, ackMode);
+  assertOneOf(subject, 'ackMode', ackMode, ACK_MODES);
   const { expiresMilliseconds, messageTtlMilliseconds } = options;
   if (expiresMilliseconds !== undefined) {
     assertCount(subject, 'expiresMilliseconds', expiresMilliseconds, 1, MAX_MILLISECONDS);
@@ -121,9 +122,7 @@ export function resolveUpstream(
   if (messageTtlMilliseconds !== undefined) {
     assertCount(subject, 'messageTtlMilliseconds', messageTtlMilliseconds, 0, MAX_MILLISECONDS);
   }
-  const names = {
-    ...defined({ exchange, queue }),
-  };
+  const names = defined({ exchange, queue });
   const settings: ParameterSettings = {
     'max-hops': maxHops,
     'prefetch-count': prefetchCount,
@@ -135,7 +134,7 @@ export function resolveUpstream(
     'resource-cleanup-mode': 'never',
     ...names,
     ...defined({ expires: expiresMilliseconds, 'message-ttl': messageTtlMilliseconds }),
-    ...queueType(subject, version, options.queueType),
+    ...queueType(subject, cluster.version, options.queueType),
   };
   return { name, subject, vhost, endpoint, names, settings };
 }

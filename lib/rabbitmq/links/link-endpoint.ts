@@ -91,15 +91,11 @@ export interface LinkTarget {
   readonly port: number;
 }
 
-interface Login extends LinkOptions {
-  readonly password?: ISecret;
-}
-
 interface EndpointProps {
   readonly subject: ErrorSubject;
   readonly vhost: string;
   readonly targets: readonly LinkTarget[];
-  readonly login?: Login;
+  readonly login?: ClusterLinkOptions;
   readonly cluster?: ILinkedCluster;
   /** Construct that lets the other end's nodes in. */
   readonly gate?: IConnectable;
@@ -183,16 +179,12 @@ export class LinkEndpoint {
 
   private static of(
     subject: ErrorSubject,
-    login: Login,
+    login: ClusterLinkOptions,
     props: Omit<EndpointProps, 'subject' | 'vhost' | 'login'>,
   ): LinkEndpoint {
     const { vhost = DEFAULT_VHOST, user, password } = login;
-    for (const [what, name] of [
-      ['vhost', vhost],
-      ['user', user],
-    ] as const) {
-      assertEncodable(subject, what, name);
-    }
+    assertEncodable(subject, 'vhost', vhost);
+    assertEncodable(subject, 'user', user);
     if (user === 'guest') {
       throw new ValidationError(
         subject,

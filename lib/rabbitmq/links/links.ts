@@ -23,7 +23,6 @@ import {
   assertShovelDeclared,
   resolveShovel,
   Shovel,
-  ShovelHost,
   ShovelOptions,
   shovelParameter,
   shovelRoute,
@@ -33,12 +32,6 @@ import {
 import { resolveStaticShovel, staticShovelConfig } from './static-shovel';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
-
-/** The cluster that has the links. */
-export interface LinkOwner extends ShovelHost {
-  /** Tells whether `plugin` is enabled. */
-  hasPlugin(plugin: RabbitMqPlugin): boolean;
-}
 
 /** A place where a link connects to: the kind and name of the link, and its endpoint. */
 interface Connection {
@@ -56,10 +49,14 @@ export class ClusterLinks implements LinkGraph {
   private readonly upstreams = new Map<string, Upstream>();
   private readonly sets = new Map<string, UpstreamSet>();
 
-  public constructor(private readonly owner: LinkOwner) {}
+  /** @param hasPages tells whether `cluster` has the management plugin by now */
+  public constructor(
+    private readonly cluster: ILinkedCluster,
+    private readonly hasPages: () => boolean,
+  ) {}
 
   public get clusterName(): string {
-    return this.owner.cluster.clusterName;
+    return this.cluster.clusterName;
   }
 
   /** Whether the cluster fetches from upstreams. */
@@ -68,7 +65,7 @@ export class ClusterLinks implements LinkGraph {
   }
 
   public get routes(): readonly Route[] {
-    return this.allShovels().map((shovel) => shovelRoute(this.owner.cluster, shovel));
+    return this.allShovels().map((shovel) => shovelRoute(this.cluster, shovel));
   }
 
   public sourcesOf(vhost: string, exchange: string): readonly Source[] {
@@ -78,29 +75,28 @@ export class ClusterLinks implements LinkGraph {
   public addShovel(name: string, options: ShovelOptions): void {
     const subject = this.subject('shovel', name);
     assertOptions(subject, options, OPTIONS.ShovelOptions);
-    const shovel = resolveShovel(subject, this.owner, name, options);
+    const shovel = resolveShovel(subject, this.cluster, name, options);
     add(subject, this.shovels, linkName(shovel.vhost, name), shovel);
-    this.enable(this.owner.cluster, 'rabbitmq_shovel', 'rabbitmq_shovel_management');
+    this.enable('rabbitmq_shovel', 'rabbitmq_shovel_management');
     this.open(shovel.source.endpoint, shovel.destination.endpoint);
   }
 
   public addStaticShovel(name: string, options: StaticShovelOptions): void {
     const subject = this.subject('static shovel', name);
     assertOptions(subject, options, OPTIONS.StaticShovelOptions);
-    const shovel = resolveStaticShovel(subject, this.owner, name, options);
+    const shovel = resolveStaticShovel(subject, this.cluster, name, options);
     add(subject, this.staticShovels, name, shovel);
-    this.enable(this.owner.cluster, 'rabbitmq_shovel', 'rabbitmq_shovel_management');
+    this.enable('rabbitmq_shovel', 'rabbitmq_shovel_management');
     this.open(shovel.source.endpoint, shovel.destination.endpoint);
   }
 
   public addUpstream(name: string, options: UpstreamOptions): void {
     const subject = this.subject('upstream', name);
-    const upstream = resolveUpstream(subject, this.owner, name, options);
+    const upstream = resolveUpstream(subject, this.cluster, name, options);
     add(subject, this.upstreams, linkName(upstream.vhost, name), upstream);
-    this.enable(this.owner.cluster, 'rabbitmq_federation', 'rabbitmq_federation_management');
+    this.enable('rabbitmq_federation', 'rabbitmq_federation_management');
     // Without the plugin the upstream has no exchange that counts hops, and messages go round.
-    const { cluster } = upstream.endpoint;
-    if (cluster !== undefined) this.enable(cluster, 'rabbitmq_federation');
+    upstream.endpoint.cluster?.addPlugin('rabbitmq_federation');
     this.open(upstream.endpoint);
   }
 
@@ -116,22 +112,22 @@ export class ClusterLinks implements LinkGraph {
    * @throws ValidationError when messages would go round or come twice
    */
   public render(): NodeAdditions {
-    const { owner } = this;
-    for (const shovel of this.allShovels()) assertShovelDeclared(owner, shovel);
+    const { cluster } = this;
+    for (const shovel of this.allShovels()) assertShovelDeclared(cluster, shovel);
     for (const { subject, vhost } of [...this.upstreams.values(), ...this.sets.values()]) {
-      if (owner.cluster.declarations.hasVhost(vhost)) continue;
+      if (cluster.declarations.hasVhost(vhost)) continue;
       throw new ValidationError(subject, `vhost "${vhost}" is not declared: call addVhost first`);
     }
     const subjectOf = ({ name }: PolicyDefinition): ErrorSubject => this.subject('policy', name);
     const federation = this.federation();
     const { upstreams, sets } = federation;
-    assertFederated(upstreams, sets, owner.cluster.declarations.policyList(), subjectOf);
+    assertFederated(upstreams, sets, cluster.declarations.policyList(), subjectOf);
     assertFetched(federation, subjectOf);
     const connections = this.connections().filter(({ endpoint }) => endpoint.remote);
     return {
       parameters: [
         ...[...this.shovels.values()].map((shovel) =>
-          shovelParameter(owner, shovel, urisOf('shovel', shovel)),
+          shovelParameter(cluster, shovel, urisOf('shovel', shovel)),
         ),
         ...[...this.upstreams.values()].map((upstream) =>
           upstreamParameter(upstream, urisAt(upstreamConnection(upstream))),
@@ -151,30 +147,21 @@ export class ClusterLinks implements LinkGraph {
 
   /** Describes the links for a picture. */
   public topology(): readonly TopologyLink[] {
-    const { nodes, amqpPort } = this.owner.cluster;
-    const own = { ends: nodes as readonly TopologyEnd[], port: amqpPort };
-    const at = (endpoint: LinkEndpoint): typeof own =>
-      endpoint.remote ? { ends: endpoint.ends, port: endpoint.targets[0]?.port ?? amqpPort } : own;
-    const link = (
-      name: string,
-      from: LinkEndpoint | undefined,
-      to: LinkEndpoint | undefined,
-    ): TopologyLink => {
-      const [source, destination] = [from, to].map((end) => (end === undefined ? own : at(end)));
-      return {
-        kind: 'messages',
-        name,
-        from: source?.ends ?? [],
-        to: destination?.ends ?? [],
-        ports: [{ name: 'amqp', port: destination?.port ?? amqpPort }],
-      };
-    };
+    const { nodes, amqpPort } = this.cluster;
+    const ends = (end: LinkEndpoint): readonly TopologyEnd[] => (end.remote ? end.ends : nodes);
+    const link = (name: string, from: LinkEndpoint, to: LinkEndpoint): TopologyLink => ({
+      kind: 'messages',
+      name,
+      from: ends(from),
+      to: ends(to),
+      ports: [{ name: 'amqp', port: to.targets[0]?.port ?? amqpPort }],
+    });
     return [
       ...this.allShovels().map(({ name, source, destination }) =>
         link(`shovel ${name}`, source.endpoint, destination.endpoint),
       ),
       ...[...this.upstreams.values()].map(({ name, endpoint }) =>
-        link(`federation ${name}`, endpoint, undefined),
+        link(`federation ${name}`, endpoint, LinkEndpoint.local()),
       ),
     ];
   }
@@ -184,7 +171,7 @@ export class ClusterLinks implements LinkGraph {
   }
 
   private federation(): Federation {
-    const { cluster } = this.owner;
+    const { cluster } = this;
     return { cluster, upstreams: [...this.upstreams.values()], sets: [...this.sets.values()] };
   }
 
@@ -197,17 +184,17 @@ export class ClusterLinks implements LinkGraph {
   }
 
   private subject(kind: string, name: string): string {
-    return `${this.owner.cluster.node.path}: ${kind} ${JSON.stringify(name)}`;
+    return `${this.cluster.node.path}: ${kind} ${JSON.stringify(name)}`;
   }
 
   /** Enables a plugin of links. Its pages are a separate plugin, which would enable the management plugin. */
-  private enable(cluster: ILinkedCluster, plugin: RabbitMqPlugin, pages?: RabbitMqPlugin): void {
-    cluster.addPlugin(plugin);
-    if (pages !== undefined && this.owner.hasPlugin('rabbitmq_management')) cluster.addPlugin(pages);
+  private enable(plugin: RabbitMqPlugin, pages: RabbitMqPlugin): void {
+    this.cluster.addPlugin(plugin);
+    if (this.hasPages()) this.cluster.addPlugin(pages);
   }
 
   private open(...endpoints: readonly LinkEndpoint[]): void {
-    for (const endpoint of endpoints) endpoint.openTo(this.owner.cluster);
+    for (const endpoint of endpoints) endpoint.openTo(this.cluster);
   }
 }
 

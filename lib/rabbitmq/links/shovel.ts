@@ -1,15 +1,14 @@
 import { ParameterDefinition, QueueDefinition } from '../config/definitions';
-import { ShovelAckMode } from '../config/static-shovels';
+import { ShovelAckMode, StaticShovelResource } from '../config/static-shovels';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
-import { Declarations } from '../declarations/declarations';
 import { assertEntityName, assertKnownName, assertText } from '../declarations/entity-name';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
 import { assertNoRound, Place, Route, samePlace } from './link-graph';
 import { assertCount } from '../numbers';
-import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
+import { assertOneOf } from '../../core/config/values';
 
 /** A queue of one end of a shovel. */
 export interface ShovelQueue {
@@ -71,30 +70,18 @@ export interface ShovelOptions extends StaticShovelOptions {
   readonly deleteAfter?: 'never' | 'queue-length' | number;
 }
 
-/** The cluster that has a shovel. */
-export interface ShovelHost {
-  readonly version: RabbitMqVersion;
-  readonly cluster: ILinkedCluster;
-}
-
 /** One end of a shovel, with its defaults filled in. */
 export interface ResolvedEnd {
   readonly endpoint: LinkEndpoint;
-  readonly resource: { readonly queue: string } | { readonly exchange: string; readonly routingKey?: string };
+  readonly resource: StaticShovelResource;
 }
 
 /** A checked shovel. */
-export interface Shovel {
+export interface Shovel extends Required<Omit<ShovelOptions, 'source' | 'destination'>> {
   readonly name: string;
   readonly subject: ErrorSubject;
-  readonly vhost: string;
   readonly source: ResolvedEnd;
   readonly destination: ResolvedEnd;
-  readonly ackMode: ShovelAckMode;
-  readonly reconnectDelaySeconds: number;
-  readonly prefetchCount: number;
-  readonly addForwardHeaders: boolean;
-  readonly deleteAfter: 'never' | 'queue-length' | number;
 }
 
 /** The URIs of both ends. */
@@ -113,14 +100,14 @@ export const MAX_PREFETCH = 65_535;
  */
 export function resolveShovel(
   subject: ErrorSubject,
-  host: ShovelHost,
+  own: ILinkedCluster,
   name: string,
   options: ShovelOptions,
 ): Shovel {
   const { vhost = DEFAULT_VHOST, ackMode = 'on-confirm', deleteAfter = 'never' } = options;
   assertKnownName(subject, 'name', name);
   assertKnownName(subject, 'vhost', vhost);
-  assertAckMode(subject, ackMode);
+  assertOneOf(subject, 'ackMode', ackMode, ACK_MODES);
   const { reconnectDelaySeconds = 5, prefetchCount = 1000, addForwardHeaders = false } = options;
   // RabbitMQ's supervisor does not start a shovel again whose delay is 0.
   assertCount(subject, 'reconnectDelaySeconds', reconnectDelaySeconds, 1, 86_400);
@@ -148,7 +135,7 @@ export function resolveShovel(
     addForwardHeaders,
     deleteAfter,
   };
-  assertElsewhere(subject, shovelRoute(host.cluster, shovel));
+  assertElsewhere(subject, shovelRoute(own, shovel));
   return shovel;
 }
 
@@ -162,47 +149,38 @@ export function shovelRoute(own: ILinkedCluster, { source, destination }: Shovel
   return { from: place(source), to: place(destination) };
 }
 
-/** Checks the mode of acknowledgements. @throws ValidationError for an unknown mode */
-export function assertAckMode(subject: ErrorSubject, ackMode: string): void {
-  if ((ACK_MODES as readonly string[]).includes(ackMode)) return;
-  throw new ValidationError(subject, `ackMode must be one of ${ACK_MODES.join(', ')}, got "${ackMode}"`);
-}
-
 /**
  * Checks a shovel once everything is declared.
  * @throws ValidationError for a queue or exchange that a cluster of this app does not declare
  * @throws ValidationError for queues between which messages get lost, or shovels in a circle
  */
-export function assertShovelDeclared(host: ShovelHost, shovel: Shovel): void {
+export function assertShovelDeclared(own: ILinkedCluster, shovel: Shovel): void {
   const { subject, source, destination } = shovel;
-  if (!host.cluster.declarations.hasVhost(shovel.vhost)) {
+  if (!own.declarations.hasVhost(shovel.vhost)) {
     throw new ValidationError(subject, `vhost "${shovel.vhost}" is not declared: call addVhost first`);
   }
-  assertDeclared(subject, 'source', host.cluster, source);
-  assertDeclared(subject, 'destination', host.cluster, destination);
-  const from = queueOf(host.cluster, source);
+  assertDeclared(subject, 'source', own, source);
+  assertDeclared(subject, 'destination', own, destination);
+  const from = queueOf(own, source);
   if (from?.arguments['x-queue-type'] === 'stream') {
     throw new ValidationError(
       subject,
       `source must not be a stream, got "${from.name}": after each reconnection a shovel goes on at its end; use a queue`,
     );
   }
-  assertNothingDropped(shovel, host, from, queueOf(host.cluster, destination));
-  assertNoRound(subject, shovelRoute(host.cluster, shovel), host.cluster.linkGraph);
+  assertNothingDropped(shovel, own, from, queueOf(own, destination));
+  assertNoRound(subject, shovelRoute(own, shovel), own.linkGraph);
 }
 
 /** Returns the runtime parameter. Source of the keys: the validators of a running 3.10.8 and 4.0.5. */
-export function shovelParameter(
-  { version, cluster }: ShovelHost,
-  shovel: Shovel,
-  uris: ShovelUris,
-): ParameterDefinition {
+export function shovelParameter(own: ILinkedCluster, shovel: Shovel, uris: ShovelUris): ParameterDefinition {
   const { source, destination } = shovel;
   // An import starts shovels before it declares queues. A shovel that cannot wait makes the queue itself.
   // It gets at least the right type. 3.10.8 takes no other argument.
   const wait = (side: string, end: ResolvedEnd): Record<string, unknown> => {
-    if (version.predeclaredShovels) return 'queue' in end.resource ? { [`${side}-predeclared`]: true } : {};
-    const type = queueOf(cluster, end)?.arguments['x-queue-type'];
+    if (own.version.predeclaredShovels)
+      return 'queue' in end.resource ? { [`${side}-predeclared`]: true } : {};
+    const type = queueOf(own, end)?.arguments['x-queue-type'];
     return type === undefined ? {} : { [`${side}-queue-args`]: { 'x-queue-type': type } };
   };
   return {
@@ -272,13 +250,9 @@ function clusterOf(own: ILinkedCluster, endpoint: LinkEndpoint): ILinkedCluster 
   return endpoint.remote ? endpoint.cluster : own;
 }
 
-function declarationsOf(own: ILinkedCluster, endpoint: LinkEndpoint): Declarations | undefined {
-  return clusterOf(own, endpoint)?.declarations;
-}
-
 function queueOf(own: ILinkedCluster, { endpoint, resource }: ResolvedEnd): QueueDefinition | undefined {
   if (!('queue' in resource)) return undefined;
-  return declarationsOf(own, endpoint)?.queue(endpoint.vhost, resource.queue);
+  return clusterOf(own, endpoint)?.declarations.queue(endpoint.vhost, resource.queue);
 }
 
 function assertDeclared(
@@ -333,7 +307,7 @@ function assertPermissionToAsk(
  */
 function assertNothingDropped(
   shovel: Shovel,
-  { version }: ShovelHost,
+  { version }: ILinkedCluster,
   from: QueueDefinition | undefined,
   to: QueueDefinition | undefined,
 ): void {

@@ -1,7 +1,8 @@
 import { StaticShovelConfig } from '../config/static-shovels';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { resolveShovel, Shovel, ShovelHost, ShovelUris, StaticShovelOptions } from './shovel';
+import { resolveShovel, Shovel, ShovelUris, StaticShovelOptions } from './shovel';
 import { isUnresolved } from '../../core/model/unresolved';
+import { ILinkedCluster } from './link-endpoint';
 
 /** The broker writes the name into headers unchanged, and cannot write other characters. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._ -]{0,99}$/;
@@ -12,7 +13,7 @@ const NAME = /^[A-Za-z0-9][A-Za-z0-9._ -]{0,99}$/;
  */
 export function resolveStaticShovel(
   subject: ErrorSubject,
-  host: ShovelHost,
+  own: ILinkedCluster,
   name: string,
   options: StaticShovelOptions,
 ): Shovel {
@@ -22,10 +23,9 @@ export function resolveStaticShovel(
       `name of a static shovel must have at most 100 letters, digits, spaces and . _ -, got "${name}"`,
     );
   }
-  const shovel = resolveShovel(subject, host, name, options);
+  const shovel = resolveShovel(subject, own, name, options);
   for (const { resource } of [shovel.source, shovel.destination]) {
-    const text = Object.values(resource).find(isUnresolved);
-    if (text !== undefined) {
+    if (Object.values(resource).some(isUnresolved)) {
       throw new ValidationError(
         subject,
         'names must be known at synth: advanced.config has them escaped; use addShovel',

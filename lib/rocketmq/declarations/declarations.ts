@@ -8,7 +8,7 @@ import {
   consumerGroupDeclaration,
   RocketMqConsumerGroupOptions,
 } from './consumer-group';
-import { assertNew, assertRocketMqName } from './names';
+import { assertRocketMqName } from './names';
 import { TopicDeclaration, topicDeclaration, RocketMqTopicOptions } from './topic';
 import { OPTIONS } from '../options.generated';
 
@@ -38,12 +38,12 @@ export class RocketMqDeclarations {
   ) {}
 
   public addTopic(name: string, options: RocketMqTopicOptions): void {
-    assertNew(this.subject, 'topic', name, this.topics);
+    this.assertNew('topic', name, this.topics);
     this.topics.set(name, topicDeclaration(this.subject, name, options, this.serversTopics));
   }
 
   public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions): void {
-    assertNew(this.subject, 'consumer group', name, this.consumerGroups);
+    this.assertNew('consumer group', name, this.consumerGroups);
     this.consumerGroups.set(name, consumerGroupDeclaration(this.subject, name, options));
   }
 
@@ -58,7 +58,7 @@ export class RocketMqDeclarations {
       );
     }
     assertSecret(this.subject, `password of user ${name}`, options.password);
-    assertNew(this.subject, 'user', name, this.users);
+    this.assertNew('user', name, this.users);
     this.users.set(name, { name, kind, password: options.password });
   }
 
@@ -103,6 +103,11 @@ export class RocketMqDeclarations {
       consumerGroups: [...this.consumerGroups.values()],
     };
     return `${JSON.stringify(declared, null, 2)}\n`;
+  }
+
+  private assertNew(what: string, name: string, taken: ReadonlyMap<string, unknown>): void {
+    if (taken.has(name))
+      throw new ValidationError(this.subject, `${what} "${name}" is declared twice: keep one`);
   }
 
   private rulesOf(name: string): readonly AclRule[] {

@@ -77,14 +77,3 @@ function assertNotOfServers(
     `${what} must not be called like one of the servers' own, got "${name}": choose another name`,
   );
 }
-
-/** @throws ValidationError for a name that is there already */
-export function assertNew(
-  subject: ErrorSubject,
-  what: string,
-  name: string,
-  taken: ReadonlyMap<string, unknown>,
-): void {
-  if (!taken.has(name)) return;
-  throw new ValidationError(subject, `${what} "${name}" is declared twice: keep one`);
-}

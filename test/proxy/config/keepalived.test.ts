@@ -11,10 +11,8 @@ describe('renderKeepalived', () => {
   it('renders every option', async () => {
     const text = renderKeepalived({
       ...FIRST,
-      peers: ['10.0.0.22', '10.0.0.23'],
       advertSeconds: 0.25,
       missedAdverts: 3,
-      check: { ...FIRST.check, intervalSeconds: 2, timeoutSeconds: 4, rise: 1, fall: 3 },
       extraLines: ['debug 0'],
     });
     await expect(text).toMatchFileSnapshot('../../golden/keepalived/every-option.conf');
@@ -52,11 +50,8 @@ describe('renderKeepalived', () => {
   });
 
   const refused: [string, Partial<KeepalivedConfig>, RegExp][] = [
-    ['a host that is no host name', { host: 'a b' }, /name must be a host name/],
-    ['an instance that opens a block', { group: 'a {' }, /name must be a host name/],
-    ['no peer', { peers: [] }, /peers must not be empty/],
-    ['a peer that is no address', { peers: ['proxy-2'] }, /must be an IPv4 address, got "proxy-2"/],
-    ['itself as peer', { peers: ['10.0.0.21'] }, /must differ, got 10.0.0.21 twice/],
+    ['a peer that is no address', { peer: 'proxy-2' }, /must be an IPv4 address, got "proxy-2"/],
+    ['itself as peer', { peer: '10.0.0.21' }, /must differ, got 10.0.0.21 twice/],
     [
       'a floating address that a host owns',
       { floatingAddress: '10.0.0.22' },
@@ -64,26 +59,10 @@ describe('renderKeepalived', () => {
     ],
     ['router id 0', { virtualRouterId: 0 }, /virtualRouterId must be a whole number from 1 to 255, got 0/],
     ['router id 256', { virtualRouterId: 256 }, /got 256/],
-    ['priority 255, which cannot be lowered by a check', { priority: 255 }, /from 1 to 254, got 255/],
     ['prefix 33', { prefixLength: 33 }, /prefixLength must be a whole number from 1 to 32, got 33/],
     ['adverts every 5 ms', { advertSeconds: 0.005 }, /whole hundredths from 0.01 to 40.95, got 0.005/],
     ['adverts every 41 s', { advertSeconds: 41 }, /got 41/],
     ['no missed advert', { missedAdverts: 0 }, /missedAdverts must be a whole number from 1 to 100, got 0/],
-    [
-      'a check with a relative path',
-      { check: { path: 'check', user: 'nobody' } },
-      /path of the check .* got "check"/,
-    ],
-    [
-      'a check argument that ends the string',
-      { check: { ...FIRST.check, arguments: ['"'] } },
-      /argument of the check must be a plain word/,
-    ],
-    [
-      'a check every half second',
-      { check: { ...FIRST.check, intervalSeconds: 0.5 } },
-      /intervalSeconds .* got 0.5/,
-    ],
     [
       'an extra line that sets the priority of one host',
       { extraLines: ['@proxy-1 priority 10'] },

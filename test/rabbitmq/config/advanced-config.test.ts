@@ -2,9 +2,7 @@ import { renderAdvancedConfig } from '../../../lib/rabbitmq/config/advanced-conf
 
 describe('renderAdvancedConfig', () => {
   it('renders the copies of quorum queues', async () => {
-    await expect(renderAdvancedConfig('cluster', { quorumGroupSize: 7 })).toMatchFileSnapshot(
-      '../../golden/rabbitmq/advanced.config',
-    );
+    await expect(renderAdvancedConfig([])).toMatchFileSnapshot('../../golden/rabbitmq/advanced.config');
   });
 
   it('renders static shovels, from and to queues and exchanges', async () => {
@@ -27,14 +25,8 @@ describe('renderAdvancedConfig', () => {
         addForwardHeaders: false,
       },
     ];
-    await expect(renderAdvancedConfig('cluster', { quorumGroupSize: 7, shovels })).toMatchFileSnapshot(
+    await expect(renderAdvancedConfig(shovels)).toMatchFileSnapshot(
       '../../golden/rabbitmq/static-shovels.config',
-    );
-  });
-
-  it('refuses a number out of range', () => {
-    expect(() => renderAdvancedConfig('cluster', { quorumGroupSize: 0 })).toThrow(
-      'cluster: quorumGroupSize must be a whole number from 1 to 99, got 0',
     );
   });
 });

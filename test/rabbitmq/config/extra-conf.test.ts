@@ -6,7 +6,7 @@ import { TYPICAL } from './rabbitmq-confs';
 
 const OWN = [
   renderRabbitMqConf('cluster', TYPICAL),
-  renderPeerDiscovery('cluster', { nodes: ['orders-1', 'orders-2', 'orders-3'] }),
+  renderPeerDiscovery({ nodes: ['orders-1', 'orders-2', 'orders-3'] }),
 ];
 const extra =
   (...lines: string[]) =>

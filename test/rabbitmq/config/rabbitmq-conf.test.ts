@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { renderPeerDiscovery, renderRabbitMqConf } from '../../../lib/rabbitmq/config/rabbitmq-conf';
 import { parseSetting } from '../../../lib/rabbitmq/config/extra-conf';
 import { anyPeerDiscovery, anyRabbitMqConf, TYPICAL } from './rabbitmq-confs';
+import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
 
 const SUBJECT = 'cluster';
 const NODES = ['orders-1', 'orders-2', 'orders-3'];
@@ -20,23 +21,14 @@ describe('renderRabbitMqConf', () => {
       memoryWatermark: { absoluteMiB: 1024 },
       diskFreeLimit: { relative: 2 },
       logLevel: 'warning',
-      pauseMinority: true,
     });
     await expect(text).toMatchFileSnapshot('../../golden/rabbitmq/every-option.conf');
   });
 
   it('leaves out what the plugins, the version or the caller do not have', () => {
-    const text = renderRabbitMqConf(SUBJECT, {
-      clusterName: 'c',
-      amqpPort: 5672,
-      netTickTimeSeconds: 60,
-      heartbeatSeconds: 60,
-      pauseMinority: false,
-      refuseAnonymousLogin: false,
-      definitionsPath: '/d.json',
-    });
-    const whole = renderRabbitMqConf(SUBJECT, { ...TYPICAL, memoryMiB: 2048, pauseMinority: true });
-    for (const key of ['management', 'prometheus', 'partition', 'anonymous', 'total_memory']) {
+    const text = renderRabbitMqConf(SUBJECT, { ...TYPICAL, version: RabbitMqVersion.V3_13, plugins: [] });
+    const whole = renderRabbitMqConf(SUBJECT, { ...TYPICAL, memoryMiB: 2048 });
+    for (const key of ['management', 'prometheus', 'anonymous', 'total_memory']) {
       expect(whole).toContain(key);
       expect(text).not.toContain(key);
     }
@@ -60,16 +52,12 @@ describe('renderRabbitMqConf', () => {
   });
 
   it.each([
-    [{ clusterName: 'a b' }, 'name must be a host name'],
-    [{ amqpPort: 0 }, 'amqpPort must be a whole number from 1 to 65535, got 0'],
-    [{ managementPort: 5672 }, 'managementPort must differ from amqpPort, got 5672 for both'],
     [{ memoryWatermark: { relative: 0.95 } }, 'memoryWatermark.relative must be from 0.1 to 0.9, got 0.95'],
     [{ memoryWatermark: { relative: Number.NaN } }, 'got NaN'],
     [{ memoryWatermark: { absoluteMiB: 1 } }, 'memoryWatermark.absoluteMiB must be a whole number from 16'],
     [{ diskFreeLimit: { relative: 0 } }, 'diskFreeLimit.relative must be from 0.1 to 10, got 0'],
     [{ heartbeatSeconds: 65_536 }, 'heartbeatSeconds must be a whole number from 0 to 65535, got 65536'],
     [{ netTickTimeSeconds: 4 }, 'netTickTimeSeconds must be a whole number from 5 to 600, got 4'],
-    [{ memoryMiB: 1.5 }, 'memoryMiB must be a whole number'],
     [
       { memoryMiB: 1024, memoryWatermark: { absoluteMiB: 1024 } },
       'memoryWatermark.absoluteMiB must be below memoryMiB, got 1024 of 1024: the node would be killed',
@@ -102,14 +90,14 @@ describe('renderRabbitMqConf', () => {
 
 describe('renderPeerDiscovery', () => {
   it('names every node and waits for all of them', async () => {
-    await expect(renderPeerDiscovery(SUBJECT, { nodes: NODES })).toMatchFileSnapshot(
+    await expect(renderPeerDiscovery({ nodes: NODES })).toMatchFileSnapshot(
       '../../golden/rabbitmq/20-cluster.conf',
     );
   });
 
   it('adds lines at the end of the list when nodes are added', () => {
-    const before = renderPeerDiscovery(SUBJECT, { nodes: NODES }).split('\n');
-    const after = renderPeerDiscovery(SUBJECT, { nodes: [...NODES, 'orders-4', 'orders-5'] }).split('\n');
+    const before = renderPeerDiscovery({ nodes: NODES }).split('\n');
+    const after = renderPeerDiscovery({ nodes: [...NODES, 'orders-4', 'orders-5'] }).split('\n');
     expect(after.filter((line) => !before.includes(line))).toEqual([
       'cluster_formation.classic_config.nodes.4 = rabbit@orders-4',
       'cluster_formation.classic_config.nodes.5 = rabbit@orders-5',
@@ -117,19 +105,10 @@ describe('renderPeerDiscovery', () => {
     ]);
   });
 
-  it('refuses names that are no host names or stand twice, and odd numbers', () => {
-    const render = (change: object) => () => renderPeerDiscovery(SUBJECT, { nodes: NODES, ...change });
-    expect(render({ nodes: ['a_b'] })).toThrow('name must be a host name');
-    expect(render({ nodes: ['a', 'b', 'a'] })).toThrow('nodes must have different names, got "a" twice');
-    expect(render({ nodes: [] })).toThrow('number of nodes must be a whole number from 1');
-    expect(render({ retryLimit: 0 })).toThrow('retryLimit must be');
-    expect(render({ retryIntervalMilliseconds: 1 })).toThrow('retryIntervalMilliseconds must be');
-  });
-
   it('gives one setting a line, for any valid input', () => {
     fc.assert(
       fc.property(anyPeerDiscovery, (discovery) => {
-        const lines = renderPeerDiscovery(SUBJECT, discovery).trimEnd().split('\n');
+        const lines = renderPeerDiscovery(discovery).trimEnd().split('\n');
         expect(lines.map(parseSetting)).not.toContain(undefined);
       }),
     );
