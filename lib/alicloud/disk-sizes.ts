@@ -5,12 +5,6 @@ import { HostSpec } from '../core/model/host';
 import { dataDiskId } from './former-disks';
 import { Disk } from './machine';
 
-/** The disks that a machine is to have. */
-export interface DeclaredDisks {
-  readonly systemDisk: Disk;
-  readonly dataDisk: Disk;
-}
-
 /**
  * Looks up the current sizes of the machines' disks, since Terraform knows only the declared sizes.
  * The cloud shrinks no disk, and says so only half-way through a deploy.
@@ -33,7 +27,7 @@ export class DiskSizes extends Construct {
   }
 
   /** Returns conditions that refuse a plan in which a disk of `host` would shrink. */
-  public preconditions(host: string, { systemDisk, dataDisk }: DeclaredDisks): readonly Precondition[] {
+  public preconditions(host: string, systemDisk: Disk, dataDisk: Disk): readonly Precondition[] {
     return [
       this.rule(`system disk of ${host}`, `disk.host == "${host}" && disk.type == "system"`, systemDisk),
       this.rule(`data disk of ${host}`, `disk.disk_name == "${dataDiskId(host)}"`, dataDisk),

@@ -13,7 +13,6 @@ import { SecretConditions } from '../rollout/delivery/secrets';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec, hostNamed, portsOf, secretsOf, volumesOf } from '../core/model/host';
 import { distinctPorts } from '../core/model/ports';
-import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
 import { IPlacedGroup } from '../core/platform';
 import { dependsOn } from '../core/terraform/dependencies';
@@ -22,27 +21,30 @@ import { TerraformData } from '../core/terraform/terraform-data';
 import { Sections, shownFiles, shownOnce, shownServices } from '../rollout/delivery/shown-texts';
 import { DeclaredInstance } from './agent/instance';
 import { DiskSizes } from './disk-sizes';
-import { dataDiskId, keepFormerDisks } from './former-disks';
+import { dataDiskId } from './former-disks';
 import { FormerName } from './former-name';
 import { HaVip } from './havip';
-import { Disk, encryptionOf, HttpTokens } from './machine';
-import { DeclaredMachine, machineLifecycle, REPLACING_DISK, warnOfPendingChanges } from './machine-changes';
+import { Disk, encryptionOf } from './machine';
+import { machineLifecycle, REPLACING_DISK, warnOfPendingChanges } from './machine-changes';
 import { assertMemory } from './machine-memory';
 import { MachineRollOut, MachineRollOutProps, RolledMachine } from './machine-roll-out';
-import { INetwork, IVswitch } from './network';
+import { IVswitch } from './network';
 import { PackedScripts } from './packed-scripts';
 import { forFirstBoot, withoutUnused } from './first-scripts';
 import { SecurityGroup } from './security-group';
 import { tagsOf } from './tags';
 import { UndeclaredRules } from './undeclared-rules';
-import { UserData, UserDataProps } from './user-data';
+import { UserData } from './user-data';
 import { keepingLast } from '../core/model/last-answer';
 import { defined } from '../core/model/options';
+import { EcsPlatformProps } from './ecs-platform-props';
+import { ForgottenResource } from '../core/terraform/forgotten-resource';
 
 /** The machine that a host runs on. */
 export interface HostMachine {
   readonly instanceType: string;
   readonly imageId: string;
+  readonly vswitch: IVswitch;
   readonly systemDisk: Disk;
   readonly dataDisk: Disk;
   /** Whether the cloud keeps it apart from others of its group. */
@@ -50,32 +52,16 @@ export interface HostMachine {
 }
 
 /** Settings that an `EcsGroup` gets from its platform. */
-export interface EcsGroupProps {
-  readonly spec: () => GroupSpec;
-  readonly after: readonly ITerraformDependable[];
-  readonly network: INetwork;
-  /** Returns the vSwitch of host `name`. */
-  readonly vswitchOf: (name: string) => IVswitch;
-  readonly floatingAddress?: string;
+export interface EcsGroupProps extends Pick<
+  MachineRollOutProps,
+  'spec' | 'after' | 'imageOf' | 'possibleHosts' | 'tags'
+> {
+  readonly platform: EcsPlatformProps;
   /** By the name of the host. */
   readonly machines: ReadonlyMap<string, HostMachine>;
-  readonly userData: Omit<UserDataProps, 'host' | 'scripts' | 'diskSerial'>;
-  readonly deletionProtection: boolean;
-  /** Names that its hosts have or may have had. */
-  readonly possibleHosts: readonly string[];
-  /** Hosts whose data disks go with their machines. */
-  readonly deleteDisks: readonly string[];
-  readonly httpTokens: HttpTokens;
+  readonly floatingAddress: string | undefined;
   /** How to start the roll-out's agent. Absent when the machines cannot be reached. */
-  readonly rollOut?: Pick<MachineRollOutProps, 'region' | 'agent'>;
-  readonly keyPair?: string;
-  readonly password?: ISecret;
-  readonly ramRole?: string;
-  /** Whether a changed image also applies to existing machines. */
-  readonly renewSystemDisks: boolean;
-  /** The host whose machine may be stopped by a change. */
-  readonly mayStop?: string;
-  readonly tags: Readonly<Record<string, string>>;
+  readonly rollOut: Pick<MachineRollOutProps, 'region' | 'agent'> | undefined;
 }
 
 /**
@@ -87,13 +73,13 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
   /** All hosts serve; without a roll-out, their machines run and have their disks. */
   public readonly ready: ITerraformDependable;
   public readonly connections: Connections;
-  private readonly instances = new Map<string, Instance>();
+  private readonly deletionProtection: boolean;
   /** The group as its machines know it. */
   private readonly onMachines = keepingLast((spec: GroupSpec) =>
     this.props.rollOut === undefined ? withoutUnused(spec) : forFirstBoot(spec),
   );
   private readonly diskSizes: DiskSizes;
-  private readonly machines: (RolledMachine & { readonly declared: DeclaredMachine })[] = [];
+  private readonly machines: RolledMachine[] = [];
 
   public constructor(
     scope: Construct,
@@ -102,6 +88,8 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
   ) {
     super(scope, id);
     const { name, formerName, hosts } = props.spec();
+    const { network, deletionProtection = true } = props.platform;
+    this.deletionProtection = deletionProtection;
     if (formerName !== undefined) new FormerName(this, formerName);
     if (name.includes('--')) {
       throw new ValidationError(
@@ -109,11 +97,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         `name must have single hyphens only, as the host name of a machine, got ${name}: choose another name`,
       );
     }
-    const group = new SecurityGroup(this, 'firewall', {
-      network: props.network,
-      name,
-      tags: props.tags,
-    });
+    const group = new SecurityGroup(this, 'firewall', { network, name, tags: props.tags });
     this.connections = group.connections;
     this.openInside(hosts);
     const apart = [...props.machines.values()].some(({ deploymentSet }) => deploymentSet);
@@ -121,13 +105,12 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const scripts = new PackedScripts(this, 'scripts');
     // A leaving host or service still talks to the others, so its rules must stay until it has left.
     const rules = group.node.children.filter((child) => child instanceof SecurityGroupRule);
-    this.diskSizes = new DiskSizes(this, 'disk-sizes', props.network.vpcId, hosts);
+    this.diskSizes = new DiskSizes(this, 'disk-sizes', network.vpcId, hosts);
     const members = [...rules, ...hosts.flatMap((host) => this.createHost(host, group, spread, scripts))];
-    if (hosts.some((host) => volumesOf(host).length > 0))
-      keepFormerDisks(this, props.possibleHosts, this.hostNames, props.deleteDisks);
-    if (props.floatingAddress !== undefined) members.push(this.createHaVip(hosts, props.floatingAddress));
+    if (hosts.some((host) => volumesOf(host).length > 0)) this.keepFormerDisks();
+    if (props.floatingAddress !== undefined) members.push(this.createHaVip(props.floatingAddress));
     if (props.rollOut === undefined) warnOfPendingChanges(this, 'pending', this.machines);
-    const ready = this.createReady(hosts, group, members);
+    const ready = this.createReady(group, members);
     new SecretConditions(this, 'secret-conditions', ready, () => secretsOf(props.spec().hosts));
     this.ready = ready;
     this.node.addValidation({
@@ -141,22 +124,21 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
 
   /** Returns the instance id of host `name` as a token, or undefined for a host outside this group. */
   public instanceId(name: string): string | undefined {
-    return this.instances.get(name)?.id;
+    return this.machines.find(({ host }) => host === name)?.instance.id;
   }
 
   public get hostNames(): readonly string[] {
-    return [...this.instances.keys()];
+    return this.machines.map(({ host }) => host);
   }
 
   public describeTopology(): Partial<Topology> {
-    const { spec, vswitchOf } = this.props;
-    const { name, hosts } = spec();
+    const { name, hosts } = this.props.spec();
     return {
       hosts: hosts.map((host) => {
-        const { instanceType, dataDisk } = this.machineOf(host.name);
+        const { instanceType, dataDisk, vswitch } = this.machineOf(host.name);
         return topologyHost(host, {
           group: { id: this.node.path, name },
-          area: vswitchOf(host.name).vswitchId,
+          area: vswitch.vswitchId,
           machine: instanceType,
           disks: topologyDisks(host, () => `disk ${dataDisk.size} GiB`),
         });
@@ -168,12 +150,8 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     };
   }
 
-  private createReady(
-    hosts: readonly HostSpec[],
-    firewall: SecurityGroup,
-    members: readonly ITerraformDependable[],
-  ): TerraformData {
-    const { spec, after, rollOut } = this.props;
+  private createReady(firewall: SecurityGroup, members: readonly ITerraformDependable[]): TerraformData {
+    const { spec, rollOut } = this.props;
     const delivered = (): GroupSpec => (rollOut === undefined ? this.onMachines(spec()) : spec());
     const shown = {
       services: Lazy.anyValue({ produce: () => shownServices(delivered().hosts) }),
@@ -184,22 +162,18 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     };
     if (rollOut !== undefined) {
       const { ready, request } = new MachineRollOut(this, 'roll-out', {
+        ...this.props,
         ...rollOut,
-        spec,
-        after,
         members,
         machines: this.machines,
         shown,
-        tags: this.props.tags,
-        imageOf: this.props.userData.imageOf,
-        possibleHosts: this.props.possibleHosts,
         firewall: firewall.securityGroupId,
       });
       new UndeclaredRules(this, 'rules', { ...rollOut, request, name: spec().name, firewall, after: ready });
       return ready;
     }
     return new TerraformData(this, 'members', {
-      triggersReplace: { hosts: hosts.map((host) => host.name), ...shown },
+      triggersReplace: { hosts: this.hostNames, ...shown },
       dependsOn: [...members],
     });
   }
@@ -224,28 +198,20 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     spread: EcsDeploymentSet | undefined,
     scripts: PackedScripts,
   ): ITerraformDependable[] {
-    const { props } = this;
-    const vswitch = props.vswitchOf(host.name);
+    const { props, deletionProtection } = this;
+    const { keyPair, password, ramRole, httpTokens } = props.platform;
     const machine = this.machineOf(host.name);
-    const { systemDisk } = machine;
-    const disk = volumesOf(host).length === 0 ? undefined : this.createDisk(host.name, vswitch);
+    const { systemDisk, vswitch } = machine;
+    const disk = volumesOf(host).length === 0 ? undefined : this.createDisk(host.name, machine);
     // A disk's serial number is its id without "d-"; see "Query the serial numbers of disks".
-    const diskSerial = disk === undefined ? {} : { diskSerial: Fn.substr(disk.id, 2, -1) };
+    const diskSerial = disk === undefined ? '' : Fn.substr(disk.id, 2, -1);
     const userData = new UserData(this, `${host.name}-user-data`, {
-      ...props.userData,
+      platform: props.platform,
+      imageOf: props.imageOf,
       host: () => hostNamed(this.onMachines(props.spec()), host.name),
       scripts,
-      ...diskSerial,
+      diskSerial,
     });
-    const declared: DeclaredMachine = {
-      name: host.name,
-      instanceType: machine.instanceType,
-      ...defined({ keyPair: props.keyPair }),
-      address: host.address,
-      zone: vswitch.zone,
-      mayStop: props.mayStop === host.name,
-      rolledOut: props.rollOut !== undefined,
-    };
     const instance = new Instance(this, host.name, {
       instanceName: host.name,
       hostName: host.name,
@@ -257,7 +223,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       ...(spread === undefined || !machine.deploymentSet ? {} : { deploymentSetId: spread.id }),
       internetMaxBandwidthOut: 0,
       httpEndpoint: 'enabled',
-      httpTokens: props.httpTokens,
+      httpTokens: httpTokens ?? 'required',
       systemDiskCategory: systemDisk.category,
       systemDiskSize: systemDisk.size,
       systemDiskEncrypted: systemDisk.encrypted,
@@ -265,8 +231,8 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         systemDiskKmsKeyId: systemDisk.kmsKeyId,
         systemDiskPerformanceLevel: systemDisk.performanceLevel,
       }),
-      deletionProtection: props.deletionProtection,
-      ...defined({ keyName: props.keyPair, password: props.password?.value }),
+      deletionProtection,
+      ...defined({ keyName: keyPair, password: password?.value }),
       ...tagsOf(this, props.tags),
       userData: userData.base64,
       dependsOn: dependsOn(this, [
@@ -277,59 +243,53 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       // Starts a machine that was stopped by hand, or by a change that failed half-way.
       status: 'Running',
       lifecycle: {
-        ...machineLifecycle(declared),
-        preventDestroy: props.deletionProtection,
+        ...machineLifecycle(host, vswitch.zone, props.platform),
+        preventDestroy: deletionProtection,
         precondition: [
           {
             condition: userData.fits,
             errorMessage: `the user data of ${host.name} is larger than the 32 KiB that an instance takes`,
           },
-          ...this.diskSizes.preconditions(host.name, machine),
+          ...this.diskSizes.preconditions(host.name, systemDisk, machine.dataDisk),
         ],
       },
     });
-    this.instances.set(host.name, instance);
-    RemovalGuard.of(this).add(instance, 'machine', props.deletionProtection);
+    RemovalGuard.of(this).add(instance, 'machine', deletionProtection);
     const role =
-      props.ramRole === undefined
-        ? []
-        : [
-            new ecsRamRoleAttachment.EcsRamRoleAttachment(this, `${host.name}-role`, {
-              instanceId: instance.id,
-              ramRoleName: props.ramRole,
-            }),
-          ];
+      ramRole === undefined
+        ? undefined
+        : new ecsRamRoleAttachment.EcsRamRoleAttachment(this, `${host.name}-role`, {
+            instanceId: instance.id,
+            ramRoleName: ramRole,
+          });
     const diskAttachment =
       disk === undefined
         ? undefined
         : new EcsDiskAttachment(this, `${host.name}-data-attachment`, {
             diskId: disk.id,
             instanceId: instance.id,
-            ...keptWhen(props.deletionProtection),
+            ...keptWhen(deletionProtection),
           });
     this.machines.push({
       host: host.name,
-      declared,
       instance,
       instanceTraits: this.traitsOf(machine),
       userData,
-      ...diskSerial,
+      diskSerial,
       ...defined({ diskAttachment }),
     });
-    return [instance, ...role, ...(diskAttachment === undefined ? [] : [diskAttachment])];
+    return [instance, role, diskAttachment].filter((made) => made !== undefined);
   }
 
   /** Returns the traits that a roll-out changes, one machine at a time. */
   private traitsOf({ instanceType, imageId, systemDisk }: HostMachine): DeclaredInstance {
-    const { keyPair, renewSystemDisks } = this.props;
+    const { keyPair, renewSystemDisks = false } = this.props.platform;
     const { size: sizeGiB, encrypted, kmsKeyId } = systemDisk;
     const image = { id: imageId, sizeGiB, encrypted, ...defined({ kmsKeyId }) };
     return { type: instanceType, ...defined({ keyPair }), ...(renewSystemDisks ? { image } : {}) };
   }
 
-  private createDisk(host: string, vswitch: IVswitch): EcsDisk {
-    const { deletionProtection, tags } = this.props;
-    const { dataDisk } = this.machineOf(host);
+  private createDisk(host: string, { vswitch, dataDisk }: HostMachine): EcsDisk {
     return new EcsDisk(this, dataDiskId(host), {
       diskName: `${host}-data`,
       zoneId: vswitch.zone,
@@ -340,15 +300,24 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       encrypted: dataDisk.encrypted,
       ...defined({ kmsKeyId: dataDisk.kmsKeyId, performanceLevel: dataDisk.performanceLevel }),
       deleteWithInstance: false,
-      ...tagsOf(this, tags),
-      lifecycle: { preventDestroy: deletionProtection, ignoreChanges: [...REPLACING_DISK] },
+      ...tagsOf(this, this.props.tags),
+      lifecycle: { preventDestroy: this.deletionProtection, ignoreChanges: [...REPLACING_DISK] },
     });
+  }
+
+  /** Removes the data disks of former hosts from the state without deleting them. */
+  private keepFormerDisks(): void {
+    const { deleteDisks = [] } = this.props.platform;
+    for (const host of this.props.possibleHosts) {
+      if (this.hostNames.includes(host) || deleteDisks.includes(host)) continue;
+      new ForgottenResource(this, dataDiskId(host), 'alicloud_ecs_disk');
+    }
   }
 
   /** Shows a machine in the plan, which ignores the machine's user data. */
   private shown({ host, userData, instanceTraits }: RolledMachine): Sections {
     const { imageId, systemDisk, dataDisk } = this.machineOf(host);
-    const { os, docker } = this.props.userData;
+    const { os, docker } = userData;
     const scripts = userData.machineScripts.map(({ path: name, text }) => ({ name, text }));
     const machine = {
       image: imageId,
@@ -362,19 +331,17 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     return { ...shownFiles(userData.machineFiles, scripts), machine };
   }
 
-  private createHaVip(hosts: readonly HostSpec[], address: string): ITerraformDependable {
-    const { spec, vswitchOf, deletionProtection, tags } = this.props;
-    const [first] = hosts;
-    if (first === undefined) throw new Error(`group ${this.node.id} has no host`);
+  private createHaVip(address: string): ITerraformDependable {
+    const [first = ''] = this.hostNames;
     const havip = new HaVip(this, 'floating-address', {
-      name: spec().name,
-      vswitch: vswitchOf(first.name),
+      name: this.props.spec().name,
+      vswitch: this.machineOf(first).vswitch,
       address,
-      deletionProtection,
-      tags,
+      deletionProtection: this.deletionProtection,
+      tags: this.props.tags,
     });
-    for (const host of hosts)
-      havip.attach(host.name, this.instances.get(host.name)?.id ?? '', vswitchOf(host.name));
+    for (const { host, instance } of this.machines)
+      havip.attach(host, instance.id, this.machineOf(host).vswitch);
     return havip.ready;
   }
 

@@ -1,13 +1,18 @@
 import { EngineSettings } from './boot/engine-settings';
 import { IImageSource } from '../core/images';
-import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { DockerInstallation } from './docker-installation';
 import { HttpTokens, MachineOptions } from './machine';
 import { IMachineImage } from './machine-image';
 import { INetwork } from './network';
-import { RegistryLogin } from './user-data';
-import { OPTIONS } from './options.generated';
+
+/** A registry that asks for a login. */
+export interface RegistryLogin {
+  /** Host of the registry, e.g. `acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com`. */
+  readonly server: string;
+  readonly username: string;
+  readonly password: ISecret;
+}
 
 /** Settings of an `EcsPlatform`. */
 export interface EcsPlatformProps {
@@ -89,6 +94,3 @@ export interface EcsPlatformProps {
   /** Tags for every resource that takes tags, besides the tag with the stack's name. @default none */
   readonly tags?: Readonly<Record<string, string>>;
 }
-
-/** All of them, to find misspelt ones. */
-export const ECS_PLATFORM_PROPS: OptionNames<EcsPlatformProps> = OPTIONS.EcsPlatformProps;

@@ -2,7 +2,7 @@ import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
-import { GroupSpec, hostNamed, HostSpec, volumesOf } from '../core/model/host';
+import { GroupSpec, HostSpec, volumesOf } from '../core/model/host';
 import { SoftwareSpec } from '../core/model/service';
 import {
   FLOATING_INTERFACE,
@@ -11,7 +11,7 @@ import {
   withServices,
 } from '../core/model/single-container';
 import { assertServices } from '../core/model/services';
-import { assertOptions, defined } from '../core/model/options';
+import { assertOptions } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import {
@@ -22,9 +22,8 @@ import {
   RoleAddressRequest,
 } from '../core/platform';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { DockerInstallation } from './docker-installation';
 import { EcsGroup, EcsGroupProps, HostMachine } from './ecs-group';
-import { ECS_PLATFORM_PROPS, EcsPlatformProps } from './ecs-platform-props';
+import { EcsPlatformProps, RegistryLogin } from './ecs-platform-props';
 import { assertFormerHosts, possibleHosts } from './former-disks';
 import { assertReadsUserData, diskOf } from './machine';
 import { MachineChoice } from './machine-choice';
@@ -33,7 +32,6 @@ import { IVswitch, networkAreas } from './network';
 import { assertPublicImage } from './public-image';
 import { regionOfZone } from './region';
 import { assertTags, MOST_OF_MACHINE } from './tags';
-import { RegistryLogin } from './user-data';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { OPTIONS } from './options.generated';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
@@ -68,10 +66,11 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     private readonly props: EcsPlatformProps,
   ) {
     super(scope, id);
-    if (new.target === EcsPlatform) assertOptions(this, props, ECS_PLATFORM_PROPS);
+    if (new.target === EcsPlatform) assertOptions(this, props, OPTIONS.EcsPlatformProps);
     assertIdentifiers(this, { keyPair: props.keyPair, ramRole: props.ramRole, httpTokens: props.httpTokens });
     this.machines = new MachineChoice(this, props.machines);
-    this.assertNested();
+    assertOptions(this, props.registryLogin, OPTIONS.RegistryLogin, 'registryLogin');
+    assertOptions(this, props.engine, OPTIONS.EngineSettings, 'engine');
     if (props.keyPair !== undefined && props.password !== undefined) {
       throw new ValidationError(this, 'keyPair and password exclude each other: keep the key pair');
     }
@@ -165,38 +164,18 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       }
     }
     const { props } = this;
-    const floatingAddress = this.floating.get(name);
     const tags = { stack: TerraformStack.of(this).node.id, ...props.tags };
     assertTags(this, tags, props.rollOut === false ? undefined : MOST_OF_MACHINE);
     const group = new EcsGroup(this, name, {
       spec,
       after,
-      network: props.network,
-      vswitchOf: (host) => this.vswitchOf(spec, host),
+      platform: props,
       machines: new Map(hosts.map((host) => [host.name, this.machineOf(name, host)])),
-      userData: {
-        os: props.machineImage.os,
-        docker: (props.docker ?? DockerInstallation.fromMirror()).source,
-        engine: props.engine ?? {},
-        rolledOut: props.rollOut !== false,
-        hasRole: props.ramRole !== undefined,
-        imageOf: ({ software }) => this.containerImage(software),
-        ...defined({ registryLogin: props.registryLogin, updates: props.systemUpdates }),
-      },
-      deletionProtection: props.deletionProtection ?? true,
+      imageOf: ({ software }) => this.containerImage(software),
       possibleHosts: possibleHosts(name, this.addressed.has(name)),
-      deleteDisks: props.deleteDisks ?? [],
-      renewSystemDisks: props.renewSystemDisks ?? false,
-      httpTokens: props.httpTokens ?? 'required',
       tags,
-      ...defined({
-        floatingAddress,
-        keyPair: props.keyPair,
-        password: props.password,
-        ramRole: props.ramRole,
-        mayStop: props.mayStop,
-        rollOut: props.rollOut === false ? undefined : this.rollOut(),
-      }),
+      floatingAddress: this.floating.get(name),
+      rollOut: props.rollOut === false ? undefined : this.rollOut(),
     });
     this.groups.push(group);
     return group;
@@ -322,19 +301,17 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return this.machines.optionsFor(group, kinds).zoneSpread ?? ZONE_SPREAD;
   }
 
-  private vswitchOf(spec: () => GroupSpec, hostName: string): IVswitch {
-    const vswitch = this.places.get(hostNamed(spec(), hostName).address);
-    if (vswitch === undefined) {
-      throw new ValidationError(
-        this,
-        `host ${hostName} has an address that this platform did not give: reserve it`,
-      );
-    }
-    return vswitch;
+  private vswitchOf(name: string, address: string): IVswitch {
+    const vswitch = this.places.get(address);
+    if (vswitch !== undefined) return vswitch;
+    throw new ValidationError(
+      this,
+      `host ${name} has an address that this platform did not give: reserve it`,
+    );
   }
 
   /** Chooses a host's machine. The kinds of its own services outrank the group's other kinds. */
-  private machineOf(group: string, { name, services }: HostSpec): HostMachine {
+  private machineOf(group: string, { name, address, services }: HostSpec): HostMachine {
     const asked = this.kinds.get(group) ?? [];
     const kinds = [...new Set([...services.map(({ software }) => software.kind), ...asked])];
     const options = this.machines.optionsFor(group, kinds);
@@ -352,6 +329,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       imageId: this.imageFor(options.instanceType),
       systemDisk: diskOf(this, 'systemDisk', options.systemDisk ?? { sizeGiB: 40 }),
       dataDisk: diskOf(this, 'dataDisk', options.dataDisk ?? { sizeGiB: 100 }),
+      vswitch: this.vswitchOf(name, address),
     };
   }
 
@@ -376,13 +354,6 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       throw new ValidationError(this, `image ${name} has characters that no image name has`);
     }
     return name;
-  }
-
-  /** Checks the nested options. */
-  private assertNested(): void {
-    const { registryLogin, engine } = this.props;
-    assertOptions(this, registryLogin, OPTIONS.RegistryLogin, 'registryLogin');
-    assertOptions(this, engine, OPTIONS.EngineSettings, 'engine');
   }
 
   private assertLogin({ server, username, password }: RegistryLogin): void {

@@ -3,37 +3,25 @@ import { commandsOf, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../core/
 
 /** Drops the scripts that only a roll-out runs. User data is limited, and the roll-out brings them. */
 export function forFirstBoot(group: GroupSpec): GroupSpec {
-  return withScripts(group, ({ command, healthCheck, operations, scripts }) => {
-    const first = reached(scripts, [...command, ...healthCheck.command]);
-    const later = reached(scripts, [...commandsOf(operations).flat(), ...groupCommands(group)]);
-    return scripts.filter((script) => first.has(script) || !later.has(script));
-  });
+  return keepingScripts(group, () => []);
 }
 
 /** Drops the scripts that nobody runs without a roll-out. People still run `ready` and `leaveCommand`. */
 export function withoutUnused(group: GroupSpec): GroupSpec {
-  const { leaveCommand = [] } = group;
-  return withScripts(group, ({ command, healthCheck, operations, scripts }) => {
-    const used = reached(scripts, [...command, ...healthCheck.command, ...operations.ready, ...leaveCommand]);
-    const unused = reached(scripts, [...commandsOf(operations).flat(), ...groupCommands(group)]);
-    return scripts.filter((script) => used.has(script) || !unused.has(script));
-  });
+  return keepingScripts(group, ({ operations }) => [...operations.ready, ...(group.leaveCommand ?? [])]);
 }
 
-function groupCommands({
-  joinedCommand = [],
-  leaveCommand = [],
-  settleCommand = [],
-}: GroupSpec): readonly string[] {
-  return [...joinedCommand, ...leaveCommand, ...settleCommand];
-}
-
-function withScripts(group: GroupSpec, choose: (service: ServiceSpec) => readonly ScriptSpec[]): GroupSpec {
-  const hosts = group.hosts.map((host) => ({
-    ...host,
-    services: host.services.map((service) => ({ ...service, scripts: choose(service) })),
-  }));
-  return { ...group, hosts };
+/** Drops the scripts of a roll-out's commands, unless the container or the words of `kept` need them too. */
+function keepingScripts(group: GroupSpec, kept: (service: ServiceSpec) => readonly string[]): GroupSpec {
+  const { joinedCommand = [], leaveCommand = [], settleCommand = [] } = group;
+  const ofGroup = [...joinedCommand, ...leaveCommand, ...settleCommand];
+  const trimmed = (service: ServiceSpec): ServiceSpec => {
+    const { command, healthCheck, operations, scripts } = service;
+    const needed = reached(scripts, [...command, ...healthCheck.command, ...kept(service)]);
+    const ofRollOut = reached(scripts, [...commandsOf(operations).flat(), ...ofGroup]);
+    return { ...service, scripts: scripts.filter((script) => needed.has(script) || !ofRollOut.has(script)) };
+  };
+  return { ...group, hosts: group.hosts.map((host) => ({ ...host, services: host.services.map(trimmed) })) };
 }
 
 /** Finds the scripts that `words` name, and all scripts that they run or read in turn. */

@@ -1,7 +1,5 @@
-import { Construct } from 'constructs';
 import { MOST_HOSTS } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
-import { ForgottenResource } from '../core/terraform/forgotten-resource';
 
 /** Returns the construct id of a host's data disk. */
 export function dataDiskId(host: string): string {
@@ -18,23 +16,6 @@ const MOST_ADDRESSED_HOSTS = 30;
 export function possibleHosts(group: string, addressed: boolean): readonly string[] {
   const length = addressed ? MOST_ADDRESSED_HOSTS : MOST_HOSTS;
   return Array.from({ length }, (_, index) => `${group}-${index + 1}`);
-}
-
-/**
- * Removes the data disks of former hosts from the state without deleting them.
- * @param scope where the disks of the group are made
- * @param possible names that the group's hosts have or may have had
- * @param hosts names of the current hosts
- * @param deleted names of former hosts whose disks are to be deleted
- */
-export function keepFormerDisks(
-  scope: Construct,
-  possible: readonly string[],
-  hosts: readonly string[],
-  deleted: readonly string[],
-): void {
-  const former = possible.filter((host) => !hosts.includes(host) && !deleted.includes(host));
-  for (const host of former) new ForgottenResource(scope, dataDiskId(host), 'alicloud_ecs_disk');
 }
 
 /**

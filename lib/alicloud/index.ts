@@ -13,7 +13,7 @@ export * from './ecs-platform';
 export type { EcsPlatformProps } from './ecs-platform-props';
 export type { DiskOptions, HttpTokens, MachineOptions } from './machine';
 export * from './machine-image';
-export type { RegistryLogin } from './user-data';
+export type { RegistryLogin } from './ecs-platform-props';
 export type { MachineOs } from './boot/docker-install';
 export type { EngineSettings } from './boot/engine-settings';
 export * from './network-peering';

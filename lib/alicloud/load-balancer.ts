@@ -119,8 +119,33 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
     allowed: readonly AllowedNetwork[],
     after: ITerraformDependable,
   ): ListenerResources {
+    const { name, port, idleTimeoutSeconds, healthCheck } = listener;
     const group = this.createServerGroup(listener);
-    const made = this.createListener(listener, group, this.createAcl(listener, allowed), after);
+    const { acl, entries } = this.createAcl(listener, allowed);
+    const made = new SlbListener(this, `listener-${name}`, {
+      loadBalancerId: this.loadBalancerId,
+      frontendPort: port,
+      protocol: 'tcp',
+      description: name,
+      bandwidth: -1,
+      // Only the network load balancer offers least connections; see "SLB scheduling algorithms".
+      scheduler: 'wrr',
+      serverGroupId: group.id,
+      establishedTimeout: idleTimeoutSeconds,
+      aclStatus: 'on',
+      aclType: 'white',
+      aclIds: [acl.id],
+      healthCheckType: healthCheck.kind,
+      healthCheckConnectPort: healthCheck.port,
+      healthCheckInterval: healthCheck.intervalSeconds,
+      healthCheckTimeout: healthCheck.timeoutSeconds,
+      healthyThreshold: healthCheck.healthyThreshold,
+      unhealthyThreshold: healthCheck.unhealthyThreshold,
+      ...(healthCheck.kind === 'http'
+        ? { healthCheckUri: healthCheck.path, healthCheckHttpCode: 'http_2xx' }
+        : {}),
+      dependsOn: [after, ...entries],
+    });
     this.openTarget(listener, allowed);
     return { listener: made, serverGroupId: group.id };
   }
@@ -211,38 +236,6 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
         'it by allowFrom',
     });
     return { acl, entries };
-  }
-
-  private createListener(
-    { name, port, idleTimeoutSeconds, healthCheck }: LoadBalancerListener,
-    group: SlbServerGroup,
-    { acl, entries }: { readonly acl: SlbAcl; readonly entries: readonly ITerraformDependable[] },
-    after: ITerraformDependable,
-  ): SlbListener {
-    return new SlbListener(this, `listener-${name}`, {
-      loadBalancerId: this.loadBalancerId,
-      frontendPort: port,
-      protocol: 'tcp',
-      description: name,
-      bandwidth: -1,
-      // Only the network load balancer offers least connections; see "SLB scheduling algorithms".
-      scheduler: 'wrr',
-      serverGroupId: group.id,
-      establishedTimeout: idleTimeoutSeconds,
-      aclStatus: 'on',
-      aclType: 'white',
-      aclIds: [acl.id],
-      healthCheckType: healthCheck.kind,
-      healthCheckConnectPort: healthCheck.port,
-      healthCheckInterval: healthCheck.intervalSeconds,
-      healthCheckTimeout: healthCheck.timeoutSeconds,
-      healthyThreshold: healthCheck.healthyThreshold,
-      unhealthyThreshold: healthCheck.unhealthyThreshold,
-      ...(healthCheck.kind === 'http'
-        ? { healthCheckUri: healthCheck.path, healthCheckHttpCode: 'http_2xx' }
-        : {}),
-      dependsOn: [after, ...entries],
-    });
   }
 
   private openTarget(

@@ -1,9 +1,11 @@
-import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { TerraformResourceLifecycle } from 'cdktf';
 import { Construct } from 'constructs';
 import { UNFINISHED_TAG } from './agent/unfinished';
 import { Assertion, TerraformCheck } from '../core/terraform/terraform-check';
 import { terraformText } from '../core/terraform/text';
+import { HostAlias } from '../core/model/host';
+import { EcsPlatformProps } from './ecs-platform-props';
+import { RolledMachine } from './machine-roll-out';
 
 /** Arguments for the first boot only. A change stops the machine, and a new image wipes its system disk. */
 const OF_FIRST_BOOT = ['image_id', 'user_data'];
@@ -20,25 +22,16 @@ const MARK = `tags["${UNFINISHED_TAG}"]`;
 /** Arguments whose change makes the provider replace a disk, and lose its data. */
 export const REPLACING_DISK = ['encrypted', 'kms_key_id', 'snapshot_id', 'zone_id'];
 
-/** A machine as it is declared. */
-export interface DeclaredMachine {
-  readonly name: string;
-  readonly instanceType: string;
-  readonly keyPair?: string;
-  readonly address: string;
-  readonly zone: string;
-  /** Whether a change may stop it. */
-  readonly mayStop: boolean;
-  /** Whether a roll-out reaches the machine, starts it if it is stopped, and waits until it serves. */
-  readonly rolledOut: boolean;
-}
-
 /**
  * Returns a lifecycle under which no change stops, reboots or replaces a machine by itself.
  * The plan refuses a new address or zone, since other hosts have both in their files.
  */
-export function machineLifecycle(machine: DeclaredMachine): TerraformResourceLifecycle {
-  const { name, address, zone, mayStop, rolledOut } = machine;
+export function machineLifecycle(
+  { name, address }: HostAlias,
+  zone: string,
+  platform: EcsPlatformProps,
+): TerraformResourceLifecycle {
+  const mayStop = platform.mayStop === name;
   const way =
     'take back what gives it another one (the network, zones, their order or zoneSpread, addresses, a group above), or ' +
     'deploy another stack';
@@ -49,7 +42,8 @@ export function machineLifecycle(machine: DeclaredMachine): TerraformResourceLif
       ...OF_FIRST_BOOT,
       ...REPLACING,
       ...(mayStop ? [] : STOPPING),
-      ...(rolledOut ? ['status', MARK] : []),
+      // A roll-out starts a stopped machine itself, and waits until it serves.
+      ...(platform.rollOut === false ? [] : ['status', MARK]),
     ],
     postcondition: [
       equal('self.availability_zone', zone, place),
@@ -59,29 +53,19 @@ export function machineLifecycle(machine: DeclaredMachine): TerraformResourceLif
 }
 
 /** Warns in each plan and deploy of machines whose type or key pair is not yet as declared. */
-export function warnOfPendingChanges(
-  scope: Construct,
-  id: string,
-  machines: readonly { readonly declared: DeclaredMachine; readonly instance: Instance }[],
-): void {
-  const rules = machines.flatMap(({ declared: { name, instanceType, keyPair }, instance }) => {
+export function warnOfPendingChanges(scope: Construct, id: string, machines: readonly RolledMachine[]): void {
+  const rules = machines.flatMap(({ host, instance, instanceTraits: { type, keyPair } }) => {
     const address = `${instance.terraformResourceType}.${instance.friendlyUniqueId}`;
-    const way = `this stops it, so deploy with mayStop: ${name}, and wait until all machines serve before the next`;
-    return [
+    const way = `this stops it, so deploy with mayStop: ${host}, and wait until all machines serve before the next`;
+    const pending = (attribute: string, value: string, change: string): Assertion =>
       equal(
-        `${address}.instance_type`,
-        instanceType,
-        `machine ${name} is yet to become an ${terraformText(instanceType)}: ${way}`,
-      ),
-      ...(keyPair === undefined
-        ? []
-        : [
-            equal(
-              `${address}.key_name`,
-              keyPair,
-              `machine ${name} is yet to get key pair ${terraformText(keyPair)}: ${way}`,
-            ),
-          ]),
+        `${address}.${attribute}`,
+        value,
+        `machine ${host} is yet to ${change} ${terraformText(value)}: ${way}`,
+      );
+    return [
+      pending('instance_type', type, 'become an'),
+      ...(keyPair === undefined ? [] : [pending('key_name', keyPair, 'get key pair')]),
     ];
   });
   new TerraformCheck(scope, id, rules);

@@ -21,8 +21,8 @@ import { hasExpression } from '../core/model/unresolved';
 
 /** A machine that a roll-out changes. */
 export interface RolledMachine extends MemberMachine {
-  /** Serial number of the data disk, a token. A host without volumes has none. */
-  readonly diskSerial?: string;
+  /** Serial number of the data disk, a token. Empty for a host without volumes. */
+  readonly diskSerial: string;
   readonly userData: UserData;
   /** Declared traits of the instance. */
   readonly instanceTraits: DeclaredInstance;
@@ -73,11 +73,10 @@ export class MachineRollOut extends Construct {
     const follows = [
       ...steps.map(({ address }) => `${address}.id`),
       // A replaced machine or disk starts a roll-out.
-      ...machines.flatMap(({ instance, diskAttachment }) =>
-        [instance, ...(diskAttachment === undefined ? [] : [diskAttachment])].map((each) =>
-          attribute(each, 'id'),
-        ),
-      ),
+      ...machines
+        .flatMap(({ instance, diskAttachment }) => [instance, diskAttachment])
+        .filter((made) => made !== undefined)
+        .map((made) => attribute(made, 'id')),
     ];
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: {
@@ -129,7 +128,7 @@ export class MachineRollOut extends Construct {
 
   private placed(): Readonly<Record<string, PlacedMachine>> {
     return Object.fromEntries(
-      this.props.machines.map(({ host, instance, diskSerial = '' }) => [
+      this.props.machines.map(({ host, instance, diskSerial }) => [
         host,
         { instanceId: instance.id, diskSerial },
       ]),
@@ -162,7 +161,7 @@ export class MachineRollOut extends Construct {
 
   private declareHost(host: HostSpec): MachineAgentHost {
     const { request, props } = this;
-    const { instance, diskSerial = '', userData, instanceTraits } = this.machine(host.name);
+    const { instance, diskSerial, userData, instanceTraits } = this.machine(host.name);
     const { machineFiles, machineScripts, machineSecrets } = userData;
     return {
       name: host.name,

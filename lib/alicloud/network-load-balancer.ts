@@ -129,7 +129,16 @@ export class NetworkLoadBalancer
     after: ITerraformDependable,
   ): ListenerResources {
     const group = this.createServerGroup(listener);
-    const made = this.createListener(listener, group, after);
+    const made = new nlbListener.NlbListener(this, `listener-${listener.name}`, {
+      loadBalancerId: this.loadBalancerId,
+      listenerProtocol: 'TCP',
+      listenerPort: listener.port,
+      listenerDescription: listener.name,
+      serverGroupId: group.id,
+      idleTimeout: listener.idleTimeoutSeconds,
+      dependsOn: [after],
+      ...tagsOf(this, this.props.tags),
+    });
     for (const { peer } of allowed) this.connections.allowFrom(peer, Port.tcp(listener.port), 'clients');
     this.openTarget(listener, allowed);
     return { listener: made, serverGroupId: group.id };
@@ -224,23 +233,6 @@ export class NetworkLoadBalancer
           ? { httpCheckMethod: 'HEAD', healthCheckUrl: healthCheck.path, healthCheckHttpCode: ['http_2xx'] }
           : {}),
       },
-      ...tagsOf(this, this.props.tags),
-    });
-  }
-
-  private createListener(
-    { name, port, idleTimeoutSeconds }: LoadBalancerListener,
-    group: nlbServerGroup.NlbServerGroup,
-    after: ITerraformDependable,
-  ): nlbListener.NlbListener {
-    return new nlbListener.NlbListener(this, `listener-${name}`, {
-      loadBalancerId: this.loadBalancerId,
-      listenerProtocol: 'TCP',
-      listenerPort: port,
-      listenerDescription: name,
-      serverGroupId: group.id,
-      idleTimeout: idleTimeoutSeconds,
-      dependsOn: [after],
       ...tagsOf(this, this.props.tags),
     });
   }

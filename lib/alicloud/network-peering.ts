@@ -75,11 +75,12 @@ export class NetworkPeering extends Construct implements ITopologySource {
       throw new ValidationError(this, `bandwidthMbps must be a whole number from 1, got ${bandwidthMbps}`);
     }
     this.assertRoutesApart();
-    const earlier = this.earlierConnections();
+    // A VPC takes one "CreateVpcPeerConnection" at a time, and the provider does not try again.
+    const earlier = this.ofSameNetworks().flatMap(({ connected }) => connected);
     const connection = new vpcPeerConnection.VpcPeerConnection(this, 'connection', {
       vpcId: from.network.vpcId,
       acceptingVpcId: to.network.vpcId,
-      acceptingRegionId: this.regionOf(to.network),
+      acceptingRegionId: regionOfZone(this, to.network.vswitches[0]?.zone ?? ''),
       // The cloud fills the account in, and a plan without it would then replace the connection.
       acceptingAliUid:
         toAccountId === undefined ? this.ownAccount(from.provider) : this.accountNumber(toAccountId),
@@ -87,7 +88,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
       ...defined({ bandwidth: bandwidthMbps }),
       ...(earlier.length === 0 ? {} : { dependsOn: earlier }),
       ...tagsOf(this, props.tags),
-      ...providerOf(from),
+      ...defined({ provider: from.provider }),
     });
     this.peerConnectionId = connection.id;
     const accepted: ITerraformDependable[] = [connection];
@@ -95,26 +96,18 @@ export class NetworkPeering extends Construct implements ITopologySource {
       accepted.push(
         new vpcPeerConnectionAccepter.VpcPeerConnectionAccepter(this, 'accepter', {
           instanceId: connection.id,
-          ...providerOf(to),
+          ...defined({ provider: to.provider }),
         }),
       );
     }
     this.connected = accepted;
-    this.createRoute('route-from', from, to.network, accepted);
-    this.ready = this.createRoute('route-to', to, from.network, accepted);
+    this.createRoute('route-from', from, to.network);
+    this.ready = this.createRoute('route-to', to, from.network);
   }
 
   public describeTopology(): Partial<Topology> {
     const { from, to } = this.props;
     return { peerings: [{ name: 'VPC peering', areas: [from.network.vpcId, to.network.vpcId] }] };
-  }
-
-  /**
-   * Lists the connections to wait for.
-   * A VPC takes one "CreateVpcPeerConnection" at a time, and the provider does not try again.
-   */
-  private earlierConnections(): ITerraformDependable[] {
-    return this.ofSameNetworks().flatMap(({ connected }) => connected);
   }
 
   private ofSameNetworks(): NetworkPeering[] {
@@ -151,12 +144,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
     return [from.network.vpcId, to.network.vpcId];
   }
 
-  private createRoute(
-    id: string,
-    side: PeeredNetwork,
-    other: INetwork,
-    after: ITerraformDependable[],
-  ): routeEntry.RouteEntry {
+  private createRoute(id: string, side: PeeredNetwork, other: INetwork): routeEntry.RouteEntry {
     const routeTableId = side.routeTableId ?? side.network.routeTableId;
     if (routeTableId === undefined) {
       throw new ValidationError(
@@ -170,8 +158,8 @@ export class NetworkPeering extends Construct implements ITopologySource {
       destinationCidrblock: other.cidr,
       nexthopType: 'VpcPeer',
       nexthopId: this.peerConnectionId,
-      dependsOn: after,
-      ...providerOf(side),
+      dependsOn: [...this.connected],
+      ...defined({ provider: side.provider }),
     });
   }
 
@@ -185,10 +173,6 @@ export class NetworkPeering extends Construct implements ITopologySource {
     if (isUnresolved(accountId)) return Token.asNumber(accountId);
     if (/^\d{1,16}$/.test(accountId)) return Number(accountId);
     throw new ValidationError(this, `toAccountId must be the number of an account, got ${accountId}`);
-  }
-
-  private regionOf(network: INetwork): string {
-    return regionOfZone(this, network.vswitches[0]?.zone ?? '');
   }
 
   /** Tells whether the networks share an address. Returns false for tokens. */
@@ -205,8 +189,4 @@ export class NetworkPeering extends Construct implements ITopologySource {
       `networks that are connected must not share addresses, got ${from.cidr} and ${to.cidr}: give one another cidr`,
     );
   }
-}
-
-function providerOf({ provider }: PeeredNetwork): { readonly provider?: TerraformProvider } {
-  return defined({ provider });
 }

@@ -143,7 +143,13 @@ export class Network extends Construct implements INetwork, ITopologySource {
     this.eip = eip;
     this.zones = vswitches.map((vswitch) => ({
       ...vswitch,
-      egress: this.createSnat(vswitch, gateway, eip, association),
+      egress: new snatEntry.SnatEntry(this, `snat-${vswitch.zone}`, {
+        snatTableId: gateway.snatTableIds,
+        sourceVswitchId: vswitch.vswitchId,
+        snatIp: eip.ipAddress,
+        snatEntryName: resourceName(this, this.name, `-${vswitch.zone}`),
+        dependsOn: [association],
+      }),
     }));
   }
 
@@ -236,21 +242,6 @@ export class Network extends Construct implements INetwork, ITopologySource {
       internetChargeType: 'PayByTraffic',
       paymentType: 'PayAsYouGo',
       ...tagsOf(this, this.props.tags),
-    });
-  }
-
-  private createSnat(
-    { zone, vswitchId }: IVswitch,
-    gateway: natGateway.NatGateway,
-    eip: eipAddress.EipAddress,
-    association: eipAssociation.EipAssociation,
-  ): snatEntry.SnatEntry {
-    return new snatEntry.SnatEntry(this, `snat-${zone}`, {
-      snatTableId: gateway.snatTableIds,
-      sourceVswitchId: vswitchId,
-      snatIp: eip.ipAddress,
-      snatEntryName: resourceName(this, this.name, `-${zone}`),
-      dependsOn: [association],
     });
   }
 }

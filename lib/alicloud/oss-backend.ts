@@ -119,12 +119,8 @@ function lockOf({ lockTable, region }: Partial<OssStateProps>): Required<Omit<St
   }
   const { endpoint = `https://${instance}.${region}.ots.aliyuncs.com` } = lockTable ?? {};
   // Terraform reads the name of the instance from the endpoint.
-  if (
-    !endpoint
-      .toLowerCase()
-      .replace(/^https?:\/\//, '')
-      .startsWith(`${instance.toLowerCase()}.`)
-  ) {
+  const host = endpoint.toLowerCase().replace(/^https?:\/\//, '');
+  if (!host.startsWith(`${instance.toLowerCase()}.`)) {
     throw new ValidationError(
       SUBJECT,
       `lockTable.endpoint must begin with the name of the instance, got "${endpoint}": write e.g. ` +

@@ -1,4 +1,4 @@
-import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
+import { AlicloudProvider, AlicloudProviderAssumeRole } from '@cdktf/provider-alicloud/lib/provider';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
@@ -76,16 +76,9 @@ export class AlibabaCloudProvider extends AlicloudProvider {
   }
 }
 
-function roleBlock({ roleArn, sessionName, sessionExpirationSeconds, externalId }: AssumeRoleOptions): {
-  readonly roleArn: string;
-  readonly sessionName?: string;
-  readonly sessionExpiration?: number;
-  readonly externalId?: string;
-} {
-  return {
-    roleArn,
-    ...defined({ sessionName, sessionExpiration: sessionExpirationSeconds, externalId }),
-  };
+function roleBlock(role: AssumeRoleOptions): AlicloudProviderAssumeRole {
+  const { roleArn, sessionName, sessionExpirationSeconds: sessionExpiration, externalId } = role;
+  return { roleArn, ...defined({ sessionName, sessionExpiration, externalId }) };
 }
 
 /**

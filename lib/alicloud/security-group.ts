@@ -1,5 +1,5 @@
 import { SecurityGroup as SecurityGroupResource } from '@cdktf/provider-alicloud/lib/security-group';
-import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
+import { SecurityGroupRule, SecurityGroupRuleConfig } from '@cdktf/provider-alicloud/lib/security-group-rule';
 import { DefaultTokenResolver, StringConcat, Tokenization } from 'cdktf';
 import { Construct } from 'constructs';
 import { Connections, IConnectable, ISecurityGroup } from '../core/connections/connections';
@@ -39,13 +39,7 @@ export interface SecurityGroupProps {
 }
 
 /** Settings of a rule besides its peer. */
-interface RuleOptions {
-  readonly ipProtocol: string;
-  readonly portRange?: string;
-  readonly policy?: 'drop';
-  readonly priority?: number;
-  readonly description?: string;
-}
+type RuleOptions = Omit<SecurityGroupRuleConfig, 'securityGroupId' | 'type'>;
 
 /** The rules of a security group. */
 abstract class SecurityGroupRules extends Construct implements ISecurityGroup, IConnectable, ITopologySource {
@@ -116,10 +110,9 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
       policy: 'accept',
       ...options,
       ...asText(this.describe(options.description)),
-      ...(rule.kind === 'ipv4' ? { cidrIp: rule.cidr } : { sourceSecurityGroupId: rule.securityGroupId }),
-      ...(rule.kind === 'security-group' && rule.accountId !== undefined
-        ? { sourceGroupOwnerId: rule.accountId }
-        : {}),
+      ...(rule.kind === 'ipv4'
+        ? { cidrIp: rule.cidr }
+        : defined({ sourceSecurityGroupId: rule.securityGroupId, sourceGroupOwnerId: rule.accountId })),
     });
   }
 

@@ -1,20 +1,14 @@
 import { Fn, Lazy, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
-import {
-  assertUserDataSize,
-  CloudInitFile,
-  renderCloudInit,
-  USER_DATA_LIMIT_BYTES,
-  UserDataPart,
-} from './boot/cloud-init';
+import { assertUserDataSize, CloudInitFile, renderCloudInit, USER_DATA_LIMIT_BYTES } from './boot/cloud-init';
 import { DockerSource, MachineOs, renderDockerInstall } from './boot/docker-install';
-import { EngineSettings, renderEngineSettings } from './boot/engine-settings';
+import { renderEngineSettings } from './boot/engine-settings';
 import { SYSCTL } from './boot/sysctl';
 import { ValidationError } from '../core/model/errors';
 import { HostSpec, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
 import { SECRETS_DIRECTORY, ServiceSpec } from '../core/model/service';
-import { ISecret, NamedSecret } from '../core/model/secret';
+import { NamedSecret } from '../core/model/secret';
 import { NOT_EMPTY } from '../core/model/secret-form';
 import { describeReference } from '../core/model/secret-reference';
 import {
@@ -28,7 +22,7 @@ import {
 import { nodeScript } from '../core/node/script';
 import { fetchedSecrets, renderSecretReferences } from '../core/node/secret-references';
 import { terraformText } from '../core/terraform/text';
-import { packedEstimate, packedExpression, PackedScript, PackedScripts } from './packed-scripts';
+import { packedEstimate, packedExpression, PackedScripts } from './packed-scripts';
 import { HOST_DIRECTORY, UPDATES } from '../core/node/machine-folders';
 import { ServicePlace } from './service-place';
 import {
@@ -43,19 +37,13 @@ import {
   marginOf,
   inOneBundle,
 } from './user-data-parts';
+import { DockerInstallation } from './docker-installation';
+import { EcsPlatformProps } from './ecs-platform-props';
 
 const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
 /** Terraform compresses a little differently than the estimate does. */
 const ESTIMATE_MARGIN_BYTES = 512;
 const DISK_TIMEOUT_SECONDS = 600;
-
-/** A registry that asks for a login. */
-export interface RegistryLogin {
-  /** Host of the registry, e.g. `acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com`. */
-  readonly server: string;
-  readonly username: string;
-  readonly password: ISecret;
-}
 
 /** Settings of the user data of a machine. */
 export interface UserDataProps {
@@ -63,28 +51,11 @@ export interface UserDataProps {
   readonly host: () => HostSpec;
   /** Image of the container of one of its services, with registry and tag. */
   readonly imageOf: (service: ServiceSpec) => string;
-  readonly os: MachineOs;
-  readonly docker: DockerSource;
-  readonly engine: EngineSettings;
+  readonly platform: EcsPlatformProps;
   /** Scripts of the group. */
   readonly scripts: PackedScripts;
-  readonly registryLogin?: RegistryLogin;
-  /** Name of the system's update level. A new machine counts as up to date. */
-  readonly updates?: string;
-  /** Whether the machine has a RAM role, with which it can fetch secrets. */
-  readonly hasRole: boolean;
-  /** Whether a roll-out follows the first boot. It brings services that are too large for the user data. */
-  readonly rolledOut: boolean;
-  /** Serial number of the data disk, usually a token. A host without volumes has none. */
-  readonly diskSerial?: string;
-}
-
-/** A file of the machine, as text. */
-export interface MachineFile {
-  readonly path: string;
-  /** Octal, e.g. `0644`. */
-  readonly permissions: string;
-  readonly text: string;
+  /** Serial number of the data disk, usually a token. Empty for a host without volumes. */
+  readonly diskSerial: string;
 }
 
 /**
@@ -97,6 +68,8 @@ export class UserData extends Construct {
   public readonly base64: string;
   /** Terraform condition that the user data is within the cloud's limit. */
   public readonly fits: string;
+  public readonly os: MachineOs;
+  public readonly docker: DockerSource;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
   private readonly packed = new Map<string, string>();
   private readonly partsOf = keepingLast((host: HostSpec) => this.takeApart(host));
@@ -108,8 +81,18 @@ export class UserData extends Construct {
     private readonly props: UserDataProps,
   ) {
     super(scope, id);
-    for (const part of this.scriptParts()) this.packed.set(part.path, this.script(part).expression);
-    for (const path of this.packedPaths()) {
+    const { machineImage, docker, ramRole } = props.platform;
+    this.os = machineImage.os;
+    this.docker = (docker ?? DockerInstallation.fromMirror()).source;
+    const scripts = this.parts().filter(({ kind }) => kind === 'script');
+    const paths = this.parts().flatMap(({ kind, path }) => (kind === 'packed' ? [path] : []));
+    // A machine with a role may be given secrets to fetch until synth.
+    if (ramRole !== undefined) {
+      scripts.push(fetchProgram());
+      paths.push(...this.places().map(({ fetchList }) => fetchList));
+    }
+    for (const { path, text } of scripts) this.packed.set(path, props.scripts.pack(path, text).expression);
+    for (const path of new Set(paths)) {
       const produce = (): string =>
         terraformText(this.bootParts().find((part) => part.path === path)?.text ?? '');
       this.packed.set(path, packedExpression(this, path, Lazy.stringValue({ produce })));
@@ -131,19 +114,15 @@ export class UserData extends Construct {
   }
 
   /** Files of the machine itself. They lack the disk's serial number, which only a deploy knows. */
-  public get machineFiles(): readonly MachineFile[] {
+  public get machineFiles(): readonly Part[] {
     const files = this.parts().filter(
       ({ kind, path }) => ['plain', 'packed'].includes(kind) && path !== BUNDLE_PATH,
     );
-    return files.map(({ path, permissions, text }) => ({
-      path,
-      permissions,
-      text: path === SETTINGS_PATH ? this.settings(this.props.host(), '') : text,
-    }));
+    return files.map((file) => (file.path === SETTINGS_PATH ? plain(file.path, this.settings('')) : file));
   }
 
   /** Scripts of the machine itself. */
-  public get machineScripts(): readonly MachineFile[] {
+  public get machineScripts(): readonly Part[] {
     const others = this.parts().filter(({ kind, path }) => kind === 'script' && path !== HOST_BUNDLE_PATH);
     return [...this.hostScripts(), ...others];
   }
@@ -155,22 +134,9 @@ export class UserData extends Construct {
       .map(({ name, secret }) => ({ name: `${HOST_DIRECTORY}/${name}`, secret }));
   }
 
-  /** Lists the scripts. A role adds `fetch-secrets`, since fetched passwords may be added until synth. */
-  private scriptParts(): readonly Part[] {
-    const now = this.parts().filter(({ kind }) => kind === 'script');
-    return this.props.hasRole ? [...now, fetchProgram()] : now;
-  }
-
-  /** Lists the paths of packed texts, which are known before the texts. A role adds the secret lists. */
-  private packedPaths(): ReadonlySet<string> {
-    const now = this.parts().filter(({ kind }) => kind === 'packed');
-    const lists = this.props.hasRole ? this.places().map(({ fetchList }) => fetchList) : [];
-    return new Set([...now.map(({ path }) => path), ...lists]);
-  }
-
   private assertRole(): void {
     const [fetched] = fetchedSecrets(this.secrets());
-    if (fetched === undefined || this.props.hasRole) return;
+    if (fetched === undefined || this.props.platform.ramRole !== undefined) return;
     throw new ValidationError(
       this,
       `${describeReference(fetched)} is fetched by the machine with its RAM role, and it has none: set ramRole`,
@@ -179,10 +145,7 @@ export class UserData extends Construct {
 
   private assertSize(): void {
     const parts = this.bootParts();
-    const shares = parts.map((part): UserDataPart => ({
-      name: part.path,
-      bytes: this.estimate(part).length,
-    }));
+    const shares = parts.map((part) => ({ name: part.path, bytes: this.estimate(part).length }));
     assertUserDataSize(this, this.sizeOf(parts), shares);
   }
 
@@ -195,7 +158,7 @@ export class UserData extends Construct {
   private fitting(parts: readonly Part[]): readonly Part[] {
     const margin = this.secrets().reduce((sum, secret) => sum + marginOf(secret), ESTIMATE_MARGIN_BYTES);
     if (this.sizeOf(parts) + margin <= USER_DATA_LIMIT_BYTES) return parts;
-    if (!this.props.rolledOut) return inOneBundle(parts);
+    if (this.props.platform.rollOut === false) return inOneBundle(parts);
     const names = bundleOf([installFiles(), { path: HOSTS_PATH, text: hostNames(this.props.host()) }]);
     return [...parts.filter(({ ofService }) => ofService !== true), packed(BUNDLE_PATH, '0600', names)];
   }
@@ -226,10 +189,6 @@ export class UserData extends Construct {
     return this.packed.get(path) ?? Fn.base64encode(text);
   }
 
-  private script({ path, text }: Part): PackedScript {
-    return this.props.scripts.pack(path, text);
-  }
-
   /** Returns a text as long as the part will be. */
   private estimate(part: Part): string {
     switch (part.kind) {
@@ -238,7 +197,7 @@ export class UserData extends Construct {
       case 'packed':
         return packedEstimate(part.text);
       case 'script':
-        return this.script(part).estimate;
+        return this.props.scripts.pack(part.path, part.text).estimate;
       case 'secret':
         return Buffer.alloc(64).toString('base64');
     }
@@ -253,7 +212,8 @@ export class UserData extends Construct {
   }
 
   private takeApart(host: HostSpec): readonly Part[] {
-    const { engine, updates, imageOf, rolledOut } = this.props;
+    const { imageOf, platform } = this.props;
+    const { engine = {}, systemUpdates: updates, rollOut } = platform;
     const places = ServicePlace.allOn(host);
     return [
       plain('/etc/docker/daemon.json', renderEngineSettings(this, engine)),
@@ -262,11 +222,12 @@ export class UserData extends Construct {
         ...packed(
           `/etc/systemd/system/${place.unit}`,
           '0644',
-          place.renderUnit(imageOf(place.service), rolledOut),
+          place.renderUnit(imageOf(place.service), rollOut !== false),
         ),
         ofService: true,
       })),
-      plain(SETTINGS_PATH, this.settings(host, this.props.diskSerial)),
+      plain(SETTINGS_PATH, this.settings(this.props.diskSerial)),
+      // A new machine counts as up to date.
       ...(updates === undefined ? [] : [plain(UPDATES, `${updates}\n`)]),
       { ...script(HOST_BUNDLE_PATH, bundleOf(this.hostScripts())), permissions: '0600' },
       script(UNPACK_PATH, nodeScript('unpack').text),
@@ -278,7 +239,6 @@ export class UserData extends Construct {
   }
 
   private hostScripts(): readonly Part[] {
-    const { os, docker } = this.props;
     const hostScript = (name: string): Part =>
       script(`${HOST_DIRECTORY}/${name}`, nodeScript(`host-${name}`).text);
     const places = this.places();
@@ -287,7 +247,7 @@ export class UserData extends Construct {
       hostScript('prepare'),
       hostScript('python'),
       ...(volumesOf(this.props.host()).length === 0 ? [] : [hostScript('data-disk')]),
-      script(`${HOST_DIRECTORY}/install-docker`, renderDockerInstall(this, os, docker)),
+      script(`${HOST_DIRECTORY}/install-docker`, renderDockerInstall(this, this.os, this.docker)),
       ...(places.length === 1 ? [] : severalScripts(places)),
     ];
   }
@@ -331,7 +291,7 @@ export class UserData extends Construct {
   }
 
   private registrySecrets(): readonly NamedSecret[] {
-    const { registryLogin } = this.props;
+    const { registryLogin } = this.props.platform;
     return registryLogin === undefined
       ? []
       : [{ name: 'registry-password', secret: registryLogin.password, form: NOT_EMPTY }];
@@ -342,12 +302,12 @@ export class UserData extends Construct {
   }
 
   /** Renders the settings of the host's shell scripts. Lists use spaces, and no value needs escaping. */
-  private settings(host: HostSpec, diskSerial = ''): string {
-    const { imageOf, registryLogin } = this.props;
-    const places = ServicePlace.allOn(host);
+  private settings(diskSerial: string): string {
+    const { registryLogin } = this.props.platform;
+    const places = this.places();
     const values = {
       SERVICE: places.map(({ unit }) => unit).join(' '),
-      IMAGE: [...new Set(host.services.map(imageOf))].join(' '),
+      IMAGE: [...new Set(places.map(({ service }) => this.props.imageOf(service)))].join(' '),
       REGISTRY: registryLogin?.server ?? '',
       REGISTRY_USER: registryLogin?.username ?? '',
       VOLUMES: places.flatMap(({ volumes }) => volumes).join(' '),

@@ -42,13 +42,10 @@ function hostBox({ name, address, services, machine, disks }: TopologyHost, pair
   return {
     look: services[0]?.software.look ?? 'outside',
     parts: [
-      {
-        kind: 'own',
-        lines: [
-          { text: name, look: 'name' },
-          plain([address, ...(machine === undefined ? [] : [machine])].join(', ')),
-        ],
-      },
+      ...own([
+        { text: name, look: 'name' },
+        plain(machine === undefined ? address : `${address}, ${machine}`),
+      ]),
       ...services.flatMap((service): BoxPart[] => [
         { kind: 'container', lines: serviceLines(service, paired, services.length > 1) },
         ...disks

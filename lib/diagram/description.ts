@@ -1,6 +1,7 @@
 import { boxOf } from './boxes';
 import { headingOf } from './dot';
 import { EdgeKind, Junction, Picture, PictureEdge } from './picture';
+import { grouped } from './groups';
 
 /** Verbs that describe a line without a junction. */
 const VERBS: Readonly<Record<EdgeKind, string>> = {
@@ -25,10 +26,11 @@ export function describe(picture: Picture): string {
   );
   return [
     ...placesOf(picture),
-    ...bundled(direct).map(
-      ({ kind, from, to }) =>
-        `${list([from])} ${VERBS[kind]} ${list(to)}${kind === 'pair' ? ' reach each other' : ''}.`,
-    ),
+    ...grouped(direct, ({ kind, from }) => `${kind} ${from}`).map((edges) => {
+      const [{ kind, from }] = edges;
+      const to = list(edges.map((edge) => edge.to));
+      return `${list([from])} ${VERBS[kind]} ${to}${kind === 'pair' ? ' reach each other' : ''}.`;
+    }),
     ...junctions.map((junction) => throughJunction(junction, picture.edges, list)),
   ].join(' ');
 }
@@ -38,19 +40,6 @@ function placesOf({ areas, nodes }: Picture): string[] {
     const inside = nodes.filter((node) => node.kind !== 'junction' && node.area === area.id);
     return inside.length === 0 ? [] : [`In ${headingOf(area)}: ${inside.map(nameOf).join(', ')}.`];
   });
-}
-
-/** Groups the lines of one kind that begin at one box. */
-function bundled(
-  edges: readonly PictureEdge[],
-): readonly { readonly kind: EdgeKind; readonly from: string; readonly to: readonly string[] }[] {
-  const bundles = new Map<string, { kind: EdgeKind; from: string; to: string[] }>();
-  for (const { kind, from, to } of edges) {
-    const bundle = bundles.get(`${kind} ${from}`) ?? { kind, from, to: [] };
-    bundle.to.push(to);
-    bundles.set(`${kind} ${from}`, bundle);
-  }
-  return [...bundles.values()];
 }
 
 function throughJunction(

@@ -24,16 +24,17 @@ export class Ends {
   private readonly boxes = new Map<string, PictureNode>();
   private readonly ids = new Set<string>();
   private readonly byAddress = new Map<string, PictureNode[]>();
-  private readonly areas: ReadonlySet<string>;
+  /** The area around each area, by id. */
+  private readonly within: ReadonlyMap<string, string | undefined>;
 
   public constructor(topology: Topology) {
-    this.areas = new Set(topology.areas.map(({ id }) => id));
+    this.within = new Map(topology.areas.map(({ id, within }) => [id, within]));
     for (const host of topology.hosts) {
       const paired = topology.hosts.filter(({ group }) => group.id === host.group.id).length === 2;
       this.add(host.address, { kind: 'host', id: this.idFor(host.name), area: host.area, host, paired });
     }
     for (const frontEnd of topology.frontEnds) {
-      const area = frontEnd.area ?? this.areaAround(frontEnd, topology);
+      const area = frontEnd.area ?? this.areaAround(this.behind(frontEnd, topology));
       const names = topology.names
         .filter(({ target }) => target === frontEnd.address)
         .map(({ name }) => name);
@@ -56,16 +57,9 @@ export class Ends {
   public find({ name, address }: TopologyEnd): PictureNode {
     const known = this.byAddress.get(address) ?? [];
     const named = known.find((node) => node.kind === 'host' && node.host.name === name);
-    return (
-      named ??
-      known[0] ??
-      this.addOutside(address, {
-        title: name,
-        // An address that the cloud chooses is not known yet.
-        details: hasExpression(address) ? [] : [address],
-        ports: [],
-      })
-    );
+    // An address that the cloud chooses is not known yet.
+    const details = hasExpression(address) ? [] : [address];
+    return named ?? this.addOutside(address, { title: name, details, ports: [] });
   }
 
   /** Adds a box outside the stack. The same key gives the same box. */
@@ -75,7 +69,7 @@ export class Ends {
   }
 
   private add(address: string, { area, ...box }: PictureNode): PictureNode {
-    const node = area === undefined || !this.areas.has(area) ? box : { ...box, area };
+    const node = area === undefined || !this.within.has(area) ? box : { ...box, area };
     this.boxes.set(node.id, node);
     this.byAddress.set(address, [...(this.byAddress.get(address) ?? []), node]);
     return node;
@@ -89,20 +83,20 @@ export class Ends {
     return id;
   }
 
-  /** Finds the innermost area that has all hosts behind `frontEnd`. */
-  private areaAround(frontEnd: TopologyFrontEnd, { areas, links }: Topology): string | undefined {
-    const within = new Map(areas.map((area) => [area.id, area.within]));
-    const paths = links
-      .filter(({ from }) => from.some(({ address }) => address === frontEnd.address))
-      .flatMap(({ to }) => to.map((end) => pathOf(this.find(end).area, within)));
+  /** Finds the innermost area that has all `nodes`. */
+  public areaAround(nodes: readonly PictureNode[]): string | undefined {
+    const paths = nodes.map(({ area }) => this.pathOf(area));
     return paths[0]?.find((area) => paths.every((path) => path.includes(area)));
   }
-}
 
-/** Lists `area` and the areas around it, innermost first. */
-export function pathOf(
-  area: string | undefined,
-  within: ReadonlyMap<string, string | undefined>,
-): readonly string[] {
-  return area === undefined ? [] : [area, ...pathOf(within.get(area), within)];
+  /** Lists `area` and the areas around it, innermost first. */
+  public pathOf(area: string | undefined): readonly string[] {
+    return area === undefined ? [] : [area, ...this.pathOf(this.within.get(area))];
+  }
+
+  private behind(frontEnd: TopologyFrontEnd, { links }: Topology): readonly PictureNode[] {
+    return links
+      .filter(({ from }) => from.some(({ address }) => address === frontEnd.address))
+      .flatMap(({ to }) => to.map((end) => this.find(end)));
+  }
 }

@@ -1,9 +1,10 @@
 import { distinctPorts } from '../core/model/ports';
 import { PortSpec, SoftwareSpec } from '../core/model/service';
 import { Topology, TopologyArea, TopologyHost, TopologyLink, topologyPorts } from '../core/model/topology';
-import { Ends, Outside, pathOf, PictureNode } from './ends';
+import { Ends, Outside, PictureNode } from './ends';
 import { Use, Users } from './users';
 import { defined } from '../core/model/options';
+import { Group, grouped } from './groups';
 
 /** Meaning of a line of a picture. `pair` joins the hosts of a group of two. */
 export type EdgeKind =
@@ -65,26 +66,22 @@ class PictureBuilder {
   private readonly edges: PictureEdge[] = [];
   /** Id of the box that stands for all hosts of a group. */
   private readonly groups = new Map<string, string>();
-  private readonly within: ReadonlyMap<string, string | undefined>;
 
   public constructor(
     private readonly title: string,
     private readonly topology: Topology,
   ) {
     this.ends = new Ends(topology);
-    this.within = new Map(topology.areas.map(({ id, within }) => [id, within]));
   }
 
   public build(): Picture {
     const { ends, topology } = this;
     this.addUsers(new Users(topology, ends).uses);
-    const links = bundled(topology.links);
-    const byMessages = (wanted: boolean): readonly (readonly TopologyLink[])[] =>
-      links.filter(([first]) => (first?.kind === 'messages') === wanted);
-    for (const bundle of byMessages(false)) this.addLinks(bundle);
+    const links = grouped(topology.links, bundleKey);
+    for (const bundle of links) if (bundle[0].kind !== 'messages') this.addLinks(bundle);
     const groups = new Map(topology.hosts.map(({ group }) => [group.id, group]));
     for (const group of groups.values()) this.addMembers(group);
-    for (const bundle of byMessages(true)) this.addLinks(bundle);
+    for (const bundle of links) if (bundle[0].kind === 'messages') this.addLinks(bundle);
     return {
       title: this.title,
       areas: this.areas(),
@@ -97,7 +94,7 @@ class PictureBuilder {
   private areas(): readonly TopologyArea[] {
     const { areas, peerings } = this.topology;
     return areas
-      .filter(({ id }) => this.ends.nodes.some((node) => pathOf(node.area, this.within).includes(id)))
+      .filter(({ id }) => this.ends.nodes.some((node) => this.ends.pathOf(node.area).includes(id)))
       .map((area) => {
         const peers = peerings
           .filter((peering) => peering.areas.includes(area.id))
@@ -118,9 +115,8 @@ class PictureBuilder {
     }
   }
 
-  private addLinks(links: readonly TopologyLink[]): void {
+  private addLinks(links: Group<TopologyLink>): void {
     const [first] = links;
-    if (first === undefined) return;
     const kind: EdgeKind = first.kind === 'serves' && first.standby === true ? 'standby' : first.kind;
     const from = first.from.map((end) => this.ends.find(end));
     const to = [...new Set(links.flatMap((link) => link.to.map((end) => this.ends.find(end))))];
@@ -139,11 +135,8 @@ class PictureBuilder {
     // Hosts that register among each other have one line, not one there and one back.
     if (kind === 'registers' && to.length === from.length && to.every((node) => from.includes(node))) return;
     for (const link of links) {
-      const ids = this.ids(
-        kind,
-        link.to.map((end) => this.ends.find(end)),
-      );
-      for (const id of ids) this.add(kind, junction, id, beside);
+      const targets = link.to.map((end) => this.ends.find(end));
+      for (const id of this.ids(kind, targets)) this.add(kind, junction, id, beside);
     }
   }
 
@@ -187,15 +180,8 @@ class PictureBuilder {
     const id = this.ends.idFor(group === undefined ? title : `${group} ${title}`);
     const [first] = around;
     const look = (first?.kind === 'host' ? first.host.services[0]?.software.look : undefined) ?? 'broker';
-    const paths = around.map((node) => pathOf(node.area, this.within));
-    const area = paths[0]?.find((candidate) => paths.every((path) => path.includes(candidate)));
-    this.junctions.push({
-      id,
-      kind: 'junction',
-      ...texts,
-      look,
-      ...defined({ area }),
-    });
+    const area = this.ends.areaAround(around);
+    this.junctions.push({ id, kind: 'junction', ...texts, look, ...defined({ area }) });
     return id;
   }
 
@@ -206,17 +192,9 @@ class PictureBuilder {
 }
 
 /** Groups links by kind and ends. Links that move messages are grouped by name and source. */
-function bundled(links: readonly TopologyLink[]): readonly (readonly TopologyLink[])[] {
-  const bundles = new Map<string, TopologyLink[]>();
-  for (const link of links) {
-    const names = (all: TopologyLink['from']): string => all.map(({ name }) => name).join(' ');
-    const key =
-      link.kind === 'messages'
-        ? [link.kind, names(link.from), link.name ?? ''].join('\n')
-        : [link.kind, names(link.from), names(link.to), link.standby ?? false].join('\n');
-    bundles.set(key, [...(bundles.get(key) ?? []), link]);
-  }
-  return [...bundles.values()];
+function bundleKey({ kind, from, to, name = '', standby = false }: TopologyLink): string {
+  const names = (ends: TopologyLink['from']): string => ends.map((end) => end.name).join(' ');
+  return [kind, names(from), ...(kind === 'messages' ? [name] : [names(to), standby])].join('\n');
 }
 
 /** Lists ports, e.g. `5672 amqp`. Ports that are used only for health checks come last. */
@@ -246,18 +224,14 @@ export function portText({ name, protocol, from, to }: PortSpec): string {
 function together(
   uses: readonly Use[],
 ): readonly { readonly users: readonly string[]; readonly uses: readonly Use[] }[] {
-  const groups = new Map<string, { readonly users: string[]; readonly uses: readonly Use[] }>();
-  const keyOf = ({ user, near = '' }: Use): string => `${user} ${near}`;
-  for (const each of new Set(uses.map(keyOf))) {
-    const own = uses.filter((use) => keyOf(use) === each);
-    const key = own.map(({ target, port }) => `${target.id} ${portText(port)}`).join('\n');
-    const group = groups.get(key) ?? { users: [], uses: own };
-    group.users.push(own[0]?.user ?? '');
-    groups.set(key, group);
-  }
+  const byUser = grouped(uses, ({ user, near = '' }) => `${user} ${near}`);
+  const alike = grouped(byUser, (own) =>
+    own.map(({ target, port }) => `${target.id} ${portText(port)}`).join('\n'),
+  );
+  const groups = alike.map((group) => ({ users: group.map(([{ user }]) => user), uses: group[0] }));
   const title = ({ users, uses: own }: { users: readonly string[]; uses: readonly Use[] }): string =>
     outsideOf(users, own).title;
-  return [...groups.values()].sort((a, b) => title(a).localeCompare(title(b), 'en'));
+  return groups.sort((a, b) => title(a).localeCompare(title(b), 'en'));
 }
 
 function outsideOf(users: readonly string[], uses: readonly Use[]): Outside {

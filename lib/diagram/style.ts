@@ -1,27 +1,6 @@
 import { HEADING_SIZE, TEXT_SIZE, TITLE_SIZE } from './measures';
 
-/** Colours on light or on dark ground. */
-interface Palette {
-  readonly page: string;
-  readonly text: string;
-  readonly soft: string;
-  readonly network: string;
-  readonly zone: string;
-  readonly frame: string;
-  readonly container: string;
-  readonly broker: Pair;
-  readonly proxy: Pair;
-  readonly frontEnd: Pair;
-  readonly outside: Pair;
-  readonly messages: Pair;
-}
-
-interface Pair {
-  readonly fill: string;
-  readonly line: string;
-}
-
-const LIGHT: Palette = {
+const LIGHT = {
   page: '#ffffff',
   text: '#1f2328',
   soft: '#57606a',
@@ -35,6 +14,9 @@ const LIGHT: Palette = {
   outside: { fill: '#ffffff', line: '#6e7781' },
   messages: { fill: '#dcf3e2', line: '#2b7a41' },
 };
+
+/** Colours on light or on dark ground. */
+type Palette = typeof LIGHT;
 
 const DARK: Palette = {
   page: '#0d1117',
@@ -98,15 +80,11 @@ function colours(palette: Palette): string[] {
   ];
 }
 
-function box(selector: string, { fill, line: stroke }: Pair): string {
+function box(selector: string, { fill, line: stroke }: { fill: string; line: string }): string {
   return `${selector}{fill:${fill};stroke:${stroke}}`;
 }
 
 function line(selector: string, colour: string): string {
-  const each = (prefix: string): string =>
-    selector
-      .split(',')
-      .map((name) => `${prefix}${name}`)
-      .join(',');
+  const each = (prefix: string): string => selector.replaceAll('.', `${prefix}.`);
   return `${each('.line')}{stroke:${colour}}${each('.tip')}{fill:${colour}}`;
 }

@@ -8,6 +8,8 @@ import {
 } from '../core/model/topology';
 import { Ends, PictureNode } from './ends';
 import { defined } from '../core/model/options';
+import { grouped } from './groups';
+import { tcpPort } from '../core/model/ports';
 
 /** A user's access to one port of a target. */
 export interface Use {
@@ -59,10 +61,10 @@ export class Users {
   /** Each use once, in the order of the topology. */
   public get uses(): readonly Use[] {
     const all = [...this.ofLoadBalancers(), ...this.ofFirewalls(), ...this.ofOpenHosts()];
-    const keys = all.map(({ user, near = '', target, port }) =>
+    const alike = grouped(all, ({ user, near = '', target, port }) =>
       [user, near, target.id, port.protocol, port.from].join(' '),
     );
-    return all.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
+    return alike.map(([first]) => first);
   }
 
   private ofLoadBalancers(): Use[] {
@@ -187,13 +189,7 @@ export class Users {
           .filter(({ listensOn }) => listensOn === port)
           .flatMap((each) => to.map((end) => hostPort(this.ends.find(end), each.port))),
       );
-    return {
-      name,
-      protocol: 'tcp',
-      from: port,
-      to: port,
-      audience: behind.find((each) => each !== undefined)?.audience ?? 'clients',
-    };
+    return tcpPort(name, port, behind.find((each) => each !== undefined)?.audience ?? 'clients');
   }
 }
 

@@ -23,10 +23,10 @@ import { shownServices } from '../rollout/delivery/shown-texts';
 import { ContainerSettings, containerSettings } from '../core/node/container-options';
 import { nodeScript } from '../core/node/script';
 import { defined } from '../core/model/options';
-import { AgentGroup } from './agent/request';
+import { AgentGroup, AgentPlatform } from './agent/request';
 
 /** Parts of its platform that a `DockerGroup` needs. */
-export interface DockerGroupProps {
+export interface DockerGroupProps extends AgentPlatform {
   readonly spec: () => GroupSpec;
   readonly after: readonly ITerraformDependable[];
   readonly network: Network;
@@ -46,9 +46,6 @@ export interface DockerGroupProps {
   readonly area: string;
   readonly provider: TerraformProvider;
   readonly engineContainers: EngineContainers;
-  /** Labels that name the owner of everything on an engine. */
-  readonly labels: Readonly<Record<string, string>>;
-  readonly engine?: string;
   readonly agent: AgentProgram;
   /** Id of the image for a software, a token. */
   readonly imageId: (software: SoftwareSpec) => string;

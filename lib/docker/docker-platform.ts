@@ -83,6 +83,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   public readonly advertisedAddresses = new AdvertisedAddresses();
   /** Name of the Docker network. */
   public readonly networkName: string;
+  private readonly identity: AgentPlatform;
   private readonly plan: AddressPlan;
   private readonly provider: TerraformProvider;
   private readonly beginning: TerraformData;
@@ -112,6 +113,9 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.agent = new AgentProgram(this, 'agent', 'docker');
     this.networkName = props.networkName ?? `${stack.node.id}-${id}`;
     this.assertNames();
+    // The stack alone does not tell two deployments of it on one engine apart; their networks do.
+    const labels = { [STACK_LABEL]: stack.node.id, [NETWORK_LABEL]: this.networkName };
+    this.identity = { ...defined({ engine: props.engine }), labels };
     this.beginning = this.createBeginning();
     this.preflight = this.createPreflight();
     this.network = this.createNetwork();
@@ -168,32 +172,14 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       engineContainers: this.engineContainers,
       agent: this.agent,
       imageId: (software) => this.imageIdFor(software),
-      labels: this.labels,
-      ...defined({ engine: this.props.engine }),
+      ...this.identity,
     });
   }
 
   /** Describes the Docker network for a picture. */
   public describeTopology(): Partial<Topology> {
-    const { networkName, plan } = this;
-    return {
-      areas: [
-        {
-          id: this.node.path,
-          kind: 'network',
-          name: networkName,
-          details: [`Docker network ${plan.cidr}`],
-        },
-      ],
-    };
-  }
-
-  /** The stack alone does not tell two deployments of it on one engine apart; their networks do. */
-  private get labels(): Readonly<Record<string, string>> {
-    return {
-      [STACK_LABEL]: TerraformStack.of(this).node.id,
-      [NETWORK_LABEL]: this.networkName,
-    };
+    const details = [`Docker network ${this.plan.cidr}`];
+    return { areas: [{ id: this.node.path, kind: 'network', name: this.networkName, details }] };
   }
 
   /** Finds or creates the engine's provider. Terraform allows only one provider without an alias. */
@@ -251,11 +237,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
    * An earlier release had its preflight under this construct id, so its states keep their deployments.
    */
   private createBeginning(): TerraformData {
-    const request: Beginning = {
-      ...defined({ engine: this.props.engine }),
-      labels: this.labels,
-      network: this.networkName,
-    };
+    const request: Beginning = { ...this.identity, network: this.networkName };
     return new TerraformData(this, 'preflight', {
       lifecycle: { ignoreChanges: ['triggers_replace'] },
       provisioners: [
@@ -271,7 +253,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       subnet: this.props.subnet,
       images: this.props.images.local ? [...this.images.keys()] : [],
       hosts: [...this.hostNames],
-      labels: this.labels,
+      labels: this.identity.labels,
     });
     return new TerraformData(this, 'preflight-checks', {
       triggersReplace: Lazy.anyValue({ produce: request }),
@@ -290,7 +272,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       provider: this.provider,
       // Reports conflicts before anything is made.
       dependsOn: [this.preflight],
-      labels: resourceLabels({ ...this.labels, [STATE_LABEL]: this.beginning.id }),
+      labels: resourceLabels({ ...this.identity.labels, [STATE_LABEL]: this.beginning.id }),
       // Labels are set at creation. A network of an earlier release must not be replaced to get them.
       lifecycle: { ignoreChanges: ['labels'] },
       ipamConfig: [
@@ -306,11 +288,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
    * It follows all volumes, so it is destroyed before a former group's volumes.
    */
   private createDeclaredGroups(): TerraformData {
-    const request = (): AgentGroups => ({
-      ...defined({ engine: this.props.engine }),
-      labels: this.labels,
-      groups: this.groupNames,
-    });
+    const request = (): AgentGroups => ({ ...this.identity, groups: this.groupNames });
     return new TerraformData(this, 'declared-groups', {
       input: this.beginning.id,
       triggersReplace: Lazy.anyValue({ produce: () => ({ groups: this.groupNames }) }),
@@ -332,13 +310,12 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
    * The provider retries removing a network that is still in use.
    */
   private createContainerRemoval(): TerraformData {
-    const request: AgentPlatform = { ...defined({ engine: this.props.engine }), labels: this.labels };
     return new TerraformData(this, 'container-removal', {
       input: this.beginning.id,
       dependsOn: [this.preflight],
       provisioners: [
         this.agent.onDestroy('remove-platform', {
-          BROKERS_PLATFORM: terraformText(JSON.stringify(request)),
+          BROKERS_PLATFORM: terraformText(JSON.stringify(this.identity)),
           ...OWN_STATE,
         }),
       ],

@@ -83,7 +83,7 @@ function install(subject: ErrorSubject, os: MachineOs, source: DockerSource): re
   if (release !== undefined) {
     return source.kind === 'mirror'
       ? aptFromMirror(release, source.url)
-      : [...APT_GET, ...aptInstall(release.packages)];
+      : [...APT_GET, `  apt_get install ${release.packages}`];
   }
   if (source.kind === 'distribution') {
     throw new ValidationError(
@@ -116,19 +116,17 @@ const APT_GET: readonly string[] = [
   '  apt_get update',
 ];
 
-const aptInstall = (packages: string): readonly string[] => [`  apt_get install ${packages}`];
-
 function aptFromMirror({ family, codename }: AptRelease, url: string): readonly string[] {
   return [
     ...APT_GET,
-    ...aptInstall('ca-certificates curl gnupg'),
+    '  apt_get install ca-certificates curl gnupg',
     '  install -d -m 0755 /etc/apt/keyrings',
     ...fetchKey(`${url}/${family}/gpg`, '/etc/apt/keyrings/docker.asc', KEY_FINGERPRINTS.apt),
     '  architecture=$(dpkg --print-architecture)',
     `  echo "deb [arch=$architecture signed-by=/etc/apt/keyrings/docker.asc] ${url}/${family} ${codename} stable" \\`,
     '    >/etc/apt/sources.list.d/docker.list',
     '  apt_get update',
-    ...aptInstall('docker-ce docker-ce-cli containerd.io'),
+    '  apt_get install docker-ce docker-ce-cli containerd.io',
   ];
 }
 

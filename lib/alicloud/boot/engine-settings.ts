@@ -1,4 +1,5 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { assertInteger } from '../../core/config/values';
 
 /** Settings of the Docker engine of a node. */
 export interface EngineSettings {
@@ -30,14 +31,8 @@ export interface EngineSettings {
  */
 export function renderEngineSettings(subject: ErrorSubject, settings: EngineSettings): string {
   const { logFileMiB = 10, logFiles = 5, registryMirrors = [], insecureRegistries = [] } = settings;
-  for (const [name, value, highest] of [
-    ['logFileMiB', logFileMiB, 10_000],
-    ['logFiles', logFiles, 100],
-  ] as const) {
-    if (!Number.isInteger(value) || value < 1 || value > highest) {
-      throw new ValidationError(subject, `${name} must be a whole number from 1 to ${highest}, got ${value}`);
-    }
-  }
+  assertInteger(subject, 'logFileMiB', logFileMiB, 1, 10_000);
+  assertInteger(subject, 'logFiles', logFiles, 1, 100);
   for (const mirror of registryMirrors) {
     if (!/^https?:\/\/[\w.:-]+\/?$/.test(mirror)) {
       throw new ValidationError(

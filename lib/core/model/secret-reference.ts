@@ -65,13 +65,22 @@ export interface OosParameterReference extends OosParameterOptions {
 /** Where a node fetches a secret that never passes through Terraform. Holds nothing secret. */
 export type SecretReference = KmsSecretReference | OosParameterReference;
 
-/** See "CreateSecret" in the KMS API reference, and "GetSecretValue" for the ARN of another account. */
-const KMS_NAME = /^(?:acs:kms:[a-z0-9-]+:\d+:secret\/)?[\w/+=.@-]{1,192}$/;
-/** "CreateSecretParameter" of the OOS API reference. */
-const OOS_NAME = /^(?!ALIYUN|ACS|ALIBABA|ALICLOUD|OOS)[\w-]{1,180}$/;
+const NAMES = {
+  // See "CreateSecret" in the KMS API reference, and "GetSecretValue" for the ARN of another account.
+  kms: {
+    form: /^(?:acs:kms:[a-z0-9-]+:\d+:secret\/)?[\w/+=.@-]{1,192}$/,
+    rule: '1-192 letters, digits or _/+=.@- or an ARN acs:kms:<region>:<account>:secret/<name>',
+  },
+  // See "CreateSecretParameter" in the OOS API reference.
+  oos: {
+    form: /^(?!ALIYUN|ACS|ALIBABA|ALICLOUD|OOS)[\w-]{1,180}$/,
+    rule: '1-180 letters, digits, - or _ and not begin with ALIYUN, ACS, ALIBABA, ALICLOUD or OOS',
+  },
+};
 const OOS_VERSIONS = { first: 1, last: 100 };
 const REGION = /^[a-z]{2}(?:-[a-z0-9]+)+$/;
 const ENDPOINT = /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::\d{1,5})?$/i;
+const NOT_EMPTY = /./s;
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----';
 
 /** Names `reference` in messages and outputs, e.g. `KMS secret "prod/rabbitmq", field "cookie"`. */
@@ -85,53 +94,29 @@ export function describeReference(reference: SecretReference): string {
  * @throws ValidationError when the service could not have such a secret, and for a malformed endpoint
  */
 export function assertReference(subject: ErrorSubject, reference: SecretReference): void {
-  const check = (value: string | undefined, valid: (text: string) => boolean, problem: string): void => {
-    if (value !== undefined && !isUnresolved(value) && !valid(value))
+  const check = (value: string | undefined, form: RegExp, problem: string): void => {
+    if (value !== undefined && !isUnresolved(value) && !form.test(value))
       throw new ValidationError(subject, problem);
   };
-  const { name, region, endpoint, field } = reference;
-  assertName(check, reference);
-  check(region, (text) => REGION.test(text), `region must look like cn-hangzhou, got "${region}"`);
+  const { store, name, region, endpoint, field } = reference;
+  check(name, NAMES[store].form, `name must be ${NAMES[store].rule}, got "${name}"`);
+  check(region, REGION, `region must look like cn-hangzhou, got "${region}"`);
   check(
     endpoint,
-    (text) => ENDPOINT.test(text),
+    ENDPOINT,
     `endpoint must be a host name with or without a port, got "${endpoint}": leave out https:// and any path`,
   );
   check(
     reference.certificateAuthority,
-    (text) => text.includes(CERTIFICATE),
+    new RegExp(CERTIFICATE),
     `certificateAuthority must be PEM text that begins with ${CERTIFICATE}: give the certificate, not its path`,
   );
-  check(
-    field,
-    (text) => text !== '',
-    `field of "${name}" must have a name: leave it out for the whole secret`,
-  );
+  check(field, NOT_EMPTY, `field of "${name}" must have a name: leave it out for the whole secret`);
   if (reference.store === 'kms') {
     for (const prop of ['versionId', 'versionStage'] as const) {
-      check(reference[prop], (text) => text !== '', `${prop} of "${name}" must not be empty: leave it out`);
+      check(reference[prop], NOT_EMPTY, `${prop} of "${name}" must not be empty: leave it out`);
     }
   } else assertOosVersion(subject, reference.version);
-}
-
-function assertName(
-  check: (value: string, valid: (text: string) => boolean, problem: string) => void,
-  { store, name }: SecretReference,
-): void {
-  if (store === 'kms') {
-    check(
-      name,
-      (text) => KMS_NAME.test(text),
-      `name must be 1-192 letters, digits or _/+=.@- or an ARN acs:kms:<region>:<account>:secret/<name>, got "${name}"`,
-    );
-  } else {
-    check(
-      name,
-      (text) => OOS_NAME.test(text),
-      'name must be 1-180 letters, digits, - or _ and not begin with ALIYUN, ACS, ALIBABA, ALICLOUD or OOS, ' +
-        `got "${name}"`,
-    );
-  }
 }
 
 function assertOosVersion(subject: ErrorSubject, version: number | undefined): void {

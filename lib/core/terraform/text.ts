@@ -16,7 +16,7 @@ const MOST_LINES = 1500;
  * A long text becomes one literal, since Terraform's time for a template is quadratic in its lines.
  */
 export function terraformText(text: string): string {
-  if (lineCount(text) > MOST_LINES) return `\${${terraformLiteral(text)}}`;
+  if (text.split('\n').length > MOST_LINES) return `\${${terraformLiteral(text)}}`;
   return text.replace(TOKEN_OR_MARKER, (match) => (match.length > 2 ? match : match.charAt(0) + match));
 }
 
@@ -44,10 +44,4 @@ function insideOfLiteral(text: string): string {
     .slice(1, -1)
     .replace(/\\[bf]/g, (match) => (match === '\\b' ? '\\u0008' : '\\u000c'))
     .replace(/[$%]\{/g, (match) => match.charAt(0) + match);
-}
-
-function lineCount(text: string): number {
-  let count = 1;
-  for (let at = text.indexOf('\n'); at !== -1; at = text.indexOf('\n', at + 1)) count += 1;
-  return count;
 }
