@@ -1,6 +1,6 @@
 import { RollOutTexts, SynthesisedStack } from './synthesised-stack';
 
-/** What stands in the user data of one machine. */
+/** The texts in the user data of one machine. */
 export interface MachineTexts {
   /** The cloud-init document with `@@packed:<name>@@`, `@@secret:<name>@@` and `@@disk@@` where Terraform puts something in. */
   readonly document: string;

@@ -66,7 +66,7 @@ function filesOf(group: string, hosts: readonly number[]): string[] {
   ];
 }
 
-/** What runs before a machine goes. */
+/** Arguments of the resources that release a machine. */
 const ENDS = [
   ...[4, 5].flatMap((number) =>
     ['count', 'triggers_replace'].map((name) => `prod-rabbitmq-${number} ${name}`),

@@ -9,6 +9,8 @@ const TOKEN_OR_MARKER = /\$\{TfToken\[[^\]]*\]\}|[$%]\{/g;
  * Terraform 1.11 takes 7 s for 8,500 lines and 29 s for 17,000, but 1 s for one literal.
  */
 const MOST_LINES = 1500;
+/** Replaces the two escapes of JSON that Terraform's literals lack. */
+const UNKNOWN_ESCAPES: Readonly<Record<string, string>> = { '\\b': '\\u0008', '\\f': '\\u000c' };
 
 /**
  * Escapes `text` so that Terraform evaluates it to exactly `text`. Doubles `${` and `%{`, and keeps tokens.
@@ -42,6 +44,6 @@ function resolved(token: string): string {
 function insideOfLiteral(text: string): string {
   return JSON.stringify(text)
     .slice(1, -1)
-    .replace(/\\[bf]/g, (match) => (match === '\\b' ? '\\u0008' : '\\u000c'))
+    .replace(/\\./g, (escape) => UNKNOWN_ESCAPES[escape] ?? escape)
     .replace(/[$%]\{/g, (match) => match.charAt(0) + match);
 }

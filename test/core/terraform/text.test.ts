@@ -76,3 +76,9 @@ describe('terraformText', () => {
     expect(synthesised.output.text.value).toBe('$${a} resolved %%{b}');
   });
 });
+
+it('keeps a backslash before b or f in a long text apart from a backspace and a form feed', () => {
+  const text = '\\bjobs\\foo \b\f \\\b\n'.repeat(1600);
+  const [read = ''] = applied({ output: { texts: { value: [terraformText(text)] } } });
+  expect(new Set(read.split('\n'))).toEqual(new Set(text.split('\n')));
+});
