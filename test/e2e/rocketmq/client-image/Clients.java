@@ -225,7 +225,23 @@ public final class Clients {
         }
     }
 
+    /** Tries again like a publisher: a start fails when its connection closes, and a consumer starts only once. */
     private void consume(String number, String run, String topic, String group) throws Exception {
+        for (;;) {
+            DefaultMQPushConsumer consumer = consumerOf(number, run, topic, group);
+            try {
+                consumer.start();
+                consumers.add(consumer);
+                return;
+            } catch (IllegalStateException problem) {
+                System.err.println("consumer " + number + " starts again: " + problem);
+                consumer.shutdown();
+                Thread.sleep(PAUSE_MILLISECONDS);
+            }
+        }
+    }
+
+    private DefaultMQPushConsumer consumerOf(String number, String run, String topic, String group) throws Exception {
         // Publishers may keep to one group of brokers: each consumer has some of its queues.
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, credentials, new AllocateMessageQueueAveragelyByCircle());
         consumer.setNamesrvAddr(endpoints);
@@ -240,8 +256,7 @@ public final class Clients {
             for (MessageExt message : messages) take(number, run, message);
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
-        consumer.start();
-        consumers.add(consumer);
+        return consumer;
     }
 
     private static void take(String number, String run, MessageExt message) {
