@@ -4,6 +4,7 @@ import { Deployment } from './support/deployment';
 import { deployedAt } from './support/earlier-version';
 import { expectServed, SteadyTraffic } from './support/steady-traffic';
 import { connect, drain, publish } from './support/traffic';
+import { containers } from './support/containers';
 
 /** The first one whose containers are made by the agent. */
 const COMMIT = 'cba69cf';
@@ -12,14 +13,20 @@ const OWN_QUEUE = { queue: 'own', durable: true };
 const deployment = new Deployment({ prefix: 'e2e-release', subnet: '172.30.19.0/24' });
 const outputs = deployedAt(COMMIT, deployment);
 
+async function containerIds(): Promise<readonly string[]> {
+  const hosts = ['rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3', 'proxy-1', 'proxy-2'];
+  return (await containers(hosts.map((host) => `e2e-release-${host}`))).map(({ id }) => id);
+}
+
 describe(`a cluster that commit ${COMMIT} deployed`, () => {
-  it('is gone on with while it serves, with its data, its network and its secrets', async () => {
+  it('is gone on with while it serves, with its containers, its data, its network and its secrets', async () => {
     const connection = connect(outputs());
     await connection.queueDeclare(OWN_QUEUE);
     await publish(connection, OWN_QUEUE.queue, 10);
     await connection.close();
     const traffic = new SteadyTraffic(outputs(), 'orders');
     await traffic.goesOn();
+    const before = await containerIds();
     const said = deployment.transcript.length;
     deployment.use(`${ROOT}/dist/test/e2e/app.js`);
     await deployment.mustApply();
@@ -28,6 +35,7 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     expect(deployment.transcript.slice(said)).not.toMatch(
       /docker_(network|volume)\.\S+: (Creating|Modifying|Destroying)/,
     );
+    expect(await containerIds()).toEqual(before);
     expect(await deployment.outputs()).toEqual(outputs());
   });
 
