@@ -7,6 +7,7 @@ import { synthPrograms, terraformProgram } from './machine';
 import { Part } from './report';
 import { growthExponent, median } from './statistics';
 import { SynthesisedLocalStack } from './synthesised-stack';
+import { PREFIX } from './names';
 
 const ROUNDS = 3;
 const FEWER = 1000;
@@ -79,7 +80,7 @@ async function planOfOneMore(directory: string, queues: number): Promise<number>
 
 /** The files of the hosts as the stack keeps them, without containers and without what would deliver them. */
 function writeDeliveries(output: string, directory: string): void {
-  const { shown } = new SynthesisedLocalStack(output).rollOutTexts('rabbitmq');
+  const { shown } = new SynthesisedLocalStack(output).rollOutTexts(`${PREFIX}rabbitmq`);
   const configuration = JSON.stringify({
     resource: { terraform_data: { texts: { triggers_replace: shown } } },
   });

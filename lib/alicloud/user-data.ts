@@ -72,6 +72,7 @@ export class UserData extends Construct {
   public readonly docker: DockerSource;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
   private readonly packed = new Map<string, string>();
+  private readonly hostScripts: readonly Part[];
   private readonly partsOf = keepingLast((host: HostSpec) => this.takeApart(host));
   private readonly bootPartsOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
 
@@ -84,6 +85,7 @@ export class UserData extends Construct {
     const { machineImage, docker, ramRole } = props.platform;
     this.os = machineImage.os;
     this.docker = (docker ?? DockerInstallation.fromMirror()).source;
+    this.hostScripts = this.readHostScripts();
     const scripts = this.parts().filter(({ kind }) => kind === 'script');
     const paths = this.parts().flatMap(({ kind, path }) => (kind === 'packed' ? [path] : []));
     // A machine with a role may be given secrets to fetch until synth.
@@ -124,7 +126,7 @@ export class UserData extends Construct {
   /** Scripts of the machine itself. */
   public get machineScripts(): readonly Part[] {
     const others = this.parts().filter(({ kind, path }) => kind === 'script' && path !== HOST_BUNDLE_PATH);
-    return [...this.hostScripts(), ...others];
+    return [...this.hostScripts, ...others];
   }
 
   /** Secrets of the machine itself that Terraform knows, by the path of their files. */
@@ -145,6 +147,8 @@ export class UserData extends Construct {
 
   private assertSize(): void {
     const parts = this.bootParts();
+    // `fitting` has measured the parts that it leaves as they are.
+    if (parts === this.parts()) return;
     const shares = parts.map((part) => ({ name: part.path, bytes: this.estimate(part).length }));
     assertUserDataSize(this, this.sizeOf(parts), shares);
   }
@@ -229,7 +233,7 @@ export class UserData extends Construct {
       plain(SETTINGS_PATH, this.settings(this.props.diskSerial)),
       // A new machine counts as up to date.
       ...(updates === undefined ? [] : [plain(UPDATES, `${updates}\n`)]),
-      { ...script(HOST_BUNDLE_PATH, bundleOf(this.hostScripts())), permissions: '0600' },
+      { ...script(HOST_BUNDLE_PATH, bundleOf(this.hostScripts)), permissions: '0600' },
       script(UNPACK_PATH, nodeScript('unpack').text),
       { ...packed(BUNDLE_PATH, '0600', machineBundle(host)), ofService: true },
       // A single service has the host names in its bundle.
@@ -238,7 +242,7 @@ export class UserData extends Construct {
     ];
   }
 
-  private hostScripts(): readonly Part[] {
+  private readHostScripts(): readonly Part[] {
     const hostScript = (name: string): Part =>
       script(`${HOST_DIRECTORY}/${name}`, nodeScript(`host-${name}`).text);
     const places = this.places();

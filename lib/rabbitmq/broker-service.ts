@@ -8,6 +8,8 @@ import { BOOT_FAILURES } from './boot-failures';
 /** Names the software, the one service of a host, its unit and its container. */
 export const RABBITMQ_KIND = 'rabbitmq';
 
+const SCRIPTS = brokerScripts();
+
 /** Parts that the service of a broker is made from. */
 export interface BrokerService {
   /** @default the newest known series */
@@ -54,7 +56,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
     stopTimeoutSeconds: 60,
     ...defined({ memoryMiB, openFiles }),
     files,
-    scripts: brokerScripts(),
+    scripts: SCRIPTS,
     secrets,
     ports,
     operations: {
