@@ -1,10 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import ts from 'typescript';
 import * as library from '../../lib';
 import * as alicloud from '../../lib/alicloud';
+import { REQUESTS } from '../rollout/requests';
 
 const installed = createRequire(__filename);
 const OWN: Readonly<Record<string, unknown>> = {
@@ -32,6 +33,8 @@ export function synthesise(text: string): SynthesisedStack {
       exports: object,
     ) => void;
     application((name) => OWN[name] ?? installed(name), {});
+    const requests = join(output, 'stacks', 'messaging', 'requests');
+    if (existsSync(requests)) cpSync(requests, join(REQUESTS, 'requests'), { recursive: true });
     return JSON.parse(readFileSync(join(output, 'stacks', 'messaging', 'cdk.tf.json'), 'utf8')) as never;
   } finally {
     delete process.env['CDKTF_OUTDIR'];

@@ -10,6 +10,7 @@ import { LocalStack } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../stacks/settings';
 import { codeOf, sectionsOf, composingSnippet, ROOT } from './repository';
+import { synthWithRequests } from '../rollout/requests';
 
 describe("the README's application", () => {
   const text = composingSnippet();
@@ -42,7 +43,7 @@ describe("the README's application", () => {
   it('works beside the demo: no host name and no address is of both', () => {
     const images = library.Images.onEngine({ rabbitmq: 'rabbitmq:test', proxy: 'proxy:test' });
     const demo = new LocalStack(new cdktf.App(), 'local', { images });
-    const { resource } = JSON.parse(cdktf.Testing.synth(demo, true)) as ReturnType<typeof synthesise>;
+    const { resource } = JSON.parse(synthWithRequests(demo)) as ReturnType<typeof synthesise>;
     const stacks = [resource, synthesise(text).resource];
     const [demoHosts = [], hosts = []] = stacks.map((all) => agentServices(all).map(({ host }) => host.name));
     expect(demoHosts.length * hosts.length).toBeGreaterThan(0);
