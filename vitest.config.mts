@@ -6,6 +6,7 @@ export default defineConfig({
     // Those that pack and install, start programs, or need an engine are in vitest.e2e.config.mts.
     exclude: ['test/e2e/**', 'test/package/**', 'test/parsers/**', 'test/node/**', 'simulator/test/e2e/**'],
     globals: true,
+    setupFiles: ['test/without-creation-stacks.ts'],
     pool: 'threads',
     maxWorkers: 2,
     // Loading cdktf once a worker instead of once a file halves the time; what a test changes of its process it puts back.
