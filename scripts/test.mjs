@@ -6,12 +6,14 @@ import { performance } from 'node:perf_hooks';
 import { readArguments } from './setup/arguments.mjs';
 import { provideCheckov } from './setup/checkov.mjs';
 import { run } from './setup/command.mjs';
+import { engineImages } from './setup/images.mjs';
 import { aloneOnEngine, exclusively } from './setup/lock.mjs';
 import { ROOT, SETUP, WORK, made } from './setup/paths.mjs';
 import { SetupError, runMain, say, secondsSince, step } from './setup/report.mjs';
 import { resourcesOf, summary } from './setup/resources.mjs';
 import { setUp } from './setup/setup.mjs';
 import { removeLeftovers, removePushNames } from './setup/leftovers.mjs';
+import { provideFrugalBroker } from './setup/test-images.mjs';
 import { countResults, slowest, total, withTimes } from './setup/test-results.mjs';
 
 /** What an interrupted run of the end-to-end tests left is recognised by this file and by the names. */
@@ -22,13 +24,14 @@ const TIMES = join(ROOT, 'test/seconds.json');
 /**
  * Selections of the tests against real programs, as `vitest.e2e.config.mts` knows them. `seconds`: all together; a test that hangs must
  * not keep the others' results from being printed. `basic`: they need the images of the demo alone.
+ * `frugal`: most of their brokers boot from an image that takes less processor time.
  */
 const SELECTIONS = {
   quick: { name: 'one cluster', seconds: 900, basic: true },
-  rest: { name: 'end-to-end', seconds: 4800 },
-  all: { name: 'end-to-end', seconds: 4800 },
+  rest: { name: 'end-to-end', seconds: 4800, frugal: true },
+  all: { name: 'end-to-end', seconds: 4800, frugal: true },
   long: { name: 'long end-to-end', seconds: 10_800 },
-  some: { name: 'end-to-end', seconds: 10_800 },
+  some: { name: 'end-to-end', seconds: 10_800, frugal: true },
 };
 const UNIT_SECONDS = 900;
 const HELP = `Usage: npm test [-- OPTION]
@@ -74,7 +77,7 @@ async function test({ unit, all, rest, long, only = [], 'write-times': writeTime
 }
 
 /** Sets up what tests against real programs need. Resolves to their environment. */
-async function engineFor({ basic }) {
+async function engineFor({ basic, frugal }) {
   if (basic) return setUp({ compile: false });
   const [environment] = await Promise.all([
     setUp({ compile: false, tests: true }),
@@ -86,7 +89,8 @@ async function engineFor({ basic }) {
       ),
     ),
   ]);
-  return environment;
+  if (!frugal) return environment;
+  return { ...environment, BROKERS_FRUGAL_IMAGE: await provideFrugalBroker(engineImages().rabbitmq) };
 }
 
 async function endToEnd(selection, engine, files) {

@@ -46,6 +46,11 @@ export async function provideImages(mode = process.env.BROKERS_IMAGES || 'auto')
   return result;
 }
 
+/** Reads what `provideImages` wrote. */
+export function engineImages() {
+  return readJson(RESULT);
+}
+
 // Whether the engine has `image`, from a registry if need be.
 async function isHad(role, image, registry) {
   if (!registry.reachable) return false;

@@ -30,6 +30,17 @@ const OWN = [
   },
 ];
 
+/**
+ * Builds an image of RabbitMQ that boots with less processor time, on `image` of the engine. Resolves to its
+ * name, whose last part is that of `image`.
+ */
+export async function provideFrugalBroker(image) {
+  const name = `cdktf-brokers-test/frugal/${image.split('/').at(-1)}`;
+  const directory = join(ROOT, 'test/e2e/support/frugal-broker-image');
+  await provideOwnImage('test images', { name, directory, on: image, expected: '3 s' }, { registry: false });
+  return name;
+}
+
 /** Builds those that the engine does not have as they are described now. `registry`: whether one may have their base. */
 export async function provideTestImages({ registry }) {
   await together(

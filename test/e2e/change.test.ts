@@ -8,11 +8,17 @@ import { ask, membersOf, NodeDescription, QueueDescription } from './support/man
 import { SteadyTraffic } from './support/steady-traffic';
 import { connect, drain, open, publish } from './support/traffic';
 import { takeAway } from './support/take-away';
+import { frugalImages } from './support/test-images';
 
 const ROOT = resolve(__dirname, '../..');
 const PREFIX = 'e2e-d';
 const BIN = '/opt/brokers/bin';
-const deployment = new Deployment({ prefix: PREFIX, subnet: '172.30.11.0/24', queues: ['orders', 'steady'] });
+const deployment = new Deployment({
+  prefix: PREFIX,
+  subnet: '172.30.11.0/24',
+  queues: ['orders', 'steady'],
+  rabbitmqImage: frugalImages().rabbitmq,
+});
 let outputs: Outputs;
 
 /** Container ids of the first three brokers. */

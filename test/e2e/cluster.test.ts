@@ -10,13 +10,18 @@ import { ask, membersOf, NodeDescription, statusFor } from './support/management
 import { stopInOrder } from './support/orderly-stop';
 import { reachability } from './support/probe';
 import { connect, drain, hold, publish } from './support/traffic';
+import { frugalImages } from './support/test-images';
 
 const PREFIX = 'e2e-c';
 const BROKERS = brokersOf(PREFIX);
 const PROXIES = proxiesOf(PREFIX);
 const MESSAGES = 20_000;
 
-const deployment = new Deployment({ prefix: PREFIX, subnet: '172.30.10.0/24' });
+const deployment = new Deployment({
+  prefix: PREFIX,
+  subnet: '172.30.10.0/24',
+  rabbitmqImage: frugalImages().rabbitmq,
+});
 let outputs: Outputs;
 let local: LocalCluster;
 

@@ -5,12 +5,17 @@ import { deployedAt } from './support/earlier-version';
 import { expectServed, SteadyTraffic } from './support/steady-traffic';
 import { connect, drain, publish } from './support/traffic';
 import { containers } from './support/containers';
+import { frugalImages } from './support/test-images';
 
 /** The first one whose containers are made by the agent. */
 const COMMIT = 'cba69cf';
 /** Declared without a type, as frameworks do. */
 const OWN_QUEUE = { queue: 'own', durable: true };
-const deployment = new Deployment({ prefix: 'e2e-release', subnet: '172.30.19.0/24' });
+const deployment = new Deployment({
+  prefix: 'e2e-release',
+  subnet: '172.30.19.0/24',
+  rabbitmqImage: frugalImages().rabbitmq,
+});
 const outputs = deployedAt(COMMIT, deployment);
 
 async function containerIds(): Promise<readonly string[]> {

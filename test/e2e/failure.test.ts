@@ -5,14 +5,19 @@ import { must } from '../../scripts/command';
 import { Deployment, Settings } from './support/deployment';
 import { engineImages } from '../../scripts/engine-images';
 import { rollOutDeployment } from './support/roll-out-deployment';
-import { provideSeries } from './support/test-images';
+import { frugalImages, provideSeries } from './support/test-images';
 
 const PREFIX = 'e2e-f';
 const SUBNET = '172.30.12.0/24';
 let deployment: Pick<Deployment, 'remove' | 'leftovers'> | undefined;
 
 function prepare(settings: Partial<Settings>): Deployment {
-  const prepared = new Deployment({ prefix: PREFIX, subnet: SUBNET, ...settings });
+  const prepared = new Deployment({
+    prefix: PREFIX,
+    subnet: SUBNET,
+    rabbitmqImage: frugalImages().rabbitmq,
+    ...settings,
+  });
   deployment = prepared;
   return prepared;
 }
@@ -27,7 +32,7 @@ async function failingDeploy(settings: Partial<Settings>, prepared = prepare(set
 
 /** Destroys `prepared` and expects the engine to have nothing of it. */
 async function destroyed(prepared: Deployment): Promise<void> {
-  const { code, output } = await prepared.destroy();
+  const { code, output } = await prepared.applyDestroy();
   expect(code, output).toBe(0);
   expect(await prepared.leftovers()).toEqual([]);
 }

@@ -4,6 +4,7 @@ import { must } from '../../scripts/command';
 import { containers } from './support/containers';
 import { Deployment, Outputs } from './support/deployment';
 import { connect, drain, open, publish } from './support/traffic';
+import { frugalImages } from './support/test-images';
 
 const PREFIX = 'e2e-own';
 const BROKER = `${PREFIX}-rabbitmq-1`;
@@ -11,7 +12,13 @@ const MESSAGES = 100;
 
 /** The same stack from a checkout of its own. */
 function checkout(): Deployment {
-  const made = new Deployment({ prefix: PREFIX, subnet: '172.30.21.0/24', nodes: 1, frontEnd: 'none' });
+  const made = new Deployment({
+    prefix: PREFIX,
+    subnet: '172.30.21.0/24',
+    nodes: 1,
+    frontEnd: 'none',
+    rabbitmqImage: frugalImages().rabbitmq,
+  });
   // Without a state, a deployment of the tests begins by removing whatever has its prefix.
   writeFileSync(made.stateFile, '');
   return made;
@@ -60,7 +67,7 @@ describe('a stack that runs from another checkout', () => {
     expect(output.replace(/[\s│]+/g, ' ')).toContain(
       `1 container, 1 network, 1 volume of ${PREFIX}-brokers are on this engine, and no deploy from this state has made them`,
     );
-    const destroyed = await second.destroy();
+    const destroyed = await second.applyDestroy();
     expect(destroyed.code, destroyed.output).toBe(0);
     expect(await containers([BROKER])).toEqual(before);
     expect(await first.leftovers()).toEqual(expect.arrayContaining(volumes));
@@ -80,7 +87,7 @@ describe('a stack that runs from another checkout', () => {
 
   it('is no longer what the first checkout destroys', async () => {
     const before = await containers([BROKER]);
-    await first.destroy();
+    await first.applyDestroy();
     expect(await containers([BROKER])).toEqual(before);
   });
 });

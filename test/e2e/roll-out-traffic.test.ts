@@ -4,21 +4,21 @@ import { anotherBuild } from './support/another-build';
 import { endpointOf } from './support/broker';
 import { CommandResult, must, run } from '../../scripts/command';
 import { containers } from './support/containers';
-import { engineImages } from '../../scripts/engine-images';
 import { brokersOf, proxiesOf } from './support/local-cluster';
 import { reachability } from './support/probe';
 import { expectOneAfterTheOther, linesOfHosts } from './support/rolled-hosts';
 import { RollOutOutputs, rollOutDeployment } from './support/roll-out-deployment';
 import { expectNoLoss, expectServed, SteadyTraffic } from './support/steady-traffic';
 import { connect, publish } from './support/traffic';
+import { frugalImages } from './support/test-images';
 
 const PREFIX = 'e2e-rt';
 const MEMORY_MIB = 1050;
 /** Enough for a broker that starts again: only then its own reason is told. */
 const FAILING_SECONDS = 45;
-const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.17.0/24' });
+const images = frugalImages();
+const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.17.0/24', images });
 const BROKERS = brokersOf(PREFIX) as [string, string, string];
-const images = engineImages();
 const made: string[] = [];
 let outputs: RollOutOutputs;
 /** Clients that publish and consume all the time that a test takes. */

@@ -10,8 +10,8 @@ import { agentRequests } from '../docker/agent-view';
 import { platformIn, resourcesOf, stack } from '../docker/fixture';
 import { endpointOf, evaluate } from '../e2e/support/broker';
 import { must, run } from '../../scripts/command';
-import { engineImages } from '../../scripts/engine-images';
 import { connect, drain, publish } from '../e2e/support/traffic';
+import { frugalImages } from '../e2e/support/test-images';
 
 const NAME = `e2e-left-${process.pid}`;
 const SUBNET = '172.31.84.0/24';
@@ -19,7 +19,7 @@ const NODES = [1, 2, 3].map((n) => `${NAME}-${n}`) as [string, string, string];
 const [FIRST, SECOND, THIRD] = NODES;
 const BIN = '/opt/brokers/bin';
 
-const { rabbitmq: IMAGE, rabbitmqVersion: SERIES } = engineImages();
+const { rabbitmq: IMAGE, rabbitmqVersion: SERIES } = frugalImages();
 /** The same image under the name of the series before, from which an upgrade is possible. */
 const EARLIER = { image: `${NAME}:4.2`, series: '4.2' };
 

@@ -8,7 +8,7 @@ import { run } from '../checker/run';
 import { pinnedPublishers, programOf, siteOf } from '../support/broker';
 import { Deployment, Outputs } from '../support/deployment';
 import { brokersOf, LocalCluster } from '../support/local-cluster';
-import { provideImages } from '../support/test-images';
+import { frugalImages, provideImages } from '../support/test-images';
 import { connect } from '../support/traffic';
 
 const PREFIX = 'e2e-k';
@@ -18,6 +18,7 @@ const QUEUE = 'orders';
 const deployment = new Deployment({
   prefix: PREFIX,
   subnet: '172.30.60.0/24',
+  rabbitmqImage: frugalImages().rabbitmq,
 });
 let outputs: Outputs;
 let cluster: LocalCluster;

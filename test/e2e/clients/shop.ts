@@ -11,6 +11,7 @@ import { eventually, must } from '../../../scripts/command';
 import { Deployment, Outputs } from '../support/deployment';
 import { ask, NodeDescription } from '../support/management';
 import { RedisServer } from './redis-server';
+import { frugalImages } from '../support/test-images';
 
 const PREFIX = 'e2e-x';
 const COMPILED = resolve(__dirname, '../../../dist');
@@ -33,6 +34,7 @@ export class Shop {
       subnet: '172.30.80.0/24',
       queues: [],
       shop: true,
+      rabbitmqImage: frugalImages().rabbitmq,
     });
     try {
       await deployment.mustApply();

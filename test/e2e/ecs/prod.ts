@@ -14,11 +14,12 @@ import { agentLines } from '../support/agent-lines';
 import { Outputs } from '../support/deployment';
 import { CommandResult } from '../../../scripts/command';
 import { load } from '../../../scripts/load';
-import { EngineImages, engineImages } from '../../../scripts/engine-images';
+import { EngineImages } from '../../../scripts/engine-images';
 import { Environments } from '../support/environments';
 import { BROKERS, prodSettings } from '../support/prod-settings';
 import { ask, membersOf, QueueDescription } from '../support/management';
 import { SteadyTraffic } from '../support/steady-traffic';
+import { frugalImages } from '../support/test-images';
 
 /** Settings of an environment, as far as tests read them. */
 interface Settings {
@@ -43,7 +44,7 @@ export type Uptimes = Readonly<Record<string, { readonly machine: string; readon
 /** The environment `prod` with three brokers behind a load balancer, on machines that boot here, which its tests share. */
 export class EcsProd {
   /** Starts the cloud and a registry. */
-  public static async start(name: string, cidr: string, images = engineImages()): Promise<EcsProd> {
+  public static async start(name: string, cidr: string, images = frugalImages()): Promise<EcsProd> {
     const network = await MachineNetwork.create(name, cidr);
     const cloud = await startMachineCloud(network);
     const registry = await Registry.start(network, {

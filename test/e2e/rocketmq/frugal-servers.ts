@@ -18,5 +18,5 @@ export async function buildFrugalImage(name: string): Promise<void> {
     'exec /usr/bin/java "$@"',
   ];
   const write = `RUN printf '${script.join('\\n')}' >${java} && chmod 755 ${java} && java -version`;
-  await anotherBuild(registryImages().rocketmq, name, `ENV ${BRIEF_JAVA}\n${write}`);
+  await anotherBuild(registryImages().rocketmq, name, `ENV JAVA_TOOL_OPTIONS="${BRIEF_JAVA}"\n${write}`);
 }

@@ -15,9 +15,17 @@ import {
 /** Image of the clients, which set-up builds for tests. */
 export const CLIENT_IMAGE = 'cdktf-brokers-test/rocketmq-client:5.5';
 const MESSAGES_PER_SECOND = 50;
-/** Saves a short-lived Java process processor time: its optimising compiler would never pay off. */
-export const BRIEF_JAVA = 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1';
-const RUN_CLIENTS = ['run', '--rm', '--env', BRIEF_JAVA, '--interactive', '--network', 'host', CLIENT_IMAGE];
+/** Saves a short-lived Java process processor time: an optimising compiler and a parallel collector never pay off. */
+export const BRIEF_JAVA = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+const RUN_CLIENTS = [
+  'run',
+  '--rm',
+  `--env=JAVA_TOOL_OPTIONS=${BRIEF_JAVA}`,
+  '--interactive',
+  '--network',
+  'host',
+  CLIENT_IMAGE,
+];
 
 /** Has the clients do one `work` of `Clients.java` and end. Returns the lines that they tell. */
 export async function remotingJob({ endpoint, user, password }: Login, work: string): Promise<string[]> {

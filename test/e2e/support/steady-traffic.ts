@@ -7,6 +7,8 @@ import { Access, open } from './traffic';
 
 /** Each message costs three brokers together some milliseconds of a processor that the change needs. */
 const PERIOD_MILLISECONDS = 50;
+/** Fewer messages would not show that a change loses none. */
+const LEAST_CONFIRMED = 100;
 /** How long a cluster that serves may take for some messages. */
 const SERVES_SECONDS = 30;
 /**
@@ -81,11 +83,10 @@ export class SteadyTraffic {
     return this.confirmed.length;
   }
 
-  /** Waits until the cluster has confirmed some more. */
-  public async goesOn(): Promise<void> {
-    const before = this.count;
+  /** Waits until the cluster has confirmed more than `least` messages, by default some more than by now. */
+  public async goesOn(least = this.count + 20): Promise<void> {
     await eventually('more is confirmed', SERVES_SECONDS, () =>
-      Promise.resolve(this.count > before + 20 ? true : undefined),
+      Promise.resolve(this.count > least ? true : undefined),
     );
   }
 
@@ -147,13 +148,15 @@ export class SteadyTraffic {
 
 /** Expects of `traffic`, which ends, that nothing confirmed is lost, and prints what it saw of `change`. */
 export async function expectNoLoss(change: string, traffic: SteadyTraffic): Promise<TrafficReport> {
+  // A quick change ends before so many are sent.
+  await traffic.goesOn(LEAST_CONFIRMED);
   const report = await traffic.stop();
   const { confirmed, lost, retried, reconnected, longestWaitSeconds, deliveredAfterSeconds } = report;
   console.log(
     `${change}: ${confirmed} confirmed, ${lost.length} lost, ${retried} by one more try, ${reconnected} connections made again, ` +
       `the publisher's longest wait ${longestWaitSeconds.toFixed(2)} s, all delivered after ${deliveredAfterSeconds.toFixed(1)} s`,
   );
-  expect(confirmed).toBeGreaterThan(100);
+  expect(confirmed).toBeGreaterThan(LEAST_CONFIRMED);
   expect(lost).toEqual([]);
   return report;
 }

@@ -1,5 +1,14 @@
 import { load } from '../../../scripts/load';
-import { engineImages } from '../../../scripts/engine-images';
+import { EngineImages, engineImages } from '../../../scripts/engine-images';
+
+/**
+ * Names the images for tests that boot many brokers. The broker's is built from `frugal-broker-image` in
+ * the runs of CI. Scenarios and the checker's figures get the image that users run.
+ */
+export function frugalImages(): EngineImages {
+  const images = engineImages();
+  return { ...images, rabbitmq: process.env['BROKERS_FRUGAL_IMAGE'] ?? images.rabbitmq };
+}
 
 /** Builds the tests' own images. Set-up has done so before `npm test`; a test that is run by hand may be the first to need them. */
 export async function provideImages(): Promise<void> {
