@@ -12,13 +12,16 @@ const OPTIONS = { output: LOG, env: QUIET, anyway: true };
 const LOCK_SECONDS = 600;
 const ASK_AGAIN_SECONDS = 2;
 
-/** Installs `packages`, and of `wanted` those that this release has. */
+/** The one update of apt's lists in this process. */
+let updated;
+
+/** Installs `packages`, and of `wanted` those that this release has. Those that are there stay as they are. */
 export async function installPackages(packages, wanted = []) {
   await step(
     `packages: installing ${packages.join(', ')}`,
     async () => {
       // A source that isn't needed here may be out of order, so a failure shows in the installation only.
-      await whileLocked(() => run('apt-get', ['update'], OPTIONS));
+      await (updated ??= whileLocked(() => run('apt-get', ['update'], OPTIONS)));
       const known = [];
       for (const name of wanted) {
         if ((await run('apt-cache', ['show', name])).code === 0) known.push(name);
@@ -27,6 +30,7 @@ export async function installPackages(packages, wanted = []) {
         'install',
         '-y',
         '--no-install-recommends',
+        '--no-upgrade',
         '-o',
         `DPkg::Lock::Timeout=${LOCK_SECONDS}`,
       ];

@@ -48,7 +48,7 @@ describe('an installation of packages', () => {
       fi`,
     );
     expect(status, stderr).toBe(0);
-    const installing = 'install -y --no-install-recommends -o DPkg::Lock::Timeout=600 some';
+    const installing = 'install -y --no-install-recommends --no-upgrade -o DPkg::Lock::Timeout=600 some';
     expect(calls.trim().split('\n')).toEqual(['update', 'update', installing, installing]);
   });
 
