@@ -82,6 +82,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       validate: () => {
         this.assertMayStop();
         this.assertDeleteDisks();
+        this.advertisedAddresses.assertHosts(this, this.#hostNames);
         this.machines.warnOfMisspelt();
         return [];
       },
@@ -212,6 +213,10 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return id;
   }
 
+  get #hostNames(): readonly string[] {
+    return this.groups.flatMap((group) => group.hostNames);
+  }
+
   /** e.g. `cn-hangzhou`. */
   private get region(): string {
     return regionOfZone(this, this.plans[0]?.vswitch.zone ?? '');
@@ -252,7 +257,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
 
   private assertMayStop(): void {
     const { mayStop } = this.props;
-    const names = this.groups.flatMap((group) => group.hostNames);
+    const names = this.#hostNames;
     if (mayStop === undefined || names.includes(mayStop)) return;
     throw new ValidationError(
       this,

@@ -95,7 +95,8 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private readonly engineContainers: EngineContainers;
   /** Ids of images by name. */
   private readonly images = new Map<string, string>();
-  private readonly hostNames = new Set<string>();
+  private readonly containerNames = new Set<string>();
+  private readonly hostNames: string[] = [];
 
   /** @throws ValidationError for an invalid subnet, engine address or network name */
   public constructor(
@@ -122,6 +123,12 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.declaredGroups = this.createDeclaredGroups();
     this.containerRemoval = this.createContainerRemoval();
     this.engineContainers = new EngineContainers(this, 'containers', this.provider, this.preflight);
+    this.node.addValidation({
+      validate: () => {
+        this.advertisedAddresses.assertHosts(this, this.hostNames);
+        return [];
+      },
+    });
   }
 
   /** Reserves one fixed address for each host of a group. */
@@ -153,10 +160,11 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       );
     }
     for (const container of shape.hosts.flatMap(containerNames)) {
-      if (this.hostNames.has(container))
+      if (this.containerNames.has(container))
         throw new ValidationError(this, `host name ${container} is used twice: rename one group`);
-      this.hostNames.add(container);
+      this.containerNames.add(container);
     }
+    this.hostNames.push(...shape.hosts.map(({ name }) => name));
     return new DockerGroup(this, shape.name, {
       spec,
       after,
@@ -252,7 +260,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       network: this.networkName,
       subnet: this.props.subnet,
       images: this.props.images.local ? [...this.images.keys()] : [],
-      hosts: [...this.hostNames],
+      hosts: [...this.containerNames],
       labels: this.identity.labels,
     });
     return new TerraformData(this, 'preflight-checks', {

@@ -239,3 +239,16 @@ describe('a platform refuses', () => {
     });
   });
 });
+
+it('refuses an advertised address for a misspelt host, and takes one for a host that comes later', () => {
+  const advertising = (name: string) => () =>
+    resourcesOf((stack) => {
+      const platform = platformIn(stack);
+      platform.advertisedAddresses.advertise(name, 5672, { address: 'mq.example.com', port: 5672 });
+      topology(stack, platform);
+    });
+  expect(advertising('rabitmq-2')).toThrow(
+    'stack/ecs: an advertised address must belong to a host of this platform, got "rabitmq-2": did you mean rabbitmq-2?',
+  );
+  expect(advertising('rabbitmq-2')).not.toThrow();
+});

@@ -40,6 +40,17 @@ describe('the address where clients reach a host', () => {
       resourcesOf(scope);
     }).toThrow(message);
   });
+
+  it.each([
+    ['mq2', 'did you mean mq-2?'],
+    ['mq-1-proxy', 'use one of mq-1, mq-2, mq-3'],
+  ])('is refused at synth for the unknown host %s', (host, way) => {
+    const scope = cluster();
+    platformOf(scope).advertisedAddresses.advertise(host, 8080, { address: 'mq', port: 8080 });
+    expect(() => resourcesOf(scope)).toThrow(
+      `an advertised address must belong to a host of this platform, got "${host}": ${way}`,
+    );
+  });
 });
 
 describe('the options that all products have', () => {

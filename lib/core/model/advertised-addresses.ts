@@ -1,5 +1,6 @@
-import { ValidationError } from './errors';
+import { ErrorSubject, ValidationError } from './errors';
 import { HostAlias } from './host';
+import { nearest } from './nearest';
 import { kindOf } from './option-kinds';
 
 /** An address or a name, with a port. */
@@ -14,10 +15,12 @@ export interface Endpoint {
  */
 export class AdvertisedAddresses {
   private readonly endpoints = new Map<string, Endpoint>();
+  private readonly hosts = new Set<string>();
 
   /**
    * Records that clients reach `port` of the host named `host` at `endpoint`. The last record counts.
    * @throws ValidationError for an empty address, or a port outside 1 to 65535
+   * @throws ValidationError at synth for a host that the platform does not have
    */
   public advertise(host: string, port: number, endpoint: Endpoint): void {
     const { address } = endpoint;
@@ -28,6 +31,23 @@ export class AdvertisedAddresses {
         throw new ValidationError(host, `port must be a whole number from 1 to 65535, got ${each}`);
     }
     this.endpoints.set(`${host}:${port}`, { address, port: endpoint.port });
+    this.hosts.add(host);
+  }
+
+  /**
+   * Checks the records against the names of all hosts. A platform calls this at synth.
+   * @throws ValidationError for a record of another host, suggesting the nearest name
+   */
+  public assertHosts(platform: ErrorSubject, names: readonly string[]): void {
+    const unknown = [...this.hosts].find((host) => !names.includes(host));
+    if (unknown === undefined) return;
+    const meant = nearest(unknown, names);
+    const choice = names.length === 0 ? 'place its group here' : `use one of ${names.join(', ')}`;
+    const way = meant === undefined ? choice : `did you mean ${meant}?`;
+    throw new ValidationError(
+      platform,
+      `an advertised address must belong to a host of this platform, got "${unknown}": ${way}`,
+    );
   }
 
   /** Returns where clients reach `port` of `host`. Without a record that is the host itself. */
