@@ -185,6 +185,7 @@ export class UserData extends Construct {
       hostname: this.props.host().name,
       files,
       commands: [[UNPACK_PATH, `${HOST_DIRECTORY}/bootstrap`]],
+      compact: this.props.platform.rollOut === false && parts !== this.parts(),
     };
     return terraformText(renderCloudInit(this, document));
   }

@@ -1,4 +1,4 @@
-import { TerraformStack } from 'cdktf';
+import { TerraformStack, Testing } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DockerInstallation } from '../../lib/alicloud/docker-installation';
@@ -211,9 +211,11 @@ describe('a secret', () => {
 
 describe('user data that is too large', () => {
   /** Queues with names that do not compress. */
-  function files(queues: number, rollOut = true) {
-    const built = stackOf((stack) => {
-      const { cluster: made } = topology(stack, platformIn(stack, { rollOut }));
+  function built(queues: number, rollOut: boolean, fetches = false): TerraformStack {
+    return stackOf((stack) => {
+      const platform = platformIn(stack, { rollOut, ...(fetches ? { ramRole: 'brokers' } : {}) });
+      const { cluster: made } = topology(stack, platform);
+      if (fetches) made.addUser('shop', { password: Secret.fromKms('shop') });
       for (let index = 0; index < queues; index += 1) {
         const name = Array.from({ length: 5 }, (_, part) => Math.imul(index * 5 + part + 1, 0x9e3779b1) >>> 0)
           .map((word) => word.toString(36))
@@ -221,7 +223,10 @@ describe('user data that is too large', () => {
         made.addQueue(name);
       }
     });
-    return userDataOf(built, 'rabbitmq-1').files;
+  }
+
+  function files(queues: number, rollOut = true, fetches = false) {
+    return userDataOf(built(queues, rollOut, fetches), 'rabbitmq-1').files;
   }
 
   it('leaves the services to the roll-out, and brings the names of the hosts', () => {
@@ -233,22 +238,32 @@ describe('user data that is too large', () => {
     ]);
   });
 
-  it('has the same files in one bundle where that makes it fit without a roll-out', () => {
-    const unpacked = (written: ReturnType<typeof files>) =>
-      Object.fromEntries(
-        Object.entries(written)
-          .flatMap(([path, { text }]) =>
-            path.endsWith('/bundle') ? text.split(/^@@file /m).slice(1) : [`${path}\n${text}`],
-          )
-          .filter((file) => !file.includes('"queues": ['))
-          .map((file) => [file.split('\n', 1).join(), file]),
+  it.each([
+    ['a broker', false, 320],
+    ['a broker that fetches a secret', true, 230],
+  ])(
+    'of %s has the same files in one bundle and one line, to fit without a roll-out',
+    (_, fetches, least) => {
+      const unpacked = (written: ReturnType<typeof files>) =>
+        Object.fromEntries(
+          Object.entries(written)
+            .flatMap(([path, { text }]) =>
+              path.endsWith('/bundle') ? text.split(/^@@file /m).slice(1) : [`${path}\n${text}`],
+            )
+            .filter((file) => !file.includes('"queues": ['))
+            .map((file) => [file.split('\n', 1).join(), file]),
+        );
+      const loose = files(1, false, fetches);
+      let tight = loose;
+      let queues = least;
+      for (; '/opt/brokers/host/bundle' in tight; queues += 30) tight = files(queues, false, fetches);
+      expect(tight).not.toHaveProperty(['/opt/brokers/host/fetch-secrets']);
+      expect(Testing.synth(built(queues - 30, false, fetches), true)).toContain(
+        String.raw`#cloud-config\n{\"hostname\":`,
       );
-    const loose = files(1, false);
-    let tight = loose;
-    for (let queues = 320; '/opt/brokers/host/bundle' in tight; queues += 30) tight = files(queues, false);
-    expect(tight).not.toBe(loose);
-    expect(unpacked(tight)).toEqual(unpacked(loose));
-  });
+      expect(unpacked(tight)).toEqual(unpacked(loose));
+    },
+  );
 
   it('is refused without a roll-out, with its biggest parts', () => {
     expect(() => {

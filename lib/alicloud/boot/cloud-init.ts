@@ -24,6 +24,8 @@ export interface CloudInitDocument {
   readonly files: readonly CloudInitFile[];
   /** Commands that run in order, without a shell, after the files are written. A machine runs them once. */
   readonly commands: readonly (readonly string[])[];
+  /** Whether to leave out line breaks and indentation, which saves room. @default false */
+  readonly compact?: boolean;
 }
 
 /** The cloud's limit before encoding; see "Customize instance configurations with user data". */
@@ -56,7 +58,7 @@ export function renderCloudInit(subject: ErrorSubject, document: CloudInitDocume
     ...(document.files.length === 0 ? {} : { write_files: document.files.map(written) }),
     ...(document.commands.length === 0 ? {} : { runcmd: document.commands }),
   };
-  const text = JSON.stringify(config, undefined, 1).replace(
+  const text = JSON.stringify(config, undefined, document.compact === true ? 0 : 1).replace(
     UNREADABLE,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
