@@ -245,7 +245,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     };
     return {
       name: this.hostGroupName,
-      ...(this.props.name === undefined && this.hostGroupName !== FORMER_NAME
+      ...(typeof this.props.name !== 'string' && this.hostGroupName !== FORMER_NAME
         ? { formerName: FORMER_NAME }
         : {}),
       hosts: [describe(first, second, PRIORITIES[0]), describe(second, first, PRIORITIES[1])],

@@ -1,6 +1,17 @@
 import { ErrorSubject, ValidationError } from './errors';
 import { nearest } from './nearest';
-import { isOfKind, kindOf, OptionKind, REQUIRED_OBJECT } from './option-kinds';
+import { isOfKind, kindOf, OptionKind, REQUIRED_OBJECT, TEXT } from './option-kinds';
+
+/** Optional texts for which `null` counts as left out. Programs of earlier releases rely on that. */
+const NULLABLE_TEXTS = [
+  'name',
+  'networkName',
+  'floatingAddress',
+  'vhost',
+  'prefix',
+  'routeTableId',
+  'version',
+];
 
 /** Names of the members of `Options`. For a union, the names of all alternatives. */
 type NameOf<Options> = Options extends unknown ? keyof Options & string : never;
@@ -40,7 +51,10 @@ export function assertOptions<Options extends object>(
     throw new ValidationError(subject, `there is no such option, got "${prefix}${name}": ${way}`);
   }
   for (const [name, kind] of Object.entries(names)) {
-    if (isOptionKind(kind)) assertKind(subject, `${prefix}${name}`, kind, members[name]);
+    if (!isOptionKind(kind)) continue;
+    const isLeftOut =
+      members[name] === null && kind.matches === TEXT.matches && NULLABLE_TEXTS.includes(name);
+    assertKind(subject, `${prefix}${name}`, kind, isLeftOut ? undefined : members[name]);
   }
 }
 

@@ -1,4 +1,4 @@
-import { App, TerraformStack } from 'cdktf';
+import { App, TerraformStack, Testing } from 'cdktf';
 import {
   DockerPlatform,
   HaproxyListener,
@@ -205,6 +205,11 @@ describe('a value of the wrong kind, as programs without a compiler have it', ()
       'version must be a RabbitMqVersion, e.g. RabbitMqVersion.V4_3, got a text',
     ],
     [
+      'null for a text that would be rendered',
+      (site) => site.proxies({ statistics: { user: null } }),
+      'statistics.user must be a text, got null',
+    ],
+    [
       'no platform',
       (site) => site.rabbitmq({ platform: undefined }),
       'platform must be a platform, e.g. a DockerPlatform',
@@ -218,6 +223,22 @@ describe('a value of the wrong kind, as programs without a compiler have it', ()
     ],
   ])('says what is wanted for %s', (_, run, message) => {
     expect(() => run(new Site())).toThrow(message);
+  });
+
+  it('may be null for the texts that earlier releases took as left out', () => {
+    const synthesised = (none: null | undefined): string => {
+      const site = new Site({ networkName: none });
+      const cluster = site.rabbitmq({ name: none, administrator: { name: none } });
+      const vhost = none as never;
+      cluster.addQueue('q', { vhost });
+      cluster.addBinding({ ...BINDING, vhost });
+      cluster.addUser('u', { password: site.password, permissions: [{ vhost, read: '.*' }] });
+      const listeners = [HaproxyListener.amqp(cluster, { name: none as never })];
+      const props = { platform: site.platform, listeners, name: none, floatingAddress: none };
+      new HaproxyPair(site.stack, 'front', props as never);
+      return Testing.synth(site.stack, true);
+    };
+    expect(synthesised(null)).toBe(synthesised(undefined));
   });
 
   it('may have a name that every object has', () => {
