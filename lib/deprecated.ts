@@ -1,7 +1,10 @@
 import * as earlier from './core/model/container-spec';
 import { IRabbitMqTarget } from './proxy/listener-target';
 import { RabbitMqBrokers, RabbitMqBrokersShape } from './rabbitmq/brokers';
-import { RabbitMqBrokersProps } from './rabbitmq/brokers-props';
+import type { RabbitMqBrokersOptions } from './rabbitmq/brokers-props';
+import type { RabbitMqClusterOptions } from './rabbitmq/cluster-props';
+import type { RabbitMqVersion } from './rabbitmq/version';
+import type { WarrenOptions } from './rabbitmq/warren';
 import type { RocketMqAclAction, RocketMqAclOptions } from './rocketmq/declarations/acl';
 import type { RocketMqConsumerGroupOptions } from './rocketmq/declarations/consumer-group';
 import type { RocketMqTopicOptions, RocketMqTopicType } from './rocketmq/declarations/topic';
@@ -12,8 +15,21 @@ import type { RocketMqTopicOptions, RocketMqTopicType } from './rocketmq/declara
 export const BrokerGroup = RabbitMqBrokers;
 /** @deprecated Use `RabbitMqBrokers`. */
 export type BrokerGroup = RabbitMqBrokers;
-/** @deprecated Use `RabbitMqBrokersProps`. */
-export type BrokerGroupProps = RabbitMqBrokersProps;
+/** @deprecated Use `RabbitMqBrokersOptions`, in which `version` is optional. */
+export interface RabbitMqBrokersProps extends RabbitMqBrokersOptions {
+  readonly version: RabbitMqVersion;
+}
+/** @deprecated Use `RabbitMqClusterOptions`, in which `version` and `hosts` are optional. */
+export interface RabbitMqClusterProps extends RabbitMqClusterOptions {
+  readonly version: RabbitMqVersion;
+  readonly nodes: number;
+}
+/** @deprecated Use `WarrenOptions`, in which `version` is optional. */
+export interface WarrenProps extends WarrenOptions {
+  readonly version: RabbitMqVersion;
+}
+/** @deprecated Use `RabbitMqBrokersOptions`. */
+export type BrokerGroupProps = RabbitMqBrokersOptions & { readonly version: RabbitMqVersion };
 /** @deprecated Use `RabbitMqBrokersShape`. */
 export type BrokerGroupShape = RabbitMqBrokersShape;
 /** @deprecated Use `ServiceSpec`. */

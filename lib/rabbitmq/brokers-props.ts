@@ -18,7 +18,7 @@ export interface AdministratorProps {
 export const ADMINISTRATOR_PROPS: OptionNames<AdministratorProps> = OPTIONS.AdministratorProps;
 
 /** Settings that every group of brokers has. */
-export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
+export interface RabbitMqBrokersOptions extends HostGroupProps, NodeSettings {
   /**
    * Release series or release of RabbitMQ. Without it, a deploy refuses to upgrade brokers of another series.
    * @default the newest series that this library knows
@@ -49,7 +49,7 @@ export interface RabbitMqBrokersProps extends HostGroupProps, NodeSettings {
   readonly readyTimeoutSeconds?: number;
 }
 
-export const RABBITMQ_BROKERS_PROPS: OptionNames<RabbitMqBrokersProps> = {
-  ...OPTIONS.RabbitMqBrokersProps,
+export const RABBITMQ_BROKERS_PROPS: OptionNames<RabbitMqBrokersOptions> = {
+  ...OPTIONS.RabbitMqBrokersOptions,
   version: having('isAtLeast', 'a RabbitMqVersion, e.g. RabbitMqVersion.V4_3', false),
 };

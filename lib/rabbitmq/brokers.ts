@@ -14,7 +14,7 @@ import { renamedOption } from '../core/model/renamed-option';
 import { ISecret } from '../core/model/secret';
 import { BindingOptions } from './declarations/binding';
 import { brokerService, RABBITMQ_KIND } from './broker-service';
-import { ADMINISTRATOR_PROPS, RabbitMqBrokersProps } from './brokers-props';
+import { ADMINISTRATOR_PROPS, RabbitMqBrokersOptions } from './brokers-props';
 import {
   ADMINISTRATOR_SECRET,
   COOKIE_FORM,
@@ -89,7 +89,7 @@ export abstract class RabbitMqBrokers extends HostGroup implements ILinkedCluste
   protected constructor(
     scope: Construct,
     id: string,
-    private readonly settings: RabbitMqBrokersProps,
+    private readonly settings: RabbitMqBrokersOptions,
     shapeOf: (subject: ErrorSubject) => RabbitMqBrokersShape,
   ) {
     super(scope, id, settings);

@@ -1,10 +1,10 @@
 import { OptionNames } from '../core/model/options';
-import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
+import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersOptions } from './brokers-props';
 import { MetadataStore } from './version';
 import { OPTIONS } from './options.generated';
 
 /** Settings of a `RabbitMqCluster`. */
-export interface RabbitMqClusterProps extends RabbitMqBrokersProps {
+export interface RabbitMqClusterOptions extends RabbitMqBrokersOptions {
   /** Number of hosts, each with one broker: 1, 3, 5 or 7. @default 3 */
   readonly hosts?: number;
   /** @deprecated Use `hosts`. */
@@ -23,7 +23,7 @@ export interface RabbitMqClusterProps extends RabbitMqBrokersProps {
   readonly metadataStore?: MetadataStore;
 }
 
-export const CLUSTER_PROPS: OptionNames<RabbitMqClusterProps> = {
-  ...OPTIONS.RabbitMqClusterProps,
+export const CLUSTER_PROPS: OptionNames<RabbitMqClusterOptions> = {
+  ...OPTIONS.RabbitMqClusterOptions,
   ...RABBITMQ_BROKERS_PROPS,
 };

@@ -6,7 +6,7 @@ import { assertOptions, defined } from '../core/model/options';
 import { renamedOption } from '../core/model/renamed-option';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { RabbitMqBrokers } from './brokers';
-import { CLUSTER_PROPS, RabbitMqClusterProps } from './cluster-props';
+import { CLUSTER_PROPS, RabbitMqClusterOptions } from './cluster-props';
 import { UpstreamOptions } from './links/federation';
 import { LinkGraph } from './links/link-graph';
 import { ClusterLinks } from './links/links';
@@ -30,7 +30,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   private readonly links: ClusterLinks;
 
   /** Places the cluster on its platform. @throws ValidationError for bad input, naming the rule */
-  public constructor(scope: Construct, id: string, props: RabbitMqClusterProps) {
+  public constructor(scope: Construct, id: string, props: RabbitMqClusterOptions) {
     super(scope, id, props, (subject) => {
       if (new.target === RabbitMqCluster) assertOptions(subject, props, CLUSTER_PROPS);
       const hosts = sizeOf(subject, props);
@@ -135,7 +135,7 @@ export function sizeProblem(nodes: number): string | undefined {
   return `must be 1, 3, 5 or 7, got ${describeValue(nodes)}: ${way}`;
 }
 
-function sizeOf(subject: ErrorSubject, props: RabbitMqClusterProps): number {
+function sizeOf(subject: ErrorSubject, props: RabbitMqClusterOptions): number {
   const hosts = renamedOption(subject, props, 'hosts', 'nodes') ?? 3;
   const problem = sizeProblem(hosts);
   if (problem === undefined) return hosts;

@@ -27,4 +27,4 @@ export type {
 export type { PermissionOptions, UserOptions, UserTag } from './declarations/user';
 export { type MetadataStore, type QuorumPriorityLevels, RabbitMqVersion } from './version';
 export type { QueueType, VhostOptions } from './declarations/vhost';
-export { type HandBack, Warren, type WarrenProps, type WarrenStore } from './warren';
+export { type HandBack, Warren, type WarrenOptions, type WarrenStore } from './warren';

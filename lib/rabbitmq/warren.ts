@@ -8,7 +8,7 @@ import { ITopologySource, Topology } from '../core/model/topology';
 import { renamedOption } from '../core/model/renamed-option';
 import { nodeScript } from '../core/node/script';
 import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from './brokers';
-import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersProps } from './brokers-props';
+import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersOptions } from './brokers-props';
 import { assertHandBack, HAND_BACK_USER, PLUGINS_OF_HAND_BACK } from './hand-back';
 import { changesMembers, scriptWithModule } from './node-scripts';
 import { RABBITMQ_PORTS } from './ports';
@@ -23,7 +23,7 @@ export type WarrenStore = 'independent' | 'moving';
 export type HandBack = 'at-once' | 'as-connections-end';
 
 /** Settings of a `Warren`. */
-export interface WarrenProps extends RabbitMqBrokersProps {
+export interface WarrenOptions extends RabbitMqBrokersOptions {
   /** Number of hosts. Only 2 is possible: an active broker and a standby. @default 2 */
   readonly hosts?: number;
   /** @deprecated Use `hosts`. */
@@ -46,7 +46,7 @@ export interface WarrenProps extends RabbitMqBrokersProps {
   readonly handBack?: HandBack;
 }
 
-const WARREN_PROPS: OptionNames<WarrenProps> = { ...OPTIONS.WarrenProps, ...RABBITMQ_BROKERS_PROPS };
+const WARREN_PROPS: OptionNames<WarrenOptions> = { ...OPTIONS.WarrenOptions, ...RABBITMQ_BROKERS_PROPS };
 
 /** Mount point of the moving store: RabbitMQ's folder of messages and metadata, without the cookie. */
 const STORE_PATH = '/var/lib/rabbitmq/mnesia';
@@ -72,7 +72,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   public readonly independentStores: boolean;
 
   /** Places both brokers on their platform. @throws ValidationError for bad input, naming the rule */
-  public constructor(scope: Construct, id: string, props: WarrenProps) {
+  public constructor(scope: Construct, id: string, props: WarrenOptions) {
     const { store = 'independent', plugins = [] } = props;
     super(
       scope,
@@ -229,7 +229,7 @@ function ifActive(command: Command): Command {
 }
 
 /** Checks the props. @throws ValidationError unless there are two hosts and the options agree */
-function shapeOf(subject: ErrorSubject, props: WarrenProps): RabbitMqBrokersShape {
+function shapeOf(subject: ErrorSubject, props: WarrenOptions): RabbitMqBrokersShape {
   const { store = 'independent', handBack, administrator } = props;
   const hosts = renamedOption(subject, props, 'hosts', 'nodes') ?? 2;
   if (hosts !== 2) {

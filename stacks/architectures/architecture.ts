@@ -1,13 +1,13 @@
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../../lib/core/model/errors';
 import { RabbitMqBrokers } from '../../lib/rabbitmq/brokers';
-import { RabbitMqBrokersProps } from '../../lib/rabbitmq/brokers-props';
+import { RabbitMqBrokersOptions } from '../../lib/rabbitmq/brokers-props';
 import { QueueOptions } from '../../lib/rabbitmq/declarations/queue';
 import { MetadataStore, RabbitMqVersion } from '../../lib/rabbitmq/version';
 
 /** What a stack decides for any brokers; the architecture decides everything else. */
 export type StackChoices = Pick<
-  RabbitMqBrokersProps,
+  RabbitMqBrokersOptions,
   | 'version'
   | 'versionSetting'
   | 'platform'
@@ -22,7 +22,7 @@ export type StackChoices = Pick<
 >;
 
 /** What a stack decides for the brokers of an architecture. */
-export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersProps, 'name'> {
+export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersOptions, 'name'> {
   /** Number of brokers. @default what the architecture says */
   readonly hosts?: number;
   /** @deprecated Use `hosts`. */

@@ -2,7 +2,7 @@ import { TerraformStack, Testing } from 'cdktf';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
-import { RabbitMqClusterProps } from '../../lib/rabbitmq/cluster-props';
+import { RabbitMqClusterOptions } from '../../lib/rabbitmq/cluster-props';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Secret } from '../../lib/core/secret';
@@ -10,7 +10,7 @@ import { agentService, agentServices, AgentView } from '../docker/agent-view';
 import { platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
 import { shownService } from '../rollout/requests';
 
-function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): RabbitMqCluster {
+function cluster(s: TerraformStack, props: Partial<RabbitMqClusterOptions> = {}): RabbitMqCluster {
   return new RabbitMqCluster(s, 'orders', {
     platform: platformIn(s),
     version: RabbitMqVersion.V4_3,
@@ -19,7 +19,7 @@ function cluster(s: TerraformStack, props: Partial<RabbitMqClusterProps> = {}): 
 }
 
 /** Passes options under names that are deprecated. */
-const formerly = (props: object): Partial<RabbitMqClusterProps> => props;
+const formerly = (props: object): Partial<RabbitMqClusterOptions> => props;
 
 /** A file of a node as it stands in the diff. */
 function file(resources: Resources, node: string, path: string): string {
@@ -119,7 +119,7 @@ describe('RabbitMqCluster', () => {
   });
 
   it('enables management and Prometheus unless told otherwise', () => {
-    const plugins = (props: Partial<RabbitMqClusterProps>): string => {
+    const plugins = (props: Partial<RabbitMqClusterOptions>): string => {
       const s = stack();
       cluster(s, props);
       return file(resourcesOf(s), 'orders-1', '/etc/rabbitmq/enabled_plugins');
@@ -248,7 +248,7 @@ describe('RabbitMqCluster', () => {
     expect(() => new HaproxyPair(s, 'pair', { platform, name: 'p'.repeat(60), listeners })).not.toThrow();
   });
 
-  it.each<[string, Partial<RabbitMqClusterProps>, string]>([
+  it.each<[string, Partial<RabbitMqClusterOptions>, string]>([
     [
       'an even number of nodes',
       formerly({ nodes: 4 }),
@@ -380,7 +380,7 @@ describe('RabbitMqCluster', () => {
       expect(cluster(stack(), { version: V3_10, ramNodes: [] }).node.metadata).toEqual([]);
     });
 
-    it.each<[Partial<RabbitMqClusterProps>, string]>([
+    it.each<[Partial<RabbitMqClusterOptions>, string]>([
       [{ ramNodes: [4] }, 'ramNodes must be numbers of nodes, 1 to 3, got 4: name nodes that there are'],
       [{ ramNodes: [0] }, 'ramNodes must be numbers of nodes, 1 to 3, got 0'],
       [{ ramNodes: [1.5] }, 'got 1.5'],

@@ -5,17 +5,17 @@ import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 import { LinkEndpoint } from '../../lib/rabbitmq/links/link-endpoint';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
-import { HandBack, Warren, WarrenProps, WarrenStore } from '../../lib/rabbitmq/warren';
+import { HandBack, Warren, WarrenOptions, WarrenStore } from '../../lib/rabbitmq/warren';
 import { Secret } from '../../lib/core/secret';
 import { agentRequests, agentService } from '../docker/agent-view';
 import { platformIn, platformOf, Resources, resourcesOf, stack } from '../docker/fixture';
 import { shownService } from '../rollout/requests';
 
-function warren(s: TerraformStack, props: Partial<WarrenProps> = {}): Warren {
+function warren(s: TerraformStack, props: Partial<WarrenOptions> = {}): Warren {
   return new Warren(s, 'orders', { platform: platformIn(s), version: RabbitMqVersion.V4_3, ...props });
 }
 
-function resources(props: Partial<WarrenProps> = {}): Resources {
+function resources(props: Partial<WarrenOptions> = {}): Resources {
   const s = stack();
   warren(s, props);
   return resourcesOf(s);
@@ -32,7 +32,7 @@ function file(found: Resources, host: string, path: string): string {
 }
 
 /** The AMQP servers as the proxies have them. */
-function servers(props: Partial<WarrenProps>): string[] {
+function servers(props: Partial<WarrenOptions>): string[] {
   const s = stack();
   const brokers = warren(s, props);
   new HaproxyPair(s, 'proxy', {
@@ -285,7 +285,7 @@ describe('a Warren refuses', () => {
 });
 
 it('is reached by links through its pair only, unless the store moves', () => {
-  const link = (props: Partial<WarrenProps>) => () =>
+  const link = (props: Partial<WarrenOptions>) => () =>
     LinkEndpoint.cluster(warren(stack(), props), { user: 'administrator' });
   expect(link({})).toThrow(
     'LinkEndpoint.cluster: nodes must have the same messages, got orders, of which a link would also reach the standby: ' +

@@ -30,3 +30,22 @@ describe.each(PROGRAMS)('a program of commit $commit $about', ({ commit, about, 
     expect(Object.fromEntries(found)).toMatchObject(Object.fromEntries(kept));
   });
 });
+
+describe('subclasses of earlier releases', () => {
+  it('read the version and the size from their props', () => {
+    const text = `
+      import { Construct } from 'constructs';
+      import * as brokers from 'cdktf-brokers';
+
+      export class Sized extends brokers.RabbitMqCluster {
+        public readonly label: string;
+        public constructor(scope: Construct, id: string, props: brokers.RabbitMqClusterProps) {
+          super(scope, id, props);
+          this.label = props.version.line + props.nodes.toFixed();
+        }
+      }
+      export const lineOf = (props: brokers.WarrenProps | brokers.RabbitMqBrokersProps | brokers.BrokerGroupProps) =>
+        props.version.line;`;
+    expect(problemsOf(text)).toEqual([]);
+  });
+});

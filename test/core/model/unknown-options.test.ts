@@ -8,7 +8,7 @@ import {
   LinkEndpoint,
   mirroredQueues,
   RabbitMqCluster,
-  RabbitMqClusterProps,
+  RabbitMqClusterOptions,
   RabbitMqVersion,
   Secret,
   Warren,
@@ -26,7 +26,7 @@ function cluster(extra: Extra = {}): RabbitMqCluster {
   return new RabbitMqCluster(newStack(), 'rabbit', { ...clusterProps(), ...extra });
 }
 
-function clusterProps(): RabbitMqClusterProps {
+function clusterProps(): RabbitMqClusterOptions {
   return { platform: new FakePlatform(), version: RabbitMqVersion.V4_3, hosts: 1 };
 }
 
@@ -268,7 +268,7 @@ describe('an option that there is not', () => {
       public constructor(
         scope: Construct,
         id: string,
-        props: RabbitMqClusterProps & { readonly team: string },
+        props: RabbitMqClusterOptions & { readonly team: string },
       ) {
         super(scope, id, props);
       }

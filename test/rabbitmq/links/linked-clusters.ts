@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { Images } from '../../../lib/core/images';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
-import { RabbitMqClusterProps } from '../../../lib/rabbitmq/cluster-props';
+import { RabbitMqClusterOptions } from '../../../lib/rabbitmq/cluster-props';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
 import { Secret } from '../../../lib/core/secret';
 import { IMAGES, platformIn, resourcesOf, stack } from '../../docker/fixture';
@@ -16,7 +16,7 @@ export interface Sites {
   readonly south: RabbitMqCluster;
 }
 
-export function sites(props: Partial<RabbitMqClusterProps> = {}): Sites {
+export function sites(props: Partial<RabbitMqClusterOptions> = {}): Sites {
   const s = stack();
   const platform = platformIn(s);
   const [north, south] = (['north', 'south'] as const).map((name) => {
