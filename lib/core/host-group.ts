@@ -32,11 +32,21 @@ export interface HostGroupProps {
   readonly after?: readonly ITerraformDependable[];
 }
 
+// Released subclasses override these members as fields or as getters. Only an interface allows both.
+// eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- the class defines both
+export interface HostGroup {
+  /** Depend on this to come after the hosts serve. */
+  readonly ready: ITerraformDependable;
+  /** Who may reach the hosts, e.g. `group.connections.allowFrom(app, Port.tcp(5672))`. */
+  readonly connections: Connections;
+}
+
 /**
  * Hosts that are deployed and changed together: the base of every cluster and of the pair of proxies.
  *
  * A subclass describes its hosts in `groupSpec`. Its constructor calls `reserveHosts`, then `place`.
  */
+// eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- see the static block
 export abstract class HostGroup extends Construct implements IPlacedGroup {
   /** Name that the names of the hosts begin with. */
   protected readonly hostGroupName: string;
@@ -46,6 +56,22 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
   readonly #ownAddresses = new AdvertisedAddresses();
   #changes = 0;
   #placed: IPlacedGroup | undefined;
+
+  static {
+    for (const name of ['ready', 'connections'] as const) {
+      Object.defineProperty(this.prototype, name, {
+        get(this: HostGroup) {
+          if (this.#placed === undefined)
+            throw new Error(`${this.node.path} was not placed by its constructor`);
+          return this.#placed[name];
+        },
+        // Before ES2022 a field is compiled to an assignment.
+        set(this: HostGroup, value: unknown) {
+          Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true });
+        },
+      });
+    }
+  }
 
   /**
    * @param options names of all props that the subclass takes, to refuse misspelt ones
@@ -62,16 +88,6 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
     this.#props = props;
     this.hostGroupName = props.name ?? id;
     assertHostName(this, this.hostGroupName);
-  }
-
-  /** Depend on this to come after the hosts serve. */
-  public get ready(): ITerraformDependable {
-    return this.#placement().ready;
-  }
-
-  /** Who may reach the hosts, e.g. `group.connections.allowFrom(app, Port.tcp(5672))`. */
-  public get connections(): Connections {
-    return this.#placement().connections;
   }
 
   /** Where clients reach the hosts. A change counts as `specChanged`. */
@@ -129,10 +145,5 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
     if (given === undefined) return Secret.generate(this, id);
     assertSecret(this, prop, given);
     return given;
-  }
-
-  #placement(): IPlacedGroup {
-    if (this.#placed === undefined) throw new Error(`${this.node.path} was not placed by its constructor`);
-    return this.#placed;
   }
 }

@@ -48,4 +48,20 @@ describe('subclasses of earlier releases', () => {
         props.version.line;`;
     expect(problemsOf(text)).toEqual([]);
   });
+
+  it('override ready and connections as fields of a pair, and as getters of a cluster', () => {
+    const text = `
+      import { ITerraformDependable } from 'cdktf';
+      import { Connections, HaproxyPair, RabbitMqCluster } from 'cdktf-brokers';
+
+      export class Pair extends HaproxyPair {
+        public override readonly ready: ITerraformDependable = { fqn: 'own' };
+        public override readonly connections = new Connections([]);
+      }
+      export class Cluster extends RabbitMqCluster {
+        public override get ready(): ITerraformDependable { return super.ready; }
+        public override get connections(): Connections { return super.connections; }
+      }`;
+    expect(problemsOf(text)).toEqual([]);
+  });
 });
