@@ -80,7 +80,7 @@ function manifestOf({ files, secrets }: ServiceSpec): DeliveredFile {
  * Bundles the files and scripts of a new container into one text, the same on every platform.
  * @throws ValidationError when a line of a file looks like the start of the next one
  */
-export function serviceBundle(host: HostSpec, service: ServiceSpec): string {
+function serviceBundle(host: HostSpec, service: ServiceSpec): string {
   assertBundled(host, service);
   return bundleOf(bundledFiles(host, service));
 }

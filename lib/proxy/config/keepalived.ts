@@ -45,7 +45,7 @@ export interface KeepalivedConfig extends VrrpTimers {
 }
 
 /** File that names the network interface with the host's own address. `proxy-interface` writes it. */
-export const INTERFACE_PATH = '/run/brokers/interface.conf';
+const INTERFACE_PATH = '/run/brokers/interface.conf';
 /** Options to use in the place of an extra line, by its first word. */
 const WAYS = {
   virtual_router_id: 'use vrrp.virtualRouterId',
