@@ -2,6 +2,7 @@ import { App, Testing } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { keepingLast } from '../../lib/core/model/last-answer';
 import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../stacks/settings';
 import { ROOT } from '../docs/repository';
@@ -39,9 +40,12 @@ function argumentsOf(settings: object): Values {
   ]) as Values;
 }
 
+/** Many tests start from the same settings, one after the other. */
+const argumentsBefore = keepingLast((settings: string) => argumentsOf(JSON.parse(settings) as object));
+
 /** What is no longer there, and what is different, when settings change; and the resources that are new. */
 function changes(before: object, after: object): { readonly changed: string[]; readonly added: string[] } {
-  const [old, fresh] = [argumentsOf(before), argumentsOf(after)];
+  const [old, fresh] = [argumentsBefore(JSON.stringify(before)), argumentsOf(after)];
   return {
     changed: Object.keys(old)
       // No plan shows a provisioner.

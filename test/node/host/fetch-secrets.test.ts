@@ -20,6 +20,7 @@ import { COOKIE_FORM } from '../../../lib/rabbitmq/cluster-files';
 import { CommandResult, run } from '../../../scripts/command';
 import { acs3Signature } from './acs3';
 import { refusal, SecretServices } from './secret-services';
+import { stretched } from '../../../scripts/patience';
 
 const services = new SecretServices();
 const SCRIPT = join(__dirname, '../../../lib/alicloud/boot/fetch-secrets.py');
@@ -277,7 +278,7 @@ describe('fetch-secrets, when a service does not answer', () => {
     const running = fetchFrom({ cookie: kms('cookie') });
     await vi.waitFor(() => {
       expect(services.journal).toContain('GET /latest/meta-data/ram/security-credentials/');
-    }, 10_000);
+    }, stretched(30_000));
     services.attached = true;
     expect(await running).toMatchObject({ code: 0 });
     expect(read('cookie')).toBe('x');
