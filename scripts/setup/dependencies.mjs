@@ -5,6 +5,7 @@ import { must } from './command.mjs';
 import { isInstalled } from './installed.mjs';
 import { ROOT } from './paths.mjs';
 import { step } from './report.mjs';
+import { installFromTarballs } from './tarball-install.mjs';
 
 /** `npm ci`, when node_modules is missing or differs from the lockfile; then the bindings, when their schema changed. */
 export async function installDependencies() {
@@ -20,19 +21,19 @@ export async function installDependencies() {
 
 async function installPackages() {
   if (upToDate()) return step('npm packages', () => 'as in package-lock.json');
-  return step(
-    'npm packages: npm ci',
-    () =>
-      must(
-        'npm',
-        ['ci', '--no-audit', '--no-fund'],
-        'npm ci failed: check that the npm registry can be reached',
-        {
-          output: 'npm',
-        },
-      ).then(() => undefined),
-    '30 s',
-  );
+  const install = async () => {
+    if (await installFromTarballs()) {
+      await must(
+        process.execPath,
+        ['scripts/prepare.mjs'],
+        'the lists of options could not be made from lib',
+      );
+      return;
+    }
+    const sentence = 'npm ci failed: check that the npm registry can be reached';
+    await must('npm', ['ci', '--no-audit', '--no-fund'], sentence, { output: 'npm' });
+  };
+  return step('npm packages: npm ci', install, '30 s');
 }
 
 function upToDate() {

@@ -87,7 +87,8 @@ async function installEngine(reason) {
     throw new SetupError(
       `${reason}: ${INSTALL}${isRoot() ? '' : ', or run this as root on Debian or Ubuntu'}.`,
     );
-  await installPackages(['docker.io', 'iptables', 'ca-certificates'], ['docker-cli']);
+  // mmdebstrap is small, and is needed where no image registry answers. Another run of apt would take 10 s.
+  await installPackages(['docker.io', 'iptables', 'ca-certificates'], ['docker-cli', 'mmdebstrap']);
 }
 
 async function startService() {

@@ -1,0 +1,50 @@
+// Installs the lockfile's packages straight from their tarballs. The lockfile names no registry, so `npm ci`
+// would first fetch every package's list of versions: 110 MB, and a third of its processor time.
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { run } from './command.mjs';
+import { ROOT, WORK } from './paths.mjs';
+
+const MODULES = 'node_modules';
+
+/** Gives each package of the parsed `lock` the address at which `registry` usually has its tarball. */
+function withTarballs(lock, registry) {
+  const packages = Object.entries(lock.packages).map(([path, entry]) => {
+    if (entry.integrity === undefined) return [path, entry];
+    const name = entry.name ?? path.split(`${MODULES}/`).at(-1);
+    const resolved = `${registry.replace(/\/$/, '')}/${name}/-/${name.split('/').at(-1)}-${entry.version}.tgz`;
+    return [path, { resolved, ...entry }];
+  });
+  return { ...lock, packages: Object.fromEntries(packages) };
+}
+
+/**
+ * Runs `npm ci` beside the checkout, and moves the result in. The scripts of the project's own packages do
+ * not run. Resolves to whether it worked: a registry may keep its tarballs elsewhere.
+ */
+export async function installFromTarballs() {
+  const read = (path) => JSON.parse(readFileSync(join(ROOT, path), 'utf8'));
+  const lock = read('package-lock.json');
+  const own = Object.keys(lock.packages).filter((path) => !path.startsWith(`${MODULES}/`));
+  // Packages below a workspace would stay behind.
+  if (own.some((path) => path.includes(MODULES))) return false;
+  const registry = (await run('npm', ['config', 'get', 'registry'])).stdout.trim();
+  const folder = join(WORK, 'packages');
+  rmSync(folder, { recursive: true, force: true });
+  for (const path of own) {
+    mkdirSync(join(folder, path), { recursive: true });
+    const manifest = { ...read(join(path, 'package.json')), scripts: {} };
+    writeFileSync(join(folder, path, 'package.json'), JSON.stringify(manifest));
+    // npm links the commands of a workspace only where they exist.
+    for (const command of path === '' ? [] : Object.values(manifest.bin ?? {}))
+      cpSync(join(ROOT, path, command), join(folder, path, command));
+  }
+  writeFileSync(join(folder, 'package-lock.json'), JSON.stringify(withTarballs(lock, registry)));
+  const { code } = await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: folder, output: 'npm' });
+  if (code === 0) {
+    rmSync(join(ROOT, MODULES), { recursive: true, force: true });
+    renameSync(join(folder, MODULES), join(ROOT, MODULES));
+  }
+  rmSync(folder, { recursive: true });
+  return code === 0;
+}
