@@ -6,14 +6,14 @@ export default defineConfig({
     // Those that pack and install, start programs, or need an engine are in vitest.e2e.config.mts.
     exclude: ['test/e2e/**', 'test/package/**', 'test/parsers/**', 'test/node/**', 'simulator/test/e2e/**'],
     globals: true,
-    setupFiles: ['test/without-creation-stacks.ts'],
+    setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
     pool: 'threads',
     maxWorkers: 2,
     // Loading cdktf once a worker instead of once a file halves the time; what a test changes of its process it puts back.
     isolate: false,
-    // Only against tests that hang: the longest take 10 s, and several times that on a busy machine.
-    testTimeout: 180_000,
-    hookTimeout: 180_000,
+    // Tests of large stacks rely on this limit: quadratic work would exceed it.
+    testTimeout: 30_000,
+    hookTimeout: 30_000,
     // A loop over nothing is no test.
     expect: { requireAssertions: true },
     // A golden file that is missing is no agreement: `vitest run --update` writes it.

@@ -6,7 +6,7 @@ import { resolvePlugins } from '../../lib/rabbitmq/plugins';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { engineImages } from '../../scripts/engine-images';
 import { until } from './proxy-container';
-import { Broker, SCRIPT_FILES } from './rabbitmq-broker';
+import { Broker } from './rabbitmq-broker';
 import { DEFINITIONS_PATH } from '../../lib/rabbitmq/config/rabbitmq-conf';
 
 const HOST = 'broker-1';
@@ -44,7 +44,6 @@ describe('a broker whose management API is elsewhere, and lets nobody in', () =>
     });
     const contents = {
       ...Object.fromEntries(files.map(({ path, text }) => [path, text])),
-      ...SCRIPT_FILES,
       '/etc/brokers/cluster': membershipFile('mnesia', [HOST], []).text,
       [DEFINITIONS_PATH]: definitions(() => undefined),
     };

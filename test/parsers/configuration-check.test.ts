@@ -63,7 +63,7 @@ describe.each([
 
   beforeAll(async () => {
     const options = ['--detach', '--init', '--network', 'none', '--entrypoint', 'sleep'];
-    await must('docker', 'run', ...options, '--name', name, await provide(), '600');
+    await must('docker', 'run', ...options, '--name', name, await provide(), 'infinity');
     await put({
       ...SCRIPT_FILES,
       ...configuration,

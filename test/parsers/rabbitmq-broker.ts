@@ -27,7 +27,7 @@ exec setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$server"`;
 /** One broker in a container. */
 export class Broker {
   /**
-   * @param files by absolute path, there before the broker starts
+   * @param files by absolute path, there before the broker starts, besides `SCRIPT_FILES`
    * @param options of `docker create`
    * @param image another one than the tests have otherwise
    */
@@ -38,9 +38,9 @@ export class Broker {
     image = engineImages().rabbitmq,
   ): Promise<Broker> {
     const args = ['create', '--hostname', hostName, ...options, '--entrypoint', 'bash', image, '-c', START];
-    const broker = new Broker((await must(...args)).trim());
+    const broker = new Broker((await must(...args)).trim(), hostName);
     try {
-      broker.copy(files);
+      broker.copy({ ...SCRIPT_FILES, ...files });
       await must('start', broker.id);
       const address = [
         'inspect',
@@ -61,7 +61,10 @@ export class Broker {
   private address = '';
   private runs = 0;
 
-  private constructor(private readonly id: string) {}
+  private constructor(
+    private readonly id: string,
+    private readonly hostName: string,
+  ) {}
 
   /** Calls the management API as the administrator, or as another user. */
   public async api(
@@ -105,14 +108,9 @@ export class Broker {
     const expression = `F = ${source}, file:write_file("${folder}.out", unicode:characters_to_binary(F("${folder}"))).`;
     const entries = Object.entries(files).map(([path, text]) => [`${folder}/${path}`, text] as const);
     this.copy(Object.fromEntries([...entries, [`${folder}.erl`, expression]]));
-    const { code, stdout, stderr } = await docker(
-      'exec',
-      this.id,
-      'rabbitmqctl',
-      '-q',
-      'eval_file',
-      `${folder}.erl`,
-    );
+    // rabbitmqctl would take two processor seconds to start.
+    const call = ['/opt/brokers/bin/rabbitmq-eval', `{ok, Value} = file:script("${folder}.erl"), Value.`];
+    const { code, stdout, stderr } = await this.exec('env', 'LIMIT=600', ...call, `rabbit@${this.hostName}`);
     if (code !== 0 || !stdout.trimEnd().endsWith('ok')) throw new Error(`${stdout}${stderr}`);
     return must('exec', this.id, 'cat', `${folder}.out`);
   }

@@ -2,7 +2,7 @@ import { UpgradeCondition } from '../../lib/rabbitmq/upgrades';
 import { engineImages } from '../../scripts/engine-images';
 import { provideSeries } from '../e2e/support/test-images';
 import { Outcome } from './proxy-container';
-import { Broker, SCRIPT_FILES } from './rabbitmq-broker';
+import { Broker } from './rabbitmq-broker';
 
 const BIN = '/opt/brokers/bin';
 const QUEUE =
@@ -18,7 +18,6 @@ let broker: Broker;
 
 async function start(image: string, ...options: readonly string[]): Promise<void> {
   const files = {
-    ...SCRIPT_FILES,
     '/etc/brokers/cluster': 'mnesia\nrabbit@broker-1\n',
     '/etc/rabbitmq/enabled_plugins': '[rabbitmq_management].\n',
   };

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { ROOT, load } from '../../scripts/load';
+import { stretched } from '../../scripts/patience';
 
 interface Result {
   readonly code: number;
@@ -25,7 +26,7 @@ async function run(program: string, args: readonly string[], options?: Options):
 }
 
 async function until(what: string, condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + 10_000;
+  const deadline = Date.now() + stretched(10_000);
   while (!condition()) {
     if (Date.now() > deadline) throw new Error(`not in time: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 10));

@@ -1,0 +1,6 @@
+// Gives property tests the same values in every run. BROKERS_TEST_SEED chooses others.
+import fc from 'fast-check';
+
+const text = process.env['BROKERS_TEST_SEED'] ?? '1';
+if (!/^-?\d+$/.test(text)) throw new Error(`BROKERS_TEST_SEED must be a whole number, got ${text}`);
+fc.configureGlobal({ seed: Number(text) });
