@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Reporter, TestCase, TestModule, TestSpecification, Vitest } from 'vitest/node';
+import { secondsLeft } from './time-left.js';
 
 /** How many seconds each file took on two cores, its preparation included; `npm test -- --write-times` writes it. */
 const TIMES = join(import.meta.dirname, 'seconds.json');
@@ -12,7 +13,7 @@ const LONG_SECONDS = 600;
 const NAME_LENGTH = 60;
 
 /** Seconds by file, as they were seen. */
-export function expectedSeconds(): Readonly<Record<string, number>> {
+function expectedSeconds(): Readonly<Record<string, number>> {
   return existsSync(TIMES) ? (JSON.parse(readFileSync(TIMES, 'utf8')) as Record<string, number>) : {};
 }
 
@@ -27,7 +28,6 @@ export default class ProgressReporter implements Reporter {
   /** The test that runs in each file. */
   private readonly running = new Map<string, string>();
   private files: readonly string[] = [];
-  private begun = 0;
   private root = '';
   private timer: NodeJS.Timeout | undefined;
 
@@ -37,7 +37,6 @@ export default class ProgressReporter implements Reporter {
 
   public onTestRunStart(specifications: readonly TestSpecification[]): void {
     this.files = specifications.map(({ moduleId }) => this.nameOf(moduleId));
-    this.begun = performance.now();
     const period = this.seconds(this.files) > LONG_SECONDS ? SELDOM_SECONDS : OFTEN_SECONDS;
     this.timer = setInterval(() => {
       this.tell();
@@ -54,7 +53,8 @@ export default class ProgressReporter implements Reporter {
 
   public onTestModuleEnd({ moduleId }: TestModule): void {
     const file = this.nameOf(moduleId);
-    this.took[file] = (performance.now() - (this.started.get(file) ?? this.begun)) / 1000;
+    const now = performance.now();
+    this.took[file] = (now - (this.started.get(file) ?? now)) / 1000;
     this.running.delete(file);
   }
 
@@ -71,17 +71,16 @@ export default class ProgressReporter implements Reporter {
     console.log(`... ${progress}${running.length === 0 ? '' : `; now ${running.join(' | ')}`}`);
   }
 
-  /** Extrapolates from the work that is done, since machines differ. A file that runs counts with its time so far. */
   private left(): string {
     const now = performance.now();
-    const done = [...this.started]
-      .map(([file, since]) =>
-        Math.min(this.seconds([file]), file in this.took ? Infinity : (now - since) / 1000),
-      )
-      .reduce((sum, part) => sum + part, 0);
-    const all = this.seconds(this.files);
-    const passed = (now - this.begun) / 1000;
-    const seconds = done === 0 ? all / 2 : Math.max((passed * (all - done)) / done, 1);
+    const seconds = secondsLeft(
+      this.files.map((file) => {
+        const since = this.started.get(file);
+        const spent = this.took[file] ?? (since === undefined ? undefined : (now - since) / 1000);
+        return { expected: this.seconds([file]), spent, ended: file in this.took };
+      }),
+    );
+    if (seconds < 1) return 'the last ones take longer than usual';
     return seconds < 100
       ? `about ${seconds.toFixed(0)} s left`
       : `about ${(seconds / 60).toFixed(0)} min left`;
