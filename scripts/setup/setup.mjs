@@ -32,7 +32,7 @@ export function setUp({
   compile = true,
   simulator = false,
   tests = false,
-  rocketmq = tests,
+  rocketmq = false,
 } = {}) {
   const wanted = { engine, terraform, compile, simulator, tests, rocketmq };
   return once(JSON.stringify(wanted), () => allSteps(wanted));
@@ -74,11 +74,9 @@ async function allImages({ simulator, tests, rocketmq }) {
   const { source } = await provideImages();
   const options = { registry: source === 'registry' };
   await together(
-    async () => {
-      if (rocketmq) await provideRocketMqImage(options);
-      // One of them is built on that of RocketMQ.
-      if (tests) await provideTestImages(options);
-    },
+    // The tests' images include the next two.
+    () => tests && provideTestImages(options),
+    () => rocketmq && !tests && provideRocketMqImage(options),
     () => simulator && !tests && provideSimulatorImages(options),
     ...(tests ? OLDER_SERIES : []).map((series) => () => provideSeries(series, { source })),
   );

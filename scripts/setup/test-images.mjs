@@ -1,8 +1,8 @@
-// Images that the tests need besides the brokers' and the proxies': those of the simulator, ShellCheck, iptables, Redis and a client of RocketMQ.
+// Images that the tests need besides the brokers' and the proxies': those of the simulator, ShellCheck, iptables, Redis, RocketMQ and its client.
 import { join } from 'node:path';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
-import { ROCKETMQ_IMAGE } from './rocketmq-image.mjs';
+import { ROCKETMQ_IMAGE, provideRocketMqImage } from './rocketmq-image.mjs';
 import { provideSimulatorImages } from './simulator-images.mjs';
 import { together } from './together.mjs';
 
@@ -22,13 +22,13 @@ const OWN = [
     directory: join(ROOT, 'test/e2e/checker/network-tools-image'),
     expected: '5 s',
   },
-  {
-    name: 'cdktf-brokers-test/rocketmq-client:5.5',
-    directory: join(ROOT, 'test/e2e/rocketmq/client-image'),
-    on: ROCKETMQ_IMAGE,
-    expected: '10 s',
-  },
 ];
+const ROCKETMQ_CLIENT = {
+  name: 'cdktf-brokers-test/rocketmq-client:5.5',
+  directory: join(ROOT, 'test/e2e/rocketmq/client-image'),
+  on: ROCKETMQ_IMAGE,
+  expected: '10 s',
+};
 
 /**
  * Builds an image of RabbitMQ that boots with less processor time, on `image` of the engine. Resolves to its
@@ -43,8 +43,14 @@ export async function provideFrugalBroker(image) {
 
 /** Builds those that the engine does not have as they are described now. `registry`: whether one may have their base. */
 export async function provideTestImages({ registry }) {
+  const provide = (image) => provideOwnImage('test images', image, { registry });
   await together(
+    // The longest builds come first, so that none runs alone in the end.
     () => provideSimulatorImages({ registry }),
-    ...OWN.map((image) => () => provideOwnImage('test images', image, { registry })),
+    async () => {
+      await provideRocketMqImage({ registry });
+      await provide(ROCKETMQ_CLIENT);
+    },
+    ...OWN.map((image) => () => provide(image)),
   );
 }
