@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { expectedSeconds } from './test/progress-reporter.mts';
+import expected from './test/seconds.json' with { type: 'json' };
 
 /**
  * Which files run: `quick`, those of `npm test`; `rest`, what CI runs besides; `all`, both; `long`, the scenarios.
@@ -45,10 +45,10 @@ const SCENARIOS = [
 ];
 /** They hold times of the order of a second against bounds, which other tests on the same cores would use up. */
 const TIMED = ['test/e2e/cluster.test.ts', 'test/parsers/proxy-scripts.test.ts'];
-/** Comes first. Its servers take both cores while they boot. */
+/** Its servers take more than a core. Beside other brokers its roll-out takes three times as long, and so do theirs. */
 const ROCKETMQ = 'test/e2e/rocketmq/rocketmq.test.ts';
-/** Come next, since they start no broker that would wait for the processor meanwhile. */
-const WITHOUT_BROKERS = /^test\/(?:e2e\/(?:alicloud-|scan\.)|package\/)/;
+/** They start no broker that would wait for the processor, so they run beside RocketMQ. */
+const WITHOUT_BROKERS = ['test/e2e/alicloud-*.test.ts', 'test/e2e/scan.test.ts', 'test/package/*.test.ts'];
 
 const missing = [...QUICK, ...SCENARIOS, ...TIMED, ROCKETMQ].filter(
   (file) => !existsSync(join(import.meta.dirname, file)),
@@ -58,17 +58,12 @@ if (missing.length > 0) throw new Error(`there is no ${missing.join(', ')}`);
 /** Orders the other files by the times that are written down: a long one begun late would run alone in the end. */
 class LongestFirst extends BaseSequencer {
   public override sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const expected = expectedSeconds();
+    const times: Readonly<Record<string, number>> = expected;
     const path = ({ moduleId }: TestSpecification): string => relative(this.ctx.config.root, moduleId);
-    const seconds = (file: TestSpecification): number => expected[path(file)] ?? 0;
-    const turn = (file: TestSpecification): number =>
-      path(file) === ROCKETMQ ? 0 : WITHOUT_BROKERS.test(path(file)) ? 1 : 2;
+    const seconds = (file: TestSpecification): number => times[path(file)] ?? 0;
     return Promise.resolve(
       [...files].sort(
-        (one, other) =>
-          turn(one) - turn(other) ||
-          seconds(other) - seconds(one) ||
-          (one.moduleId < other.moduleId ? -1 : 1),
+        (one, other) => seconds(other) - seconds(one) || (one.moduleId < other.moduleId ? -1 : 1),
       ),
     );
   }
@@ -77,6 +72,7 @@ class LongestFirst extends BaseSequencer {
 /** Against what hangs for ever: waits have limits of their own, and a busy machine needs three times as long for a deploy. */
 const shared = {
   globals: true,
+  setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
   // Terraform and the docker command end within seconds: they may collect less garbage.
   env: { GOGC: '400' },
   testTimeout: 900_000,
@@ -103,18 +99,27 @@ export default defineConfig({
       {
         test: {
           ...shared,
+          name: 'rocketmq',
+          include: CHOSEN in ONE_SELECTION ? [] : [ROCKETMQ, ...WITHOUT_BROKERS],
+          maxWorkers: 2,
+          sequence: { groupOrder: 1 },
+        },
+      },
+      {
+        test: {
+          ...shared,
           name: 'together',
           include: [
             ...(ONE_SELECTION[CHOSEN] ?? [
-              ...['parsers', 'e2e', 'node', 'package'].map((folder) => `test/${folder}/**/*.test.ts`),
+              ...['parsers', 'e2e', 'node'].map((folder) => `test/${folder}/**/*.test.ts`),
               'simulator/test/e2e/**/*.test.ts',
             ]),
           ],
-          exclude: [...TIMED, ...(LEFT_OUT[CHOSEN] ?? [])],
+          exclude: [...TIMED, ROCKETMQ, ...WITHOUT_BROKERS, ...(LEFT_OUT[CHOSEN] ?? [])],
           // One engine serves them all: each has names and subnets of its own. Three at a time keep two cores at work while one
           // of them waits. Scenarios run alone, since they hold times against bounds.
           maxWorkers: ['quick', 'rest', 'all'].includes(CHOSEN) ? 3 : 1,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -124,7 +129,7 @@ export default defineConfig({
           include: CHOSEN in ONE_SELECTION ? [] : TIMED,
           // Both wait more than they work.
           maxWorkers: 2,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
     ],
