@@ -22,14 +22,7 @@ export async function installDependencies() {
 async function installPackages() {
   if (upToDate()) return step('npm packages', () => 'as in package-lock.json');
   const install = async () => {
-    if (await installFromTarballs()) {
-      await must(
-        process.execPath,
-        ['scripts/prepare.mjs'],
-        'the lists of options could not be made from lib',
-      );
-      return;
-    }
+    if (await installFromTarballs()) return;
     const sentence = 'npm ci failed: check that the npm registry can be reached';
     await must('npm', ['ci', '--no-audit', '--no-fund'], sentence, { output: 'npm' });
   };

@@ -20,7 +20,7 @@ function withTarballs(lock, registry) {
 
 /**
  * Runs `npm ci` beside the checkout, and moves the result in. The scripts of the project's own packages do
- * not run. Resolves to whether it worked: a registry may keep its tarballs elsewhere.
+ * not run, since set-up makes the bindings and compiles next. Resolves to whether it worked: a registry may keep its tarballs elsewhere.
  */
 export async function installFromTarballs() {
   const read = (path) => JSON.parse(readFileSync(join(ROOT, path), 'utf8'));
