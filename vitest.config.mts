@@ -11,9 +11,9 @@ export default defineConfig({
     maxWorkers: 2,
     // Loading cdktf once a worker instead of once a file halves the time; what a test changes of its process it puts back.
     isolate: false,
-    // Tests of large stacks rely on this limit: quadratic work would exceed it.
-    testTimeout: 30_000,
-    hookTimeout: 30_000,
+    // Against what hangs: the longest tests take 5 to 17 s, and several times that on a busy machine.
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
     // A loop over nothing is no test.
     expect: { requireAssertions: true },
     // A golden file that is missing is no agreement: `vitest run --update` writes it.

@@ -8,6 +8,7 @@ import { refusalOf } from '../refusal';
 import { group, host, resourcesOf, stack } from './fixture';
 import { agentServices } from './agent-view';
 import { Secret } from '../../lib/core/secret';
+import { LINEAR_LIMIT } from '../linear-limit';
 
 const images = Images.onEngine({ rabbitmq: 'rabbitmq:test', rocketmq: 'rocketmq:test' });
 const platformOf = (scope: TerraformStack): DockerPlatform =>
@@ -53,12 +54,12 @@ describe('the size of a stack on Docker', () => {
     expect(notes.filter((note) => note.includes('secret.derive(name)'))).toHaveLength(count);
   });
 
-  it('has room for 40,000 topics of RocketMQ', () => {
+  it('has room for 40,000 topics of RocketMQ', LINEAR_LIMIT, () => {
     const texts = agentServices(resourcesOf(withTopics(40_000))).flatMap(({ files }) => files);
     expect(texts.some(({ text }) => text.includes('"topic-40000"'))).toBe(true);
   });
 
-  it('is refused at once where no names would fit', () => {
+  it('is refused at once where no names would fit', LINEAR_LIMIT, () => {
     const declare = (): unknown =>
       brokers((cluster) => {
         for (let queue = 0; queue < 400_000; queue += 1) cluster.addQueue(`q${queue}`);

@@ -4,6 +4,7 @@ import { RabbitMqPlugin } from '../../../lib/rabbitmq/plugins';
 import { PolicyOptions } from '../../../lib/rabbitmq/declarations/policy';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
 import { ADMINISTRATOR } from './topologies';
+import { LINEAR_LIMIT } from '../../linear-limit';
 
 const { V3_10, V3_11, V3_12, V3_13, V4_2, V4_3 } = RabbitMqVersion;
 
@@ -20,18 +21,22 @@ function policy(
 }
 
 describe('policies', () => {
-  it('for thousands of queues by their names, or how these begin, take no longer than the queues', () => {
-    const definitions = new DefinitionsBuilder(V4_3, { nodes: 3 });
-    for (let queue = 1; queue <= 20_000; queue += 1) {
-      definitions.addQueue(`q${queue}`);
-      definitions.addPolicy(`p${queue}`, {
-        pattern: queue % 2 === 0 ? { names: [`q${queue}`] } : `^q${queue}\\b`,
-        definition: { expires: 1000 },
-      });
-    }
-    // Held against each other they would take minutes.
-    expect(definitions.toDocument(ADMINISTRATOR).policies).toHaveLength(20_000);
-  });
+  it(
+    'for thousands of queues by their names, or how these begin, take no longer than the queues',
+    LINEAR_LIMIT,
+    () => {
+      const definitions = new DefinitionsBuilder(V4_3, { nodes: 3 });
+      for (let queue = 1; queue <= 20_000; queue += 1) {
+        definitions.addQueue(`q${queue}`);
+        definitions.addPolicy(`p${queue}`, {
+          pattern: queue % 2 === 0 ? { names: [`q${queue}`] } : `^q${queue}\\b`,
+          definition: { expires: 1000 },
+        });
+      }
+      // Held against each other they would take minutes.
+      expect(definitions.toDocument(ADMINISTRATOR).policies).toHaveLength(20_000);
+    },
+  );
 
   it('apply to everything with priority 0 unless told otherwise', () => {
     expect(policy({})()).toEqual({
