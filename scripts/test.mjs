@@ -37,11 +37,11 @@ const UNIT_SECONDS = 900;
 const HELP = `Usage: npm test [-- OPTION]
 
 Sets up what is missing on this machine, then runs lint, types, unit tests, the programs that read our files, and one
-cluster of RabbitMQ from its deploy to its end: about 4 minutes, 6 on a new machine. Ends with the slowest files and
+cluster of RabbitMQ from its deploy to its end: about 4 minutes, 7 on a new machine. Ends with the slowest files and
 the line "N passed, N failed"; a skipped test counts as failed.
 
   --unit    no engine: lint, types and unit tests only
-  --all     all that CI runs: every platform, broker and operation, in about half an hour on two cores
+  --all     all that CI runs: every platform, broker and operation, in 30 to 50 minutes on two cores
   --rest    of --all what npm test itself leaves out
   --long    instead of all that the long scenarios, which CI does not run: about an hour
   --only NAME
@@ -65,15 +65,23 @@ async function test({ unit, all, rest, long, only = [], 'write-times': writeTime
   engine?.catch(() => undefined);
   await setUp({ engine: false, compile: false });
   const results = [check('types', await run(process.execPath, ['scripts/build.mjs']))];
-  if (selection === 'quick' || selection === 'all') {
-    results.push(check('lint', await run('npm', ['run', '--silent', 'lint'])));
-    results.push(await tests('unit', 'vitest.config.mts', { seconds: UNIT_SECONDS, brief: true }));
+  if (unit) results.push(...(await withoutEngine()));
+  else if (selection === 'quick') {
+    // One cluster waits for much of its time, which lint and unit tests fill.
+    results.push(...(await Promise.all([withoutEngine(), endToEnd(selection, engine, only)])).flat());
+  } else {
+    if (selection === 'all') results.push(...(await withoutEngine()));
+    results.push(await endToEnd(selection, engine, only));
   }
-  if (!unit) results.push(await endToEnd(selection, engine, only));
   if (selection === 'quick' && !unit) say('\nAll that CI runs: npm test -- --all.');
   if (selection === 'all') say('\nLong scenarios are left to npm test -- --long.');
   if (writeTimes) writeFileSync(TIMES, withTimes(readFileSync(TIMES, 'utf8'), results));
   return conclude(results);
+}
+
+async function withoutEngine() {
+  const lint = check('lint', await run('npm', ['run', '--silent', 'lint']));
+  return [lint, await tests('unit', 'vitest.config.mts', { seconds: UNIT_SECONDS, brief: true })];
 }
 
 /** Sets up what tests against real programs need. Resolves to their environment. */
