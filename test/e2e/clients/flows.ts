@@ -79,8 +79,10 @@ export function careless(connection: Connection, queue: string): Flow {
         await publisher.send({ routingKey: queue, messageId: id, durable: true }, body);
         safe(id);
       } catch {
-        await pause(20); // the client says that this one was not sent
+        // The client says that this one was not sent.
       }
+      // No confirm holds it back. A backlog at slow brokers would starve the other flows of its connection.
+      await pause(20);
     }
     await publisher.close();
   });
