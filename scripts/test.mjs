@@ -41,7 +41,7 @@ cluster of RabbitMQ from its deploy to its end: about 4 minutes, 7 on a new mach
 the line "N passed, N failed"; a skipped test counts as failed.
 
   --unit    no engine: lint, types and unit tests only
-  --all     all that CI runs: every platform, broker and operation, in 30 to 50 minutes on two cores
+  --all     all that CI runs: every platform, broker and operation, in 30 to 55 minutes on two cores
   --rest    of --all what npm test itself leaves out
   --long    instead of all that the long scenarios, which CI does not run: about an hour
   --only NAME
