@@ -1,6 +1,7 @@
 // `npm run cdktf -- <command> …`: the cdktf command with what set-up found out about this machine.
 import { join } from 'node:path';
 import { converse } from './setup/command.mjs';
+import { MAVEN_PRODUCTS } from './setup/maven-images.mjs';
 import { CDKTF, ROOT } from './setup/paths.mjs';
 import { replacedHost, runsFor, synthesised } from './setup/replaced-machine.mjs';
 import { progressTo, runMain } from './setup/report.mjs';
@@ -12,9 +13,9 @@ import { answersFor, cdktfArguments } from './setup/cdktf-arguments.mjs';
 progressTo(process.stderr);
 await runMain(async () => {
   const { args, replaced } = replacedHost(process.argv.slice(2));
-  const rocketmq = args.some((word) => word.startsWith('rocketmq'));
+  const products = MAVEN_PRODUCTS.filter((product) => args.some((word) => word.startsWith(product)));
   const answers = answersFor(args, process.stdin.isTTY === true);
-  const environment = { ...answers, ...process.env, ...(await setUp({ rocketmq })) };
+  const environment = { ...answers, ...process.env, ...(await setUp({ products })) };
   if (replaced === undefined) return cdktf(args, environment);
   for (const run of runsFor(replaced, await synthesised(replaced.stack, environment), environment)) {
     const code = await cdktf(args, run);

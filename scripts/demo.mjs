@@ -35,7 +35,7 @@ const DEMOS = {
     what: 'RocketMQ on three hosts behind two proxies with a floating address, which takes 4 GiB of memory',
     network: 'rocketmq',
     client: 'demo-rocketmq',
-    needs: { rocketmq: true },
+    needs: { products: ['rocketmq'] },
     minutes: 2,
     addresses: ({ grpc_endpoint, remoting_endpoint }) => ({
       gRPC: `${grpc_endpoint} (floating address), for clients of RocketMQ 5`,

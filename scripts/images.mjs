@@ -5,8 +5,8 @@ import { provideEngine } from './setup/engine.mjs';
 import { OLDER_SERIES } from './setup/build-image.mjs';
 import { provideImages, provideSeries } from './setup/images.mjs';
 import { exclusively } from './setup/lock.mjs';
+import { MAVEN_PRODUCTS, provideMavenImage } from './setup/maven-images.mjs';
 import { runMain, say, step } from './setup/report.mjs';
-import { provideRocketMqImage } from './setup/rocketmq-image.mjs';
 import { checkSystem } from './setup/system.mjs';
 
 const HELP = `Usage: npm run images [-- OPTION...]
@@ -20,6 +20,7 @@ registry answers, on Debian otherwise.
   --pull             pull what images/registry.json names, and fail where that can't be done
   --series 3.10      as well as the image of RabbitMQ of that older release series, ${OLDER_SERIES.join(' or ')}
   --rocketmq         as well as the image of RocketMQ, which is always built here, from Maven Central
+  --kafka            as well as the image of Kafka, which is always built here, from Maven Central
   --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their names;
                      log in to it before (\`docker login\`), and out after it: Docker keeps the password
   --help             print this
@@ -27,13 +28,14 @@ registry answers, on Debian otherwise.
 BROKERS_RABBITMQ_IMAGE and BROKERS_PROXY_IMAGE name images to use instead, for instance pushed ones.
 Exit code: 0 done, 1 failed, 2 wrong usage, 130 interrupted.`;
 
-async function provide({ build, pull, push, rocketmq, series }) {
+async function provide({ build, pull, push, series, ...products }) {
   await checkSystem({ linux: true });
   await provideEngine();
   const images = await provideImages(build ? 'build' : pull ? 'pull' : undefined);
   const names = { rabbitmq: images.rabbitmq, proxy: images.proxy };
   if (series !== undefined) names[`rabbitmq ${series}`] = await provideSeries(series, images);
-  if (rocketmq) names.rocketmq = await provideRocketMqImage({ registry: images.source === 'registry' });
+  for (const product of MAVEN_PRODUCTS.filter((name) => products[name]))
+    names[product] = await provideMavenImage(product, { registry: images.source === 'registry' });
   if (push !== undefined) {
     for (const image of Object.values(names)) await pushImage(image, push);
   }
@@ -57,6 +59,7 @@ const chosen = readArguments(
   HELP,
   {
     build: { type: 'boolean' },
+    kafka: { type: 'boolean' },
     pull: { type: 'boolean' },
     push: { type: 'string' },
     rocketmq: { type: 'boolean' },

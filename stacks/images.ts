@@ -6,8 +6,8 @@ import { IImageSource, Images } from '../lib/core/images';
 const ROOT = existsSync(join(__dirname, '..', 'package.json'))
   ? join(__dirname, '..')
   : join(__dirname, '..', '..');
-/** Image of RocketMQ, which no registry has as it is needed here. */
-const ROCKETMQ = 'cdktf-brokers/rocketmq:5.5';
+/** Images that are built from Maven Central, because no registry has them as they are needed here. */
+const FROM_MAVEN = { kafka: 'cdktf-brokers/kafka:4.4', rocketmq: 'cdktf-brokers/rocketmq:5.5' };
 /** Names that `npm run images -- --series` gives to what it builds. */
 const BUILT_SERIES = { '3.10': 'cdktf-brokers/rabbitmq:3.10', '4.0': 'cdktf-brokers/rabbitmq:4.0' };
 
@@ -34,6 +34,7 @@ interface NamedImages {
 export type SeriesImages = Readonly<{
   rabbitmq: Readonly<Record<string, string>>;
   proxy: string;
+  kafka: string;
   rocketmq: string;
 }>;
 
@@ -51,11 +52,12 @@ export function registryImages(): SeriesImages {
  * Names of the images of `registryImages` after `npm run images -- --push`, which keeps the last part.
  * @param series of RabbitMQ; none where it is not used
  */
-export function pushedImages(series = ''): Readonly<Record<'rabbitmq' | 'proxy' | 'rocketmq', string>> {
-  const { rabbitmq, proxy, rocketmq } = registryImages();
+export function pushedImages(series = ''): Readonly<Record<keyof SeriesImages, string>> {
+  const { rabbitmq, proxy, kafka, rocketmq } = registryImages();
   return {
     rabbitmq: lastPart(rabbitmq[series] ?? ''),
     proxy: lastPart(proxy),
+    kafka: lastPart(kafka),
     rocketmq: lastPart(rocketmq),
   };
 }
@@ -75,7 +77,7 @@ function bySeries(
   { rabbitmq, proxy, rabbitmqVersion }: NamedImages,
   others: Readonly<Record<string, string>>,
 ): SeriesImages {
-  return { rabbitmq: { ...others, [rabbitmqVersion]: rabbitmq }, proxy, rocketmq: ROCKETMQ };
+  return { rabbitmq: { ...others, [rabbitmqVersion]: rabbitmq }, proxy, ...FROM_MAVEN };
 }
 
 function lastPart(name: string): string {

@@ -8,9 +8,9 @@ import { provideEngine } from './engine.mjs';
 import { OLDER_SERIES } from './build-image.mjs';
 import { provideImages, provideSeries } from './images.mjs';
 import { exclusively } from './lock.mjs';
+import { provideMavenImage } from './maven-images.mjs';
 import { provideProvider } from './provider.mjs';
 import { SetupError, say, secondsSince, step } from './report.mjs';
-import { provideRocketMqImage } from './rocketmq-image.mjs';
 import { provideSimulatorImages } from './simulator-images.mjs';
 import { checkSystem } from './system.mjs';
 import { findTerraform } from './terraform.mjs';
@@ -22,7 +22,7 @@ const done = new Map();
 /**
  * Sets up what is missing. `engine: false` leaves out Docker and the images, and Terraform as well unless
  * `terraform: true`; `compile: false` the compiling; `simulator: true` adds the images of simulated machines,
- * `rocketmq: true` the image of RocketMQ, `tests: true` all that only tests need.
+ * `products: ['kafka']` those from Maven Central, `tests: true` all that only tests need.
  * Resolves to the environment variables that `cdktf` needs; a second call in a process returns the first one's result.
  * @throws SetupError with one sentence that says what to install or to do
  */
@@ -32,9 +32,9 @@ export function setUp({
   compile = true,
   simulator = false,
   tests = false,
-  rocketmq = false,
+  products = /** @type {string[]} */ ([]),
 } = {}) {
-  const wanted = { engine, terraform, compile, simulator, tests, rocketmq };
+  const wanted = { engine, terraform, compile, simulator, tests, products };
   return once(JSON.stringify(wanted), () => allSteps(wanted));
 }
 
@@ -70,13 +70,13 @@ async function engineWith(terraform, images) {
   return { ...environment, ...provider };
 }
 
-async function allImages({ simulator, tests, rocketmq }) {
+async function allImages({ simulator, tests, products }) {
   const { source } = await provideImages();
   const options = { registry: source === 'registry' };
   await together(
     // The tests' images include the next two.
     () => tests && provideTestImages(options),
-    () => rocketmq && !tests && provideRocketMqImage(options),
+    ...(tests ? [] : products).map((product) => () => provideMavenImage(product, options)),
     () => simulator && !tests && provideSimulatorImages(options),
     ...(tests ? OLDER_SERIES : []).map((series) => () => provideSeries(series, { source })),
   );

@@ -1,8 +1,9 @@
-// Images that the tests need besides the brokers' and the proxies': those of the simulator, ShellCheck, iptables, Redis, RocketMQ and its client.
+// Images that the tests need besides the brokers' and the proxies': those of the simulator, ShellCheck,
+// iptables, Redis, and RocketMQ and Kafka with their clients.
 import { join } from 'node:path';
+import { provideMavenImage } from './maven-images.mjs';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
-import { ROCKETMQ_IMAGE, provideRocketMqImage } from './rocketmq-image.mjs';
 import { provideSimulatorImages } from './simulator-images.mjs';
 import { together } from './together.mjs';
 
@@ -26,7 +27,6 @@ const OWN = [
 const ROCKETMQ_CLIENT = {
   name: 'cdktf-brokers-test/rocketmq-client:5.5',
   directory: join(ROOT, 'test/e2e/rocketmq/client-image'),
-  on: ROCKETMQ_IMAGE,
   expected: '10 s',
 };
 
@@ -47,10 +47,8 @@ export async function provideTestImages({ registry }) {
   await together(
     // The longest builds come first, so that none runs alone in the end.
     () => provideSimulatorImages({ registry }),
-    async () => {
-      await provideRocketMqImage({ registry });
-      await provide(ROCKETMQ_CLIENT);
-    },
+    async () => provide({ ...ROCKETMQ_CLIENT, on: await provideMavenImage('rocketmq', { registry }) }),
+    () => provideMavenImage('kafka', { registry }),
     ...OWN.map((image) => () => provide(image)),
   );
 }
