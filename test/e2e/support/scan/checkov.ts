@@ -33,7 +33,7 @@ interface Report {
  * @throws Error when checkov cannot read one, or fails
  */
 export async function scan(stacks: Readonly<Record<string, string>>): Promise<ScanResult[]> {
-  const { provideCheckov } = await load<{ provideCheckov: () => Promise<string> }>('checkov');
+  const { provideCheckov } = await load<{ provideCheckov: () => Promise<string> }>('python-tools');
   const checkov = await provideCheckov();
   const root = mkdtempSync(join(tmpdir(), 'brokers-scan-'));
   try {

@@ -1,0 +1,83 @@
+// Programs from PyPI, in virtual environments of their own: checkov scans stacks, ruff and mypy read Python.
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { installPackages } from './apt.mjs';
+import { must, run, which } from './command.mjs';
+import { exclusively } from './lock.mjs';
+import { SETUP } from './paths.mjs';
+import { SetupError } from './report.mjs';
+import { hasApt } from './system.mjs';
+
+/** Packages by their environment. Their rules are part of them: another release may find something else. */
+const ENVIRONMENTS = {
+  checkov: { checkov: '3.3.30' },
+  'python-lint': { ruff: '0.17.8', mypy: '2.5.0' },
+};
+const PYTHON = 'python3';
+/** Compiling what is never run would take a third of the time. */
+const PIP_INSTALL = ['-m', 'pip', 'install', '--no-input', '--disable-pip-version-check', '--no-compile'];
+const UV_SECONDS = 300;
+
+/** Installs checkov unless it is there. Prints nothing: it takes some seconds beside other work. Resolves to its path. */
+export async function provideCheckov() {
+  return join(await provide('checkov'), 'checkov');
+}
+
+/** Installs ruff and mypy unless they are there. Resolves to their paths. */
+export async function providePythonLinters() {
+  const programs = await provide('python-lint');
+  return { ruff: join(programs, 'ruff'), mypy: join(programs, 'mypy') };
+}
+
+/** Resolves to the folder with the programs of the environment `name`. */
+function provide(name) {
+  const marker = join(SETUP, name, 'installed');
+  const versions = Object.values(ENVIRONMENTS[name]).join(' ');
+  return exclusively(name, async () => {
+    if (!existsSync(marker) || readFileSync(marker, 'utf8') !== versions) {
+      await install(name);
+      writeFileSync(marker, versions);
+    }
+    return join(SETUP, name, 'bin');
+  });
+}
+
+async function install(name) {
+  const pinned = Object.entries(ENVIRONMENTS[name]).map(([program, version]) => `${program}==${version}`);
+  const packages = ['--only-binary', ':all:', ...pinned];
+  rmSync(join(SETUP, name), { recursive: true, force: true });
+  await makeEnvironment(name);
+  if (await installedByUv(name, packages)) return;
+  await must(
+    pythonOf(name),
+    [...PIP_INSTALL, ...packages],
+    `${programsOf(name)} could not be installed: check that PyPI can be reached with pip`,
+    { output: name },
+  );
+}
+
+/** Tries uv, which takes a fifth of pip's time. Of pip's settings it gets the index alone, so it may fail. */
+async function installedByUv(name, packages) {
+  const python = pythonOf(name);
+  const options = { output: name, timeoutSeconds: UV_SECONDS };
+  if ((await run(python, [...PIP_INSTALL, 'uv'], options)).code !== 0) return false;
+  const configured = await run(python, ['-m', 'pip', 'config', 'get', 'global.index-url']);
+  const index = process.env.PIP_INDEX_URL || configured.stdout.trim();
+  const install = ['pip', 'install', '--python', python, '--no-cache', ...packages];
+  const env = index === '' ? {} : { UV_DEFAULT_INDEX: index };
+  return (await run(join(SETUP, name, 'bin/uv'), install, { ...options, env })).code === 0;
+}
+
+// Debian and Ubuntu keep a part of Python that this needs in a package of its own.
+async function makeEnvironment(name) {
+  const make = () => run(PYTHON, ['-m', 'venv', join(SETUP, name)], { output: name });
+  if (which(PYTHON) !== undefined && (await make()).code === 0) return;
+  if (!hasApt()) {
+    throw new SetupError(`Install Python 3.10 or newer with venv and pip, for ${programsOf(name)}.`);
+  }
+  await installPackages(['python3-venv']);
+  if ((await make()).code !== 0) throw new SetupError('python3 -m venv fails: install python3-venv.');
+}
+
+const pythonOf = (name) => join(SETUP, name, 'bin/python');
+const programsOf = (name) => Object.keys(ENVIRONMENTS[name]).join(' and ');
