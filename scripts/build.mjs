@@ -22,22 +22,26 @@ function hasChanged(path) {
   return status.isDirectory() && readdirSync(path).some((name) => hasChanged(join(path, name)));
 }
 
-async function compile() {
+/** @param force has the compiler write all files, not only those whose sources changed */
+async function compile(force) {
   if (['lib', 'scripts/option-lists.mjs'].some(hasChanged)) {
     const { writeOptionLists } = await import('./option-lists.mjs');
     writeOptionLists('lib');
   }
   const started = new Date();
-  // Another version of this script may have written over files that the compiler takes for its own.
-  const force = hasChanged('scripts/build.mjs') ? ['--force'] : [];
-  const { status } = spawnSync(process.execPath, [COMPILER, '-b', ...force], { stdio: 'inherit' });
+  const command = [COMPILER, '-b', ...(force ? ['--force'] : [])];
+  const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });
   // Nothing was written then, and what is there from before belongs together.
   if (status !== 0) return status ?? 1;
+  const { bundleLibrary, forwardsInVain } = await import('./bundles.mjs');
+  const bundled = await bundleLibrary();
   // What was compiled from a source that is gone would otherwise be packed and run for ever.
   for (const path of readdirSync('dist', { recursive: true })) {
     const source = path.replace(/(\.d)?\.(ts|js)$/, '.ts');
-    if (/\.(ts|js|sh|py|erl|script)$/.test(path) && !existsSync(source)) rmSync(join('dist', path));
+    const isStray = /\.(ts|js|sh|py|erl|script)$/.test(path) && !existsSync(source);
+    if (isStray && !bundled.has(join('dist', path))) rmSync(join('dist', path));
   }
+  if (!force && forwardsInVain(bundled)) return compile(true);
   await bundleAgents();
   cpSync('lib', 'dist/lib', { recursive: true, filter: (path) => !path.endsWith('.ts') });
   // What changed while the compiler ran is compiled the next time.
@@ -60,4 +64,5 @@ async function bundleAgents() {
   }
 }
 
-if (SOURCES.some(hasChanged)) process.exitCode = await compile();
+// Another version of this script may have written over files that the compiler takes for its own.
+if (SOURCES.some(hasChanged)) process.exitCode = await compile(hasChanged('scripts/build.mjs'));

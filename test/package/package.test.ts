@@ -21,9 +21,9 @@ afterAll(() => {
   project.remove();
 });
 
-/** What a compiled file was before. */
+/** Names the source of a compiled file, and the folder of a bundle. */
 function sourceOf(path: string): string {
-  return path.replace(/(?:\.d\.ts|\.js)$/, '.ts');
+  return path.replace(/\/modules\.bundle\.js$/, '').replace(/(?:\.d\.ts|\.js)$/, '.ts');
 }
 
 describe('the packed files', () => {
@@ -64,7 +64,9 @@ describe('the packed files', () => {
     const code = below(join(installed, 'dist', 'lib'))
       .filter((path) => path.endsWith('.js') && !/^(?:alicloud|docker)\/agent\//.test(path))
       .map((path) => readFileSync(join(installed, 'dist', 'lib', path), 'utf8'));
-    expect(code.filter((text) => text.includes('class ValidationError '))).toHaveLength(1);
+    expect(code.filter((text) => /class ValidationError |ValidationError = class /.test(text))).toHaveLength(
+      1,
+    );
   });
 
   it('have every page and picture that a packed page links to', () => {
@@ -109,17 +111,20 @@ describe('an application in another project', () => {
     );
   });
 
-  it('loads no other product for the entry of one, and gives the same classes as the main entry', () => {
-    const program = `const { RabbitMqCluster } = require('cdktf-brokers/rabbitmq');
-      const loaded = Object.keys(require.cache).flatMap((path) => /cdktf-brokers.dist.lib.([a-z]+)/.exec(path)?.[1] ?? []);
-      console.log(JSON.stringify([[...new Set(loaded)].sort(), require('cdktf-brokers').RabbitMqCluster === RabbitMqCluster]));`;
-    writeFileSync(join(project.directory, 'loaded.cjs'), program);
-    const output = execFileSync(process.execPath, ['loaded.cjs'], {
+  it.each([
+    ["require('cdktf-brokers')", []],
+    ["require('cdktf-brokers').RabbitMqCluster", ['core', 'rabbitmq']],
+    ["require('cdktf-brokers/rabbitmq').RabbitMqCluster", ['core', 'rabbitmq']],
+    ["require('cdktf-brokers').HaproxyPair", ['core', 'proxy']],
+  ])('loads for %s its entry and the bundles %j alone', (expression, bundles) => {
+    const program = `${expression};
+      const files = Object.keys(require.cache).flatMap((path) => /cdktf-brokers.dist.lib.(.+)/.exec(path)?.[1] ?? []);
+      console.log(JSON.stringify(files.filter((path) => !path.endsWith('index.js')).sort()));`;
+    const output = execFileSync(process.execPath, ['--eval', program], {
       cwd: project.directory,
       encoding: 'utf8',
     });
-    // The roll-out is no product: it delivers declarations to brokers that run already.
-    expect(JSON.parse(output)).toEqual([['core', 'rabbitmq', 'rollout'], true]);
+    expect(JSON.parse(output)).toEqual(bundles.map((folder) => join(folder, 'modules.bundle.js')));
   });
 
   it.each([
