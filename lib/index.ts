@@ -1,3 +1,4 @@
+export type { ServerProperties } from './core/config/given-properties';
 export * from './core/connections/connections';
 export * from './core/connections/peer';
 export * from './core/connections/port';

@@ -124,6 +124,11 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     });
   }
 
+  /** Names the zone of a host's reserved address. */
+  public zoneOf(address: string): string | undefined {
+    return this.places.get(address)?.zone;
+  }
+
   /**
    * Reserves an address that moves between the hosts of `group`.
    * @throws ValidationError also for hosts in several zones, since such an address lives in one zone

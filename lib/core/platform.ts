@@ -49,6 +49,9 @@ export interface IPlatform {
    */
   reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[];
 
+  /** Names the zone of a host's reserved address. Hosts of one zone may fail together. @default no zones */
+  zoneOf?(address: string): string | undefined;
+
   /**
    * Reserves an address that no host owns.
    * @throws ValidationError for an address outside the network, or one that is taken.

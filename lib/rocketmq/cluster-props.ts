@@ -3,7 +3,7 @@ import { having } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { TlsOptions } from '../core/model/tls';
-import { RocketMqProperties } from './config/given-properties';
+import { ServerProperties } from '../core/config/given-properties';
 import { RocketMqVersion } from './version';
 import { OPTIONS } from './options.generated';
 
@@ -15,6 +15,9 @@ import { OPTIONS } from './options.generated';
  * - `async`: the master is fixed, and confirms alone. Messages not yet copied are lost with its disk.
  */
 export type RocketMqReplication = 'controllers' | 'sync' | 'async';
+
+/** Properties of a RocketMQ server by name, e.g. `{ maxMessageSize: 16_777_216, traceOn: false }`. */
+export type RocketMqProperties = ServerProperties;
 
 /** Memory of each kind of server in MiB, at least 128, without the page cache. */
 export interface RocketMqMemory {

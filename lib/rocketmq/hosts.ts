@@ -1,7 +1,7 @@
 import { renderBrokerConf, ReplicationConfig } from './config/broker-conf';
 import { renderNameServerConf } from './config/name-server-conf';
 import { renderProxyJson } from './config/proxy-json';
-import { quoted } from './config/given-properties';
+import { quoted } from '../core/config/given-properties';
 import { ServerSettings } from './config/server-settings';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';

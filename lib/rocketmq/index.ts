@@ -1,6 +1,5 @@
 export * from './cluster';
 export * from './cluster-props';
-export type { RocketMqProperties } from './config/given-properties';
 export type { RocketMqAclAction, RocketMqAclOptions } from './declarations/acl';
 export type { RocketMqConsumerGroupOptions } from './declarations/consumer-group';
 export type { RocketMqUserOptions } from './declarations/declarations';

@@ -1,7 +1,6 @@
 import { INNER_PASSWORD, INNER_PASSWORD_FORM } from './config/broker-conf';
 import { ISecret } from '../core/model/secret';
 import {
-  FailurePattern,
   FileSpec,
   PortSpec,
   SCRIPTS_DIRECTORY,
@@ -11,6 +10,7 @@ import {
   ServiceSpec,
 } from '../core/model/service';
 import { defined } from '../core/model/options';
+import { ROOT_CAUSE } from '../core/node/java-failure';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { RocketMqVersion } from './version';
 
@@ -26,16 +26,6 @@ const CONFIGURATION = '/run/rocketmq';
  * The rest is for code, threads and so on.
  */
 const SHARES = { heap: 0.45, direct: 0.3 } as const;
-
-/** Begins a line of a Java stack trace. */
-const FRAME = String.raw`[ \t]+(?:at \S+\(|\.\.\. \d+ more)`;
-/** Matches before the line above a stack trace. */
-const EXCEPTION = String.raw`^(?!${FRAME})(?=.*\n${FRAME})`;
-/** The root cause of the last Java exception. A server logs exceptions that it survives, too. */
-export const ROOT_CAUSE: FailurePattern = {
-  pattern: `${EXCEPTION}(?:Caused by: |Exception in thread "[^"]*" )?(?<reason>.+)$(?![^]*${EXCEPTION})`,
-  fatal: false,
-};
 
 /** The role of a server in the cluster. */
 export type RocketMqRole = 'name-server' | 'broker' | 'proxy';

@@ -1,8 +1,8 @@
 import { ErrorSubject } from '../../core/model/errors';
 import { secretPlaceholder } from '../../core/model/secret';
 import { SecretForm } from '../../core/model/secret-form';
-import { GivenProperty, valueOf } from './given-properties';
-import { Properties, renderProperties, Ways } from './properties';
+import { GivenProperty, valueOf } from '../../core/config/given-properties';
+import { Properties, renderProperties, Ways } from '../../core/config/properties';
 
 /** Placeholder for the servers' inner user. The entry point derives the name from the password. */
 export const INNER_USER = '@inner@';

@@ -1,5 +1,5 @@
 import { ErrorSubject } from '../../core/model/errors';
-import { Properties, renderProperties } from './properties';
+import { Properties, renderProperties } from '../../core/config/properties';
 
 /** A controller inside of a name server; a majority of all elects the masters of the groups. */
 export interface ControllerConfig {

@@ -1,8 +1,8 @@
 import { ErrorSubject } from '../../core/model/errors';
 import { secretPlaceholder } from '../../core/model/secret';
 import { AUTHENTICATION_WAYS, INNER_PASSWORD, INNER_USER, metricsProperties } from './broker-conf';
-import { GivenProperty } from './given-properties';
-import { additionsTo, Properties, Ways } from './properties';
+import { GivenProperty } from '../../core/config/given-properties';
+import { additionsTo, Properties, Ways } from '../../core/config/properties';
 
 /** Settings of a proxy, which clients of gRPC and of the remoting protocol connect to. */
 export interface RocketMqProxyConfig {

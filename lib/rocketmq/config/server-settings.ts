@@ -3,7 +3,7 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { renamedOption } from '../../core/model/renamed-option';
 import { RocketMqClusterProps, RocketMqReplication } from '../cluster-props';
 import { brokerPort } from '../ports';
-import { givenProperties, GivenProperty, quoted, valueOf } from './given-properties';
+import { givenProperties, GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
 
 /** What the options and the properties of a cluster say together about its servers. */
 export interface ServerSettings {
@@ -55,7 +55,13 @@ export function serverSettings(
 ): ServerSettings {
   const lines = renamedOption(subject, props, 'extraLines', 'extraBrokerLines');
   const broker = givenProperties(subject, 'brokerProperties', props.brokerProperties, lines);
-  const proxy = givenProperties(subject, 'proxyProperties', props.proxyProperties, props.extraProxyLines);
+  const proxy = givenProperties(
+    subject,
+    'proxyProperties',
+    props.proxyProperties,
+    props.extraProxyLines,
+    String,
+  );
   const { authentication = true, topics } = props;
   if (topics !== undefined) assertOneOf(subject, 'topics', topics, ['declared', 'made-by-clients']);
   assertFollowed(subject, broker, layout, authentication);

@@ -1,5 +1,5 @@
 import { BrokerConfig, renderBrokerConf } from '../../../lib/rocketmq/config/broker-conf';
-import { givenProperties, GivenProperty } from '../../../lib/rocketmq/config/given-properties';
+import { givenProperties, GivenProperty } from '../../../lib/core/config/given-properties';
 import { renderNameServerConf } from '../../../lib/rocketmq/config/name-server-conf';
 import { renderProxyJson, RocketMqProxyConfig } from '../../../lib/rocketmq/config/proxy-json';
 

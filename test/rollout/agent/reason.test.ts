@@ -1,6 +1,6 @@
 import { FIRST_ALERT } from '../../../lib/proxy/proxy-service';
 import { BOOT_FAILURES } from '../../../lib/rabbitmq/boot-failures';
-import { ROOT_CAUSE } from '../../../lib/rocketmq/services';
+import { ROOT_CAUSE } from '../../../lib/core/node/java-failure';
 import { failedStartIn, reasonIn } from '../../../lib/rollout/agent/reason';
 
 const bootFailure = (text: string) => failedStartIn(text, BOOT_FAILURES);

@@ -1,7 +1,7 @@
-import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { ErrorSubject, ValidationError } from '../model/errors';
 import { GivenProperty, quoted } from './given-properties';
 
-/** Lines `key=value`, as the servers of RocketMQ read them. */
+/** Lines `key=value`, as Java reads them. */
 export type Properties = Readonly<Record<string, string | number | boolean>>;
 
 /** What to do instead of setting a property, by its name. Other properties are fixed. */

@@ -1,11 +1,11 @@
-import { assertExtraLines } from '../../core/config/extra-lines';
-import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { kindOf } from '../../core/model/option-kinds';
-import { assertNoPlaceholder } from '../../core/model/secret';
-import { describeValue } from '../../core/model/unresolved';
+import { assertExtraLines } from './extra-lines';
+import { ErrorSubject, ValidationError } from '../model/errors';
+import { kindOf } from '../model/option-kinds';
+import { assertNoPlaceholder } from '../model/secret';
+import { describeValue } from '../model/unresolved';
 
-/** Properties of a RocketMQ server by name, e.g. `{ maxMessageSize: 16_777_216, traceOn: false }`. */
-export type RocketMqProperties = Readonly<Record<string, string | number | boolean | undefined>>;
+/** Properties of a Java server by name. A member that is `undefined` counts as left out. */
+export type ServerProperties = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** A property that a user has set. */
 export interface GivenProperty {
@@ -13,7 +13,7 @@ export interface GivenProperty {
   /** The value as it goes into the file. */
   readonly value: string;
   /** Where the user has set it, for messages. */
-  readonly source: 'extra line' | 'brokerProperties' | 'proxyProperties';
+  readonly source: string;
 }
 
 const NAME = /^[\w.]+$/;
@@ -24,16 +24,18 @@ const NO_PROPERTY = /^(?:$|[#!])/;
 /**
  * Reads the properties that a user gives one kind of server. Keeps one of several that say the same.
  * @param lines lines of a Java properties file
+ * @param written turns a text of `record` into the notation of its file; by default that of Java properties
  * @throws ValidationError for a line or a member that is no property, and for two values of one property
  */
 export function givenProperties(
   subject: ErrorSubject,
-  option: 'brokerProperties' | 'proxyProperties',
-  record: RocketMqProperties = {},
+  option: string,
+  record: ServerProperties = {},
   lines: readonly string[] = [],
+  written: (text: string) => string = escaped,
 ): readonly GivenProperty[] {
   const byName = new Map<string, GivenProperty>();
-  for (const property of [...ofLines(subject, lines), ...ofRecord(subject, option, record)]) {
+  for (const property of [...ofLines(subject, lines), ...ofRecord(subject, option, record, written)]) {
     const first = byName.get(property.name) ?? property;
     if (first.value.trim() !== property.value.trim()) {
       throw new ValidationError(
@@ -53,7 +55,7 @@ export function valueOf(given: readonly GivenProperty[], name: string): string |
 
 /** Quotes a property for a message. Leaves out a value that holds a password. */
 export function quoted({ name, value }: Pick<GivenProperty, 'name' | 'value'>): string {
-  return /password|credentials|AuthenticationUser/i.test(name) ? `"${name}=…"` : `"${name}=${value}"`;
+  return /password|credentials|AuthenticationUser|jaas/i.test(name) ? `"${name}=…"` : `"${name}=${value}"`;
 }
 
 function ofLines(subject: ErrorSubject, lines: readonly unknown[]): readonly GivenProperty[] {
@@ -78,8 +80,9 @@ function problemOf(line: string): string | undefined {
 
 function ofRecord(
   subject: ErrorSubject,
-  source: GivenProperty['source'],
-  record: RocketMqProperties,
+  source: string,
+  record: ServerProperties,
+  written: (text: string) => string,
 ): readonly GivenProperty[] {
   return Object.entries(record).flatMap(([name, value]) => {
     if (value === undefined) return [];
@@ -90,7 +93,7 @@ function ofRecord(
       );
     }
     const text = textOf(subject, `${source}.${name}`, value);
-    return [{ name, value: source === 'brokerProperties' ? escaped(text) : text, source }];
+    return [{ name, value: written(text), source }];
   });
 }
 
