@@ -25,6 +25,7 @@ const SCENARIOS = [
   'test/e2e/many-users.test.ts',
   'test/e2e/move.test.ts',
   'test/e2e/tls-cluster.test.ts',
+  'test/e2e/tls-machines.test.ts',
   'test/e2e/earlier-machines.test.ts',
   'test/e2e/services-docker.test.ts',
   'test/e2e/rocketmq/hosts.test.ts',

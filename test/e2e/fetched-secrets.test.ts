@@ -6,25 +6,21 @@ import {
   Registry,
   startMachineCloud,
 } from '../../simulator/lib';
-import { eventually, must } from '../../scripts/command';
+import { eventually } from '../../scripts/command';
 import { stoppedWithEngine } from './ecs/engine-stop';
 import { Environments } from './support/environments';
 import { prodSettings } from './support/prod-settings';
 import { connect, drain, publish } from './support/traffic';
 import { engineImages } from '../../scripts/engine-images';
+import { serveSecrets, STORE_HOSTS } from './support/machine-secrets';
 
 const CIDR = '172.30.112.0/20';
-/** Where every instance finds its metadata service. */
-const METADATA = '100.100.100.200';
 const BROKERS = { kms: 'kms-rabbitmq-1', oos: 'oos-rabbitmq-1' };
 const PROXIES = ['kms-proxy-1', 'kms-proxy-2'] as const;
 const [PROXY] = PROXIES;
 const FLOATING = '172.30.112.20';
 const COOKIE = 'CookieOfTheStore';
 const PASSWORDS = { administrator: 'pass "word" $of @the\\store', statistics: 'statistics-of-the-store' };
-const HOSTS = Object.fromEntries(
-  ['kms', 'oos'].map((store) => [`${store}-vpc.cn-hangzhou.aliyuncs.com`, METADATA]),
-);
 
 const images = engineImages();
 const services = new SecretServices();
@@ -35,10 +31,10 @@ let environments: Environments;
 
 beforeAll(async () => {
   network = await MachineNetwork.create('e2e-secrets', CIDR);
-  await startServices();
+  await serveSecrets(services, network);
   cloud = await startMachineCloud(network, () => ({
     image: 'docker',
-    hosts: HOSTS,
+    hosts: STORE_HOSTS,
     authority: services.certificate,
   }));
   ({ instances } = cloud);
@@ -59,19 +55,6 @@ afterAll(async () => {
   cloud.stop();
   services.stop();
 });
-
-/** At the address of the cloud's own, on the network of the machines alone; it goes with the network. */
-async function startServices(): Promise<void> {
-  const id = await must('docker', 'network', 'inspect', '--format={{.Id}}', network.name);
-  await must('ip', 'address', 'add', `${METADATA}/32`, 'dev', `br-${id.slice(0, 12)}`);
-  await services.start({
-    names: Object.keys(HOSTS)
-      .map((name) => `DNS:${name}`)
-      .join(','),
-    address: METADATA,
-    ports: { metadata: 80, api: 443 },
-  });
-}
 
 /** Publishes and consumes as the administrator. */
 async function carries(endpoint: string): Promise<void> {

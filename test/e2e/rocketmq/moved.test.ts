@@ -155,6 +155,21 @@ it('once authentication is on, a user makes the topics that its rule names, and 
   expect(await remoting(NAME_SERVER, 'send fresh')).toEqual([refused]);
 });
 
+it('remoting clients send and consume through a published port, once authentication is off again', async () => {
+  const endpoint = `127.27.70.1:${REMOTING}`;
+  usePair('first', 'first');
+  deployment.change({ authentication: false, published: endpoint });
+  await deployment.mustApply();
+  const told = await remotingJob(
+    { endpoint, user: '', password: '' },
+    'send outside\norder outside visitors',
+  );
+  expect([told[0], told.at(-1)]).toEqual(['SEND_OK', 'took good']);
+  expect(await must('docker', 'exec', PROXY, 'sh', '-c', 'cat /etc/rocketmq/*.json')).toContain(
+    '127.27.70.1',
+  );
+});
+
 function remoting(port: number, work: string, user = '', password = ''): Promise<string[]> {
   return remotingJob({ endpoint: `${ADDRESS}:${port}`, user, password }, work);
 }
