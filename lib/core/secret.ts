@@ -18,6 +18,8 @@ import { TerraformData } from './terraform/terraform-data';
 import { describeValue, isUnresolved } from './model/unresolved';
 import { OPTIONS } from './options.generated';
 
+/** In Base64. Editors on Windows put it before a text. */
+const BYTE_ORDER_MARK = '77u/';
 const VARIABLE_NAME = /^[A-Za-z_][\w-]*$/;
 /** Arguments of a module, which no variable may be named after; see Terraform's "Input variables". */
 const RESERVED_NAMES = [
@@ -32,7 +34,7 @@ const RESERVED_NAMES = [
 ];
 
 /**
- * A password, cookie or key. Its value is never known at synth and never shows in a diff. The value is on the
+ * A password, cookie or key. Its value never shows in `cdktf.out` or in a diff. The value is on the
  * nodes, and in the Terraform state, marked sensitive. A value that the nodes fetch is not in the state.
  */
 export class Secret implements ISecret {
@@ -95,6 +97,7 @@ export class Secret implements ISecret {
 
   /**
    * Has Terraform read a text file, such as a private key, in each plan. Only the path reaches `cdktf.out`.
+   * A byte order mark is not part of the value.
    * @param path absolute, or from the working directory of the synth
    * @throws ValidationError when there is no such file
    */
@@ -111,7 +114,8 @@ export class Secret implements ISecret {
       throw new ValidationError('Secret.fromFile', `path must name a file, got "${absolute}", which is none`);
     // Base64 keeps quotes, backslashes and `${` out of the expression.
     const encoded = Fn.base64decode(Buffer.from(absolute).toString('base64'));
-    return Secret.known(Fn.file(/^[\w./-]+$/.test(absolute) ? absolute : encoded));
+    const content = Fn.file(/^[\w./-]+$/.test(absolute) ? absolute : encoded);
+    return Secret.known(Fn.trimprefix(content, Fn.base64decode(BYTE_ORDER_MARK)), false, absolute);
   }
 
   /**
@@ -137,8 +141,8 @@ export class Secret implements ISecret {
     return Secret.fetched('Secret.fromOosParameter', { store: 'oos', name, ...options });
   }
 
-  private static known(token: string, generated = false): Secret {
-    return new Secret(Token.asString(Fn.sensitive(token)), generated);
+  private static known(token: string, generated = false, file?: string): Secret {
+    return new Secret(Token.asString(Fn.sensitive(token)), generated, file);
   }
 
   private static fetched(subject: string, reference: SecretReference): Secret {
@@ -147,11 +151,14 @@ export class Secret implements ISecret {
   }
 
   public readonly reference?: SecretReference;
+  public readonly file?: string;
 
   private constructor(
     private readonly source: string | SecretReference,
     public readonly generated: boolean,
+    file?: string,
   ) {
+    if (file !== undefined) this.file = file;
     if (typeof source !== 'string') this.reference = source;
   }
 

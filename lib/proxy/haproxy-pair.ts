@@ -1,3 +1,4 @@
+import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
 import { HostGroup } from '../core/host-group';
 import { renderHaproxy } from './config/haproxy';
@@ -19,7 +20,7 @@ import { FloatingAddress } from '../core/platform';
 import { HaproxyListener } from './haproxy-listener';
 import { HAPROXY_PAIR_PROPS, HaproxyPairProps } from './haproxy-pair-props';
 import { checkHaproxyVersion, DEFAULT_HAPROXY_VERSION } from './haproxy-version';
-import { endsTls } from './listener-certificates';
+import { dateWarnings, endsTls } from './listener-certificates';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 import { OPTIONS } from './options.generated';
 
@@ -93,6 +94,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     for (const listener of props.listeners) listener.prepareTarget();
     const targets = props.listeners.flatMap(({ after }) => (after === undefined ? [] : [after]));
     this.place([...new Set([...targets, ...(props.after ?? [])])]);
+    const listeners = props.listeners.map((listener) => listener.config());
+    for (const warning of dateWarnings(listeners)) Annotations.of(this).addWarning(warning);
     for (const { servers } of props.listeners) {
       for (const port of servers?.ports ?? []) servers?.connections.allowFrom(this, port, 'proxies');
     }

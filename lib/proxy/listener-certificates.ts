@@ -1,4 +1,10 @@
-import { assertCertificateNames, CERTIFICATE_FORM, firstCertificateOf } from '../core/model/certificate';
+import {
+  assertCertificateNames,
+  assertKeyFits,
+  dateWarningOf,
+  CERTIFICATE_FORM,
+  firstCertificateOf,
+} from '../core/model/certificate';
 import { ISecret, secretPlaceholder } from '../core/model/secret';
 import { PRIVATE_KEY_FORM, SecretForm } from '../core/model/secret-form';
 import { renewableName } from '../core/model/secret-name';
@@ -15,18 +21,25 @@ export function endsTls(listeners: readonly HaproxyListenerConfig[]): boolean {
 /**
  * Renders the certificates of `listeners`, and the list of names that `proxy-certificates` expects in them.
  * @param address where clients reach this host
- * @throws ValidationError for a certificate that names another host
+ * @throws ValidationError for a certificate that names another host, or a key that does not fit
  */
 export function certificateFiles(
   listeners: readonly HaproxyListenerConfig[],
   address: string,
 ): readonly FileSpec[] {
   if (!endsTls(listeners)) return [];
-  for (const listener of listeners) assertNamed(listener, address);
+  for (const listener of listeners) assertPair(listener, address);
   const names = listeners.flatMap(({ name, tls }) =>
     tls === undefined ? [] : [`${name} ${tls.serverName ?? address}`],
   );
   return [...listeners.flatMap(filesOf), file(`${TLS_FOLDER}/names`, names, '0644')];
+}
+
+/** Lists a warning for each certificate of `listeners` that is not valid today. */
+export function dateWarnings(listeners: readonly HaproxyListenerConfig[]): readonly string[] {
+  return listeners.flatMap(({ name, tls }) =>
+    tls === undefined ? [] : (dateWarningOf(`tls.certificate of listener ${name}`, tls.certificate) ?? []),
+  );
 }
 
 /** Lists the keys of `listeners`, and their certificates that are secrets. */
@@ -49,12 +62,13 @@ function pairOf(listener: string, { certificate, key }: TlsOptions): readonly (s
   ];
 }
 
-function assertNamed({ name, tls }: HaproxyListenerConfig, address: string): void {
+function assertPair({ name, tls }: HaproxyListenerConfig, address: string): void {
   if (tls === undefined) return;
   const subject = `listener ${name}`;
   const certificate = firstCertificateOf(subject, 'tls.certificate', tls.certificate);
   const way = 'use another certificate, or set tls.serverName to the name that clients connect to';
   assertCertificateNames(subject, 'tls.certificate', certificate, [tls.serverName ?? address], way);
+  assertKeyFits(subject, 'tls', certificate, tls.key);
 }
 
 function filesOf({ name, tls, serverTls }: HaproxyListenerConfig): readonly FileSpec[] {

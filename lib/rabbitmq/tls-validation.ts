@@ -1,5 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { Annotations } from 'cdktf';
+import { Construct } from 'constructs';
 import { assertOneOf } from '../core/config/values';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostAlias } from '../core/model/host';
@@ -9,16 +11,21 @@ import { TlsOptions } from '../core/model/tls';
 import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
 import { RabbitMqNodeTls, RabbitMqTls } from './tls-options';
-import { assertCertificateNames, firstCertificateOf } from '../core/model/certificate';
+import {
+  assertCertificateNames,
+  assertKeyFits,
+  dateWarningOf,
+  firstCertificateOf,
+} from '../core/model/certificate';
 
 const HOST_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?$/;
 /** Extended key usages `serverAuth` and `clientAuth`; see RFC 5280, 4.2.1.12. */
 const BOTH_ENDS = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 
 /**
- * Checks what a synth can know of `tls`. Nodes check keys, dates, issuers and secret certificates.
+ * Checks what a synth can know of `tls`. Warns of dates. Nodes refuse those, and check issuers and the rest.
  * @param settings the user's lines of `rabbitmq.conf`
- * @throws ValidationError for text that is no certificate, a key that is no secret, or a missing name
+ * @throws ValidationError for text that is no certificate, a key that does not fit, or a missing name
  */
 export function assertTls(
   subject: ErrorSubject,
@@ -91,5 +98,9 @@ function pairOf(
 ): X509Certificate | undefined {
   assertSecret(subject, `${option}.key`, key);
   if (authority !== undefined) firstCertificateOf(subject, `${option}.authority`, authority);
-  return firstCertificateOf(subject, `${option}.certificate`, certificate);
+  const first = firstCertificateOf(subject, `${option}.certificate`, certificate);
+  assertKeyFits(subject, option, first, key);
+  const warning = dateWarningOf(`${option}.certificate`, certificate);
+  if (warning !== undefined && Construct.isConstruct(subject)) Annotations.of(subject).addWarning(warning);
+  return first;
 }

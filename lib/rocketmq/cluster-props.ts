@@ -34,8 +34,13 @@ export interface RocketMqMemory {
  * A deploy installs a new pair without a restart.
  * It refuses a key that does not fit, and a certificate that is expired or not valid yet.
  */
-// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the proxies need no more options
-export interface RocketMqTls extends TlsOptions {}
+export interface RocketMqTls extends TlsOptions {
+  /**
+   * Name or IPv4 address that clients connect to. A certificate without it is refused.
+   * @default no name is checked
+   */
+  readonly serverName?: string;
+}
 
 /**
  * Who makes topics and consumer groups:

@@ -30,7 +30,7 @@ import { openToEverybody } from './exposure';
 import { ClusterHosts, RocketMqHost } from './hosts';
 import { placeGroups } from './placement';
 import { directPorts, ROCKETMQ_PORTS } from './ports';
-import { assertTls } from './proxy-certificate';
+import { checkTls } from './proxy-certificate';
 import { ROCKETMQ_KIND } from './services';
 import { RocketMqVersion } from './version';
 import { renamedOption } from '../core/model/renamed-option';
@@ -102,7 +102,7 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     }
     const settings = serverSettings(this, props, { replication, copies });
     this.warnOfSettings(settings);
-    if (props.tls !== undefined) assertTls(this, props.tls);
+    if (props.tls !== undefined) checkTls(this, props.tls);
     assertOptions(this, props.administrator, OPTIONS.RocketMqAdministrator, 'administrator');
     this.administratorName = props.administrator?.name ?? 'administrator';
     const passwords = { ...props, 'administrator.password': props.administrator?.password };

@@ -1,12 +1,28 @@
-import { CERTIFICATE_FORM } from '../core/model/certificate';
+import { Annotations } from 'cdktf';
+import { Construct } from 'constructs';
+import {
+  assertCertificateNames,
+  assertKeyFits,
+  CERTIFICATE_FORM,
+  dateWarningOf,
+  firstCertificateOf,
+  knownCertificateOf,
+} from '../core/model/certificate';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions } from '../core/model/options';
 import { assertNoPlaceholder, assertSecret, ISecret, secretPlaceholder } from '../core/model/secret';
 import { PRIVATE_KEY_FORM } from '../core/model/secret-form';
 import { renewableName } from '../core/model/secret-name';
-import { SCRIPTS_DIRECTORY, ServiceOperations, ServiceSecret, ServiceSpec } from '../core/model/service';
+import {
+  FileSpec,
+  SCRIPTS_DIRECTORY,
+  ServiceOperations,
+  ServiceSecret,
+  ServiceSpec,
+} from '../core/model/service';
 import { isUnresolved } from '../core/model/unresolved';
 import { pythonScript } from '../core/node/script';
+import { assertServerName } from '../proxy/config/haproxy-tls';
 import { ROCKETMQ_TLS, RocketMqTls } from './cluster-props';
 
 const SCRIPT = 'rocketmq-certificate';
@@ -16,35 +32,71 @@ export interface CertificateParts extends Pick<ServiceSpec, 'files' | 'scripts' 
   readonly operations: Pick<ServiceOperations, 'check' | 'reload'>;
 }
 
-/** @throws ValidationError for a certificate that is neither PEM nor a secret, and a key that is no secret */
-export function assertTls(subject: ErrorSubject, tls: RocketMqTls): void {
-  assertOptions(subject, tls, ROCKETMQ_TLS, 'tls');
-  assertSecret(subject, 'tls.key', tls.key);
-  const { certificate } = tls;
+/**
+ * Checks what a synth can know of `tls`, and warns of a certificate that is not valid today.
+ * @throws ValidationError for a certificate that is no PEM or lacks `serverName`, and a key that does not fit
+ */
+export function checkTls(scope: Construct, tls: RocketMqTls): void {
+  assertOptions(scope, tls, ROCKETMQ_TLS, 'tls');
+  const { certificate, key, serverName } = tls;
+  assertSecret(scope, 'tls.key', key);
+  assertPem(scope, certificate);
+  if (serverName !== undefined) assertNamed(scope, certificate, serverName);
+  assertKeyFits(scope, 'tls', knownCertificateOf(certificate), key);
+  const warning = dateWarningOf('tls.certificate', certificate);
+  if (warning !== undefined) Annotations.of(scope).addWarning(warning);
+  if (typeof certificate !== 'string' || !certificate.includes('PRIVATE KEY-----')) return;
+  Annotations.of(scope).addWarning(
+    'tls.certificate contains a private key, which shows in cdktf.out and in every plan: give the certificates alone, and replace the key',
+  );
+}
+
+function assertPem(subject: ErrorSubject, certificate: string | ISecret): void {
   if (typeof certificate !== 'string') {
     assertSecret(subject, 'tls.certificate', certificate);
     return;
   }
   assertNoPlaceholder(subject, certificate);
-  if (isUnresolved(certificate) || /^-----BEGIN CERTIFICATE-----$/m.test(certificate)) return;
+  if (isUnresolved(certificate) || /^\uFEFF?-----BEGIN CERTIFICATE-----[ \t]*$/m.test(certificate)) return;
   throw new ValidationError(
     subject,
     'tls.certificate must be the text of a certificate as PEM: read its file',
   );
 }
 
+function assertNamed(subject: ErrorSubject, pem: string | ISecret, serverName: string): void {
+  assertServerName(subject, 'tls.serverName', serverName);
+  const certificate = firstCertificateOf(subject, 'tls.certificate', pem);
+  const way = 'correct tls.serverName or the certificate';
+  assertCertificateNames(subject, 'tls.certificate', certificate, [serverName], way);
+}
+
 /** Delivers a certificate to a proxy, which checks a new one and takes it without a restart. */
-export function certificateParts({ certificate, key }: RocketMqTls): CertificateParts {
+export function certificateParts({ certificate, key, serverName }: RocketMqTls): CertificateParts {
   const { text, secrets } = delivered(certificate);
   const command = `${SCRIPTS_DIRECTORY}/${SCRIPT}`;
   return {
-    files: [{ path: '/etc/rocketmq/tls.crt', text, mode: '0600', owner: 'root', onChange: 'reload' }],
+    files: [
+      { path: '/etc/rocketmq/tls.crt', text, mode: '0600', owner: 'root', onChange: 'reload' },
+      ...(serverName === undefined ? [] : [nameFile(serverName)]),
+    ],
     secrets: [
       { name: renewableName('proxy-tls-key', key), secret: key, form: PRIVATE_KEY_FORM, onChange: 'reload' },
       ...secrets,
     ],
     scripts: [pythonScript(SCRIPT)],
     operations: { check: [command, 'check'], reload: [command, 'reload'] },
+  };
+}
+
+/** Tells a proxy the name to look for in a certificate that no synth has seen. */
+function nameFile(serverName: string): FileSpec {
+  return {
+    path: '/etc/rocketmq/tls.name',
+    text: `${serverName}\n`,
+    mode: '0644',
+    owner: 'root',
+    onChange: 'none',
   };
 }
 

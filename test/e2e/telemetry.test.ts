@@ -167,7 +167,7 @@ describe('a new certificate', () => {
     [
       'with the key of another',
       (issued) => copyFile(issueClientCertificate({ folder, name: 'other' }).key, issued.key),
-      'tls is refused: the key does not belong to the first certificate',
+      'tls.key must belong to the first certificate',
     ],
     ['that has expired', expire, 'tls is refused: certificate has expired'],
   ])('%s is refused, and the node keeps its own', async (_, spoil, message) => {

@@ -1,5 +1,6 @@
-import { App, TerraformOutput, TerraformStack } from 'cdktf';
+import { App, Fn, TerraformOutput, TerraformStack } from 'cdktf';
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { Images } from '../../lib/core/images';
 import { Secret } from '../../lib/core/secret';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
@@ -29,7 +30,8 @@ const platform = new DockerPlatform(stack, 'docker', {
   networkName: `${prefix}-network`,
 });
 const pairIn = (folder: string): { certificate: Secret; key: Secret; authority: string } => ({
-  certificate: Secret.fromFile(`${folder}/servers/mq/certificate.pem`),
+  // Hidden from the synth, so that the nodes check it.
+  certificate: Secret.of(Fn.file(resolve(folder, 'servers/mq/certificate.pem'))),
   key: Secret.fromFile(`${folder}/servers/mq/key.pem`),
   authority: readFileSync(`${folder}/authority/certificate.pem`, 'utf8'),
 });

@@ -20,10 +20,15 @@ const deployment = new Deployment<TlsClusterSettings>(
   { prefix: PREFIX, subnet: '172.27.2.0/24', tls: false },
   'tls-cluster-app',
 );
-const issue = (folder: string, hosts: readonly string[]): IssuedCertificate =>
-  issueServerCertificate({ folder: join(deployment.directory, folder), name: 'mq', hosts });
 let authority: string;
 let sent = 0;
+
+/** Saves the key as an editor on Windows does. */
+function issue(folder: string, hosts: readonly string[]): IssuedCertificate {
+  const issued = issueServerCertificate({ folder: join(deployment.directory, folder), name: 'mq', hosts });
+  writeFileSync(issued.key, `\uFEFF${readFileSync(issued.key, 'utf8').replaceAll('\n', '\r\n')}`);
+  return issued;
+}
 
 async function change(settings: Partial<TlsClusterSettings>): Promise<string> {
   deployment.change(settings);

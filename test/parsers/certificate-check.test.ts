@@ -94,6 +94,11 @@ describe("the check of a node's certificates", () => {
       'unable to get local issuer',
     ],
     ["a client's pair", { 'server.pem': pairOf(client) }, 'certificate purpose'],
+    [
+      'a key that Erlang skips',
+      { 'server.pem': `${read(good.certificate)}\uFEFF${read(good.key)}` },
+      'byte order mark',
+    ],
     ['no authority of clients', { 'client-authority.pem': 'text\n' }, 'its clientAuthority cannot be read'],
   ])('refuses %s', async (_, staged, reason) => {
     expect(await complaint({}, staged)).toMatch(new RegExp(`^tls is refused: .*${reason}.*$`));

@@ -45,9 +45,9 @@ it.each([
   expect(await fault(authority.issue('mq', 'DNS:mq', [from, to]).cert, 'mq')).toBe(expected);
 });
 
-it('reads line ends of Windows, and refuses what is cut short or no certificate', async () => {
+it('reads what Windows saves, and refuses what is cut short or no certificate', async () => {
   const { cert, key } = authority.issue('mq', 'DNS:mq');
-  expect(await fault(cert.replaceAll('\n', '\r\n'), 'mq')).toBe('');
+  expect(await fault(`\uFEFF${cert.replaceAll('\n', '\r\n')}`, 'mq')).toBe('');
   expect(await fault(cert.slice(0, 300), 'mq')).toBe('cannot be read');
   expect(await fault(key, 'mq')).toBe('cannot be read');
 });

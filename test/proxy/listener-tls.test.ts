@@ -1,9 +1,11 @@
+import { Fn } from 'cdktf';
 import { ServedTls } from '../../lib/core/model/tls';
 import { Secret } from '../../lib/core/secret';
 import { ListenerTls } from '../../lib/proxy/config/haproxy-tls';
 import { AmqpListenerOptions, HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
 import { certificateFor } from '../rabbitmq/certificates';
+import { Authority } from './authority';
 import { brokers, placePair } from './fake-platform';
 
 const HAPROXY = '/etc/haproxy/haproxy.cfg';
@@ -88,6 +90,19 @@ describe('a listener that ends TLS', () => {
     expect(nameOf('v2')).not.toBe(nameOf('v1'));
   });
 
+  it('warns of a certificate that has expired', () => {
+    const own = new Authority('own');
+    const old = {
+      certificate: own.issue('mq', 'IP:10.0.0.20', [2020, 2021]).cert,
+      key: Secret.of(Fn.file('key.pem')),
+    };
+    own.remove();
+    const { pair } = placePair({ listeners: [HaproxyListener.amqp(PLAIN, { tls: old })] });
+    expect(pair.node.metadata.map(({ data }): unknown => data)).toEqual([
+      expect.stringContaining('tls.certificate of listener amqp expired on'),
+    ]);
+  });
+
   it('brings scripts that other proxies do not get', () => {
     const names = (options: AmqpListenerOptions) => serviceOf(options).scripts.map(({ name }) => name);
     expect(names({ tls })).toEqual([...names({}), 'proxy-certificates', 'proxy-tls-reload']);
@@ -100,6 +115,8 @@ describe('a listener that ends TLS', () => {
     [{ certificate: `${tls.certificate}-----BEGIN PRIVATE KEY-----` }, 'must not contain a private key'],
     [{ serverName: 'other.example.com' }, 'tls.certificate must name other.example.com, got '],
     [{ certificate: certificateFor('mq').certificate }, 'tls.certificate must name 10.0.0.20, got DNS:mq'],
+    [{ key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
+    [{ certificate: tls.certificate.trim() + authority }, 'must begin each certificate on a new line'],
     [{ serverName: 'a b' }, 'tls.serverName must be a DNS name'],
     [{ clientCertificates: 'required' }, 'tls.clientCertificates needs tls.clientAuthority'],
     [{ cert: 'text' }, 'there is no such option, got "tls.cert"'],

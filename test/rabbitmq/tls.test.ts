@@ -1,9 +1,10 @@
-import { TerraformStack, Testing } from 'cdktf';
+import { Fn, TerraformStack, Testing } from 'cdktf';
 import { Secret } from '../../lib/core/secret';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Warren } from '../../lib/rabbitmq/warren';
 import { platformIn } from '../alicloud/ecs-fixture';
+import { Authority } from '../proxy/authority';
 import { FakePlatform } from '../proxy/fake-platform';
 import { certificateFor } from './certificates';
 import { OWN_CONF, placeCluster, placing, SECRET } from './placed-cluster';
@@ -128,6 +129,18 @@ describe('the option tls', () => {
     expect(new Set([first, second].flat()).size).toBe(4);
   });
 
+  it('warns of a certificate that has expired', () => {
+    const own = new Authority('own');
+    const certificate = own.issue('mq', `DNS:${serverName}`, [2020, 2021]).cert;
+    own.remove();
+    const { cluster } = placeCluster({
+      tls: { certificate, key: Secret.of(Fn.file('key.pem')), serverName },
+    });
+    expect(cluster.node.metadata.map(({ data }): unknown => data)).toEqual([
+      expect.stringContaining('tls.certificate expired on'),
+    ]);
+  });
+
   it.each([
     [
       { ...tls, certificate: 'certs/mq.pem' },
@@ -147,6 +160,7 @@ describe('the option tls', () => {
       { ...tls, serverName: 'mq.example.org' },
       'tls.certificate must name mq.example.org, got DNS:*.example.com',
     ],
+    [{ ...tls, key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
     [{ ...tls, serverName: 'amqps://mq.example.com' }, 'tls.serverName must be one name or address'],
     [
       { ...tls, serverName: undefined },

@@ -1,5 +1,11 @@
+import { Fn } from 'cdktf';
 import { Secret } from '../../lib/core/secret';
+import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
 import { certificateParts } from '../../lib/rocketmq/proxy-certificate';
+import { Authority } from '../proxy/authority';
+import { certificateFor } from '../rabbitmq/certificates';
+import { refusalOf } from '../refusal';
+import { clusterOf, fileOf, warningsOf } from './cluster-fixture';
 
 it('a new version of a fetched pair gets new names, so that machines fetch it', () => {
   const partsOf = (versionId: string): ReturnType<typeof certificateParts> =>
@@ -12,4 +18,37 @@ it('a new version of a fetched pair gets new names, so that machines fetch it', 
   // The scripts of a proxy find the key by the beginning of its name.
   expect(names[0]).toMatch(/^proxy-tls-key-/);
   expect(partsOf('1').files).toMatchObject([{ text: `@@secret:${String(names[1])}@@` }]);
+});
+
+describe('a pair that a synth can read', () => {
+  const { certificate, key } = certificateFor('mq.example.com');
+  const made = (tls: Partial<RocketMqTls>) => clusterOf({ tls: { certificate, key, ...tls } });
+
+  it('tells the proxies serverName, if there is one', () => {
+    expect(fileOf(made({ serverName: 'mq.example.com' }), 'proxy', 'tls.name')).toBe('mq.example.com\n');
+    expect(fileOf(made({}), 'proxy', 'tls.name')).toBeUndefined();
+  });
+
+  it.each<[Partial<RocketMqTls>, string]>([
+    [{ serverName: 'other.example.com' }, 'must name other.example.com, got DNS:mq.example.com'],
+    [{ serverName: 'mq.example.com:8081' }, 'tls.serverName must be a DNS name or IPv4 address'],
+    [{ key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
+  ])('is refused when it is wrong (%#)', (wrong, message) => {
+    expect(refusalOf(() => made(wrong))).toContain(message);
+  });
+
+  it('may come from an editor on Windows', () => {
+    expect(warningsOf(made({ certificate: `\uFEFF${certificate.replaceAll('\n', '\r\n')}` }))).toEqual([]);
+  });
+
+  it('gets warnings for what an earlier release took: an expiry, and a key in the certificate', () => {
+    const authority = new Authority('own');
+    const old = authority.issue('mq', 'DNS:mq', [2020, 2021]);
+    authority.remove();
+    const cluster = made({ certificate: old.cert + old.key, key: Secret.of(Fn.file('key.pem')) });
+    expect(warningsOf(cluster)).toEqual([
+      expect.stringContaining('tls.certificate expired on'),
+      expect.stringContaining('tls.certificate contains a private key'),
+    ]);
+  });
 });

@@ -1,8 +1,9 @@
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { ErrorSubject, ValidationError } from './errors';
 import { assertNoPlaceholder, assertSecret, ISecret } from './secret';
-import { SecretForm } from './secret-form';
+import { PRIVATE_KEY_FORM, SecretForm } from './secret-form';
 import { isUnresolved } from './unresolved';
 
 const PEM = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
@@ -13,7 +14,18 @@ export const CERTIFICATE_FORM: SecretForm = {
   rule: 'must be a certificate in PEM',
 };
 
-/** Parses all certificates of a text, and returns the first. Returns nothing for a secret or a token. */
+/** Returns the first certificate of a text or of a secret's file. Returns nothing where it finds none. */
+export function knownCertificateOf(pem: string | ISecret): X509Certificate | undefined {
+  try {
+    const text = typeof pem === 'string' ? pem : pem.file === undefined ? '' : readFileSync(pem.file, 'utf8');
+    const [first] = text.match(PEM) ?? [];
+    return first === undefined ? undefined : new X509Certificate(first);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Parses all certificates of a text, and returns the first. Of a secret, returns what its file shows. */
 export function firstCertificateOf(
   subject: ErrorSubject,
   option: string,
@@ -21,7 +33,7 @@ export function firstCertificateOf(
 ): X509Certificate | undefined {
   if (typeof pem !== 'string') {
     assertSecret(subject, option, pem);
-    return undefined;
+    return knownCertificateOf(pem);
   }
   if (isUnresolved(pem)) return undefined;
   assertNoPlaceholder(subject, pem);
@@ -29,6 +41,12 @@ export function firstCertificateOf(
     throw new ValidationError(
       subject,
       `${option} must not contain a private key, which would show in every plan: give the certificates alone`,
+    );
+  }
+  if (pem.includes('----------BEGIN')) {
+    throw new ValidationError(
+      subject,
+      `${option} must begin each certificate on a new line, got two that are joined: add a line break`,
     );
   }
   const [first] = (pem.match(PEM) ?? []).map((block, index) => {
@@ -67,4 +85,48 @@ export function assertCertificateNames(
     subject,
     `${option} must name ${missing.join(', ')}, got ${certificate.subjectAltName ?? 'no alternative names'}: ${way}`,
   );
+}
+
+/**
+ * Checks the key of `certificate`, if the key is a file and a synth knows the certificate.
+ * @param option name of the pair, e.g. `tls`
+ * @throws ValidationError for a key that cannot be read, or belongs to another certificate
+ */
+export function assertKeyFits(
+  subject: ErrorSubject,
+  option: string,
+  certificate: X509Certificate | undefined,
+  { file }: ISecret,
+): void {
+  if (certificate === undefined || file === undefined) return;
+  if (certificate.checkPrivateKey(keyIn(subject, `${option}.key`, file))) return;
+  throw new ValidationError(
+    subject,
+    `${option}.key must belong to the first certificate of ${option}.certificate, got another in ${file}: ` +
+      "give both of one pair, and put the server's certificate before its issuers",
+  );
+}
+
+/**
+ * Words the warning for a certificate that is not valid today.
+ * A refusal would also stop `destroy`, and every other stack of the app.
+ */
+export function dateWarningOf(option: string, pem: string | ISecret): string | undefined {
+  const certificate = knownCertificateOf(pem);
+  if (certificate === undefined) return undefined;
+  const { validFrom, validTo } = certificate;
+  if (Date.parse(validTo) < Date.now()) return `${option} expired on ${validTo}: renew it`;
+  if (Date.parse(validFrom) > Date.now()) return `${option} is not valid before ${validFrom}: deploy it then`;
+  return undefined;
+}
+
+function keyIn(subject: ErrorSubject, option: string, file: string): KeyObject {
+  try {
+    return createPrivateKey(readFileSync(file));
+  } catch {
+    throw new ValidationError(
+      subject,
+      `${option} ${PRIVATE_KEY_FORM.rule}, got something else in ${file}: convert it with openssl pkey`,
+    );
+  }
 }

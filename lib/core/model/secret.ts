@@ -14,6 +14,8 @@ export interface ISecret {
   readonly reference?: SecretReference;
   /** Whether the value is 64 hexadecimal digits, which any software takes. @default false */
   readonly generated?: boolean;
+  /** Absolute path of the file that has the value. Synth reads it only to check a certificate or its key. */
+  readonly file?: string;
 }
 
 /** A secret under the name by which the files of a host refer to it. */

@@ -109,7 +109,8 @@ export function assertServerTls(subject: ErrorSubject, serverTls: ServerTls, end
   assertServerName(subject, 'serverTls.serverName', serverName);
 }
 
-function assertServerName(subject: ErrorSubject, option: string, name: string | undefined): void {
+/** @throws ValidationError for a name that no certificate can have */
+export function assertServerName(subject: ErrorSubject, option: string, name: string | undefined): void {
   if (name === undefined || isDnsName(name) || isIPv4(name)) return;
   throw new ValidationError(
     subject,

@@ -8,7 +8,7 @@ folder=${1:-}/etc/haproxy/tls
 
 # Prints the bytes of the first certificate in file $1, as decimal numbers.
 bytes_of() {
-  awk '/^-----END CERTIFICATE/ { exit } inside { print } /^-----BEGIN CERTIFICATE/ { inside = 1 }' "$1" |
+  awk '/^-----END CERTIFICATE/ { exit } inside { print } /-----BEGIN CERTIFICATE/ { inside = 1 }' "$1" |
     base64 -d -i 2>/dev/null | od -An -v -t u1
 }
 

@@ -47,6 +47,8 @@ check_pair() {
 
 option=tls
 type openssl &>/dev/null || refuse 'the image has no openssl, which checks certificates'
+# OpenSSL reads past a byte order mark, and Erlang skips the whole certificate or key.
+! LC_ALL=C grep -q $'^\xef\xbb\xbf-' "$new"/*.pem || refuse 'a certificate or key has a byte order mark: save it as ASCII'
 check_pair server sslserver
 [[ ! -e $new/client-authority.pem ]] || openssl x509 -in "$new/client-authority.pem" -noout 2>/dev/null ||
   refuse 'its clientAuthority cannot be read'

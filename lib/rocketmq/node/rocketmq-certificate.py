@@ -10,7 +10,7 @@ sys.dont_write_bytecode = True
 import rocketmq_remoting as remoting
 
 Trouble, text_of = remoting.Trouble, remoting.text_of
-GIVEN = '/etc/rocketmq/tls.crt'
+GIVEN, NAME = '/etc/rocketmq/tls.crt', '/etc/rocketmq/tls.name'
 SERVED, SERVED_KEY, SETTINGS = '/run/rocketmq/tls.crt', '/run/rocketmq/tls.key', '/run/rocketmq/proxy.json'
 # The last certificate that was installed. It outlives the container.
 ACCEPTED = '/var/lib/rocketmq/tls.crt'
@@ -47,6 +47,18 @@ def checked(chain, key_path, is_new):
     raise Trouble('tls.certificate is not valid before %s: deploy it then' % begin)
   return key
 
+def check_name(chain, path):
+  """Looks for tls.serverName, which is in the file at `path` if the option is set."""
+  if not os.path.exists(path):
+    return
+  name = text_of(path).strip()
+  by, kind = ('-checkip', 'IP Address:') if re.fullmatch('[0-9.]+', name) else ('-checkhost', 'DNS:')
+  problem = 'tls.certificate must name %s: correct tls.serverName or the certificate' % name
+  told = openssl(problem, chain[0], 'x509', '-noout', '-ext', 'subjectAltName', by, name)
+  # Without alternative names OpenSSL takes the common name, which most clients ignore.
+  if ' does match ' not in told or kind not in told:
+    raise Trouble(problem)
+
 def write(path, text):
   with open(os.open(path + '.new', os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), 'w') as file:
     file.write(text)
@@ -63,10 +75,16 @@ def check(folder):
   delivery = os.path.abspath(__file__).rsplit('/opt/', 1)[0]
   chain = chain_in(folder + GIVEN)
   is_new = chain != chain_in(SERVED)
-  checked(chain, key_in(delivery), is_new)
+  watches = os.path.exists(SETTINGS) and json.loads(text_of(SETTINGS)).get('tlsCertWatchIntervalMs') == 1000
+  # An ECS machine starts its first proxy without this script, so that nothing has checked the served pair.
+  is_unchecked = watches and not os.path.exists(ACCEPTED)
+  checked(chain, key_in(delivery), is_new or is_unchecked)
+  check_name(chain, folder + NAME)
+  if is_unchecked and not is_new:
+    record(chain)
   # A proxy that started without a pair, or from an earlier release, looks at its files too rarely.
   # The roll-out restarts it for this note.
-  if is_new and os.path.exists(SETTINGS) and json.loads(text_of(SETTINGS)).get('tlsCertWatchIntervalMs') != 1000:
+  if is_new and os.path.exists(SETTINGS) and not watches:
     with open('/run/brokers/unapplied', 'a') as file:
       file.write('restart %s\n' % GIVEN)
 
@@ -75,6 +93,8 @@ def start():
   # A proxy that has run without this script has a password on its disk, but no record of its certificate.
   is_new = chain != accepted if accepted else not os.path.exists(remoting.OWN_PASSWORD)
   checked(chain, key_in(), is_new)
+  if is_new:
+    check_name(chain, NAME)
   record(chain)
 
 def reload():
