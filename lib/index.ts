@@ -27,6 +27,7 @@ export {
 export * from './core/model/topology';
 export * from './core/platform';
 export { Secret } from './core/secret';
+export * from './kafka/index';
 export * from './proxy/index';
 export * from './rabbitmq/index';
 export * from './rocketmq/index';

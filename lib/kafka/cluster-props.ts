@@ -1,0 +1,104 @@
+import { ServerProperties } from '../core/config/given-properties';
+import { HostGroupProps } from '../core/host-group';
+import { ISecret } from '../core/model/secret';
+import { TlsOptions } from '../core/model/tls';
+import { KafkaQuota } from './declarations/user';
+import { KafkaVersion } from './version';
+
+/** Memory of each kind of server in MiB, at least 256, without the page cache. Java's heap takes half. */
+export interface KafkaMemory {
+  /** @default 1024 */
+  readonly broker?: number;
+  /** @default 512 */
+  readonly controller?: number;
+}
+
+/**
+ * The certificate that the brokers show to clients, and its key. It names what brokers tell their clients.
+ * A deploy installs a new pair without a restart.
+ * It refuses a key that does not fit, a missing name, and a certificate that is not valid now.
+ */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the brokers need no more options
+export interface KafkaTls extends TlsOptions {}
+
+/** The user who may do everything. */
+export interface KafkaAdministrator {
+  /**
+   * Another name restarts all servers, and removes the former user.
+   * @default 'administrator'
+   */
+  readonly name?: string;
+  /** @default a generated password */
+  readonly password?: ISecret;
+}
+
+/** Hosts that run only a controller. They are a group of their own, named `<cluster>-controller`. */
+export interface KafkaDedicatedControllers {
+  /** Number of hosts: 1, 3 or 5. @default 3 */
+  readonly hosts?: number;
+  /** One fixed address a host. @default chosen by the platform */
+  readonly addresses?: readonly string[];
+}
+
+/** Settings of a `KafkaCluster`. */
+export interface KafkaClusterProps extends HostGroupProps {
+  /** @default KafkaVersion.V4_4 */
+  readonly version?: KafkaVersion;
+  /**
+   * Series whose metadata and features the cluster uses. Raise it to `version` to finish an upgrade.
+   * No earlier series can run after that.
+   * @default the cluster keeps what it has, and a new one starts with those of `version`
+   */
+  readonly metadataVersion?: KafkaVersion;
+  /**
+   * Number of hosts with a broker: 1, or 3 to 9. The first three also run a controller.
+   * @default 3
+   */
+  readonly hosts?: number;
+  /**
+   * Runs the controllers on hosts of their own. Decide this before the first deploy.
+   * @default the controllers share hosts with brokers
+   */
+  readonly dedicatedControllers?: KafkaDedicatedControllers;
+  /**
+   * Who makes topics. With `made-by-clients`, using a topic makes it, if the user has the right `Create`.
+   * @default 'declared'
+   */
+  readonly topics?: 'declared' | 'made-by-clients';
+  /**
+   * Whether a deploy evens out the number of replicas on the brokers, and prints what it moves.
+   * Otherwise a new broker gets only partitions that are made later.
+   * @default false
+   */
+  readonly rebalance?: boolean;
+  /** The user who may do everything. */
+  readonly administrator?: KafkaAdministrator;
+  /**
+   * Password that the servers use with each other. Another one stops all servers together.
+   * @default a generated one
+   */
+  readonly innerPassword?: ISecret;
+  /** Makes clients speak TLS. @default clients log in over plain TCP */
+  readonly tls?: KafkaTls;
+  /** Limits of users without a quota of their own. @default none */
+  readonly defaultQuota?: KafkaQuota;
+  /** Memory of each kind of server. */
+  readonly memoryMiB?: KafkaMemory;
+  /**
+   * Limit of open files for each server, at least 1024. Kafka recommends 100,000 or more.
+   * @default the engine's own
+   */
+  readonly openFiles?: number;
+  /**
+   * Properties of every broker, e.g. `{ 'log.retention.hours': 72 }`.
+   * A property that contradicts an option or a fixed setting is refused.
+   * @default none
+   */
+  readonly brokerProperties?: ServerProperties;
+  /** Properties of every controller, e.g. `{ 'broker.session.timeout.ms': 6000 }`. @default none */
+  readonly controllerProperties?: ServerProperties;
+  /** Lines of a `server.properties`, comments included. They count like `brokerProperties`. @default none */
+  readonly extraLines?: readonly string[];
+  /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
+  readonly readyTimeoutSeconds?: number;
+}

@@ -1,0 +1,265 @@
+import { Annotations } from 'cdktf';
+import { Construct } from 'constructs';
+import { Port } from '../core/connections/port';
+import { HostGroup } from '../core/host-group';
+import { MOST_HOSTS } from '../core/model/addresses';
+import { GroupSpec, HostAlias, HostSpec } from '../core/model/host';
+import { has, REQUIRED_TEXT } from '../core/model/option-kinds';
+import { assertKind, assertOptions, defined } from '../core/model/options';
+import { NodePorts } from '../core/model/ports';
+import { problemsIn } from '../core/model/problems';
+import { assertSecret, ISecret } from '../core/model/secret';
+import { newerSeriesWarning } from '../core/model/series';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { ITopologySource, Topology } from '../core/model/topology';
+import { Secret } from '../core/secret';
+import { IListenerTarget } from '../proxy/listener-target';
+import { KafkaClusterProps } from './cluster-props';
+import { clientListeners, endpointText } from './config/listeners';
+import { SASL_MECHANISM } from './config/server-properties';
+import { ControllerGroup } from './controller-group';
+import { aclRules, KafkaAclOptions } from './declarations/acl';
+import { KafkaDeclarations } from './declarations/declarations';
+import { availabilityWarning, KafkaTopicOptions, topicDeclaration } from './declarations/topic';
+import { assertUserName, KafkaUser, KafkaUserOptions } from './declarations/user';
+import {
+  brokersOn,
+  controllersOn,
+  FORWARDED_PORTS_ABOVE,
+  forwardedPortName,
+  forwardedPortOf,
+  KAFKA_PORTS,
+  KafkaMember,
+} from './members';
+import { OPTIONS } from './options.generated';
+import { assertNamed, brokerService, controllerService, KafkaServers } from './servers';
+import { KAFKA_KIND, withDeclarations } from './services';
+import { KAFKA_CLUSTER_PROPS, KafkaSettings, settingsOf } from './settings';
+import { KafkaTopic, topicHandle } from './topic';
+import { KafkaVersion, NEWEST_SERIES } from './version';
+
+/** Moving the partitions of a large broker takes hours. */
+const MOVE_SECONDS = 86_400;
+
+/** One broker. A listener of a load balancer or a pair can stand in front of it alone. */
+export interface KafkaBroker extends IListenerTarget {
+  /** Its `node.id`, which is the number of its host. */
+  readonly id: number;
+  /** Name of its host. */
+  readonly name: string;
+  readonly address: string;
+  /** Port for clients that come through a load balancer or a published port. Each broker has another. */
+  readonly forwardedPort: number;
+  /** Name of `forwardedPort` for `publish`, e.g. `broker-1`. */
+  readonly portName: string;
+}
+
+/**
+ * A Kafka cluster in KRaft mode with its topics, users and rights. Each host runs a broker, and the first
+ * three also run a controller. Clients log in with SCRAM-SHA-512, and must reach every broker.
+ *
+ * @example
+ * const kafka = new KafkaCluster(stack, 'kafka', { platform });
+ * kafka.addTopic('orders').grantProduce(kafka.addUser('shop'));
+ */
+export class KafkaCluster extends HostGroup implements IListenerTarget, ITopologySource {
+  /** The release series that the cluster runs. */
+  public readonly version: KafkaVersion;
+  /** Name of the user who may do everything. */
+  public readonly administratorName: string;
+  /** The administrator's password, given or generated. */
+  public readonly administratorPassword: ISecret;
+  /** Port for clients that reach the hosts' own addresses. A listener in front of it serves the bootstrap. */
+  public readonly clientPort: number = KAFKA_PORTS.clients;
+  /** The clients' `security.protocol`. */
+  public readonly securityProtocol: 'SASL_PLAINTEXT' | 'SASL_SSL';
+  /** The clients' `sasl.mechanism`. */
+  public readonly saslMechanism: string = SASL_MECHANISM;
+  /** Ports that belong to one server, which no listener may balance. */
+  public readonly nodePorts: readonly NodePorts[] = [
+    { from: KAFKA_PORTS.inner, to: KAFKA_PORTS.inner, use: 'replication' },
+    { from: KAFKA_PORTS.controller, to: KAFKA_PORTS.founding, use: 'the controllers' },
+    { from: FORWARDED_PORTS_ABOVE + 1, to: FORWARDED_PORTS_ABOVE + MOST_HOSTS, use: 'one of `brokers`' },
+  ];
+  readonly #props: KafkaClusterProps;
+  readonly #servers: KafkaServers;
+  readonly #declared: KafkaDeclarations;
+  #userSeed: Secret | undefined;
+
+  /** @throws ValidationError for bad input; each rule is named in the error */
+  public constructor(scope: Construct, id: string, props: KafkaClusterProps) {
+    super(scope, id, props, new.target === KafkaCluster ? KAFKA_CLUSTER_PROPS : undefined);
+    this.#props = props;
+    const settings = settingsOf(this, props);
+    this.version = settings.version;
+    if (!this.version.isKnown)
+      Annotations.of(this).addWarning(newerSeriesWarning(this.version.toString(), NEWEST_SERIES));
+    this.securityProtocol = settings.tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
+    this.administratorName = settings.administratorName;
+    const { password } = props.administrator ?? {};
+    this.administratorPassword = this.secretOrGenerated(
+      'administrator.password',
+      'administrator-password',
+      password,
+    );
+    this.#declared = new KafkaDeclarations(this, settings, props.defaultQuota);
+    this.#declared.addUser({ name: this.administratorName, password: this.administratorPassword });
+    const innerPassword = this.secretOrGenerated('innerPassword', 'inner-password', props.innerPassword);
+    const hosts = this.reserveHosts({ count: settings.brokers, kinds: [KAFKA_KIND] });
+    const dedicated = this.#createControllers(settings, innerPassword);
+    const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
+    this.#servers = { settings, innerPassword, controllers, brokers: brokersOn(hosts) };
+    this.place(dedicated === undefined ? props.after : [dedicated.ready]);
+    dedicated?.connections.allowFrom(this, Port.tcp(KAFKA_PORTS.controller), 'brokers');
+    this.node.addValidation({ validate: () => this.#certificateProblems() });
+  }
+
+  /** The hosts of the brokers in the order of their numbers. */
+  public get nodes(): readonly HostAlias[] {
+    return this.#servers.brokers.map(hostOf);
+  }
+
+  /** The brokers in the order of their ids. */
+  public get brokers(): readonly KafkaBroker[] {
+    return this.#servers.brokers.map((broker) => ({
+      ...broker,
+      forwardedPort: forwardedPortOf(broker),
+      portName: forwardedPortName(broker),
+      nodes: [hostOf(broker)],
+      ready: this.ready,
+      connections: this.connections,
+    }));
+  }
+
+  /** `bootstrap.servers` for clients that reach the hosts' own addresses. */
+  public get bootstrapServers(): readonly string[] {
+    return this.nodes.map((host) => endpointText(this.advertisedAddresses.of(host, this.clientPort)));
+  }
+
+  /** `bootstrap.servers` for clients elsewhere. Read it after `sendClientsTo`, or after publishing the ports. */
+  public get forwardedServers(): readonly string[] {
+    return this.brokers.map((broker) =>
+      endpointText(this.advertisedAddresses.of(broker, broker.forwardedPort)),
+    );
+  }
+
+  /**
+   * Declares a topic. Removing the call leaves the topic and its messages in the cluster.
+   * @throws ValidationError for a bad name or option, or a repeated name
+   */
+  public addTopic(name: string, options: KafkaTopicOptions = {}): KafkaTopic {
+    const topic = topicDeclaration(this, name, options, this.#servers.settings);
+    this.#declared.addTopic(topic);
+    this.specChanged();
+    const warning = availabilityWarning(topic, this.#servers.settings);
+    if (warning !== undefined) Annotations.of(this).addWarning(warning);
+    return topicHandle(name, (user, rule) => {
+      this.addAcl(user, rule);
+    });
+  }
+
+  /**
+   * Declares a user without rights. Removing the call removes the user with its rights and quota.
+   * @throws ValidationError for a bad name or quota, a plain password, or a repeated name
+   */
+  public addUser(name: string, options: KafkaUserOptions = {}): KafkaUser {
+    assertUserName(this, name);
+    assertOptions(this, options, OPTIONS.KafkaUserOptions);
+    const { password = (this.#userSeed ??= Secret.generate(this, 'user-passwords')).derive(name) } = options;
+    assertSecret(this, `password of user ${name}`, password);
+    this.#declared.addUser({ name, password }, options.quota);
+    this.specChanged();
+    return { name, password };
+  }
+
+  /**
+   * Grants or denies `user` rights. A deploy removes all other rules of a declared user.
+   * @throws ValidationError for a bad option; at synth for an undeclared user
+   */
+  public addAcl(user: KafkaUser | string, options: KafkaAclOptions): void {
+    const name = has(user, 'name') ? (user as KafkaUser).name : (user as string);
+    assertKind(this, 'user', { ...REQUIRED_TEXT, what: 'a user or its name' }, name);
+    this.#declared.addRules(name, aclRules(this, name, options));
+    this.specChanged();
+  }
+
+  /**
+   * Tells clients that come through a broker's `forwardedPort` to reach all brokers at `address`.
+   * That address must forward each of these ports to its broker, under the same number.
+   * @param address address or DNS name, e.g. of a load balancer
+   * @throws ValidationError for anything else
+   */
+  public sendClientsTo(address: string): void {
+    for (const { name, forwardedPort: port } of this.brokers)
+      this.advertisedAddresses.advertise(name, port, { address, port });
+  }
+
+  /** Describes for a picture that brokers register with the controllers. */
+  public describeTopology(): Partial<Topology> {
+    const { brokers, controllers } = this.#servers;
+    if (brokers.length === 1 && this.#props.dedicatedControllers === undefined) return {};
+    const ports = [{ name: 'controller', port: KAFKA_PORTS.controller }];
+    return { links: [{ kind: 'registers', from: this.nodes, to: controllers.map(hostOf), ports }] };
+  }
+
+  /** Describes the hosts and their servers. */
+  protected groupSpec(): GroupSpec {
+    const command = `${SCRIPTS_DIRECTORY}/kafka-group`;
+    return {
+      name: this.hostGroupName,
+      hosts: this.#hostSpecs(),
+      readyTimeoutSeconds: this.#servers.settings.readyTimeoutSeconds,
+      commandService: 'broker',
+      limitSeconds: { joined: MOVE_SECONDS, leave: MOVE_SECONDS },
+      joinedCommand: [command, 'joined'],
+      leaveCommand: [command, 'leave'],
+      settleCommand: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'settle'],
+    };
+  }
+
+  #hostSpecs(): readonly HostSpec[] {
+    const servers = this.#servers;
+    const [declaredJson, passwords] = [this.#declared.render(), this.#declared.secrets()];
+    return [...clientListeners(this, servers.brokers, this.advertisedAddresses)].map(
+      ([member, listeners]) => {
+        const rack = this.#props.platform.zoneOf?.(member.address);
+        const broker = brokerService(this, servers, { member, listeners, rack });
+        const controllers = servers.controllers.filter(({ name }) => name === member.name);
+        return {
+          ...hostOf(member),
+          aliases: [],
+          services: [
+            ...controllers.map((controller) => controllerService(this, servers, controller)),
+            withDeclarations(broker, declaredJson, passwords),
+          ],
+        };
+      },
+    );
+  }
+
+  #createControllers(settings: KafkaSettings, innerPassword: ISecret): ControllerGroup | undefined {
+    const { dedicatedControllers, platform, after } = this.#props;
+    if (dedicatedControllers === undefined) return undefined;
+    return new ControllerGroup(this, 'controllers', {
+      platform,
+      name: `${this.hostGroupName}-controller`,
+      settings,
+      innerPassword,
+      ...defined({ addresses: dedicatedControllers.addresses, after }),
+    });
+  }
+
+  /** Checks the names at synth, when it is known where clients connect. */
+  #certificateProblems(): string[] {
+    const { brokers, settings } = this.#servers;
+    const certificate = settings.tls?.certificate;
+    if (certificate === undefined) return [];
+    return problemsIn(() => {
+      assertNamed(this, certificate, clientListeners(this, brokers, this.advertisedAddresses).values());
+    });
+  }
+}
+
+function hostOf({ name, address }: KafkaMember): HostAlias {
+  return { name, address };
+}

@@ -1,0 +1,41 @@
+import { defined } from '../../core/model/options';
+import { INNER_USER } from '../declarations/user';
+import { KAFKA_PORTS, KafkaMember } from '../members';
+import { KafkaSettings } from '../settings';
+import { ClientListener } from './listeners';
+
+/** What the scripts of one server know of the cluster. */
+export interface ClusterConfig {
+  readonly controllers: readonly KafkaMember[];
+  readonly brokers: readonly KafkaMember[];
+  readonly settings: KafkaSettings;
+  /** Client listeners of this server. */
+  readonly listeners: readonly ClientListener[];
+}
+
+/** Renders the file that the node scripts read. Kafka does not read it, so a change restarts nothing. */
+export function renderClusterJson({ controllers, brokers, settings, listeners }: ClusterConfig): string {
+  const tls = {
+    port: KAFKA_PORTS.clients,
+    listeners: listeners.map(({ name }) => name),
+    names: certificateNames(listeners),
+  };
+  const cluster = {
+    innerUser: INNER_USER,
+    foundingPort: KAFKA_PORTS.founding,
+    ...defined({ metadataVersion: settings.metadataVersion?.line }),
+    controllers: listening(controllers, KAFKA_PORTS.controller),
+    brokers: listening(brokers, KAFKA_PORTS.inner),
+    ...(settings.tls === undefined || listeners.length === 0 ? {} : { tls }),
+  };
+  return `${JSON.stringify(cluster, null, 2)}\n`;
+}
+
+/** Lists what a broker's certificate must name: where forwarded clients connect, or else where others do. */
+export function certificateNames(listeners: readonly ClientListener[]): readonly string[] {
+  return listeners.slice(-1).map(({ advertised }) => advertised.address);
+}
+
+function listening(members: readonly KafkaMember[], port: number): readonly object[] {
+  return members.map(({ id, name, address }) => ({ id, host: name, address, port }));
+}

@@ -1,0 +1,79 @@
+import { givenProperties, ServerProperties } from '../../core/config/given-properties';
+import { assertInteger } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { assertOptions } from '../../core/model/options';
+import { OPTIONS } from '../options.generated';
+
+/** One request may write 10,000 metadata records, and a partition takes one. */
+const MOST_PARTITIONS = 9000;
+const OWN_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', '__cluster_metadata'];
+
+/** Settings of a topic. */
+export interface KafkaTopicOptions {
+  /** 1 to 9,000. It can only grow, and growing sends keys to other partitions. @default 3 */
+  readonly partitions?: number;
+  /** Copies of each partition. A deploy adds or drops replicas to match. @default 3, or 1 on a single host */
+  readonly replicationFactor?: number;
+  /**
+   * Topic configs, e.g. `{ 'cleanup.policy': 'compact' }`. A deploy takes back all others of this topic.
+   * @default none
+   */
+  readonly config?: ServerProperties;
+}
+
+/** A topic as the nodes make it. */
+export interface TopicDeclaration {
+  readonly name: string;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  readonly config: Readonly<Record<string, string>>;
+}
+
+/** Numbers of a cluster that limit its topics. */
+export interface TopicLimits {
+  readonly brokers: number;
+  readonly replicationFactor: number;
+  readonly minInSyncReplicas: number;
+}
+
+/** @throws ValidationError for a name that Kafka refuses */
+export function assertTopicName(subject: ErrorSubject, name: string): void {
+  if (typeof name === 'string' && /^(?!\.\.?$)[\w.-]{1,249}$/.test(name)) return;
+  throw new ValidationError(
+    subject,
+    `topic must be 1 to 249 letters, digits and ._-, and neither . nor .., got ${JSON.stringify(name)}`,
+  );
+}
+
+/** @throws ValidationError for a bad name or option */
+export function topicDeclaration(
+  subject: ErrorSubject,
+  name: string,
+  options: KafkaTopicOptions,
+  limits: TopicLimits,
+): TopicDeclaration {
+  assertTopicName(subject, name);
+  if (OWN_TOPICS.includes(name))
+    throw new ValidationError(subject, `topic must not be one of Kafka's own, got "${name}": leave it out`);
+  assertOptions(subject, options, OPTIONS.KafkaTopicOptions);
+  const { partitions = 3, replicationFactor = limits.replicationFactor } = options;
+  assertInteger(subject, `partitions of topic ${name}`, partitions, 1, MOST_PARTITIONS);
+  assertInteger(subject, `replicationFactor of topic ${name}`, replicationFactor, 1, limits.brokers);
+  const given = givenProperties(subject, `config of topic ${name}`, options.config, [], String);
+  const config = Object.fromEntries(given.map((each) => [each.name, each.value]));
+  const least = config['min.insync.replicas'];
+  if (least !== undefined)
+    assertInteger(subject, `min.insync.replicas of topic ${name}`, Number(least), 1, replicationFactor);
+  return { name, partitions, replicationFactor, config };
+}
+
+/** Warns of a topic that takes no messages while one of its brokers restarts. */
+export function availabilityWarning(topic: TopicDeclaration, limits: TopicLimits): string | undefined {
+  const { name, replicationFactor, config } = topic;
+  const least = Number(config['min.insync.replicas'] ?? limits.minInSyncReplicas);
+  if (limits.brokers === 1 || replicationFactor > least) return undefined;
+  return (
+    `topic ${name} has replicationFactor ${replicationFactor} and needs ${Math.min(least, replicationFactor)} in sync: ` +
+    'it takes no messages while one of its brokers restarts, and a deploy does not wait for it'
+  );
+}

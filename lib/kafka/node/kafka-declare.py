@@ -1,0 +1,226 @@
+#!/usr/bin/env python3
+# kafka-declare apply
+# Makes users, their rights and quotas, and topics as declared. Prints what it changes, but for passwords.
+# Never deletes a topic, and leaves users alone that were never declared.
+import hashlib
+import json
+import os
+from pathlib import Path
+from typing import NamedTuple
+
+import kafka_cluster as cluster
+from kafka_cluster import BROKER, TOPIC, Partition
+from kafka_protocol import Connection, Message, NoAnswer, Refusal, Trouble
+
+DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
+RESOURCES = {"topic": 2, "group": 3, "cluster": 4, "transactionalId": 5}
+OPERATIONS = {
+    "All": 2,
+    "Read": 3,
+    "Write": 4,
+    "Create": 5,
+    "Delete": 6,
+    "Alter": 7,
+    "Describe": 8,
+    "DescribeConfigs": 10,
+    "AlterConfigs": 11,
+}
+ANY, DENY, ALLOW, LITERAL, PREFIXED = 1, 2, 3, 3, 4
+SCRAM_SHA_512, ITERATIONS = 2, 4096
+SET_ON_TOPIC = 1
+TOPIC_ALREADY_EXISTS, RESOURCE_NOT_FOUND = 36, 91
+# Errors of a controller that hands over: REQUEST_TIMED_OUT and NOT_CONTROLLER.
+PASSING = 7, 41
+TIMEOUT_MILLISECONDS = 60_000
+# A request may write 10,000 records, and a partition takes one.
+BATCH = 2000
+
+
+class Acl(NamedTuple):
+    Principal: str
+    ResourceType: int
+    ResourceName: str
+    ResourcePatternType: int
+    Operation: int
+    PermissionType: int
+    Host: str = "*"
+
+    def as_filter(self) -> Message:
+        names = "PrincipalFilter ResourceTypeFilter ResourceNameFilter PatternTypeFilter Operation PermissionType"
+        return dict(zip([*names.split(), "HostFilter"], self, strict=True))
+
+
+def mark_of(principal: str) -> Acl:
+    """Marks a user as declared, so that a later deploy may remove it. The rule grants nothing."""
+    return Acl(principal, RESOURCES["transactionalId"], "cdktf-brokers.declared", LITERAL, OPERATIONS["Describe"], DENY)
+
+
+def acls_of(user: Message) -> set[Acl]:
+    principal = f"User:{user['name']}"
+    acls = {mark_of(principal)}
+    for rule in user["rules"]:
+        permission, kind, name, *operations = rule
+        pattern = PREFIXED if name != "*" and name.endswith("*") else LITERAL
+        resource = RESOURCES[kind], name[:-1] if pattern == PREFIXED else name, pattern
+        right = DENY if permission == "deny" else ALLOW
+        acls |= {Acl(principal, *resource, OPERATIONS[each], right) for each in operations}
+    return acls
+
+
+def existing_acls(broker: Connection) -> set[Acl]:
+    everything = dict.fromkeys(["ResourceTypeFilter", "PatternTypeFilter", "Operation", "PermissionType"], ANY)
+    return {
+        Acl(
+            acl["Principal"],
+            resource["ResourceType"],
+            resource["ResourceName"],
+            resource["PatternType"],
+            acl["Operation"],
+            acl["PermissionType"],
+            acl["Host"],
+        )
+        for resource in broker.ask("DescribeAcls", (), **everything)["Resources"]
+        for acl in resource["Acls"]
+    }
+
+
+def batches(items: list[Message]) -> list[list[Message]]:
+    return [items[first : first + BATCH] for first in range(0, len(items), BATCH)]
+
+
+def credential_of(user: Message) -> Message:
+    salt, password = os.urandom(16), (cluster.SECRETS / user["secret"]).read_bytes()
+    return {
+        "Name": user["name"],
+        "Mechanism": SCRAM_SHA_512,
+        "Iterations": ITERATIONS,
+        "Salt": salt,
+        "SaltedPassword": hashlib.pbkdf2_hmac("sha512", password, salt, ITERATIONS),
+    }
+
+
+def apply_users(broker: Connection) -> None:
+    """Writes a user's mark first and removes it last, so that an interrupted run can go on."""
+    wanted, existing = {acl for user in DECLARED["users"] for acl in acls_of(user)}, existing_acls(broker)
+    declared = {acl.Principal for acl in wanted}
+    marked = {acl.Principal for acl in existing if acl == mark_of(acl.Principal)}
+    former = sorted(principal.removeprefix("User:") for principal in marked - declared)
+    surplus = {acl for acl in existing - wanted if acl.Principal in marked | declared}
+    for batch in batches([acl._asdict() for acl in wanted - existing]):
+        broker.ask("CreateAcls", Creations=batch)
+    for batch in batches([credential_of(user) for user in DECLARED["users"]]):
+        broker.ask("AlterUserScramCredentials", Deletions=[], Upsertions=batch)
+    for batch in batches([{"Name": name, "Mechanism": SCRAM_SHA_512} for name in former]):
+        broker.ask("AlterUserScramCredentials", (RESOURCE_NOT_FOUND,), Deletions=batch, Upsertions=[])
+    quotas = {user["name"]: user["quota"] for user in DECLARED["users"]}
+    apply_quotas(broker, {**quotas, **{name: {} for name in former}, None: DECLARED["defaultQuota"]})
+    marks_last = sorted(surplus, key=lambda acl: acl == mark_of(acl.Principal))
+    for batch in batches([acl.as_filter() for acl in marks_last]):
+        broker.ask("DeleteAcls", Filters=batch)
+    for principal in sorted({acl.Principal for acl in wanted - existing | surplus}):
+        deed = "made" if principal not in marked else "changed rights of" if principal in declared else "removed"
+        print(deed, "user", principal.removeprefix("User:"))
+
+
+def apply_quotas(broker: Connection, quotas: dict[str | None, dict[str, float]]) -> None:
+    """Sets the quotas of users. None names the default."""
+    users = {"EntityType": "user", "MatchType": 2}
+    default = {"EntityType": "user", "MatchType": 1}
+    entries = [
+        entry
+        for component in (users, default)
+        for entry in broker.ask("DescribeClientQuotas", Components=[component], Strict=True)["Entries"]
+    ]
+    existing = {
+        entry["Entity"][0]["EntityName"]: {each["Key"]: each["Value"] for each in entry["Values"]}
+        for entry in entries
+    }
+    for name, quota in quotas.items():
+        before = existing.get(name, {})
+        if quota != before:
+            changes = [{"Key": key, "Value": quota.get(key), "Remove": key not in quota} for key in quota | before]
+            entity = [{"EntityType": "user", "EntityName": name}]
+            broker.ask("AlterClientQuotas", Entries=[{"Entity": entity, "Ops": changes}])
+            print("changed the default quota" if name is None else f"changed quota of user {name}")
+
+
+def apply_minimum_in_sync(broker: Connection) -> None:
+    """Sets the cluster's default, which Kafka reads from the controllers' files only at the founding."""
+    key, wanted = "min.insync.replicas", str(DECLARED["minInSyncReplicas"])
+    if [each["Value"] for each in cluster.configs(broker, BROKER, [""], [key])[""]] != [wanted]:
+        broker.ask("IncrementalAlterConfigs", Resources=[cluster.config_change(BROKER, "", {key: wanted})])
+        print(f"set {key} to {wanted}")
+
+
+def apply_topics(broker: Connection) -> None:
+    existing: dict[str, list[Partition]] = {}
+    for partition in cluster.partitions(broker):
+        existing.setdefault(partition.topic, []).append(partition)
+    known = [topic for topic in DECLARED["topics"] if topic["name"] in existing]
+    settings = cluster.configs(broker, TOPIC, [topic["name"] for topic in known])
+    for topic in DECLARED["topics"]:
+        if topic["name"] in existing:
+            change_topic(broker, topic, len(existing[topic["name"]]), settings[topic["name"]])
+        else:
+            make_topic(broker, topic)
+
+
+def make_topic(broker: Connection, topic: Message) -> None:
+    creation = {
+        "Name": topic["name"],
+        "NumPartitions": topic["partitions"],
+        "ReplicationFactor": topic["replicationFactor"],
+        "Assignments": [],
+        "Configs": [{"Name": key, "Value": value} for key, value in topic["config"].items()],
+    }
+    broker.ask("CreateTopics", (TOPIC_ALREADY_EXISTS,), Topics=[creation], timeoutMs=TIMEOUT_MILLISECONDS)
+    print("made topic", topic["name"])
+
+
+def change_topic(broker: Connection, topic: Message, partitions: int, settings: list[Message]) -> None:
+    name, count = topic["name"], topic["partitions"]
+    if count < partitions:
+        raise Trouble(f"topic {name} has {partitions} partitions, and Kafka removes none, got {count}: declare {partitions}")
+    # Throttles belong to a reassignment that somebody runs.
+    own = {
+        each["Name"]: each["Value"]
+        for each in settings
+        if each["ConfigSource"] == SET_ON_TOPIC and not each["Name"].endswith(".throttled.replicas")
+    }
+    wanted = {**dict.fromkeys(own), **topic["config"]}
+    if changes := {key: value for key, value in wanted.items() if value != own.get(key)}:
+        broker.ask("IncrementalAlterConfigs", Resources=[cluster.config_change(TOPIC, name, changes)])
+        told = [f"{key}={value}" if value is not None else f"{key} taken back" for key, value in changes.items()]
+        print(f"changed topic {name}: {', '.join(told)}")
+    if count > partitions:
+        broker.ask("CreatePartitions", Topics=[{"Name": name, "Count": count}], TimeoutMs=TIMEOUT_MILLISECONDS)
+        print(f"topic {name} has {count} partitions now")
+
+
+def assert_known_to_all(offset: int) -> None:
+    fetched = {each["ReplicaId"] for each in cluster.quorum().observers if each["LogEndOffset"] >= offset}
+    if behind := [each for each in cluster.BROKERS if each.id not in fetched]:
+        raise Trouble(f"the declarations have not reached {cluster.some(behind)}")
+
+
+def attempt() -> Trouble | None:
+    """Returns trouble that no repetition would mend."""
+    try:
+        broker = cluster.myself().connect()
+        for step in apply_users, apply_minimum_in_sync, apply_topics:
+            step(broker)
+    except Trouble as trouble:
+        if isinstance(trouble, NoAnswer) or (isinstance(trouble, Refusal) and trouble.code in PASSING):
+            raise
+        return trouble
+    return None
+
+
+def apply() -> None:
+    if trouble := cluster.until(120, attempt):
+        raise trouble
+    offset = cluster.until(60, cluster.quorum).committed
+    cluster.until(60, lambda: assert_known_to_all(offset))
+
+
+cluster.main({"apply": apply})

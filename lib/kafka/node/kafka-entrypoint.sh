@@ -1,0 +1,23 @@
+#!/bin/bash
+# Entry point of a Kafka container. Installs the files, formats an empty disk, and runs the server as the user kafka.
+# HEAP_MIB is the size of Java's heap.
+set -euo pipefail
+
+# Before the server runs, a stop has nothing to shut down.
+trap 'exit 0' TERM
+
+/opt/brokers/bin/install-files >/dev/null
+rm -f /run/brokers/unapplied
+home=/var/lib/kafka
+[[ $(stat -c %U "$home") == kafka ]] || chown -R kafka: "$home"
+mkdir -p /run/kafka
+touch /run/brokers/started
+[[ ! -e /etc/kafka/tls.pem ]] || /opt/brokers/bin/kafka-certificate start
+# Bash handles a stop during `wait`, but not during a foreground program.
+/opt/brokers/bin/kafka-format start &
+wait $!
+
+cd "$home"
+exec setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" \
+  -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -XX:+ExitOnOutOfMemoryError \
+  -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties

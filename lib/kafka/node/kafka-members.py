@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+# kafka-members ACTION
+# Keeps the controllers' records of members and features as declared.
+#   leave HOST...   exits 0 when a majority of the controllers is left without these hosts, and otherwise 3
+#   forget          removes voters and brokers that are no longer declared, once they have stopped
+#   features        upgrades the features to the declared metadata version, or tells that they are behind
+import subprocess
+
+import kafka_cluster as cluster
+from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, UNCHANGED, Verdict
+from kafka_protocol import Trouble
+
+STOP_SECONDS = 120
+
+
+def leave(*hosts: str) -> None:
+    staying = {each.id for each in CONTROLLERS if each.host not in hosts}
+    if len(staying) == len(CONTROLLERS):
+        return
+    try:
+        quorum = cluster.until(30, cluster.quorum)
+    except Trouble as trouble:
+        raise Verdict(str(trouble), UNCHANGED) from None
+    left, voters = len(staying & quorum.caught_up()), len(quorum.voters)
+    if 2 * left <= voters:
+        raise Verdict(f"{left} of {voters} controllers would be left, which is no majority: keep the hosts", UNCHANGED)
+    print(f"{left} of {voters} controllers stay")
+
+
+def remove_voters() -> None:
+    """Waits for each to stop, since a running controller would join again."""
+    quorum, declared = cluster.quorum(), {each.id for each in CONTROLLERS}
+    for voter in quorum.voters:
+        number = voter["ReplicaId"]
+        if number in declared:
+            continue
+        if number in quorum.caught_up():
+            raise Trouble(f"controller {number} is not declared, but still runs: stop it, and deploy again")
+        quorum.connection.ask("RemoveRaftVoter", VoterId=number, VoterDirectoryId=voter["ReplicaDirectoryId"])
+        print(f"removed controller {number} from the quorum")
+
+
+def unregister_brokers() -> None:
+    """Waits for each to stop, since an unregistered broker hangs in its shutdown."""
+    broker, declared = cluster.myself().connect(), {each.id for each in BROKERS}
+    for number, state in cluster.registered(broker).items():
+        if number in declared:
+            continue
+        if not state["IsFenced"]:
+            raise Trouble(f"broker {number} is not declared, but still runs: stop it, and deploy again")
+        if held := [each for each in cluster.partitions(broker) if number in each.replicas]:
+            raise Trouble(f"broker {number} is not declared, but holds {cluster.some(held)}: declare it again")
+        broker.ask("UnregisterBroker", BrokerId=number)
+        print(f"unregistered broker {number}")
+
+
+def forget() -> None:
+    cluster.until(STOP_SECONDS, remove_voters)
+    if cluster.myself() in BROKERS:
+        cluster.until(STOP_SECONDS, unregister_brokers)
+
+
+def features() -> None:
+    me, release = cluster.myself(), cluster.release()
+    used, known = cluster.until(60, lambda: cluster.metadata_levels(me.connect()))
+    if used >= known:
+        return
+    series = ".".join(release.split(".")[:2])
+    if DECLARED.get("metadataVersion") != series:
+        print(f"Kafka {release} runs with older metadata: set metadataVersion to {series} once you will not go back")
+        return
+    login = f'username="{DECLARED["innerUser"]}" password="{cluster.inner_password()}"'
+    properties = [
+        "security.protocol=SASL_PLAINTEXT",
+        "sasl.mechanism=PLAIN",
+        f"sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required {login};",
+    ]
+    tool = ["org.apache.kafka.tools.FeatureCommand", "--bootstrap-server", f"{me.address}:{me.port}"]
+    command = [*cluster.JAVA_TOOL, *tool, "--command-config", "/dev/stdin", "upgrade", "--release-version", series]
+    done = subprocess.run(command, input="\n".join(properties), capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise Trouble(f"the features cannot be upgraded: {' '.join((done.stdout + done.stderr).split())}")
+    print(f"upgraded the features to {series}")
+
+
+cluster.main({"leave": leave, "forget": forget, "features": features})

@@ -1,0 +1,199 @@
+"""Knows the declared members of the cluster, and asks them for its state."""
+
+import json
+import os
+import sys
+import time
+from collections.abc import Callable, Iterable, Mapping
+from pathlib import Path
+from typing import NamedTuple, TypeVar
+
+from kafka_protocol import Connection, Message, NoAnswer, Refusal, Trouble, archive
+
+Answer = TypeVar("Answer")
+
+SECRETS = Path("/etc/brokers/secrets")
+PROPERTIES = Path("/etc/kafka/server.properties")
+# Holds the reason why a server with an empty disk has not started yet.
+WAITING = Path("/run/kafka/waiting")
+JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"]
+TOPIC, BROKER = 2, 4
+# A voter that fetched everything this recently can take part in an election. It is Kafka's fetch timeout.
+CAUGHT_UP_MILLISECONDS = 2000
+LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND = 5, 72
+# Exit codes that a roll-out reads.
+UNCHANGED, UNKNOWN, NOT_YET = 3, 69, 75
+
+
+class Verdict(Trouble):
+    """A reason with the exit code that a roll-out expects for it."""
+
+    def __init__(self, text: str, exit_code: int) -> None:
+        super().__init__(text)
+        self.exit_code = exit_code
+
+
+class Member(NamedTuple):
+    role: str
+    id: int
+    host: str
+    address: str
+    port: int
+
+    def __str__(self) -> str:
+        return f"{self.role} {self.id} on {self.host}"
+
+    def connect(self) -> Connection:
+        return Connection(str(self), self.address, self.port, DECLARED["innerUser"], inner_password())
+
+
+class Partition(NamedTuple):
+    topic: str
+    number: int
+    leader: int
+    replicas: list[int]
+    in_sync: list[int]
+    internal: bool
+
+    def __str__(self) -> str:
+        return f"{self.topic}-{self.number}"
+
+
+class Quorum(NamedTuple):
+    """The controllers as their leader sees them."""
+
+    connection: Connection
+    leader: int
+    committed: int
+    voters: list[Message]
+    observers: list[Message]
+
+    def caught_up(self) -> set[int]:
+        """Lists the ids of the voters that have the whole log."""
+        now = max(voter["LastCaughtUpTimestamp"] for voter in self.voters)
+        since = now - CAUGHT_UP_MILLISECONDS
+        return {voter["ReplicaId"] for voter in self.voters if voter["LastCaughtUpTimestamp"] > since}
+
+
+DECLARED: Message = json.loads(Path("/etc/kafka/cluster.json").read_text())
+CONTROLLERS = [Member("controller", **each) for each in DECLARED["controllers"]]
+BROKERS = [Member("broker", **each) for each in DECLARED["brokers"]]
+
+
+def myself() -> Member:
+    return next(each for each in CONTROLLERS + BROKERS if each.id == int(os.environ["NODE_ID"]))
+
+
+def inner_password() -> str:
+    return (SECRETS / "inner-password").read_text()
+
+
+def release() -> str:
+    """Returns the release in this image, e.g. 4.4.0."""
+    lines = archive().read("kafka/kafka-version.properties").decode().split()
+    return next(line.removeprefix("version=") for line in lines if line.startswith("version="))
+
+
+def series_of(version: str) -> tuple[int, ...]:
+    return tuple(map(int, version.split(".")[:2]))
+
+
+def first_answer(members: Iterable[Member], ask: Callable[[Connection], Answer], problem: str) -> Answer:
+    """Asks one member after the other, the one on this host first."""
+    reasons = []
+    for member in sorted(members, key=lambda each: each.host != myself().host):
+        try:
+            return ask(member.connect())
+        except (NoAnswer, Refusal) as reason:
+            reasons.append(str(reason))
+    raise NoAnswer("; ".join([problem, *reasons]))
+
+
+def quorum() -> Quorum:
+    def describe(connection: Connection) -> Quorum:
+        log = {"TopicName": "__cluster_metadata", "Partitions": [{"PartitionIndex": 0}]}
+        state = connection.ask("DescribeQuorum", Topics=[log])["Topics"][0]["Partitions"][0]
+        members = state["CurrentVoters"], state["Observers"]
+        return Quorum(connection, state["LeaderId"], state["HighWatermark"], *members)
+
+    return first_answer(CONTROLLERS, describe, "no controller is active")
+
+
+def partitions(broker: Connection) -> list[Partition]:
+    topics = broker.ask("Metadata", (LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND))["Topics"]
+    found = [
+        Partition(
+            topic["Name"],
+            each["PartitionIndex"],
+            each["LeaderId"],
+            each["ReplicaNodes"],
+            each["IsrNodes"],
+            topic["IsInternal"],
+        )
+        for topic in topics
+        for each in topic["Partitions"]
+    ]
+    return sorted(found)
+
+
+def registered(broker: Connection) -> dict[int, Message]:
+    """Lists the brokers that the controllers know, by id. Those that do not serve are fenced."""
+    brokers = broker.ask("DescribeCluster", EndpointType=1, IncludeFencedBrokers=True)["Brokers"]
+    return {each["BrokerId"]: each for each in brokers}
+
+
+def configs(
+    broker: Connection, kind: int, names: Iterable[str], keys: list[str] | None = None
+) -> dict[str, list[Message]]:
+    resources = [{"ResourceType": kind, "ResourceName": name, "ConfigurationKeys": keys} for name in names]
+    results = broker.ask("DescribeConfigs", Resources=resources)["Results"]
+    return {each["ResourceName"]: each["Configs"] for each in results}
+
+
+def config_change(kind: int, name: str, values: Mapping[str, str | None]) -> Message:
+    """Describes a change for IncrementalAlterConfigs. None takes a value back."""
+    changes = [
+        {"Name": key, "Value": value, "ConfigOperation": int(value is None)} for key, value in values.items()
+    ]
+    return {"ResourceType": kind, "ResourceName": name, "Configs": changes}
+
+
+def metadata_levels(server: Connection) -> tuple[int, int]:
+    """Returns the metadata version that the cluster uses, and the newest that the server knows."""
+    answer = server.ask("ApiVersions", ClientSoftwareName="kafka-node", ClientSoftwareVersion="1")
+    used = {each["Name"]: each["MaxVersionLevel"] for each in answer.get("FinalizedFeatures", [])}
+    known = {each["Name"]: each["MaxVersion"] for each in answer["SupportedFeatures"]}
+    return used.get("metadata.version", 0), known["metadata.version"]
+
+
+def some(items: Iterable[object]) -> str:
+    """Names the first few items."""
+    names = [str(each) for each in items]
+    return ", ".join(names[:3]) + (f" and {len(names) - 3} more" if names[3:] else "")
+
+
+def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
+    """Repeats an attempt while it has trouble, and raises the last trouble when the time is over."""
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            return attempt()
+        except Trouble:
+            if time.monotonic() >= deadline:
+                raise
+        time.sleep(0.3)
+
+
+def main(actions: Mapping[str, Callable[..., None]]) -> None:
+    """Runs the action that the first argument names. Prints trouble as one sentence."""
+    name, *words = sys.argv[1:] or [""]
+    if name not in actions:
+        print(f"usage: {Path(sys.argv[0]).name} {'|'.join(actions)}", file=sys.stderr)
+        sys.exit(2)
+    try:
+        actions[name](*words)
+    except Trouble as trouble:
+        print(trouble, file=sys.stderr)
+        if isinstance(trouble, Verdict):
+            sys.exit(trouble.exit_code)
+        sys.exit(UNKNOWN if isinstance(trouble, NoAnswer) else 1)

@@ -1,0 +1,164 @@
+import { CERTIFICATE_FORM } from '../core/model/certificate';
+import { defined } from '../core/model/options';
+import { ISecret, secretPlaceholder } from '../core/model/secret';
+import { PRIVATE_KEY_FORM, SecretForm } from '../core/model/secret-form';
+import { renewableName } from '../core/model/secret-name';
+import {
+  ChangeEffect,
+  FileSpec,
+  PortSpec,
+  SCRIPTS_DIRECTORY,
+  ScriptSpec,
+  ServiceSpec,
+} from '../core/model/service';
+import { ROOT_CAUSE } from '../core/node/java-failure';
+import { nodeScript, pythonScript } from '../core/node/script';
+import { KafkaTls } from './cluster-props';
+import { LOG4J2_PROPERTIES } from './config/log4j2-properties';
+import { HOME, INNER_PASSWORD } from './config/server-properties';
+import { KafkaMember } from './members';
+import { KafkaSettings } from './settings';
+
+/** Names the software where images and machines are chosen. */
+export const KAFKA_KIND = 'kafka';
+const NODE = `${SCRIPTS_DIRECTORY}/kafka-node`;
+/** The password is a quoted word of a login line inside Java properties. */
+const INNER_PASSWORD_FORM: SecretForm = {
+  pattern: '[A-Za-z0-9._~+/=-]+',
+  rule: 'must consist of letters, digits and ._~+/=-',
+};
+
+/** A broker or a controller, as a service of a host. */
+export interface KafkaService {
+  readonly role: 'broker' | 'controller';
+  readonly member: KafkaMember;
+  readonly settings: KafkaSettings;
+  readonly innerPassword: ISecret;
+  /** The first is open once it serves. */
+  readonly ports: readonly [PortSpec, ...PortSpec[]];
+  readonly serverProperties: string;
+  readonly clusterJson: string;
+}
+
+/** Returns Java's heap for a server's memory. The rest is for code, threads and network buffers. */
+export function heapMiBOf(memoryMiB: number): number {
+  return Math.floor(memoryMiB / 2);
+}
+
+/** Describes the container of one server. */
+export function kafkaService(server: KafkaService): ServiceSpec {
+  const { role, member, settings, ports } = server;
+  const { version, openFiles, memoryMiB } = settings;
+  return {
+    name: role,
+    software: {
+      kind: KAFKA_KIND,
+      label: `Kafka ${role}`,
+      look: 'broker',
+      version: version.line,
+      versionIsChecked: false,
+    },
+    command: [`${SCRIPTS_DIRECTORY}/kafka-entrypoint`],
+    environment: {
+      NODE_ID: String(member.id),
+      HEAP_MIB: String(heapMiBOf(memoryMiB[role])),
+      // A compiled module could outlive its source, which a deploy replaces.
+      PYTHONDONTWRITEBYTECODE: '1',
+    },
+    // The entry point hands files to the server's user and then becomes it.
+    capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
+    volumes: [{ name: 'data', mountPath: HOME }],
+    healthCheck: {
+      command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/${member.address}/${ports[0].from}`],
+      intervalSeconds: 30,
+      timeoutSeconds: 5,
+      retries: 3,
+      startPeriodSeconds: 120,
+    },
+    // A broker hands over its partitions and flushes them. After a kill it checks its logs at the next start.
+    stopTimeoutSeconds: 120,
+    reservedMemoryMiB: memoryMiB[role],
+    ...defined({ openFiles }),
+    files: [
+      { ...file('server.properties', server.serverProperties, 'restart'), mode: '0600', owner: 'kafka' },
+      file('log4j2.properties', LOG4J2_PROPERTIES, 'restart'),
+      file('cluster.json', server.clusterJson, 'none'),
+    ],
+    scripts: [
+      ...['install-files', 'kafka-entrypoint'].map(nodeScript),
+      ...['kafka-format', 'kafka-node', 'kafka-members'].map(pythonScript),
+      ...['kafka_protocol', 'kafka_cluster'].map(pythonModule),
+    ],
+    secrets: [
+      {
+        name: INNER_PASSWORD,
+        secret: server.innerPassword,
+        form: INNER_PASSWORD_FORM,
+        onChange: 'full-stop',
+      },
+    ],
+    ports,
+    operations: {
+      ready: [NODE, 'ready'],
+      mayStop: [NODE, 'may-stop'],
+      ...(role === 'controller' ? { leads: [NODE, 'leads'] } : {}),
+      check: [NODE, 'check'],
+      upgrade: [NODE, 'upgrade', version.line],
+      describe: [NODE, 'describe'],
+      failures: [ROOT_CAUSE],
+    },
+  };
+}
+
+/** Lets a broker run the commands of its cluster. */
+export function withDeclarations(
+  broker: ServiceSpec,
+  declaredJson: string,
+  passwords: ServiceSpec['secrets'],
+): ServiceSpec {
+  return {
+    ...broker,
+    files: [...broker.files, file('declared.json', declaredJson, 'none')],
+    scripts: [
+      ...broker.scripts,
+      nodeScript('kafka-group'),
+      ...['kafka-declare', 'kafka-replicas'].map(pythonScript),
+      pythonModule('kafka_placement'),
+    ],
+    secrets: [...broker.secrets, ...passwords],
+  };
+}
+
+/** Gives a broker a certificate, which it checks and takes without a restart. */
+export function withCertificate(broker: ServiceSpec, { certificate, key }: KafkaTls): ServiceSpec {
+  const secretOf = (name: string, secret: ISecret, form: SecretForm) => ({
+    name: renewableName(name, secret),
+    secret,
+    form,
+  });
+  const parts = [
+    secretOf('tls-key', key, PRIVATE_KEY_FORM),
+    typeof certificate === 'string'
+      ? certificate
+      : secretOf('tls-certificate', certificate, CERTIFICATE_FORM),
+  ];
+  const text = parts.map(
+    (part) => `${typeof part === 'string' ? part : secretPlaceholder(part.name, 'raw')}\n`,
+  );
+  return {
+    ...broker,
+    files: [...broker.files, { ...file('tls.pem', text.join(''), 'reload'), mode: '0600' }],
+    scripts: [...broker.scripts, pythonScript('kafka-certificate')],
+    secrets: [...broker.secrets, ...parts.filter((part) => typeof part !== 'string')],
+    operations: { ...broker.operations, reload: [`${SCRIPTS_DIRECTORY}/kafka-certificate`, 'reload'] },
+  };
+}
+
+function file(name: string, text: string, onChange: ChangeEffect): FileSpec {
+  return { path: `/etc/kafka/${name}`, text, mode: '0644', owner: 'root', onChange };
+}
+
+/** Python finds a module only under its full file name. */
+function pythonModule(name: string): ScriptSpec {
+  return { ...pythonScript(name), name: `${name}.py` };
+}

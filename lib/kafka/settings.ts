@@ -1,0 +1,122 @@
+import { GivenProperty, givenProperties } from '../core/config/given-properties';
+import { assertLimits } from '../core/config/limits';
+import { assertInteger, assertOneOf } from '../core/config/values';
+import { MOST_HOSTS } from '../core/model/addresses';
+import { firstCertificateOf } from '../core/model/certificate';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { having } from '../core/model/option-kinds';
+import { assertOptions, OptionNames, withDefaults } from '../core/model/options';
+import { assertSecret } from '../core/model/secret';
+import { compareSeries } from '../core/model/series';
+import { KafkaClusterProps, KafkaMemory, KafkaTls } from './cluster-props';
+import { assertUserName } from './declarations/user';
+import { OPTIONS } from './options.generated';
+import { KafkaVersion } from './version';
+
+const VERSION = having('isKnown', 'a KafkaVersion, e.g. KafkaVersion.V4_4', false);
+/** Option names of `KafkaClusterProps`, to refuse misspelt ones. */
+export const KAFKA_CLUSTER_PROPS: OptionNames<KafkaClusterProps> = {
+  ...OPTIONS.KafkaClusterProps,
+  version: VERSION,
+  metadataVersion: VERSION,
+};
+
+const MEMORY = { broker: 1024, controller: 512 };
+const LEAST_MEMORY_MIB = 256;
+/** Replicas of a partition, and controllers. Two of them are a majority. */
+const COPIES = 3;
+
+/** The checked options of a cluster, with their defaults. */
+export interface KafkaSettings {
+  readonly version: KafkaVersion;
+  readonly metadataVersion: KafkaVersion | undefined;
+  readonly brokers: number;
+  readonly controllers: number;
+  /** Replicas of Kafka's own topics, and of others by default. */
+  readonly replicationFactor: number;
+  readonly minInSyncReplicas: number;
+  readonly administratorName: string;
+  readonly clientsMakeTopics: boolean;
+  readonly rebalance: boolean;
+  readonly tls: KafkaTls | undefined;
+  readonly memoryMiB: Required<KafkaMemory>;
+  readonly openFiles: number | undefined;
+  readonly readyTimeoutSeconds: number;
+  readonly brokerProperties: readonly GivenProperty[];
+  readonly controllerProperties: readonly GivenProperty[];
+}
+
+/** @throws ValidationError for an option that is out of range, or that contradicts another */
+export function settingsOf(subject: ErrorSubject, props: KafkaClusterProps): KafkaSettings {
+  const { version = KafkaVersion.V4_4, metadataVersion, hosts: brokers = COPIES, tls } = props;
+  const { topics = 'declared', openFiles, readyTimeoutSeconds = 300 } = props;
+  assertLimits(subject, { openFiles, readyTimeoutSeconds });
+  assertOneOf(subject, 'topics', topics, ['declared', 'made-by-clients']);
+  assertBrokers(subject, brokers);
+  if (metadataVersion !== undefined) assertMetadataVersion(subject, metadataVersion, version);
+  if (tls !== undefined) assertTls(subject, tls);
+  assertOptions(subject, props.administrator, OPTIONS.KafkaAdministrator, 'administrator');
+  const administratorName = props.administrator?.name ?? 'administrator';
+  assertUserName(subject, administratorName);
+  return {
+    version,
+    metadataVersion,
+    brokers,
+    controllers: controllersOf(subject, props) ?? Math.min(brokers, COPIES),
+    replicationFactor: Math.min(brokers, COPIES),
+    minInSyncReplicas: Math.min(brokers, COPIES - 1),
+    administratorName,
+    clientsMakeTopics: topics === 'made-by-clients',
+    rebalance: props.rebalance ?? false,
+    tls,
+    memoryMiB: memoryOf(subject, props),
+    openFiles,
+    readyTimeoutSeconds,
+    brokerProperties: givenProperties(subject, 'brokerProperties', props.brokerProperties, props.extraLines),
+    controllerProperties: givenProperties(subject, 'controllerProperties', props.controllerProperties),
+  };
+}
+
+function assertBrokers(subject: ErrorSubject, count: number): void {
+  assertInteger(subject, 'hosts', count, 1, MOST_HOSTS);
+  if (count !== 2) return;
+  throw new ValidationError(
+    subject,
+    'hosts must be 1, or 3 or more, got 2, of which neither could fail: use 3, or 1 to try things out',
+  );
+}
+
+function controllersOf(subject: ErrorSubject, props: KafkaClusterProps): number | undefined {
+  const { dedicatedControllers } = props;
+  if (dedicatedControllers === undefined) return undefined;
+  assertOptions(subject, dedicatedControllers, OPTIONS.KafkaDedicatedControllers, 'dedicatedControllers');
+  const { hosts = COPIES } = dedicatedControllers;
+  assertInteger(subject, 'dedicatedControllers.hosts', hosts, 1, 5);
+  if (hosts % 2 === 1) return hosts;
+  throw new ValidationError(
+    subject,
+    `dedicatedControllers.hosts must be odd, since a majority has to live, got ${hosts}: use 3 or 5`,
+  );
+}
+
+function assertMetadataVersion(subject: ErrorSubject, metadata: KafkaVersion, version: KafkaVersion): void {
+  if (compareSeries(metadata.line, version.line) <= 0) return;
+  throw new ValidationError(
+    subject,
+    `metadataVersion must not be newer than version ${version.line}, got ${metadata.line}: deploy the new version first`,
+  );
+}
+
+function assertTls(subject: ErrorSubject, tls: KafkaTls): void {
+  assertOptions(subject, tls, OPTIONS.KafkaTls, 'tls');
+  assertSecret(subject, 'tls.key', tls.key);
+  firstCertificateOf(subject, 'tls.certificate', tls.certificate);
+}
+
+function memoryOf(subject: ErrorSubject, props: KafkaClusterProps): Required<KafkaMemory> {
+  assertOptions(subject, props.memoryMiB, OPTIONS.KafkaMemory, 'memoryMiB');
+  const memory = withDefaults(MEMORY, props.memoryMiB);
+  for (const server of ['broker', 'controller'] as const)
+    assertInteger(subject, `memoryMiB.${server}`, memory[server], LEAST_MEMORY_MIB, 1024 * 1024);
+  return memory;
+}

@@ -1,0 +1,46 @@
+import { REQUIRED_OBJECT } from '../core/model/option-kinds';
+import { assertKind, assertOptions } from '../core/model/options';
+import { KafkaAclOptions } from './declarations/acl';
+import { KafkaUser } from './declarations/user';
+import { OPTIONS } from './options.generated';
+
+/** Further rights of a producer. */
+export interface KafkaProduceOptions {
+  /** Ids of its transactions. A final `*` makes a prefix. @default it runs no transactions */
+  readonly transactionalIds?: readonly string[];
+}
+
+/** Further rights of a consumer. */
+export interface KafkaConsumeOptions {
+  /** Consumer groups that it may join. A final `*` makes a prefix. Empty if it assigns partitions itself. */
+  readonly groups: readonly string[];
+}
+
+/** A declared topic. */
+export interface KafkaTopic {
+  readonly name: string;
+  /** Lets `user` send to this topic. @throws ValidationError as `addAcl` */
+  grantProduce(user: KafkaUser | string, options?: KafkaProduceOptions): void;
+  /** Lets `user` read this topic and commit offsets. @throws ValidationError as `addAcl` */
+  grantConsume(user: KafkaUser | string, options: KafkaConsumeOptions): void;
+}
+
+/** Makes the handle of topic `name`, which grants rights through `addAcl`. */
+export function topicHandle(
+  name: string,
+  addAcl: (user: KafkaUser | string, options: KafkaAclOptions) => void,
+): KafkaTopic {
+  const subject = `topic ${name}`;
+  return {
+    name,
+    grantProduce(user, options = {}) {
+      assertOptions(subject, options, OPTIONS.KafkaProduceOptions);
+      addAcl(user, { operations: ['Write'], topics: [name], ...options });
+    },
+    grantConsume(user, options) {
+      assertKind(subject, 'options', { ...REQUIRED_OBJECT, what: "e.g. { groups: ['billing'] }" }, options);
+      assertOptions(subject, options, OPTIONS.KafkaConsumeOptions);
+      addAcl(user, { operations: ['Read'], topics: [name], ...options });
+    },
+  };
+}
