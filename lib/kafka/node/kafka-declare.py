@@ -46,13 +46,22 @@ class Acl(NamedTuple):
     Host: str = "*"
 
     def as_filter(self) -> Message:
-        names = "PrincipalFilter ResourceTypeFilter ResourceNameFilter PatternTypeFilter Operation PermissionType"
+        names = (
+            "PrincipalFilter ResourceTypeFilter ResourceNameFilter PatternTypeFilter Operation PermissionType"
+        )
         return dict(zip([*names.split(), "HostFilter"], self, strict=True))
 
 
 def mark_of(principal: str) -> Acl:
     """Marks a user as declared, so that a later deploy may remove it. The rule grants nothing."""
-    return Acl(principal, RESOURCES["transactionalId"], "cdktf-brokers.declared", LITERAL, OPERATIONS["Describe"], DENY)
+    return Acl(
+        principal,
+        RESOURCES["transactionalId"],
+        "cdktf-brokers.declared",
+        LITERAL,
+        OPERATIONS["Describe"],
+        DENY,
+    )
 
 
 def acls_of(user: Message) -> set[Acl]:
@@ -68,7 +77,9 @@ def acls_of(user: Message) -> set[Acl]:
 
 
 def existing_acls(broker: Connection) -> set[Acl]:
-    everything = dict.fromkeys(["ResourceTypeFilter", "PatternTypeFilter", "Operation", "PermissionType"], ANY)
+    everything = dict.fromkeys(
+        ["ResourceTypeFilter", "PatternTypeFilter", "Operation", "PermissionType"], ANY
+    )
     return {
         Acl(
             acl["Principal"],
@@ -118,7 +129,9 @@ def apply_users(broker: Connection) -> None:
     for batch in batches([acl.as_filter() for acl in marks_last]):
         broker.ask("DeleteAcls", Filters=batch)
     for principal in sorted({acl.Principal for acl in wanted - existing | surplus}):
-        deed = "made" if principal not in marked else "changed rights of" if principal in declared else "removed"
+        deed = (
+            "made" if principal not in marked else "changed rights of" if principal in declared else "removed"
+        )
         print(deed, "user", principal.removeprefix("User:"))
 
 
@@ -138,7 +151,9 @@ def apply_quotas(broker: Connection, quotas: dict[str | None, dict[str, float]])
     for name, quota in quotas.items():
         before = existing.get(name, {})
         if quota != before:
-            changes = [{"Key": key, "Value": quota.get(key), "Remove": key not in quota} for key in quota | before]
+            changes = [
+                {"Key": key, "Value": quota.get(key), "Remove": key not in quota} for key in quota | before
+            ]
             entity = [{"EntityType": "user", "EntityName": name}]
             broker.ask("AlterClientQuotas", Entries=[{"Entity": entity, "Ops": changes}])
             print("changed the default quota" if name is None else f"changed quota of user {name}")
@@ -180,7 +195,9 @@ def make_topic(broker: Connection, topic: Message) -> None:
 def change_topic(broker: Connection, topic: Message, partitions: int, settings: list[Message]) -> None:
     name, count = topic["name"], topic["partitions"]
     if count < partitions:
-        raise Trouble(f"topic {name} has {partitions} partitions, and Kafka removes none, got {count}: declare {partitions}")
+        raise Trouble(
+            f"topic {name} has {partitions} partitions, which cannot go, got {count}: declare {partitions}"
+        )
     # Throttles belong to a reassignment that somebody runs.
     own = {
         each["Name"]: each["Value"]
@@ -190,10 +207,14 @@ def change_topic(broker: Connection, topic: Message, partitions: int, settings: 
     wanted = {**dict.fromkeys(own), **topic["config"]}
     if changes := {key: value for key, value in wanted.items() if value != own.get(key)}:
         broker.ask("IncrementalAlterConfigs", Resources=[cluster.config_change(TOPIC, name, changes)])
-        told = [f"{key}={value}" if value is not None else f"{key} taken back" for key, value in changes.items()]
+        told = [
+            f"{key}={value}" if value is not None else f"{key} taken back" for key, value in changes.items()
+        ]
         print(f"changed topic {name}: {', '.join(told)}")
     if count > partitions:
-        broker.ask("CreatePartitions", Topics=[{"Name": name, "Count": count}], TimeoutMs=TIMEOUT_MILLISECONDS)
+        broker.ask(
+            "CreatePartitions", Topics=[{"Name": name, "Count": count}], TimeoutMs=TIMEOUT_MILLISECONDS
+        )
         print(f"topic {name} has {count} partitions now")
 
 

@@ -104,7 +104,11 @@ class Founding:
             if not founders:
                 silent = cluster.some(each.host for each in self.others if each not in states)
                 with contextlib.suppress(Trouble):
-                    return ["--cluster-id", cluster_id(cluster.quorum().connection), "--no-initial-controllers"]
+                    return [
+                        "--cluster-id",
+                        cluster_id(cluster.quorum().connection),
+                        "--no-initial-controllers",
+                    ]
                 raise Trouble(f"no controller is active, and {silent or 'another one'} may have metadata")
             self.keep({**self.state, "founders": founders})
         founders = self.state["founders"]
@@ -148,7 +152,7 @@ def broker_options() -> list[str]:
     """Returns the options of the format, once other brokers lead all partitions of the former disk."""
     me, controller = cluster.myself(), cluster.quorum().connection
     if is_registered(controller, me) and not LOSS_ACCEPTED.exists():
-        way = "attach the former disk, start the other brokers, or run kafka-format accept-loss in this container"
+        way = "attach its disk, start the other brokers, or run /opt/brokers/bin/kafka-format accept-loss"
         try:
             partitions = cluster.first_answer(set(BROKERS) - {me}, cluster.partitions, "")
         except Trouble:

@@ -23,7 +23,9 @@ def leave(*hosts: str) -> None:
         raise Verdict(str(trouble), UNCHANGED) from None
     left, voters = len(staying & quorum.caught_up()), len(quorum.voters)
     if 2 * left <= voters:
-        raise Verdict(f"{left} of {voters} controllers would be left, which is no majority: keep the hosts", UNCHANGED)
+        raise Verdict(
+            f"{left} of {voters} controllers would be left, which is no majority: keep the hosts", UNCHANGED
+        )
     print(f"{left} of {voters} controllers stay")
 
 
@@ -49,7 +51,9 @@ def unregister_brokers() -> None:
         if not state["IsFenced"]:
             raise Trouble(f"broker {number} is not declared, but still runs: stop it, and deploy again")
         if held := [each for each in cluster.partitions(broker) if number in each.replicas]:
-            raise Trouble(f"broker {number} is not declared, but holds {cluster.some(held)}: declare it again")
+            raise Trouble(
+                f"broker {number} is not declared, but holds {cluster.some(held)}: declare it again"
+            )
         broker.ask("UnregisterBroker", BrokerId=number)
         print(f"unregistered broker {number}")
 
@@ -67,7 +71,7 @@ def features() -> None:
         return
     series = ".".join(release.split(".")[:2])
     if DECLARED.get("metadataVersion") != series:
-        print(f"Kafka {release} runs with older metadata: set metadataVersion to {series} once you will not go back")
+        print(f"Kafka {release} keeps older metadata: finish the upgrade with metadataVersion {series}")
         return
     login = f'username="{DECLARED["innerUser"]}" password="{cluster.inner_password()}"'
     properties = [
@@ -76,7 +80,15 @@ def features() -> None:
         f"sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required {login};",
     ]
     tool = ["org.apache.kafka.tools.FeatureCommand", "--bootstrap-server", f"{me.address}:{me.port}"]
-    command = [*cluster.JAVA_TOOL, *tool, "--command-config", "/dev/stdin", "upgrade", "--release-version", series]
+    command = [
+        *cluster.JAVA_TOOL,
+        *tool,
+        "--command-config",
+        "/dev/stdin",
+        "upgrade",
+        "--release-version",
+        series,
+    ]
     done = subprocess.run(command, input="\n".join(properties), capture_output=True, text=True, check=False)
     if done.returncode:
         raise Trouble(f"the features cannot be upgraded: {' '.join((done.stdout + done.stderr).split())}")

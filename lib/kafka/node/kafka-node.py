@@ -52,7 +52,7 @@ def may_stop() -> None:
 
 
 def assert_majority_without(me: Member) -> None:
-    """Lets a controller stop if the others that caught up are a majority. One or two voters never have one."""
+    """Lets a controller stop if the others that caught up are a majority, or never could be."""
     quorum = cluster.quorum()
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
     if voters > 2 and 2 * others <= voters:
@@ -60,7 +60,7 @@ def assert_majority_without(me: Member) -> None:
 
 
 def assert_in_sync_without(me: Member) -> None:
-    """Lets a broker stop if no partition falls under its minimum. Skips those that never have one to spare."""
+    """Lets a broker stop if no partition falls under its minimum, but those with no replica to spare."""
     broker = me.connect()
     own = [each for each in cluster.partitions(broker) if me.id in each.in_sync]
     settings = cluster.configs(broker, cluster.TOPIC, {each.topic for each in own}, ["min.insync.replicas"])
@@ -80,7 +80,10 @@ def describe() -> None:
         role = "active" if cluster.quorum().leader == me.id else "standby"
     else:
         own = [each for each in cluster.partitions(me.connect()) if me.id in each.replicas]
-        led, behind = sum(each.leader == me.id for each in own), sum(me.id not in each.in_sync for each in own)
+        led, behind = (
+            sum(each.leader == me.id for each in own),
+            sum(me.id not in each.in_sync for each in own),
+        )
         role = f"leads {led} of its {len(own)} partitions, {behind} out of sync"
     print(f"Kafka {cluster.release()}, {me.role} {me.id}, {role}")
 
@@ -93,7 +96,7 @@ def check(folder: str) -> None:
     properties = Path(folder + str(cluster.PROPERTIES))
     if properties.read_bytes() == cluster.PROPERTIES.read_bytes():
         return
-    # This tool parses the file as the server does. Its exit code also tells of the disk, so its output counts.
+    # This tool parses the file as the server does. Its exit code also tells of the disk.
     command = [*cluster.JAVA_TOOL, "kafka.tools.StorageTool", "info", "--config", str(properties)]
     told = subprocess.run(command, capture_output=True, text=True, check=False).stderr
     if reasons := re.findall(r"(?m)^(?:Exception in thread \S+|Caused by:) [\w.$]+: (.*)$", told):

@@ -61,7 +61,11 @@ def move(before: Placement, changes: Placement) -> None:
     numbers: dict[str, list[int]] = {}
     for (topic, number), replicas in moves:
         old, new = set(before[topic, number]), set(replicas)
-        ways = [f"{way} broker {', '.join(map(str, sorted(ids)))}" for way, ids in (("off", old - new), ("to", new - old)) if ids]
+        ways = [
+            f"{way} broker {', '.join(map(str, sorted(ids)))}"
+            for way, ids in (("off", old - new), ("to", new - old))
+            if ids
+        ]
         numbers.setdefault(f"moved {topic} {' '.join(ways)}", []).append(number)
     for deed, each in numbers.items():
         print(f"{deed}: partitions {', '.join(map(str, each))}")
@@ -72,7 +76,10 @@ def move_together(batch: Placement) -> None:
     for (topic, number), replicas in batch.items():
         topics.setdefault(topic, []).append({"PartitionIndex": number, "Replicas": replicas})
     request = [{"Name": name, "Partitions": partitions} for name, partitions in topics.items()]
-    cluster.until(60, lambda: broker().ask("AlterPartitionReassignments", TimeoutMs=TIMEOUT_MILLISECONDS, Topics=request))
+    cluster.until(
+        60,
+        lambda: broker().ask("AlterPartitionReassignments", TimeoutMs=TIMEOUT_MILLISECONDS, Topics=request),
+    )
 
     def assert_moved() -> None:
         assert_at_rest()

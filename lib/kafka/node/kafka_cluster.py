@@ -22,7 +22,7 @@ TOPIC, BROKER = 2, 4
 CAUGHT_UP_MILLISECONDS = 2000
 LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND = 5, 72
 # Exit codes that a roll-out reads.
-UNCHANGED, UNKNOWN, NOT_YET = 3, 69, 75
+UNCHANGED, NOT_YET = 3, 75
 
 
 class Verdict(Trouble):
@@ -194,6 +194,4 @@ def main(actions: Mapping[str, Callable[..., None]]) -> None:
         actions[name](*words)
     except Trouble as trouble:
         print(trouble, file=sys.stderr)
-        if isinstance(trouble, Verdict):
-            sys.exit(trouble.exit_code)
-        sys.exit(UNKNOWN if isinstance(trouble, NoAnswer) else 1)
+        sys.exit(trouble.exit_code)

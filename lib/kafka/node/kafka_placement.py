@@ -7,8 +7,10 @@ from collections.abc import Mapping
 Placement = dict[tuple[str, int], list[int]]
 
 
-def planned(current: Placement, racks: Mapping[int, str], factors: Mapping[str, int], rebalance: bool) -> Placement:
-    """Returns the partitions that must change, with their new replicas. Prefers unused racks, then idle brokers.
+def planned(
+    current: Placement, racks: Mapping[int, str], factors: Mapping[str, int], rebalance: bool
+) -> Placement:
+    """Returns the new replicas of the partitions that change. Prefers unused racks, then idle brokers.
 
     racks: the brokers that stay, each with its rack
     factors: the replication factor of some topics; the others keep theirs
@@ -19,12 +21,16 @@ def planned(current: Placement, racks: Mapping[int, str], factors: Mapping[str, 
     for key, replicas in kept.items():
         count = factors.get(key[0], len(current[key]))
         if count > len(racks):
-            raise ValueError(f"topic {key[0]} has {count} replicas, and only {len(racks)} brokers would be left")
+            raise ValueError(
+                f"topic {key[0]} has {count} replicas, and only {len(racks)} brokers would be left"
+            )
         while len(replicas) > count:
             load[replicas.pop()] -= 1
         while len(replicas) < count:
             used = {racks[each] for each in replicas}
-            _, _, best = min((racks[each] in used, load[each], each) for each in racks if each not in replicas)
+            _, _, best = min(
+                (racks[each] in used, load[each], each) for each in racks if each not in replicas
+            )
             replicas.append(best)
             load[best] += 1
     while rebalance and sum(even_out(replicas, racks, load) for replicas in kept.values()):

@@ -1,4 +1,4 @@
-"""Speaks Kafka's wire protocol. The layout of each message comes from the archive of the server's own client."""
+"""Speaks Kafka's wire protocol. Reads the layout of each message from the image's own client archive."""
 
 import functools
 import glob
@@ -54,9 +54,13 @@ ANSWER_SECONDS = 10
 class Trouble(Exception):
     """A reason for people, as one sentence."""
 
+    exit_code = 1
+
 
 class NoAnswer(Trouble):
     """A server that cannot be reached, or cannot tell yet."""
+
+    exit_code = 69
 
 
 class Refusal(Trouble):
