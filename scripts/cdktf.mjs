@@ -1,7 +1,7 @@
 // `npm run cdktf -- <command> …`: the cdktf command with what set-up found out about this machine.
 import { join } from 'node:path';
 import { converse } from './setup/command.mjs';
-import { MAVEN_PRODUCTS } from './setup/maven-images.mjs';
+import { productsOf } from './setup/maven-images.mjs';
 import { CDKTF, ROOT } from './setup/paths.mjs';
 import { replacedHost, runsFor, synthesised } from './setup/replaced-machine.mjs';
 import { progressTo, runMain } from './setup/report.mjs';
@@ -13,7 +13,7 @@ import { answersFor, cdktfArguments } from './setup/cdktf-arguments.mjs';
 progressTo(process.stderr);
 await runMain(async () => {
   const { args, replaced } = replacedHost(process.argv.slice(2));
-  const products = MAVEN_PRODUCTS.filter((product) => args.some((word) => word.startsWith(product)));
+  const products = productsOf(args, join(ROOT, 'environments'));
   const answers = answersFor(args, process.stdin.isTTY === true);
   const environment = { ...answers, ...process.env, ...(await setUp({ products })) };
   if (replaced === undefined) return cdktf(args, environment);

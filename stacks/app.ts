@@ -3,6 +3,7 @@ import { ValidationError } from '../lib/core/model/errors';
 import { ArchitectureName } from './architectures';
 import { FederationStack } from './federation';
 import { localImages } from './images';
+import { KafkaStack } from './kafka';
 import { LocalStack } from './local';
 import { ProdStack } from './prod';
 import { ProdSitesStack } from './prod-sites';
@@ -25,9 +26,10 @@ const DEPRECATED: readonly ArchitectureName[] = ['ram-nodes'];
 /**
  * Every stack of the project, those that RabbitMQ advises against with `BROKERS_DEPRECATED=1` only.
  * @param variables the process environment, which can also replace settings of an environment
+ * @param folder holds the files of the environments
  * @throws ValidationError for bad settings
  */
-export function createApp(variables: NodeJS.ProcessEnv): App {
+export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments'): App {
   const app = new App();
   const images = localImages();
   new LocalStack(app, 'local', { images });
@@ -48,7 +50,11 @@ export function createApp(variables: NodeJS.ProcessEnv): App {
   const warn = (sentence: string): void => {
     console.error(sentence);
   };
-  for (const environment of readEnvironments('environments', variables, warn)) {
+  const environments = readEnvironments(folder, variables, warn);
+  // An environment may be called kafka. It then takes the place of this stack.
+  if (!environments.some(({ name }) => name === 'kafka'))
+    new KafkaStack(app, 'kafka', { images, subnet: '172.29.11.0/24' });
+  for (const environment of environments) {
     const { name } = environment;
     sayingWhere(environment.source, () => {
       if ('sites' in environment) new ProdSitesStack(app, name, environment.sites);

@@ -11,6 +11,7 @@ import { PrivateDns } from '../lib/alicloud/private-dns';
 import { Peer } from '../lib/core/connections/peer';
 import { Port } from '../lib/core/connections/port';
 import { Images } from '../lib/core/images';
+import { ValidationError } from '../lib/core/model/errors';
 import { ISecret } from '../lib/core/model/secret';
 import { describeReference } from '../lib/core/model/secret-reference';
 import { HaproxyListener } from '../lib/proxy/haproxy-listener';
@@ -26,7 +27,7 @@ type FrontEnd = { readonly address: string } | { readonly name: string };
 /** Software of the brokers of a site; of RabbitMQ with the release series whose image the machines run. */
 type SiteSoftware =
   | { readonly kind: 'rabbitmq'; readonly series: string }
-  | { readonly kind: 'rocketmq'; readonly series?: never };
+  | { readonly kind: 'rocketmq' | 'kafka'; readonly series?: never };
 
 /** What is particular to one of several sites. */
 export interface EcsSiteProps {
@@ -79,6 +80,15 @@ export class EcsSite {
   /** Puts in front of the brokers what the settings choose, and returns the address or the name that clients connect to. */
   public createFrontEnd(listeners: SiteListeners): string {
     return this.createNames(listeners, this.createBalancer(listeners));
+  }
+
+  /** Names the hosts in private DNS, where there is a zone for it. `createFrontEnd` does so itself. */
+  public nameHosts(nodes: SiteListeners['nodes']): PrivateDns | undefined {
+    const { dnsZone, tags } = this.settings;
+    if (dnsZone === undefined) return undefined;
+    const dns = new PrivateDns(this.scope, 'names', { zoneName: dnsZone, networks: [this.network], tags });
+    dns.addHosts(nodes);
+    return dns;
   }
 
   /** The prop that says where a secret comes from; none for a generated one. */
@@ -176,6 +186,8 @@ export class EcsSite {
       }
       case 'haproxy-keepalived':
         return { address: this.createPair(listeners).floatingAddress };
+      case 'none':
+        throw new ValidationError(this.props.name, 'these brokers need a frontEnd, got none: name another');
     }
   }
 
@@ -185,10 +197,8 @@ export class EcsSite {
 
   /** Host for clients, by a private name where there is a zone for it. */
   private createNames({ alias, nodes }: SiteListeners, frontEnd: FrontEnd): string {
-    const { dnsZone, tags } = this.settings;
-    if (dnsZone === undefined) return 'name' in frontEnd ? frontEnd.name : frontEnd.address;
-    const dns = new PrivateDns(this.scope, 'names', { zoneName: dnsZone, networks: [this.network], tags });
-    dns.addHosts(nodes);
+    const dns = this.nameHosts(nodes);
+    if (dns === undefined) return 'name' in frontEnd ? frontEnd.name : frontEnd.address;
     return 'name' in frontEnd ? dns.addAlias(alias, frontEnd.name) : dns.addRecord(alias, frontEnd.address);
   }
 

@@ -2,6 +2,7 @@ import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { RABBITMQ_ARCHITECTURES } from './architectures';
 import { EcsSite } from './ecs-site';
+import { serveKafka } from './kafka-site';
 import { createProvider, keepState } from './provider';
 import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
 import { serveRocketMq } from './rocketmq-site';
@@ -15,6 +16,10 @@ export class ProdStack extends TerraformStack {
     keepState(this, settings);
     if (settings.architecture === 'rocketmq') {
       serveRocketMq(this, new EcsSite(this, settings, { name: id, software: { kind: 'rocketmq' } }));
+      return;
+    }
+    if (settings.architecture === 'kafka') {
+      serveKafka(this, new EcsSite(this, settings, { name: id, software: { kind: 'kafka' } }));
       return;
     }
     const { create } = RABBITMQ_ARCHITECTURES[settings.architecture];

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { ValidationError } from '../lib/core/model/errors';
 import { nearest } from '../lib/core/model/nearest';
 import { hasTemplate } from '../lib/core/terraform/identifiers';
-import { ARCHITECTURE_NAMES, RABBITMQ_ARCHITECTURES } from './architectures';
+import { ARCHITECTURE_NAMES, ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures';
 import { Architecture } from './architectures/architecture';
 import { pushedImages } from './images';
 
@@ -18,7 +18,7 @@ const MISSING: Readonly<Record<string, string>> = {
   os: 'name the system of that image, e.g. debian-12',
   registry:
     'name the registry that holds the images, e.g. acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
-  frontEnd: 'name slb, nlb or haproxy-keepalived',
+  frontEnd: 'name slb, nlb or haproxy-keepalived, or none for Kafka',
   clients: 'name the networks that may connect, e.g. [10.0.0.0/8]',
 };
 
@@ -35,6 +35,7 @@ const identifier = v.pipe(
 );
 const flag = v.boolean('must be true or false');
 const texts = v.array(text, 'must be a list');
+const releaseSeries = v.pipe(text, v.regex(/^\d+\.\d+$/, "must be a series, e.g. '4.3'"));
 const network = v.pipe(v.string(NETWORK), v.regex(/^\d+\.\d+\.\d+\.\d+\/\d+$/, NETWORK));
 
 const entries = {
@@ -51,8 +52,8 @@ const entries = {
   zoneSpread: v.optional(whole(1), 3),
   /** A way to the internet for the nodes. */
   natGateway: v.optional(flag, false),
-  /** How the brokers of RabbitMQ work together, or `rocketmq`. */
-  architecture: v.optional(oneOf(...ARCHITECTURE_NAMES, 'rocketmq'), 'quorum'),
+  /** How the brokers of RabbitMQ work together, or `rocketmq`, or `kafka`. */
+  architecture: v.optional(oneOf(...ARCHITECTURE_NAMES, 'rocketmq', 'kafka'), 'quorum'),
   /** Number of machines for brokers; what the architecture says when absent, 3 for a cluster. */
   hosts: v.optional(whole(1)),
   /** @deprecated Use `hosts`. */
@@ -90,18 +91,23 @@ const entries = {
   registryUser: v.optional(text),
   /** Registries without TLS, as host:port. */
   insecureRegistries: v.optional(texts, []),
-  /** Release series of RabbitMQ, e.g. '4.3'; that of the architecture when absent. A deploy over another series then refuses. */
-  version: v.optional(v.pipe(text, v.regex(/^\d+\.\d+$/, "must be a series, e.g. '4.3'"))),
+  /** Release series of RabbitMQ or Kafka, e.g. '4.3'; that of the architecture when absent. A deploy over another series then refuses. */
+  version: v.optional(releaseSeries),
   /** Image names below the registry; when absent, those of images/registry.json without what is before their last slash. */
   images: v.optional(
     v.strictObject(
-      { rabbitmq: v.optional(text), proxy: v.optional(text), rocketmq: v.optional(text) },
+      {
+        rabbitmq: v.optional(text),
+        proxy: v.optional(text),
+        rocketmq: v.optional(text),
+        kafka: v.optional(text),
+      },
       keyProblem,
     ),
     {},
   ),
-  /** What clients connect to. */
-  frontEnd: oneOf('slb', 'nlb', 'haproxy-keepalived'),
+  /** What clients connect to. With `none`, which is for Kafka, they connect to the brokers. */
+  frontEnd: oneOf('slb', 'nlb', 'haproxy-keepalived', 'none'),
   /** Networks of the applications. */
   clients: v.pipe(v.array(network, 'must be a list'), v.minLength(1, 'must name at least one network')),
   /** Networks of those who may open the management pages. */
@@ -168,19 +174,24 @@ const entries = {
   queues: v.optional(texts, []),
   /** Quorum queues to declare beside those, e.g. to move to them from mirrored ones. */
   quorumQueues: v.optional(texts, []),
-  /** Topics to declare, each with a consumer group of its name. */
+  /** Topics to declare, of RocketMQ each with a consumer group of its name. */
   topics: v.optional(texts, []),
   /** Groups of brokers, over which topics are spread; 2 when absent. */
   groups: v.optional(whole(1)),
   /** Who is the master of a group: whom `controllers` elect, or a fixed one, which confirms by itself or with another copy. */
   replication: v.optional(oneOf('controllers', 'sync', 'async')),
+  /** Series whose features Kafka uses. Raise it after an upgrade of `version`; there is no way back. */
+  metadataVersion: v.optional(releaseSeries),
+  /** Move replicas of Kafka's partitions to brokers that join; false when absent. */
+  rebalance: v.optional(flag),
 };
 
-/** Settings of one software alone, which would do nothing for the other. */
-const ALONE = {
+/** Settings by the software that reads them. They would do nothing for another. */
+const OWN_SETTINGS: Readonly<Record<'rabbitmq' | 'rocketmq' | 'kafka', readonly string[]>> = {
   rabbitmq: ['version', 'queues', 'quorumQueues', 'heartbeatSeconds'],
   rocketmq: ['topics', 'groups', 'replication'],
-} as const;
+  kafka: ['topics', 'version', 'metadataVersion', 'rebalance'],
+};
 
 const schema = v.strictObject(entries, keyProblem);
 /** Of every setting. */
@@ -248,12 +259,16 @@ function gotten({ type, message, input }: v.BaseIssue<unknown>): string {
   return `, got ${JSON.stringify(input)}${quotes}`;
 }
 
-/** Settings that are given for the software that the architecture does not have. */
+/** Settings that are given for software that the architecture does not have. */
 function strangersIn(values: unknown, { architecture }: EnvironmentSettings): readonly string[] {
-  const other = architecture === 'rocketmq' ? 'rabbitmq' : 'rocketmq';
-  return ALONE[other]
-    .filter((name) => Object.hasOwn(values as object, name))
+  const own = OWN_SETTINGS[isRabbitMq(architecture) ? 'rabbitmq' : architecture];
+  return [...new Set(Object.values(OWN_SETTINGS).flat())]
+    .filter((name) => !own.includes(name) && Object.hasOwn(values as object, name))
     .map((name) => `${name}: does nothing for the architecture ${architecture}: leave it out`);
+}
+
+function isRabbitMq(architecture: EnvironmentSettings['architecture']): architecture is ArchitectureName {
+  return Object.hasOwn(RABBITMQ_ARCHITECTURES, architecture);
 }
 
 /** Settings that do not go together. */
@@ -265,7 +280,12 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
       ? []
       : [`zones.${index}: must be a zone of ${region}, got ${zone}`],
   );
-  const problems = [...strangers, ...hostsProblems(settings), ...imageProblems(settings)];
+  const problems = [
+    ...strangers,
+    ...hostsProblems(settings),
+    ...imageProblems(settings),
+    ...frontEndProblems(settings),
+  ];
   if (secrets === 'generated' || ramRole !== undefined) return problems;
   return [
     ...problems,
@@ -275,12 +295,13 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
 
 /** Release series of RabbitMQ that an environment runs. */
 export function seriesOf({ architecture, version }: EnvironmentSettings): string {
-  return version ?? (architecture === 'rocketmq' ? '' : RABBITMQ_ARCHITECTURES[architecture].version.line);
+  return version ?? (isRabbitMq(architecture) ? RABBITMQ_ARCHITECTURES[architecture].version.line : '');
 }
 
 /** An image of another series than the declared one would be found out on the machines. */
 function imageProblems(settings: EnvironmentSettings): readonly string[] {
   if (settings.architecture === 'rocketmq') return [];
+  if (settings.architecture === 'kafka') return kafkaImageProblems(settings);
   const series = seriesOf(settings);
   const image = settings.images.rabbitmq ?? pushedImages(series).rabbitmq;
   if (image === '') return [`images.rabbitmq: is missing: name your image of RabbitMQ ${series}`];
@@ -291,13 +312,32 @@ function imageProblems(settings: EnvironmentSettings): readonly string[] {
     : [`version: must be that of the image, got ${series} for ${image}: add the line version: '${tagged}'`];
 }
 
+function kafkaImageProblems({ version, images }: EnvironmentSettings): readonly string[] {
+  const own = pushedImages().kafka;
+  const seriesIn = (image: string) => /(?:^|\/)kafka:(\d+\.\d+)[^/]*$/.exec(image)?.[1];
+  const declared = version ?? seriesIn(own) ?? '';
+  const tagged = seriesIn(images.kafka ?? own) ?? declared;
+  if (tagged === declared) return [];
+  return images.kafka === undefined
+    ? [`images.kafka: is missing: name your image of Kafka ${declared}`]
+    : [
+        `version: must be that of the image, got ${declared} for ${images.kafka}: add the line version: '${tagged}'`,
+      ];
+}
+
+function frontEndProblems({ architecture, frontEnd }: EnvironmentSettings): readonly string[] {
+  return frontEnd === 'none' && architecture !== 'kafka'
+    ? ['frontEnd: must be slb, nlb or haproxy-keepalived, got none: only Kafka runs without one']
+    : [];
+}
+
 function hostsProblems(settings: EnvironmentSettings): readonly string[] {
   const { architecture, hosts } = settings;
   const count = hostsOf(settings);
   if (hosts !== undefined && hosts !== count)
     return [`nodes: is the former name of hosts, got ${count} beside hosts ${hosts}: leave it out`];
-  // A RocketMQ cluster checks its size itself.
-  if (architecture === 'rocketmq' || count === undefined) return [];
+  // Clusters of RocketMQ and Kafka check their size themselves.
+  if (!isRabbitMq(architecture) || count === undefined) return [];
   const { hostsProblem }: Architecture = RABBITMQ_ARCHITECTURES[architecture];
   const problem = hostsProblem?.(count);
   return problem === undefined ? [] : [`${hosts === undefined ? 'nodes' : 'hosts'}: ${problem}`];

@@ -38,6 +38,18 @@ const AT_A_TIME = 8;
 /** Products whose image is built from Maven Central. */
 export const MAVEN_PRODUCTS = Object.keys(RECIPES);
 
+/**
+ * Names the products whose image the stacks among `words` run on this engine. An environment in the folder
+ * `environments` needs none, whatever its name: its machines pull from a registry.
+ */
+export function productsOf(words, environments) {
+  const isEnvironment = (word) =>
+    ['yaml', 'yml'].some((end) => existsSync(join(environments, `${word}.${end}`)));
+  return MAVEN_PRODUCTS.filter((product) =>
+    words.some((word) => word.startsWith(product) && !isEnvironment(word)),
+  );
+}
+
 /** Builds one image at a time, so that the second finds the Java runtime's layer in the engine's cache. */
 const oneByOne = atMost(1);
 

@@ -1,0 +1,171 @@
+import { App, TerraformStack, Testing } from 'cdktf';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { USER_DATA_LIMIT_BYTES } from '../../lib/alicloud/boot/cloud-init';
+import { load } from '../../scripts/load';
+import { checkAgainstSchema, checkValues } from '../../simulator/lib';
+import { createApp } from '../../stacks/app';
+import { KafkaStack } from '../../stacks/kafka';
+import { ProdStack } from '../../stacks/prod';
+import { parseSettings } from '../../stacks/settings';
+import { userDataSizes } from '../alicloud/user-data-document';
+import { FEWEST } from './fewest-settings';
+
+type Values = Readonly<Record<string, unknown>>;
+
+interface Synthesised {
+  readonly resource: Readonly<Record<string, Readonly<Record<string, Values>>>>;
+  readonly output: Readonly<Record<string, { readonly value: unknown; readonly sensitive?: boolean }>>;
+}
+
+const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived', 'none'] as const;
+
+function stackOf(changes: object = {}): ProdStack {
+  const settings = { ...FEWEST, architecture: 'kafka', topics: ['orders'], ...changes };
+  return new ProdStack(new App(), 'log', parseSettings('test', settings));
+}
+
+const synthesised = (stack: TerraformStack): Synthesised =>
+  JSON.parse(Testing.synth(stack, true)) as Synthesised;
+const prod = (changes: object = {}): Synthesised => synthesised(stackOf(changes));
+const all = ({ resource }: Synthesised, type: string): Values[] => Object.values(resource[type] ?? {});
+const bootstrapOf = ({ output }: Synthesised): string => String(output['bootstrap_servers']?.value);
+
+/** Lists the brokers' ports that are open to a network. */
+function openPorts({ resource }: Synthesised): unknown[] {
+  const ports = Object.entries(resource['alicloud_security_group_rule'] ?? {})
+    .filter(
+      ([id, rule]) => id.startsWith('ecs_log-kafka_') && 'cidr_ip' in rule && rule['policy'] === 'accept',
+    )
+    .map(([, rule]) => rule['port_range']);
+  return [...new Set(ports)];
+}
+
+/** Lists what the brokers tell clients that come through a load balancer. */
+function advertised(stack: Synthesised): string[] {
+  return [...new Set(JSON.stringify(stack).match(/(?<=FORWARDED:\/\/)[^:]+:1909\d/g))];
+}
+
+describe('the stack kafka', () => {
+  it('has three brokers on Docker, and prints no password', () => {
+    const stack = createApp({}).node.findChild('kafka') as KafkaStack;
+    const { output } = synthesised(stack);
+    expect(stack.cluster.nodes.map(({ name }) => name)).toEqual(['kafka-1', 'kafka-2', 'kafka-3']);
+    expect(output['bootstrap_servers']?.value).toMatch(/^(172\.29\.11\.\d+:9092,?){3}$/);
+    expect(Object.keys(output).filter((name) => output[name]?.sensitive)).toEqual([
+      'administrator_password',
+      'app_password',
+    ]);
+  });
+
+  it('gives way to an environment of that name, which needs no image of Kafka', async () => {
+    const { productsOf } = await load<{ productsOf: (words: string[], folder: string) => string[] }>(
+      'maven-images',
+    );
+    const folder = mkdtempSync(join(tmpdir(), 'kafka-environment-'));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    expect(productsOf(['deploy', 'kafka'], folder)).toEqual(['kafka']);
+    writeFileSync(join(folder, 'kafka.yaml'), JSON.stringify(FEWEST));
+    expect(createApp({}, folder).node.findChild('kafka')).toBeInstanceOf(ProdStack);
+    expect(productsOf(['deploy', 'kafka'], folder)).toEqual([]);
+  });
+});
+
+describe.each(FRONT_ENDS)('Kafka with the front end %s', (frontEnd) => {
+  const secrets = frontEnd === 'nlb' ? 'kms' : 'generated';
+
+  it(`and secrets ${secrets} is what the provider takes`, () => {
+    const stack = prod({ frontEnd, secrets, ramRole: 'brokers' });
+    expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
+    expect(all(stack, 'alicloud_instance').map((machine) => machine['host_name'])).toEqual([
+      ...[1, 2, 3].map((number) => `log-kafka-${number}`),
+      ...(frontEnd === 'haproxy-keepalived' ? ['log-proxy-1', 'log-proxy-2'] : []),
+    ]);
+    const password = secrets === 'generated' ? 'app_password' : 'app_password_is_in';
+    expect(stack.output[password]?.sensitive ?? false).toBe(secrets === 'generated');
+  });
+
+  it('keeps every resource and address when it gets a host more', () => {
+    const named = ({ resource }: Synthesised): string[] =>
+      Object.entries(resource).flatMap(([type, resources]) =>
+        Object.entries(resources).map(([id, { private_ip: address }]) => JSON.stringify([type, id, address])),
+      );
+    const [three = [], four = []] = [3, 4].map((hosts) =>
+      named(prod({ frontEnd, hosts, dnsZone: 'log.internal' })),
+    );
+    expect(three.filter((name) => !four.includes(name))).toEqual([]);
+    expect(four.filter((name) => !three.includes(name) && !/kafka-4|broker-4|19094/.test(name))).toEqual([]);
+  });
+});
+
+describe('clients of Kafka', () => {
+  it.each([
+    ['slb', {}, /^10\.0\.0\.\d+$/],
+    ['nlb', {}, /^\$\{alicloud_nlb_load_balancer\..*\.dns_name\}$/],
+    ['nlb', { dnsZone: 'log.internal' }, /^kafka\.log\.internal$/],
+  ])('reach each broker at its own port of %s with %j', (frontEnd, more, host) => {
+    const stack = prod({ frontEnd, ...more });
+    const servers = bootstrapOf(stack).split(',');
+    expect(servers.map((server) => server.split(':'))).toEqual(
+      ['19091', '19092', '19093'].map((port): unknown[] => [expect.stringMatching(host), port]),
+    );
+    expect(advertised(stack)).toEqual(expect.arrayContaining(servers));
+    expect(openPorts(stack)).toEqual(['19091/19091', '19092/19092', '19093/19093']);
+  });
+
+  it.each([
+    ['haproxy-keepalived', 1],
+    ['none', 3],
+  ])('reach the brokers themselves with %s', (frontEnd, servers) => {
+    const stack = prod({ frontEnd });
+    expect(bootstrapOf(stack).match(/[\d.]+:9092/g)).toHaveLength(servers);
+    expect(advertised(stack)).toEqual([]);
+    expect(openPorts(stack)).toEqual(['9092/9092']);
+  });
+
+  it('find the hosts in private DNS without a front end', () => {
+    const records = all(prod({ frontEnd: 'none', dnsZone: 'log.internal' }), 'alicloud_pvtz_zone_record');
+    expect(records.map((record) => record['rr'])).toEqual(['log-kafka-1', 'log-kafka-2', 'log-kafka-3']);
+  });
+});
+
+it.each(['generated', 'kms'])(
+  'nine hosts with a hundred topics and secrets %s fit into user data',
+  (secrets) => {
+    const topics = Array.from({ length: 100 }, (_, index) => `topic-${index}`);
+    const sizes = userDataSizes(stackOf({ hosts: 9, topics, secrets, ramRole: 'brokers' }));
+    expect(sizes).toHaveLength(9);
+    expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
+  },
+);
+
+describe('settings of Kafka', () => {
+  it.each([
+    [{}, 'registry.example.com/brokers/kafka:4.4'],
+    [{ version: '4.3', images: { kafka: 'kafka:4.3.2' } }, 'registry.example.com/brokers/kafka:4.3.2'],
+    [{ metadataVersion: '4.3' }, /metadataVersion[\\": ]+4\.3/],
+    [{ rebalance: true }, /rebalance[\\": ]+true/],
+    [{ memoryMiB: 3000 }, /HEAP_MIB\W+1500/],
+  ])('%j reach the machines', (changes, text) => {
+    expect(JSON.stringify(prod(changes))).toMatch(text);
+  });
+
+  it.each([
+    [{ queues: ['orders'] }, 'queues: does nothing for the architecture kafka: leave it out'],
+    [{ groups: 2 }, 'groups: does nothing for the architecture kafka: leave it out'],
+    [{ architecture: 'rocketmq', rebalance: true }, 'rebalance: does nothing for the architecture rocketmq'],
+    [{ architecture: 'rocketmq', frontEnd: 'none' }, 'got none: only Kafka runs without one'],
+    [{ metadataVersion: 4.4 }, 'metadataVersion: must be a text, got 4.4: put it in quotes'],
+    [{ version: '4.3' }, 'images.kafka: is missing: name your image of Kafka 4.3'],
+    [{ images: { kafka: 'kafka:4.3' } }, "got 4.4 for kafka:4.3: add the line version: '4.3'"],
+    [{ version: '3.9', images: { kafka: 'kafka:3.9' } }, /got "?3\.9/],
+    [{ hosts: 2 }, /hosts must be .*got 2/],
+    [{ topics: ['two words'] }, /got "two words"/],
+    [{ memoryMiB: 8000 }, /log-kafka-1 gives its services \d+ MiB of memory/],
+  ])('%j are refused', (changes, problem) => {
+    expect(() => prod(changes)).toThrow(problem);
+  });
+});
