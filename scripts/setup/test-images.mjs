@@ -24,6 +24,11 @@ const OWN = [
     expected: '5 s',
   },
 ];
+const KAFKA_CLIENT = {
+  name: 'cdktf-brokers-test/kafka-client:4.4',
+  directory: join(ROOT, 'test/e2e/kafka/client-image'),
+  expected: '10 s',
+};
 const ROCKETMQ_CLIENT = {
   name: 'cdktf-brokers-test/rocketmq-client:5.5',
   directory: join(ROOT, 'test/e2e/rocketmq/client-image'),
@@ -48,7 +53,7 @@ export async function provideTestImages({ registry }) {
     // The longest builds come first, so that none runs alone in the end.
     () => provideSimulatorImages({ registry }),
     async () => provide({ ...ROCKETMQ_CLIENT, on: await provideMavenImage('rocketmq', { registry }) }),
-    () => provideMavenImage('kafka', { registry }),
+    async () => provide({ ...KAFKA_CLIENT, on: await provideMavenImage('kafka', { registry }) }),
     ...OWN.map((image) => () => provide(image)),
   );
 }

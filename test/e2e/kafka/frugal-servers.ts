@@ -1,0 +1,14 @@
+// Keeps servers of Kafka from taking the processor from other tests. The checker and the bench run them unchanged.
+import { registryImages } from '../../../stacks/images';
+import { anotherBuild } from '../support/another-build';
+
+/** Gives Kafka's own topics 3 partitions in place of 50 each. */
+export const FEW_PARTITIONS = {
+  'offsets.topic.num.partitions': 3,
+  'transaction.state.log.num.partitions': 3,
+};
+
+/** Builds the image of Kafka as `name`, with a Java that compiles less. */
+export async function buildFrugalImage(name: string): Promise<void> {
+  await anotherBuild(registryImages().kafka, name, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
+}

@@ -1,0 +1,44 @@
+/** A message of a transaction, which has one in each partition. */
+export interface TransactionPart {
+  /** Names the transaction, and the consumer group that read the part. */
+  readonly transaction: string;
+  readonly partition: number;
+  /** How many parts the transaction has. */
+  readonly parts: number;
+  /** Whether the publisher aborted the transaction. */
+  readonly aborted: boolean;
+}
+
+/** Puts the parts that consumers read together again. */
+export class Transactions {
+  private readonly open = new Map<string, Set<number>>();
+  private readonly complete = new Set<string>();
+  private readonly aborted = new Set<string>();
+
+  /** Notes a part. Returns whether it is the last one that its transaction lacked. */
+  public completes({ transaction, partition, parts, aborted }: TransactionPart): boolean {
+    if (aborted) this.aborted.add(transaction);
+    if (aborted || this.complete.has(transaction)) return false;
+    const read = (this.open.get(transaction) ?? new Set<number>()).add(partition);
+    this.open.set(transaction, read);
+    if (read.size < parts) return false;
+    this.open.delete(transaction);
+    this.complete.add(transaction);
+    return true;
+  }
+
+  /** How many transactions were read whole. */
+  public get whole(): number {
+    return this.complete.size;
+  }
+
+  /** Transactions that were read in part, or although they were aborted. */
+  public get broken(): readonly string[] {
+    return [
+      ...[...this.open].map(
+        ([transaction, read]) => `${transaction}: only partitions ${[...read].join(', ')}`,
+      ),
+      ...[...this.aborted].map((transaction) => `${transaction}: read although aborted`),
+    ];
+  }
+}
