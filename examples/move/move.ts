@@ -13,7 +13,7 @@ import {
 export interface MoveProps extends RabbitMqClusterOptions {
   /** File that `rabbitmqctl export_definitions` wrote on the old cluster. */
   readonly definitions: string;
-  /** What stays behind, e.g. `{ users: ['guest'] }`. @default nothing */
+  /** Items that stay behind, e.g. `{ users: ['guest'] }`. @default nothing */
   readonly without?: WithoutOptions;
   /**
    * The old cluster, with `management`. Give it for as long as messages are to move.

@@ -9,7 +9,7 @@ export interface OrderServiceProps {
   readonly images: IImageSource;
   /** A range that no other Docker network has. */
   readonly subnet: string;
-  /** What the names of the containers begin with. @default 'orders' */
+  /** Begins the names of the containers. @default 'orders' */
   readonly name?: string;
   /** @default 3 */
   readonly hosts?: number;

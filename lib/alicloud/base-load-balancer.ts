@@ -128,7 +128,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
    * Tells whether clients of a listener must speak TLS.
    * @throws ValidationError when no listener has that name
    */
-  public speaksTls(listenerName: string): boolean {
+  public usesTls(listenerName: string): boolean {
     return this.listenerTls(listenerName) !== undefined;
   }
 

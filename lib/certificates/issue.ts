@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
 import { ValidationError } from '../core/model/errors';
+import { isDnsName } from '../core/model/names';
 import { Authority, authorityIn } from './authority';
 import { writePair } from './openssl';
 import { PairFiles, pairIn, replacePair } from './pair-folder';
@@ -12,9 +13,6 @@ export const DEFAULT_DAYS = 365;
 const MOST_DAYS = 3650;
 /** Longest common name, see RFC 5280, appendix A. */
 const MOST_NAME_BYTES = 64;
-const LABEL = '[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9_])?';
-/** A last label of digits alone is a mistyped address. */
-const HOST_NAME = new RegExp(String.raw`^(?=.{1,253}$)(?:\*\.)?(?:${LABEL}\.)*(?!\d+$)${LABEL}$`, 'i');
 
 /** A certificate to issue. */
 export interface CertificateOrder {
@@ -108,7 +106,8 @@ function assertOrder(folder: string, name: string, days: number): void {
 
 function alternativeName(host: string): string {
   if (isIP(host) !== 0 && !host.includes('%')) return `IP:${host}`;
-  if (HOST_NAME.test(host)) return `DNS:${host.toLowerCase()}`;
+  // The wildcard stands for one label.
+  if (isDnsName(host.replace(/^\*\./, 'a.'))) return `DNS:${host.toLowerCase()}`;
   throw new ValidationError(
     'certificates',
     `a host must be an IP address or a name in ASCII, got ${JSON.stringify(host)}: ` +

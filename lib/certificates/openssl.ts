@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PairFiles, pairIn } from './pair-folder';
 
-/** What a certificate says, and who signs it. */
+/** Describes a certificate, and names its signer. */
 export interface CertificateContent {
   readonly commonName: string;
   readonly days: number;

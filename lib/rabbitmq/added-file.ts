@@ -19,8 +19,8 @@ export interface NodeFileOptions {
   /** Octal permissions. @default '0644' for a text, '0400' for a secret */
   readonly mode?: string;
   /**
-   * What a change asks for. `restart` restarts one node after the other. `none` suits a file that the broker
-   * reads at each use.
+   * Chooses the effect of a change. `restart` restarts one node after the other. `none` suits a file that the
+   * broker reads at each use.
    * @default 'restart'
    */
   readonly onChange?: 'none' | 'restart';

@@ -74,7 +74,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
   public readonly erlangCookie: ISecret;
   /** Port of AMQP 0-9-1 and 1.0. It speaks TLS when the plain ports are closed. */
   public readonly amqpPort: number;
-  /** What clients must know about TLS. Undefined without the option `tls`. */
+  /** Describes TLS for clients. Undefined without the option `tls`. */
   public readonly tls: ServedTls | undefined;
   /** Ports that no proxy may balance. */
   public readonly nodePorts: readonly NodePorts[] = Object.values(NODE_PORTS);

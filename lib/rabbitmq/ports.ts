@@ -1,4 +1,4 @@
-import { parseSetting, RabbitMqSetting } from './config/extra-conf';
+import { parseSettings, RabbitMqSetting } from './config/extra-conf';
 import { listenerLines, reachablePorts, TlsConf } from './config/listeners';
 import { PortSpec } from '../core/model/service';
 import { NodePorts, tcpPort } from '../core/model/ports';
@@ -33,8 +33,7 @@ export function rabbitMqPorts(
   extraLines: readonly string[] = [],
   tls?: TlsConf,
 ): PortSpec[] {
-  const lines = [...listenerLines(plugins, extraLines, tls), ...extraLines];
-  const settings = lines.map(parseSetting).filter((setting) => setting !== undefined);
+  const settings = parseSettings([...listenerLines(plugins, extraLines, tls), ...extraLines]);
   const open = protocolsOf(plugins).flatMap((protocol) => portsOf(protocol, settings));
   return [
     ...open.filter(({ from }, index) => open.findIndex((port) => port.from === from) === index),

@@ -66,6 +66,7 @@ describe('brokers that speak TLS only', () => {
         'amqps://10.0.0.10:5671',
         'https://10.0.0.10:15671',
       ]);
+      expect(front.usesTls('amqp')).toBe(true);
     });
     expect(ofType(made, 'alicloud_slb_listener')).toMatchObject({
       'front/listener-amqp': {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
-/** What the provider's source says of an argument; see `attributes.json` of the bindings. */
+/** Describes an argument as the provider's source does; see `attributes.json` of the bindings. */
 export interface ProviderArgument {
   readonly type: 'String' | 'Int' | 'Float' | 'Bool' | 'List' | 'Set' | 'Map';
   readonly optional?: boolean;

@@ -5,6 +5,19 @@ const HOST_NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 const MAX_LENGTH = 63;
 /** A number such as `-7` is appended to the name of a group. */
 const MAX_GROUP_LENGTH = 60;
+/** One part of a name in DNS, see RFC 1123. Docker and some zones also have underscores. */
+const DNS_LABEL = /^\w(?:[\w-]{0,61}\w)?$/;
+const MAX_DNS_LENGTH = 253;
+
+/** Tells whether `text` is labels of DNS with dots between them. An IPv4 address is that too. */
+export function hasDnsLabels(text: string): boolean {
+  return text.length <= MAX_DNS_LENGTH && text.split('.').every((label) => DNS_LABEL.test(label));
+}
+
+/** Tells whether `text` is a name in DNS. A mistyped address, which ends in a number, is none. */
+export function isDnsName(text: string): boolean {
+  return hasDnsLabels(text) && !/(?:^|\.)\d+$/.test(text);
+}
 
 /**
  * Checks that hosts can be named after `name`.

@@ -11,7 +11,7 @@ export interface TlsOptions {
 /** Whether servers want a certificate of each client. */
 export type ClientCertificates = 'none' | 'asked' | 'required';
 
-/** What proxies, load balancers, links and clients must know about brokers that speak TLS. */
+/** Describes the TLS of brokers for proxies, load balancers, links and clients. */
 export interface ServedTls {
   /** Port of AMQP over TLS. */
   readonly amqpPort: number;

@@ -17,7 +17,7 @@ export function markedUntilDone(
   return marked(engine, { ...group, image: group.hosts[0]?.services[0]?.settings.image ?? '' }, work);
 }
 
-/** As `markedUntilDone`, for containers that are no hosts. The mark is made from `image`. */
+/** Works as `markedUntilDone`, for containers that are no hosts. The mark is made from `image`. */
 export async function marked(
   engine: Engine,
   group: AgentPlatform & { readonly name: string; readonly image: string },

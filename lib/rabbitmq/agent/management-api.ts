@@ -16,13 +16,13 @@ export class Unreachable extends AgentError {}
 
 /** One request to the API. */
 export interface Call {
-  /** What the request does, after `could not`. */
+  /** Names the action in a message, after `could not`. */
   readonly what: string;
   readonly method: 'GET' | 'PUT' | 'POST';
   /** Parts of the path below `/api`, not encoded. */
   readonly path: readonly string[];
   readonly body?: object;
-  /** What to do when the broker answers with a status. */
+  /** Gives the way out for each status that the broker may answer with. */
   readonly ways?: Readonly<Record<number, string>>;
 }
 

@@ -1,4 +1,4 @@
-/** What the agent needs to declare things on brokers that something else runs. */
+/** Tells the agent to declare things on brokers that something else runs. */
 export interface ManagementRequest {
   /** Name of the cluster in messages. */
   readonly name: string;

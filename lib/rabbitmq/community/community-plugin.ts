@@ -9,7 +9,7 @@ import { PluginArchive, readPluginArchive } from './plugin-archive';
 /** An Erlang atom that needs no quotes. */
 const NAME = /^[a-z]\w{0,199}$/;
 
-/** What a plugin adds to the declarations. */
+/** Names a plugin's additions to the declarations. */
 export interface CommunityPluginOptions {
   /** Types that `addExchange` then accepts, e.g. `x-delayed-message`. @default none */
   readonly exchangeTypes?: readonly string[];

@@ -12,7 +12,7 @@ const SCRIPT = 'rabbitmq-community';
 /** Lists the names. The entry point runs `SCRIPT` only where this file exists. */
 const LIST_PATH = '/etc/rabbitmq/community_plugins';
 const ARCHIVES = '/etc/rabbitmq/community';
-/** What `SCRIPT` prints when it keeps a broker from starting. */
+/** Matches the line that `SCRIPT` prints when it keeps a broker from starting. */
 const REFUSAL: FailurePattern = {
   pattern: String.raw`^\[ALERT\] (?<reason>plugin .*)$(?![^]*startup complete)`,
   fatal: true,

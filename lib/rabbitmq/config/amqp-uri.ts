@@ -1,9 +1,7 @@
 import { isIPv6 } from 'node:net';
+import { hasDnsLabels } from '../../core/model/names';
 import { secretPlaceholder } from '../../core/model/secret';
 import { isUnresolved } from '../../core/model/unresolved';
-
-/** Letters, digits, hyphens and dots; RabbitMQ's parser takes underscores as well. */
-const HOST = /^[A-Za-z0-9_](?:[A-Za-z0-9_.-]*[A-Za-z0-9_])?$/;
 
 /** How a link checks who it talks to. */
 export interface AmqpUriTls {
@@ -54,7 +52,7 @@ export function renderAmqpUri(uri: AmqpUri): string {
 /** Tells whether a URI can have `host`: a name, an address, or a value that is known only at apply. */
 export function isHost(host: string): boolean {
   // `isIPv6` takes a zone as well, which no URI of RabbitMQ has.
-  return isUnresolved(host) || HOST.test(host) || (isIPv6(host) && !host.includes('%'));
+  return isUnresolved(host) || hasDnsLabels(host) || (isIPv6(host) && !host.includes('%'));
 }
 
 /** Renders the URI of a vhost on the node itself, which needs no network and no login. */

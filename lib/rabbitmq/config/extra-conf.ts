@@ -130,8 +130,12 @@ function isComment(line: string): boolean {
 
 /** Collects the values of lines by key. The last line of a key wins. */
 export function settingsOf(all: readonly string[]): ReadonlyMap<string, string> {
-  const found = all.map(parseSetting).filter((setting) => setting !== undefined);
-  return new Map(found.map(({ key, value }) => [key, value]));
+  return new Map(parseSettings(all).map(({ key, value }) => [key, value]));
+}
+
+/** Reads the settings among `lines`, in their order. Skips comments and malformed lines. */
+export function parseSettings(lines: readonly string[]): readonly RabbitMqSetting[] {
+  return lines.map(parseSetting).filter((setting) => setting !== undefined);
 }
 
 /** Tells whether a computed setting says the same. */

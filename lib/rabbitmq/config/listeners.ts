@@ -2,7 +2,7 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { ClientCertificates } from '../../core/model/tls';
 import { RabbitMqPlugin } from '../plugins';
 import { AMQP, Listener, Protocol, protocolsOf } from '../protocols';
-import { parseSetting, RabbitMqSetting } from './extra-conf';
+import { parseSettings, RabbitMqSetting } from './extra-conf';
 
 /** How the listeners of a node use TLS. */
 export interface TlsConf {
@@ -27,7 +27,7 @@ export function listenerLines(
   extraLines: readonly string[],
   tls: TlsConf | undefined,
 ): readonly string[] {
-  const given = parsed(extraLines);
+  const given = parseSettings(extraLines);
   return protocolsOf(plugins).flatMap((protocol) => [
     ...(tls?.plain === false ? closing(protocol, given) : opening(protocol, given)),
     ...(tls === undefined || protocol.tls === undefined ? [] : opening(protocol.tls, given)),
@@ -83,7 +83,7 @@ export function assertListeners(
   extraLines: readonly string[],
   tls: TlsConf | undefined,
 ): void {
-  const settings = parsed([...listenerLines(plugins, extraLines, tls), ...extraLines]);
+  const settings = parseSettings([...listenerLines(plugins, extraLines, tls), ...extraLines]);
   const linesOf = ({ keys }: Listener): string =>
     settings.flatMap(({ key, value }) => (keys.test(key) ? `"${key} = ${value}"` : [])).join(', ');
   const isOpen = (listener: Listener): boolean => reachablePorts(listener, settings, false).length > 0;
@@ -119,7 +119,7 @@ export function assertOwnAddresses(
   node: { readonly name: string; readonly address: string },
   brokers: number,
 ): void {
-  for (const { key, value } of parsed(lines)) {
+  for (const { key, value } of parseSettings(lines)) {
     const [, host, port = ''] = /^(\d+(?:\.\d+){3})(:\d+)?$/.exec(value) ?? [];
     if (host === undefined || !ADDRESS_KEY.test(key)) continue;
     if (brokers === 1 || host === node.address || LOOPBACK.test(host) || EVERYWHERE.test(host)) continue;
@@ -135,8 +135,4 @@ export function assertOwnAddresses(
 function endpointOf(value: string): { readonly host: string; readonly port: number } | undefined {
   const [, host = '', port] = /^(?:(.*):)?(\d{1,5})$/.exec(value) ?? [];
   return port === undefined ? undefined : { host, port: Number(port) };
-}
-
-function parsed(lines: readonly string[]): readonly RabbitMqSetting[] {
-  return lines.map(parseSetting).filter((setting) => setting !== undefined);
 }

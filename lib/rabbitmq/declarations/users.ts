@@ -15,7 +15,7 @@ import {
   userSecretName,
 } from './user';
 
-/** What a grant allows on a queue or exchange. */
+/** Names the permission that a grant gives on a queue or exchange. */
 export type Right = 'write' | 'read';
 
 /** A permission as it was declared, and the names that grants add to it. */

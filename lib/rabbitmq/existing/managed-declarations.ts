@@ -8,7 +8,7 @@ import { assertKnownToTerraform } from './management-access';
 /** Stands in for the administrator that a builder adds. Brokers that exist have their own. */
 const STAND_IN = { name: '(the user of management)', passwordSecretName: 'management' };
 
-/** What a deploy declares through a management API. */
+/** Holds the declarations that a deploy sends to a management API. */
 export interface ManagedDeclarations {
   readonly document: DefinitionsDocument;
   /** The secrets whose placeholders `document` has. */

@@ -9,7 +9,7 @@ import { percentEncoded } from '../config/amqp-uri';
 import { assertCount } from '../numbers';
 import { DeclarationOwner } from './handle';
 
-/** What clients connect to in the place of a broker, e.g. a `HaproxyPair` or a load balancer. */
+/** Takes clients' connections in the place of a broker, e.g. a `HaproxyPair` or a load balancer. */
 export interface IAmqpFrontEnd {
   /** Returns `address:port` of a listener. */
   endpoint(listenerName: string): string;
@@ -55,7 +55,7 @@ export function connectionUri(subject: ErrorSubject, connection: Connection): st
   const { heartbeatSeconds = brokers.heartbeatSeconds } = options;
   assertCount(subject, 'heartbeatSeconds', heartbeatSeconds, 0, 65_535);
   const endpoint = endpointOf(subject, connection);
-  const tls = options.tls ?? speaksTls(connection, endpoint);
+  const tls = options.tls ?? usesTls(connection, endpoint);
   if (login === undefined && !tls) {
     throw new ValidationError(
       subject,
@@ -95,7 +95,7 @@ function endpointOf(subject: ErrorSubject, { brokers, front, options }: Connecti
   );
 }
 
-function speaksTls({ brokers: { tls }, front, options }: Connection, endpoint: string): boolean {
+function usesTls({ brokers: { tls }, front, options }: Connection, endpoint: string): boolean {
   if (typeof front === 'object' && front.listenerTls !== undefined)
     return front.listenerTls(options.listener ?? 'amqp') !== undefined;
   return tls?.only === true || endpoint.endsWith(`:${tls?.amqpPort ?? AMQPS_PORT}`);

@@ -7,7 +7,7 @@ import type { Exchange } from './exchange';
 import { DeclarationOwner, Handle } from './handle';
 import { User } from './user';
 
-/** What a binding matches. */
+/** Chooses the messages that a binding routes. */
 export interface BindOptions {
   /** @default '' */
   readonly routingKey?: string;

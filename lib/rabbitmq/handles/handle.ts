@@ -26,7 +26,7 @@ export interface DeclarationOwner {
   readonly addPlugin?: (plugin: RabbitMqPlugin) => void;
 }
 
-/** What an `add…` method returns. */
+/** Stands for a declaration. The `add…` methods return handles. */
 export abstract class Handle {
   /** Tells the kinds of handles apart. */
   public abstract readonly kind: 'vhost' | 'user' | 'exchange' | 'queue';

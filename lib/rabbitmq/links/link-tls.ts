@@ -18,7 +18,7 @@ export interface LinkTls {
   readonly clientCertificate?: TlsOptions;
 }
 
-/** What a link needs besides the `tls` of the cluster at its other end. */
+/** Adds to the `tls` of the cluster at a link's other end. */
 export interface ClusterLinkTls {
   /**
    * PEM certificates of the authorities that may sign the brokers' certificate. A link trusts no public
@@ -32,7 +32,7 @@ export interface ClusterLinkTls {
   readonly clientCertificate?: TlsOptions;
 }
 
-/** What a link must know of a port that speaks TLS. */
+/** Describes a port that speaks TLS, for a link. */
 export interface OfferedTls extends Pick<ServedTls, 'authority' | 'serverName' | 'clientCertificates'> {
   /** Whether a gateway ends TLS, with a certificate of its own. @default false: TLS passes through */
   readonly ended?: boolean;
