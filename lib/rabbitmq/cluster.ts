@@ -7,11 +7,12 @@ import { renamedOption } from '../core/model/renamed-option';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { RabbitMqBrokers } from './brokers';
 import { CLUSTER_PROPS, RabbitMqClusterOptions } from './cluster-props';
+import { Returned } from './declaring-group';
 import { RabbitMqClusterAttributes } from './existing/cluster-attributes';
 import { ExistingRabbitMqCluster } from './existing/existing-cluster';
 import { UpstreamOptions } from './links/federation';
 import { LinkGraph } from './links/link-graph';
-import { ClusterLinks } from './links/links';
+import { ClusterLinks, Link } from './links/links';
 import { RABBITMQ_KIND } from './broker-service';
 import { nodeCommand, scriptWithModule } from './node-scripts';
 import { assertRamNodes } from './ram-nodes';
@@ -20,6 +21,8 @@ import { describeValue, isUnresolved } from '../core/model/unresolved';
 
 /** Odd sizes leave a majority in every split in two. More than seven copies only cost throughput. */
 const SIZES: readonly number[] = [1, 3, 5, 7];
+
+/* eslint-disable @typescript-eslint/unified-signatures -- see Returned */
 
 /**
  * A RabbitMQ cluster of one, three, five or seven nodes, with an Erlang cookie and an administrator. Add
@@ -71,20 +74,24 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
    *   declare
    * @throws ValidationError at synth for shovels in a circle
    */
-  public addShovel(name: string, options: ShovelOptions): void {
-    this.declare(() => {
-      this.links.addShovel(name, options);
-    });
+  public addShovel<Wanted = Link>(name: string, options: ShovelOptions): Returned<Link, Wanted>;
+  public addShovel<Wanted = Link>(name: string, options: ShovelOptions): Returned<Link, Wanted>;
+  public addShovel(name: string, options: ShovelOptions): Link {
+    const link = this.links.addShovel(name, options);
+    this.specChanged();
+    return link;
   }
 
   /**
    * Adds a shovel to the configuration of the nodes. Changing it restarts the nodes.
    * @throws ValidationError as `addShovel` does
    */
-  public addStaticShovel(name: string, options: StaticShovelOptions): void {
-    this.declare(() => {
-      this.links.addStaticShovel(name, options);
-    });
+  public addStaticShovel<Wanted = Link>(name: string, options: StaticShovelOptions): Returned<Link, Wanted>;
+  public addStaticShovel<Wanted = Link>(name: string, options: StaticShovelOptions): Returned<Link, Wanted>;
+  public addStaticShovel(name: string, options: StaticShovelOptions): Link {
+    const link = this.links.addStaticShovel(name, options);
+    this.specChanged();
+    return link;
   }
 
   /**
@@ -94,10 +101,12 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
    * @throws ValidationError for a bad option, or the cluster itself; at synth for an upstream that no policy
    *   uses
    */
-  public addUpstream(name: string, options: UpstreamOptions): void {
-    this.declare(() => {
-      this.links.addUpstream(name, options);
-    });
+  public addUpstream<Wanted = Link>(name: string, options: UpstreamOptions): Returned<Link, Wanted>;
+  public addUpstream<Wanted = Link>(name: string, options: UpstreamOptions): Returned<Link, Wanted>;
+  public addUpstream(name: string, options: UpstreamOptions): Link {
+    const link = this.links.addUpstream(name, options);
+    this.specChanged();
+    return link;
   }
 
   /**
@@ -105,10 +114,20 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
    * @param vhost default `/`
    * @throws ValidationError for a bad name or an empty list; at synth for an upstream that is not declared
    */
-  public addUpstreamSet(name: string, upstreams: readonly string[], vhost?: string): void {
-    this.declare(() => {
-      this.links.addUpstreamSet(name, upstreams, vhost);
-    });
+  public addUpstreamSet<Wanted = Link>(
+    name: string,
+    upstreams: readonly string[],
+    vhost?: string,
+  ): Returned<Link, Wanted>;
+  public addUpstreamSet<Wanted = Link>(
+    name: string,
+    upstreams: readonly string[],
+    vhost?: string,
+  ): Returned<Link, Wanted>;
+  public addUpstreamSet(name: string, upstreams: readonly string[], vhost?: string): Link {
+    const link = this.links.addUpstreamSet(name, upstreams, vhost);
+    this.specChanged();
+    return link;
   }
 
   public describeTopology(): Partial<Topology> {

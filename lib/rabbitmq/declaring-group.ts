@@ -7,7 +7,7 @@ import { PolicyOptions } from './declarations/policy';
 import { QueueOptions } from './declarations/queue';
 import { AddUserOptions } from './declarations/user';
 import { VhostOptions } from './declarations/vhost';
-import { Binding, Declarer } from './handles/declarer';
+import { Binding, Declarer, GlobalParameter } from './handles/declarer';
 import { Exchange } from './handles/exchange';
 import { Queue } from './handles/queue';
 import { User } from './handles/user';
@@ -132,8 +132,8 @@ export abstract class DeclaringGroup extends HostGroup {
    * Sets a parameter of the whole cluster, e.g. `mqtt_default_vhosts`. The value shows in a diff.
    * @throws ValidationError for a repeated name, one that the broker sets itself, or a value that is no JSON
    */
-  public addGlobalParameter(name: string, value: JsonValue): void {
-    this.#declarer.addGlobalParameter(name, value);
+  public addGlobalParameter(name: string, value: JsonValue): GlobalParameter {
+    return this.#declarer.addGlobalParameter(name, value);
   }
 
   /** Makes a change that the nodes' files depend on. */

@@ -18,7 +18,7 @@ import { PolicyOptions } from '../declarations/policy';
 import { QueueOptions } from '../declarations/queue';
 import { AddUserOptions } from '../declarations/user';
 import { DEFAULT_VHOST, VhostOptions } from '../declarations/vhost';
-import { Binding, Declarer } from '../handles/declarer';
+import { Binding, Declarer, GlobalParameter } from '../handles/declarer';
 import { Exchange } from '../handles/exchange';
 import { Queue } from '../handles/queue';
 import { User } from '../handles/user';
@@ -224,8 +224,8 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
   }
 
   /** Sets a parameter of the whole cluster. @throws ValidationError for a bad name or value */
-  public addGlobalParameter(name: string, value: JsonValue): void {
-    this.declarer.addGlobalParameter(name, value);
+  public addGlobalParameter(name: string, value: JsonValue): GlobalParameter {
+    return this.declarer.addGlobalParameter(name, value);
   }
 
   private get declarer(): Declarer {

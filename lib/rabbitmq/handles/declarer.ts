@@ -19,6 +19,12 @@ import { Policy, Vhost } from './vhost';
 /** A declared binding. */
 export type Binding = Required<BindingOptions>;
 
+/** A declared parameter of the whole cluster. */
+export interface GlobalParameter {
+  readonly name: string;
+  readonly value: JsonValue;
+}
+
 /** Declares on any brokers and returns handles. `DeclaringGroup` documents the methods. */
 export class Declarer {
   public constructor(private readonly owner: DeclarationOwner) {}
@@ -78,9 +84,10 @@ export class Declarer {
     return importDefinitions(this.owner, definitions, options);
   }
 
-  public addGlobalParameter(name: string, value: JsonValue): void {
+  public addGlobalParameter(name: string, value: JsonValue): GlobalParameter {
     this.owner.declare((definitions) => {
       definitions.parameters.addGlobal(name, value);
     });
+    return { name, value };
   }
 }

@@ -1,6 +1,6 @@
 export type { DeadLetterOptions } from '../declarations/dead-letters';
 export type { ConnectionUriOptions, IAmqpFrontEnd } from './connection-uri';
-export type { Binding } from './declarer';
+export type { Binding, GlobalParameter } from './declarer';
 export type { BindOptions } from './destination';
 export type { Exchange } from './exchange';
 export type { Queue } from './queue';

@@ -34,6 +34,13 @@ import { resolveStaticShovel, staticShovelConfig } from './static-shovel';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
 
+/** A declared shovel, upstream or set of upstreams. */
+export interface Link {
+  readonly name: string;
+  /** Name of its vhost. */
+  readonly vhost: string;
+}
+
 /** A place where a link connects to: the kind and name of the link, and its endpoint. */
 interface Connection {
   readonly secretName: string;
@@ -74,25 +81,27 @@ export class ClusterLinks implements LinkGraph {
     return federatedSources(this.federation(), vhost, exchange);
   }
 
-  public addShovel(name: string, options: ShovelOptions): void {
+  public addShovel(name: string, options: ShovelOptions): Link {
     const subject = this.subject('shovel', name);
     assertOptions(subject, options, OPTIONS.ShovelOptions);
     const shovel = resolveShovel(subject, this.cluster, name, options);
     add(subject, this.shovels, linkName(shovel.vhost, name), shovel);
     this.enable('rabbitmq_shovel', 'rabbitmq_shovel_management');
     this.open(shovel.source.endpoint, shovel.destination.endpoint);
+    return { name, vhost: shovel.vhost };
   }
 
-  public addStaticShovel(name: string, options: StaticShovelOptions): void {
+  public addStaticShovel(name: string, options: StaticShovelOptions): Link {
     const subject = this.subject('static shovel', name);
     assertOptions(subject, options, OPTIONS.StaticShovelOptions);
     const shovel = resolveStaticShovel(subject, this.cluster, name, options);
     add(subject, this.staticShovels, name, shovel);
     this.enable('rabbitmq_shovel', 'rabbitmq_shovel_management');
     this.open(shovel.source.endpoint, shovel.destination.endpoint);
+    return { name, vhost: shovel.vhost };
   }
 
-  public addUpstream(name: string, options: UpstreamOptions): void {
+  public addUpstream(name: string, options: UpstreamOptions): Link {
     const subject = this.subject('upstream', name);
     const upstream = resolveUpstream(subject, this.cluster, name, options);
     add(subject, this.upstreams, linkName(upstream.vhost, name), upstream);
@@ -100,12 +109,14 @@ export class ClusterLinks implements LinkGraph {
     // Without the plugin the upstream has no exchange that counts hops, and messages go round.
     upstream.endpoint.cluster?.addPlugin('rabbitmq_federation');
     this.open(upstream.endpoint);
+    return { name, vhost: upstream.vhost };
   }
 
-  public addUpstreamSet(name: string, upstreams: readonly string[], vhost?: string): void {
+  public addUpstreamSet(name: string, upstreams: readonly string[], vhost?: string): Link {
     const subject = this.subject('upstream set', name);
     const set = resolveUpstreamSet(subject, name, upstreams, vhost);
     add(subject, this.sets, linkName(set.vhost, name), set);
+    return { name, vhost: set.vhost };
   }
 
   /**

@@ -1,5 +1,5 @@
 import { TerraformStack, TerraformVariable } from 'cdktf';
-import { RabbitMqCluster, Secret } from '../../../lib';
+import { LinkEndpoint, RabbitMqCluster, Secret } from '../../../lib';
 import { resourcesOf } from '../../docker/fixture';
 import { problemsOf } from '../../docs/compiler';
 import { ADMINISTRATOR, builder } from '../declarations/topologies';
@@ -129,6 +129,26 @@ describe('handles', () => {
     expect(() => declare(oneNode())).toThrow(message);
   });
 
+  it('name the links and the global parameter that were declared', () => {
+    const cluster = oneNode();
+    const { name: vhost } = cluster.addVhost('shop');
+    const endpoint = LinkEndpoint.address('mq', { user: 'link', password: Secret.generate(cluster, 'link') });
+    const ends = { source: { queue: 'orders' }, destination: { endpoint, queue: 'orders' } };
+    expect([
+      cluster.addShovel('out', { ...ends, vhost }),
+      cluster.addStaticShovel('fixed', ends),
+      cluster.addUpstream('far', { endpoint, vhost }),
+      cluster.addUpstreamSet('others', ['far'], vhost),
+      cluster.addGlobalParameter('owner', { team: 'shop' }),
+    ]).toEqual([
+      { name: 'out', vhost },
+      { name: 'fixed', vhost: '/' },
+      { name: 'far', vhost },
+      { name: 'others', vhost },
+      { name: 'owner', value: { team: 'shop' } },
+    ]);
+  });
+
   it('leave subclasses alone that override the add methods as returning nothing', () => {
     const text = `
       import * as b from 'cdktf-brokers';
@@ -140,6 +160,10 @@ describe('handles', () => {
         public override addExchange(name: string, options: b.ExchangeOptions = {}) { super.addExchange(name, options); }
         public override addQueue(name: string, options: b.QueueOptions = {}): void { return super.addQueue(name, options); }
         public override addBinding(options: b.BindingOptions): void { super.addBinding(options); }
+        public override addShovel(name: string, options: b.ShovelOptions): void { super.addShovel(name, options); }
+        public override addStaticShovel(name: string, options: b.StaticShovelOptions): void { super.addStaticShovel(name, options); }
+        public override addUpstream(name: string, options: b.UpstreamOptions): void { super.addUpstream(name, options); }
+        public override addUpstreamSet(name: string, upstreams: readonly string[]): void { super.addUpstreamSet(name, upstreams); }
       }
       export const asBase = (own: Own): b.RabbitMqCluster => own;
       export const names = (c: b.RabbitMqCluster) => ['a'].map((name) => c.addQueue(name)).map(({ name }) => name);
