@@ -6,6 +6,7 @@ import { ISecret } from '../../core/model/secret';
 import { ServedTls } from '../../core/model/tls';
 import { isUnresolved } from '../../core/model/unresolved';
 import { percentEncoded } from '../config/amqp-uri';
+import { OfferedTls } from '../links/link-tls';
 import { assertCount } from '../numbers';
 import { DeclarationOwner } from './handle';
 
@@ -14,7 +15,7 @@ export interface IAmqpFrontEnd {
   /** Returns `address:port` of a listener. */
   endpoint(listenerName: string): string;
   /** Describes the TLS that clients of a listener must speak. Returns undefined for a plain listener. */
-  listenerTls?(listenerName: string): Partial<ServedTls> | undefined;
+  listenerTls?(listenerName: string): (Partial<ServedTls> & Pick<OfferedTls, 'ended'>) | undefined;
 }
 
 /** Parts of a connection URI. */
@@ -48,7 +49,7 @@ const HOST_AND_PORT = /^(?:[\w.-]+|\[[\da-f:]+\]):\d{1,5}$/i;
 
 /**
  * Makes a sensitive Terraform expression by RabbitMQ's "URI Specification".
- * @throws ValidationError for a bad front end or heartbeat, or a login by certificate without TLS
+ * @throws ValidationError for a bad front end or option, or a login by certificate that cannot succeed
  */
 export function connectionUri(subject: ErrorSubject, connection: Connection): string {
   const { brokers, options, login, vhost } = connection;
@@ -56,12 +57,15 @@ export function connectionUri(subject: ErrorSubject, connection: Connection): st
   assertCount(subject, 'heartbeatSeconds', heartbeatSeconds, 0, 65_535);
   const endpoint = endpointOf(subject, connection);
   const tls = options.tls ?? usesTls(connection, endpoint);
-  if (login === undefined && !tls) {
+  // Only a front end may speak TLS in a way that is unknown here.
+  if (connection.front === undefined && tls !== usesTls(connection, endpoint)) {
     throw new ValidationError(
       subject,
-      'a passwordless user logs in over TLS, got a plain port: name a listener with TLS',
+      `tls must suit the brokers, got ${tls} for ${endpoint}, which speaks ${tls ? 'no TLS' : 'TLS only'}: ` +
+        'leave it out, or change the option tls of the brokers',
     );
   }
+  if (login === undefined) assertCertificateLogin(subject, connection, tls);
   brokers.node.addValidation({ validate: () => problemsIn(vhost) });
   const userInfo =
     login === undefined ? '' : `${encoded(login.user)}:${encoded(login.password.value, true)}@`;
@@ -71,6 +75,28 @@ export function connectionUri(subject: ErrorSubject, connection: Connection): st
   return Lazy.stringValue({
     produce: () => (problemsIn(vhost).length > 0 ? '' : Token.asString(Fn.sensitive(uri()))),
   });
+}
+
+/** @throws ValidationError where no broker would see the certificate of a client */
+function assertCertificateLogin(subject: ErrorSubject, connection: Connection, tls: boolean): void {
+  const { brokers, front, options } = connection;
+  const refuse = (problem: string): never => {
+    throw new ValidationError(subject, `a passwordless user ${problem}`);
+  };
+  if (!tls) refuse('logs in over TLS, got a plain port: name a listener with TLS');
+  const listener = options.listener ?? 'amqp';
+  if (typeof front === 'object' && front.listenerTls?.(listener)?.ended === true) {
+    refuse(
+      `shows its certificate to the brokers, got listener ${listener}, which ends TLS: ` +
+        'name a listener that passes TLS through',
+    );
+  }
+  if (brokers.tls?.clientCertificates === 'none') {
+    refuse(
+      'logs in by its certificate, got brokers that ask for none: set tls.clientAuthority, ' +
+        'or tls.clientCertificates in fromAttributes',
+    );
+  }
 }
 
 function endpointOf(subject: ErrorSubject, { brokers, front, options }: Connection): string {

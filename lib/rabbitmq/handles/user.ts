@@ -32,6 +32,7 @@ export class User extends Handle {
    * `amqp://user:password@host:5672/vhost?heartbeat=60`. A passwordless user gets `auth_mechanism=external`.
    * @param front a pair of proxies, a load balancer or `host:port`. Default: the first broker
    * @throws ValidationError when Terraform does not know the password, or `front` lacks the listener
+   * @throws ValidationError for a passwordless user whose certificate the brokers would not see
    * @throws ValidationError at synth when the user has no permissions in the vhost, or the vhost is unclear
    */
   public connectionUri(front?: IAmqpFrontEnd | string, options: ConnectionUriOptions = {}): string {

@@ -1,9 +1,20 @@
 import { TerraformOutput, TerraformStack, Testing } from 'cdktf';
-import { ConnectionUriOptions, IAmqpFrontEnd, RabbitMqCluster, Secret, ServedTls, User } from '../../../lib';
+import {
+  ConnectionUriOptions,
+  IAmqpFrontEnd,
+  RabbitMqCluster,
+  RabbitMqTls,
+  Secret,
+  ServedTls,
+  User,
+} from '../../../lib';
+import { refusalOf } from '../../refusal';
+import { certificateFor } from '../certificates';
 import { oneNode } from './declared';
 
 const FRONT: IAmqpFrontEnd = { endpoint: (name) => (name === 'amqp' ? '10.0.0.1:5672' : '10.0.0.1:5671') };
 const PASSWORD = '${replace(urlencode(sensitive(var.password)), "+", "%20")}';
+const certificate = { ...certificateFor('mq'), serverName: 'mq' };
 
 function service(cluster: RabbitMqCluster): User {
   return cluster.addUser('a b', { password: Secret.fromVariable(cluster, 'password') });
@@ -59,6 +70,24 @@ describe('connectionUri', () => {
     expect(valueOf(cluster, user.connectionUri('mq:5671'))).toContain(
       '"amqps://mq:5671/%2F?heartbeat=60&auth_mechanism=external"',
     );
+  });
+
+  it('refuses a login by a certificate that no broker would see', () => {
+    const device = (options: Partial<RabbitMqTls>): User =>
+      oneNode({ tls: { ...certificate, ...options } }).addUser('device', { passwordless: true });
+    const asked = device({ clientAuthority: certificate.authority });
+    expect(() => asked.connectionUri({ ...FRONT, listenerTls: () => ({ ended: false }) })).not.toThrow();
+    expect(
+      refusalOf(() => asked.connectionUri({ ...FRONT, listenerTls: () => ({ ended: true }) })),
+    ).toContain('got listener amqp, which ends TLS');
+    expect(refusalOf(() => device({}).connectionUri())).toContain('got brokers that ask for none');
+  });
+
+  it.each([
+    [true, {}, /got true for 172\.29\.0\.\d+:5672, which speaks no TLS/],
+    [false, { tls: { ...certificate, plain: false } }, /got false for .*:5671, which speaks TLS only/],
+  ])('refuses tls: %s for a broker that speaks the other', (tls, options, message) => {
+    expect(refusalOf(() => service(oneNode(options)).connectionUri(undefined, { tls }))).toMatch(message);
   });
 
   it.each([
