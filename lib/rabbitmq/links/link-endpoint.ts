@@ -286,13 +286,17 @@ export class LinkEndpoint {
     }
     if (user === cluster.administratorName) return login.password ?? cluster.administratorPassword;
     const declared = cluster.declarations.userPassword(user);
+    const hasPermissions = cluster.declarations.hasPermissions(user, vhost);
     if (declared === undefined && login.password === undefined) {
       throw new ValidationError(
         subject,
-        `user "${user}" is not declared in ${owner}: call addUser there, or pass the password`,
+        hasPermissions
+          ? `a link logs in by a password, got none for user "${user}" of ${owner}: pass the password of an ` +
+              'imported hash, or declare a user with a password'
+          : `user "${user}" is not declared in ${owner}: call addUser there, or pass the password`,
       );
     }
-    if (declared !== undefined && !cluster.declarations.hasPermissions(user, vhost)) {
+    if (declared !== undefined && !hasPermissions) {
       throw new ValidationError(
         subject,
         `user "${user}" may do nothing in vhost "${vhost}" of ${owner}: pass permissions to addUser`,

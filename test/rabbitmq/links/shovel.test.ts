@@ -252,11 +252,13 @@ describe('at synth, a shovel', () => {
       problem((of) => {
         of.south.addVhost('shop');
         of.south.addQueue('orders', { vhost: 'shop' });
+        of.south.addUser('device', { passwordless: true, permissions: [{ write: '.*' }] });
         shovel(of, {
           destination: { endpoint: LinkEndpoint.cluster(of.south, { user, vhost }), queue: 'orders' },
         });
       });
     expect(to('nobody')).toContain('user "nobody" is not declared in cluster south: call addUser there');
+    expect(to('device')).toContain('a link logs in by a password, got none for user "device"');
     expect(to('link', 'shop')).toContain('user "link" may do nothing in vhost "shop" of cluster south');
     expect(to('administrator', 'shop')).toBe('');
   });
