@@ -165,6 +165,8 @@ describe('advanced', () => {
     [{ 'Rabbit MQ': '{a, 1}' }, 'a key of advanced must name an Erlang application'],
     [{ rabbit: ['{a, ', SECRET, '}'] }, 'must have each secret between "'],
     [{ rabbit: '{ssl_options, [{password, "hunter2"}]}' }, 'must not hold a password in plain text'],
+    [{ rabbit: `{ssl_options, [{'password', "hunter2"}]}` }, 'must not hold a password in plain text'],
+    [{ own: '{uris, ["amqp://link:hunter2@mq:5672"]}' }, 'got one in a URI of uris'],
     [{ rabbit: '{tcp_listeners, [5673]}' }, 'got tcp_listeners: write it as settings'],
     [{ kernel: '{net_ticktime, 120}' }, 'got net_ticktime: use netTickTimeSeconds'],
   ])('refuses %j', (advanced, message) => {

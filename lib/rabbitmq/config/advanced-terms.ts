@@ -41,7 +41,8 @@ const STRING_FORM: SecretForm = {
 /** A comment, a string, a quoted atom, a character, a word, or any other sign. */
 const TOKEN = /%.*|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|\$\\?[^]|\w+|\s+|[^]/gu;
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']', '(': ')' };
-const PLAIN_PASSWORD = /\{\s*(\w*(?:password|passphrase|secret|_pass))\s*,\s*(?:<<\s*)?"(?!@@secret)/;
+const PLAIN_PASSWORD = /\{\s*'?(\w*(?:password|passphrase|secret|_pass))'?\s*,\s*(?:<<\s*)?"(?!@@secret)/;
+const URI_WITH_PASSWORD = /:\/\/[^\s"/:@]*:[^\s"/@]+@(?!@secret)/;
 
 /**
  * Splits the terms into entries, sorted by application. The broker checks the rest of the syntax.
@@ -97,6 +98,12 @@ function entriesOf(application: string, term: string, refuse: (problem: string) 
   for (const [index, { key, text }] of entries.entries()) {
     if (entries.findIndex((other) => other.key === key) !== index)
       refuse(`must set ${key} once, got it twice`);
+    if (URI_WITH_PASSWORD.test(text)) {
+      refuse(
+        `must not hold a password in plain text, got one in a URI of ${key}: it would show in every plan; ` +
+          `write ['{${key}, "amqp://user:', secret, '@host"}']`,
+      );
+    }
     const password = PLAIN_PASSWORD.exec(text)?.[1];
     if (password === undefined) continue;
     refuse(
