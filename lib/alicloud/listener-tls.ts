@@ -7,7 +7,7 @@ import { amqpPortOf, IRabbitMqTarget, managementPortOf, TLS_PORTS } from '../pro
 export function tlsOn(target: IRabbitMqTarget, port: number): ServedTls | undefined {
   const { tls } = target;
   if (tls === undefined || port === tls.amqpPort) return tls;
-  const httpsPort = tls.only ? managementPortOf(target) : TLS_PORTS.management;
+  const httpsPort = tls.only ? managementPortOf(target) : (tls.managementPort ?? TLS_PORTS.management);
   // The management pages ask for no certificate.
   return port === httpsPort ? { ...tls, clientCertificates: 'none' } : undefined;
 }

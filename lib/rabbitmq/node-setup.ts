@@ -13,7 +13,7 @@ import { SettingLines } from './config/settings';
 import { settingsFile } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
 import { amqpPortAmong, portNamed, rabbitMqPorts } from './ports';
-import { AMQP } from './protocols';
+import { AMQP, MANAGEMENT } from './protocols';
 import { NodeFiles, tlsFiles } from './tls-files';
 import { assertTls } from './tls-validation';
 import { RabbitMqVersion } from './version';
@@ -62,7 +62,11 @@ export class NodeSetup {
       amqpPort: portNamed(ports, AMQP.tls.name) ?? AMQP.tls.port,
       only: !this.tlsConf.plain,
       clientCertificates: this.tlsConf.clientCertificates,
-      ...defined({ authority: tls?.authority, serverName: tls?.serverName }),
+      ...defined({
+        managementPort: this.movedHttpsPort(),
+        authority: tls?.authority,
+        serverName: tls?.serverName,
+      }),
     };
   }
 
@@ -116,6 +120,11 @@ export class NodeSetup {
         .flatMap(({ secrets }) => secrets)
         .sort((one, other) => (one.name < other.name ? -1 : 1)),
     };
+  }
+
+  private movedHttpsPort(): number | undefined {
+    const port = portNamed(this.ports([MANAGEMENT.plugin]), MANAGEMENT.tls.name);
+    return port === MANAGEMENT.tls.port ? undefined : port;
   }
 
   private linesOf(node: HostAlias): readonly string[] {

@@ -221,3 +221,19 @@ describe('brokers that run already', () => {
     ).toThrow('preserveClientIp needs ECS instances');
   });
 });
+
+describe('a listener to HTTPS on a port that a setting has moved', () => {
+  it('speaks TLS, and checks the plain port', () => {
+    resourcesOf((stack) => {
+      const cluster = new RabbitMqCluster(stack, 'mq', {
+        platform: platformIn(stack, { network: FRONT.network }),
+        hosts: 1,
+        tls: certificate,
+        settings: { 'management.ssl.port': 8443 },
+      });
+      const listener = LoadBalancerListener.management(cluster, { targetPort: 8443 });
+      expect(listener.urlAt('mq')).toBe('https://mq:8443');
+      expect(listener.healthCheck).toMatchObject({ kind: 'http', port: 15_672 });
+    });
+  });
+});

@@ -15,6 +15,8 @@ export type ClientCertificates = 'none' | 'asked' | 'required';
 export interface ServedTls {
   /** Port of AMQP over TLS. */
   readonly amqpPort: number;
+  /** Port of the management pages over TLS, beside plain ports. @default 15671 */
+  readonly managementPort?: number;
   /** Whether plain ports are closed. The brokers' `amqpPort` and `managementPort` then speak TLS. */
   readonly only: boolean;
   /** PEM certificates that verify the brokers. Undefined when a public authority does. */
