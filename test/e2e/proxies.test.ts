@@ -8,7 +8,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { CommandResult, eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { stretched } from '../../scripts/patience';
-import { Authority, Pair } from '../proxy/authority';
+import { Authority, Pair } from '../certificates/authority';
 import { Deployment } from './support/deployment';
 import {
   FLOATING,

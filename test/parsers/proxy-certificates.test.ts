@@ -1,5 +1,5 @@
 import { nodeScript } from '../../lib/core/node/script';
-import { Authority } from '../proxy/authority';
+import { Authority } from '../certificates/authority';
 import { ProxyContainer } from './proxy-container';
 
 const SCRIPT = '/opt/brokers/bin/proxy-certificates';

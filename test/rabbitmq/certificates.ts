@@ -1,10 +1,10 @@
-import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { IssuedCertificate, issueServerCertificate } from '../../lib/certificates/issue';
 import { Secret } from '../../lib/core/secret';
-import { eventually, must } from '../../scripts/command';
+import { Authority } from '../certificates/authority';
 
 let folder: string | undefined;
 
@@ -23,15 +23,10 @@ export function certificateFor(...hosts: readonly string[]): {
   };
 }
 
-/** Signs the certificate again for no time, and waits until that has passed. */
-export async function expire({ certificate, key, authority }: IssuedCertificate): Promise<void> {
-  const signer = ['-CA', authority.certificate, '-CAkey', authority.key, '-set_serial', '1'];
-  const [request, copy] = [`${certificate}.request`, ['-copy_extensions', 'copy']];
-  await must('openssl', 'x509', '-x509toreq', '-in', certificate, '-key', key, ...copy, '-out', request);
-  const pem = `${await must('openssl', 'x509', '-req', '-in', request, ...signer, ...copy, '-days', '0')}\n`;
-  writeFileSync(certificate, pem);
-  const end = Date.parse(new X509Certificate(pem).validTo);
-  await eventually('the end of a certificate', 5, () =>
-    Promise.resolve(Date.now() > end + 1000 || undefined),
-  );
+/** Signs the certificate again for a year that has passed. */
+export function expire(issued: IssuedCertificate): Promise<void> {
+  const signer = new Authority(issued.authority);
+  const pem = signer.reissue(issued, [2020, 2021]);
+  signer.remove();
+  return writeFile(issued.certificate, pem);
 }

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PairFiles } from '../../lib/certificates/pair-folder';
 
 /** A certificate and its key as PEM, named as Node's options name them. */
 export interface Pair {
@@ -27,12 +28,26 @@ commonName = supplied
 /** An authority in a folder of its own, which signs certificates for any time. */
 export class Authority {
   public readonly certificate: string;
-  private readonly folder = mkdtempSync(join(tmpdir(), 'proxy-authority-'));
+  private readonly folder = mkdtempSync(join(tmpdir(), 'brokers-authority-'));
 
-  public constructor(name: string) {
+  /** @param source the name of a new authority, or the files of one that exists */
+  public constructor(source: string | PairFiles) {
     writeFileSync(join(this.folder, 'ca.cnf'), SETTINGS);
     writeFileSync(join(this.folder, 'index'), '');
-    this.certificate = this.openssl('req', '-x509', ...NEW_KEY, '-subj', `/CN=${name}`, '-keyout', 'ca.key');
+    if (typeof source === 'string') {
+      this.certificate = this.openssl(
+        'req',
+        '-x509',
+        ...NEW_KEY,
+        '-subj',
+        `/CN=${source}`,
+        '-keyout',
+        'ca.key',
+      );
+    } else {
+      this.certificate = readFileSync(source.certificate, 'utf8');
+      copyFileSync(source.key, join(this.folder, 'ca.key'));
+    }
     writeFileSync(join(this.folder, 'ca.pem'), this.certificate);
   }
 
@@ -43,15 +58,25 @@ export class Authority {
   public issue(name: string, alternatives: string, years: readonly [number, number] = [2020, 2120]): Pair {
     const names = alternatives === '' ? [] : ['-addext', `subjectAltName=${alternatives}`];
     this.openssl('req', ...NEW_KEY, '-subj', `/CN=${name}`, ...names, '-keyout', 'key', '-out', 'request');
-    const cert = this.openssl(
-      ...['ca', '-batch', '-notext', '-config', 'ca.cnf', '-cert', 'ca.pem', '-keyfile', 'ca.key'],
-      ...['-in', 'request', '-startdate', `${years[0]}0101000000Z`, '-enddate', `${years[1]}0101000000Z`],
-    );
-    return { cert, key: readFileSync(join(this.folder, 'key'), 'utf8') };
+    return { cert: this.signRequest(years), key: readFileSync(join(this.folder, 'key'), 'utf8') };
+  }
+
+  /** Signs the certificate of `files` again, for other `years`. */
+  public reissue({ certificate, key }: PairFiles, years: readonly [number, number]): string {
+    const copy = ['-copy_extensions', 'copy'];
+    this.openssl('x509', '-x509toreq', '-in', certificate, '-key', key, ...copy, '-out', 'request');
+    return this.signRequest(years);
   }
 
   public remove(): void {
     rmSync(this.folder, { recursive: true });
+  }
+
+  private signRequest([first, last]: readonly [number, number]): string {
+    return this.openssl(
+      ...['ca', '-batch', '-notext', '-config', 'ca.cnf', '-cert', 'ca.pem', '-keyfile', 'ca.key'],
+      ...['-in', 'request', '-startdate', `${first}0101000000Z`, '-enddate', `${last}0101000000Z`],
+    );
   }
 
   private openssl(...args: readonly string[]): string {
