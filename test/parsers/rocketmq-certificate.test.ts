@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { pythonScript } from '../../lib/core/node/script';
 import { run } from '../../scripts/command';
 import { registryImages } from '../../stacks/images';
-import { Authority, Pair } from '../proxy/authority';
+import { Authority, Pair } from '../certificates/authority';
 
 const SCRIPT = '/opt/brokers/bin/rocketmq-certificate';
 const CHECK = `${SCRIPT} check ''`;

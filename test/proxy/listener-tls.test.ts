@@ -5,7 +5,7 @@ import { ListenerTls } from '../../lib/proxy/config/haproxy-tls';
 import { AmqpListenerOptions, HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
 import { certificateFor } from '../rabbitmq/certificates';
-import { Authority } from './authority';
+import { Authority } from '../certificates/authority';
 import { brokers, placePair } from './fake-platform';
 
 const HAPROXY = '/etc/haproxy/haproxy.cfg';

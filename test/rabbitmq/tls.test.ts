@@ -4,7 +4,7 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Warren } from '../../lib/rabbitmq/warren';
 import { platformIn } from '../alicloud/ecs-fixture';
-import { Authority } from '../proxy/authority';
+import { Authority } from '../certificates/authority';
 import { FakePlatform } from '../proxy/fake-platform';
 import { certificateFor } from './certificates';
 import { OWN_CONF, placeCluster, placing, SECRET } from './placed-cluster';

@@ -2,7 +2,7 @@ import { Fn } from 'cdktf';
 import { Secret } from '../../lib/core/secret';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
 import { certificateParts } from '../../lib/rocketmq/proxy-certificate';
-import { Authority } from '../proxy/authority';
+import { Authority } from '../certificates/authority';
 import { certificateFor } from '../rabbitmq/certificates';
 import { refusalOf } from '../refusal';
 import { clusterOf, fileOf, warningsOf } from './cluster-fixture';

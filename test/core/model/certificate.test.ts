@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assertKeyFits, dateWarningOf, knownCertificateOf } from '../../../lib/core/model/certificate';
 import { Secret } from '../../../lib/core/secret';
-import { Authority } from '../../proxy/authority';
+import { Authority } from '../../certificates/authority';
 import { refusalOf } from '../../refusal';
 
 const folder = mkdtempSync(join(tmpdir(), 'brokers-certificates-'));
