@@ -35,7 +35,7 @@ const MOST_HOSTS = 4;
 /** Name that an earlier release gave to every pair without `name`. */
 const FORMER_NAME = 'proxy';
 
-/** What a client must know of a listener that speaks TLS. */
+/** Describes a listener that speaks TLS, for a client. */
 export interface TlsForClients extends Pick<ServedTls, 'authority' | 'serverName' | 'clientCertificates'> {
   /** Whether the proxies end TLS and show their own certificate. Otherwise the servers show theirs. */
   readonly ended: boolean;

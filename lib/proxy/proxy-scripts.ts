@@ -25,7 +25,7 @@ const OF_TLS = ['proxy-certificates', 'proxy-tls-reload'];
 /** A part of a script that deals with Keepalived and the floating address. */
 const KEEPALIVED_PART = /^# begin keepalived\n[^]*?^# end keepalived\n/gm;
 
-/** What decides the scripts of a proxy. */
+/** Decides the scripts of a proxy. */
 export interface ProxyFeatures {
   readonly floats: boolean;
   /** Whether the host may start while the holder of the floating address does not know it yet. */

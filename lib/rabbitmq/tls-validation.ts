@@ -5,6 +5,7 @@ import { Construct } from 'constructs';
 import { assertOneOf } from '../core/config/values';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostAlias } from '../core/model/host';
+import { isDnsName } from '../core/model/names';
 import { assertOptions } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
 import { TlsOptions } from '../core/model/tls';
@@ -18,7 +19,6 @@ import {
   firstCertificateOf,
 } from '../core/model/certificate';
 
-const HOST_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9.-]*[A-Za-z0-9])?$/;
 /** Extended key usages `serverAuth` and `clientAuth`; see RFC 5280, 4.2.1.12. */
 const BOTH_ENDS = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 
@@ -52,12 +52,7 @@ export function assertTls(
       );
     }
   }
-  if (
-    serverName !== undefined &&
-    !isUnresolved(serverName) &&
-    !HOST_NAME.test(serverName) &&
-    !isIP(serverName)
-  ) {
+  if (serverName !== undefined && !isUnresolved(serverName) && !isDnsName(serverName) && !isIP(serverName)) {
     throw new ValidationError(
       subject,
       `tls.serverName must be one name or address, got ${JSON.stringify(serverName)}: write e.g. mq.example.com`,

@@ -27,7 +27,7 @@ import { ROCKETMQ_TLS, RocketMqTls } from './cluster-props';
 
 const SCRIPT = 'rocketmq-certificate';
 
-/** What a certificate adds to the service of a proxy. */
+/** Lists the parts that a certificate adds to the service of a proxy. */
 export interface CertificateParts extends Pick<ServiceSpec, 'files' | 'scripts' | 'secrets'> {
   readonly operations: Pick<ServiceOperations, 'check' | 'reload'>;
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { Definitions, RabbitMqCluster, RabbitMqVersion, Secret } from '../../lib';
 import { engineImages } from '../../scripts/engine-images';
 
-/** What `existing.test.ts` tells its app. */
+/** Holds the settings that `existing.test.ts` gives its app. */
 export interface ExistingSettings {
   readonly prefix: string;
   readonly nodes: readonly string[];

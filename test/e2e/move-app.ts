@@ -11,7 +11,7 @@ import {
 } from '../../lib';
 import { localImages } from '../../stacks/images';
 
-/** What `move.test.ts` tells its app. */
+/** Holds the settings that `move.test.ts` gives its app. */
 export interface MoveSettings {
   readonly prefix: string;
   readonly subnet: string;

@@ -7,7 +7,7 @@ import { CommunityPlugin } from '../../lib/rabbitmq/community/community-plugin';
 import { RabbitMqPlugin } from '../../lib/rabbitmq/plugins';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 
-/** What a test varies of it. */
+/** Holds the settings that a test varies. */
 export interface PluginSettings {
   readonly prefix: string;
   readonly subnet: string;

@@ -5,7 +5,7 @@ import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../lib/proxy/haproxy-pair';
 
-/** What `test/e2e/proxy-hosts.test.ts` varies. */
+/** Holds the settings that `test/e2e/proxy-hosts.test.ts` varies. */
 export interface ProxyHostsSettings {
   readonly prefix: string;
   readonly image: string;

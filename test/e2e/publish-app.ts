@@ -10,7 +10,7 @@ import {
   RabbitMqVersion,
 } from '../../lib';
 
-/** What a test varies of one broker behind a pair. */
+/** Holds the settings that a test varies of one broker behind a pair. */
 export interface PublishSettings {
   readonly prefix: string;
   readonly subnet: string;

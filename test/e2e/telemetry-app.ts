@@ -6,7 +6,7 @@ import { Secret } from '../../lib/core/secret';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { engineImages } from '../../scripts/engine-images';
 
-/** What a test varies of it. */
+/** Holds the settings that a test varies. */
 export interface TelemetrySettings {
   readonly prefix: string;
   readonly subnet: string;

@@ -7,7 +7,7 @@ import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { frugalImages } from './support/test-images';
 
-/** What a test varies of it. */
+/** Holds the settings that a test varies. */
 export interface TlsClusterSettings {
   readonly prefix: string;
   readonly subnet: string;

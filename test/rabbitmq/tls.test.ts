@@ -162,6 +162,7 @@ describe('the option tls', () => {
     ],
     [{ ...tls, key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
     [{ ...tls, serverName: 'amqps://mq.example.com' }, 'tls.serverName must be one name or address'],
+    [{ ...tls, certificate: SECRET, serverName: '10.0.0.300' }, 'tls.serverName must be one name or address'],
     [
       { ...tls, serverName: undefined },
       /must name 10\.0\.0\.21, 10\.0\.0\.22, 10\.0\.0\.23, .*: set tls\.serverName/,

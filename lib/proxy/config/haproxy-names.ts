@@ -1,10 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { isDnsName } from '../../core/model/names';
 import { isUnresolved } from '../../core/model/unresolved';
-
-/** One part of a name, see RFC 1123. Docker and some zones also have underscores. */
-const LABEL = /^\w(?:[\w-]{0,61}\w)?$/;
-const LONGEST_NAME = 253;
 
 /** Name of the `resolvers` section. */
 export const RESOLVERS = 'dns';
@@ -21,15 +18,6 @@ export const RESOLVER_LINES: readonly string[] = [
 
 /** Words of the line of a server by name. The start waits for no answer, so DNS cannot hold it up. */
 export const RESOLVING_WORDS = `resolvers ${RESOLVERS} resolve-prefer ipv4 resolve-opts allow-dup-ip init-addr none`;
-
-/** Tells whether `text` is a name in DNS. A mistyped address, which ends in a number, is none. */
-export function isDnsName(text: string): boolean {
-  return (
-    text.length <= LONGEST_NAME &&
-    text.split('.').every((label) => LABEL.test(label)) &&
-    !/(?:^|\.)\d+$/.test(text)
-  );
-}
 
 /** @throws ValidationError unless `address` is an IPv4 address, a DNS name, or not known yet */
 export function assertServerAddress(subject: ErrorSubject, address: string): void {

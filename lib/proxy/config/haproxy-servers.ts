@@ -1,5 +1,6 @@
 import { HaproxyListenerConfig, HaproxyServer, probesOverTls, time } from './haproxy-config';
-import { isDnsName, RESOLVING_WORDS } from './haproxy-names';
+import { isDnsName } from '../../core/model/names';
+import { RESOLVING_WORDS } from './haproxy-names';
 import { verifyWords } from './haproxy-tls';
 
 /** How often a certificate is verified. `fall 2` makes the first check wait for `fastinter`, not `inter`. */

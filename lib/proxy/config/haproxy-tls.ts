@@ -6,7 +6,7 @@ import { assertOptions } from '../../core/model/options';
 import { assertSecret } from '../../core/model/secret';
 import { ClientCertificates, TlsOptions } from '../../core/model/tls';
 import { OPTIONS } from '../options.generated';
-import { isDnsName } from './haproxy-names';
+import { isDnsName } from '../../core/model/names';
 
 /** TLS that a listener ends. A new certificate or key is a deploy that cuts no connection. */
 export interface ListenerTls extends TlsOptions {

@@ -17,7 +17,8 @@ import {
   WORKER_PATH,
 } from './haproxy-config';
 import { assertHaproxyExtra, setsServerDefaults } from './haproxy-extra';
-import { isDnsName, RESOLVER_LINES, RESOLVERS } from './haproxy-names';
+import { isDnsName } from '../../core/model/names';
+import { RESOLVER_LINES, RESOLVERS } from './haproxy-names';
 import { probeLines, probePasswordLine } from './haproxy-probe';
 import { serverLines, trustEntries } from './haproxy-servers';
 import { bindWords } from './haproxy-tls';

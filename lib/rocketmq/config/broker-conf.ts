@@ -56,7 +56,7 @@ export interface BrokerConfig {
   readonly given?: readonly GivenProperty[];
 }
 
-/** What to do instead of setting a property about logins, of a broker or a proxy. */
+/** Gives the way around a property about logins, of a broker or a proxy. */
 export const AUTHENTICATION_WAYS: Ways = {
   authenticationEnabled: 'use authentication',
   authorizationEnabled: 'use authentication',

@@ -5,7 +5,7 @@ import { RocketMqClusterProps, RocketMqReplication } from '../cluster-props';
 import { brokerPort } from '../ports';
 import { givenProperties, GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
 
-/** What the options and the properties of a cluster say together about its servers. */
+/** Joins the options and the properties of a cluster into its servers' settings. */
 export interface ServerSettings {
   readonly retentionHours: number;
   readonly authentication: boolean;

@@ -1,4 +1,4 @@
-/** What the test of proxies varies; see `test/e2e/proxies-app.ts`. */
+/** Holds the settings that the test of proxies varies; see `test/e2e/proxies-app.ts`. */
 export interface ProxiesSettings {
   readonly prefix: string;
   readonly image: string;

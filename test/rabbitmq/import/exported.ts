@@ -62,7 +62,7 @@ const policy = (name: string, pattern: string, definition: object, priority: num
 });
 const link = `amqp://relay:${PASSWORDS.link}@127.0.0.1/billing`;
 
-/** What a cluster of RabbitMQ 3 might export, with every kind of item and each older spelling. */
+/** Stands for an export of RabbitMQ 3, with every kind of item and each older spelling. */
 export const EXPORTED = {
   rabbit_version: '3.13.7',
   product_name: 'RabbitMQ',
@@ -181,7 +181,7 @@ export const EXPORTED = {
   ],
 };
 
-/** What RabbitMQ 4.3 on one node does not get of the file, without the user guest. */
+/** Lists the items of the file that RabbitMQ 4.3 on one node does not get, without the user guest. */
 export const LEFT_OUT = [
   'user "guest"',
   'permission of "guest" in vhost "/"',
