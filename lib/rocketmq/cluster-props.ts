@@ -33,8 +33,11 @@ export interface RocketMqMemory {
  * The certificate that the proxies show to clients, and its key.
  * A deploy installs a new pair without a restart.
  * It refuses a key that does not fit, and a certificate that is expired or not valid yet.
+ * @typeParam Certificate a text by default, as released programs read it. A cluster also takes a secret
  */
-export interface RocketMqTls extends TlsOptions {
+export interface RocketMqTls<Certificate extends string | ISecret = string> extends TlsOptions {
+  /** PEM certificate for the name or address that clients connect to, followed by its issuers. */
+  readonly certificate: Certificate;
   /**
    * Name or IPv4 address that clients connect to. A certificate without it is refused.
    * @default no name is checked
@@ -68,7 +71,7 @@ export interface RocketMqAdministrator {
 }
 
 /** Settings of a `RocketMqCluster`. */
-export interface RocketMqClusterProps extends HostGroupProps {
+export interface RocketMqClusterProps<Certificate extends string | ISecret = string> extends HostGroupProps {
   /** @default RocketMqVersion.V5_5 */
   readonly version?: RocketMqVersion;
   /**
@@ -117,7 +120,7 @@ export interface RocketMqClusterProps extends HostGroupProps {
   /** Password that the servers use with each other. @default a generated one */
   readonly innerPassword?: ISecret;
   /** Certificate of the proxies. @default self-signed certificates, which clients cannot verify */
-  readonly tls?: RocketMqTls;
+  readonly tls?: RocketMqTls<Certificate>;
   /** Memory of each kind of server. */
   readonly memoryMiB?: RocketMqMemory;
   /**

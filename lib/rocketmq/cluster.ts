@@ -77,7 +77,7 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
   public constructor(
     scope: Construct,
     id: string,
-    private readonly props: RocketMqClusterProps,
+    private readonly props: RocketMqClusterProps<string | ISecret>,
   ) {
     super(scope, id, props, new.target === RocketMqCluster ? ROCKETMQ_CLUSTER_PROPS : undefined);
     const name = this.hostGroupName;

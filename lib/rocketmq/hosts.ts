@@ -44,7 +44,7 @@ export interface ClusterHostsProps {
   /** Password that the servers use with each other. */
   readonly innerPassword: ISecret;
   /** Certificate of the proxies. */
-  readonly tls?: RocketMqTls;
+  readonly tls?: RocketMqTls<string | ISecret>;
   readonly openFiles?: number;
 }
 

@@ -36,7 +36,7 @@ export interface CertificateParts extends Pick<ServiceSpec, 'files' | 'scripts' 
  * Checks what a synth can know of `tls`, and warns of a certificate that is not valid today.
  * @throws ValidationError for a certificate that is no PEM or lacks `serverName`, and a key that does not fit
  */
-export function checkTls(scope: Construct, tls: RocketMqTls): void {
+export function checkTls(scope: Construct, tls: RocketMqTls<string | ISecret>): void {
   assertOptions(scope, tls, ROCKETMQ_TLS, 'tls');
   const { certificate, key, serverName } = tls;
   assertSecret(scope, 'tls.key', key);
@@ -72,7 +72,11 @@ function assertNamed(subject: ErrorSubject, pem: string | ISecret, serverName: s
 }
 
 /** Delivers a certificate to a proxy, which checks a new one and takes it without a restart. */
-export function certificateParts({ certificate, key, serverName }: RocketMqTls): CertificateParts {
+export function certificateParts({
+  certificate,
+  key,
+  serverName,
+}: RocketMqTls<string | ISecret>): CertificateParts {
   const { text, secrets } = delivered(certificate);
   const command = `${SCRIPTS_DIRECTORY}/${SCRIPT}`;
   return {

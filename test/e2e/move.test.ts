@@ -34,7 +34,7 @@ const queue = (name: string, values: object = {}, vhost = 'shop'): object => ({
 const topic = { type: 'topic', durable: true, auto_delete: false, internal: false, arguments: {} };
 const toQueue = { destination_type: 'queue', arguments: {} };
 const mirrored = { 'ha-mode': 'all', 'ha-sync-mode': 'automatic', 'max-length': 100_000 };
-/** Counts the messages that the old cluster has gathered. */
+/** Holds the definitions that the old cluster has gathered. */
 const GROWN = {
   vhosts: [{ name: '/' }, { name: 'shop' }],
   users: [

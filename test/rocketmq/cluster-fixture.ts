@@ -2,12 +2,16 @@ import { TerraformStack } from 'cdktf';
 import { Images } from '../../lib/core/images';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
+import { ISecret } from '../../lib/core/model/secret';
 import { RocketMqClusterProps } from '../../lib/rocketmq/cluster-props';
 import { agentService } from '../docker/agent-view';
 import { resourcesOf, stack } from '../docker/fixture';
 
 /** Makes the cluster `mq` on Docker. */
-export function clusterOf(props: Partial<RocketMqClusterProps> = {}, scope = stack()): RocketMqCluster {
+export function clusterOf(
+  props: Partial<RocketMqClusterProps<string | ISecret>> = {},
+  scope = stack(),
+): RocketMqCluster {
   const images = Images.onEngine({ rocketmq: 'rocketmq:test' });
   const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
   return new RocketMqCluster(scope, 'mq', { platform, ...props });

@@ -1,7 +1,9 @@
 import { Fn } from 'cdktf';
 import { Secret } from '../../lib/core/secret';
+import { ISecret } from '../../lib/core/model/secret';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
 import { certificateParts } from '../../lib/rocketmq/proxy-certificate';
+import { problemsOf } from '../docs/compiler';
 import { Authority } from '../certificates/authority';
 import { certificateFor } from '../rabbitmq/certificates';
 import { refusalOf } from '../refusal';
@@ -22,14 +24,15 @@ it('a new version of a fetched pair gets new names, so that machines fetch it', 
 
 describe('a pair that a synth can read', () => {
   const { certificate, key } = certificateFor('mq.example.com');
-  const made = (tls: Partial<RocketMqTls>) => clusterOf({ tls: { certificate, key, ...tls } });
+  const made = (tls: Partial<RocketMqTls<string | ISecret>>) =>
+    clusterOf({ tls: { certificate, key, ...tls } });
 
   it('tells the proxies serverName, if there is one', () => {
     expect(fileOf(made({ serverName: 'mq.example.com' }), 'proxy', 'tls.name')).toBe('mq.example.com\n');
     expect(fileOf(made({}), 'proxy', 'tls.name')).toBeUndefined();
   });
 
-  it.each<[Partial<RocketMqTls>, string]>([
+  it.each<[Partial<RocketMqTls<string | ISecret>>, string]>([
     [{ serverName: 'other.example.com' }, 'must name other.example.com, got DNS:mq.example.com'],
     [{ serverName: 'mq.example.com:8081' }, 'tls.serverName must be a DNS name or IPv4 address'],
     [{ key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
@@ -50,5 +53,21 @@ describe('a pair that a synth can read', () => {
       expect.stringContaining('tls.certificate expired on'),
       expect.stringContaining('tls.certificate contains a private key'),
     ]);
+  });
+});
+
+describe('the types of a released program', () => {
+  it('have the certificate as a text, while a cluster takes a secret too', () => {
+    const text = `
+      import * as b from 'cdktf-brokers';
+      import { Construct } from 'constructs';
+
+      export const textOf = (tls: b.RocketMqTls): string => tls.certificate;
+      export const tlsOf = (props: b.RocketMqClusterProps): b.RocketMqTls | undefined => props.tls;
+      export const make = (scope: Construct, props: b.RocketMqClusterProps, key: b.ISecret) => [
+        new b.RocketMqCluster(scope, 'text', props),
+        new b.RocketMqCluster(scope, 'secret', { ...props, tls: { certificate: key, key } }),
+      ];`;
+    expect(problemsOf(text)).toEqual([]);
   });
 });

@@ -50,7 +50,7 @@ const UNREADABLE = /^(?:-?[\d.]+|true|false) +(?:#.*)?$/;
  */
 export function serverSettings(
   subject: ErrorSubject,
-  props: RocketMqClusterProps,
+  props: Omit<RocketMqClusterProps, 'tls'>,
   layout: Layout,
 ): ServerSettings {
   const lines = renamedOption(subject, props, 'extraLines', 'extraBrokerLines');
