@@ -93,7 +93,7 @@ export class Users {
     const { cidr } = rule.peer;
     const host = this.topology.hosts.find(({ address }) => `${address}/32` === cidr);
     if (host !== undefined) return this.admittedEnd(this.ends.find(host), target, rule);
-    return this.isOfFrontEnd(cidr, target, rule) ? [] : this.viaFloatingAddress(cidr, target, rule);
+    return this.isOfFrontEnd(cidr, firewall, rule) ? [] : this.viaFloatingAddress(cidr, target, rule);
   }
 
   private admittedMembers(own: TopologyFirewall, rule: TopologyRule, id: string, target: PictureNode): Use[] {
@@ -119,10 +119,24 @@ export class Users {
     );
   }
 
-  /** Tells whether a rule admits a load balancer, or the clients of that load balancer. */
-  private isOfFrontEnd(cidr: string, target: PictureNode, { protocol, from, to }: TopologyRule): boolean {
+  /**
+   * Tells whether a rule admits a load balancer, or the clients of that load balancer.
+   * The rule holds for all members of the firewall, even where the port leads to one of them.
+   */
+  private isOfFrontEnd(
+    cidr: string,
+    firewall: TopologyFirewall,
+    { protocol, from, to }: TopologyRule,
+  ): boolean {
+    const members = (firewall.members ?? []).map((member) => this.ends.find(member));
     return this.passages.some(({ from: source, to: end, port }) => {
-      if (protocol !== 'tcp' || end !== target || port < from || port > to || source.kind !== 'front-end')
+      if (
+        protocol !== 'tcp' ||
+        !members.includes(end) ||
+        port < from ||
+        port > to ||
+        source.kind !== 'front-end'
+      )
         return false;
       const { sources = [], ports } = source.frontEnd;
       return sources.includes(cidr) || ports.some(({ allowFrom = [] }) => allowFrom.includes(cidr));

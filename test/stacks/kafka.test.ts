@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { USER_DATA_LIMIT_BYTES } from '../../lib/alicloud/boot/cloud-init';
+import { drawStack } from '../../lib/diagram';
 import { load } from '../../scripts/load';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { createApp } from '../../stacks/app';
@@ -49,7 +50,8 @@ function advertised(stack: Synthesised): string[] {
 
 describe('the stack kafka', () => {
   it('has three brokers on Docker, and prints no password', () => {
-    const stack = createApp({}).node.findChild('kafka') as KafkaStack;
+    const stack = createApp({}).node.findChild('kafka');
+    assert(stack instanceof KafkaStack);
     const { output } = synthesised(stack);
     expect(stack.cluster.nodes.map(({ name }) => name)).toEqual(['kafka-1', 'kafka-2', 'kafka-3']);
     expect(output['bootstrap_servers']?.value).toMatch(/^(172\.29\.11\.\d+:9092,?){3}$/);
@@ -124,6 +126,12 @@ describe('clients of Kafka', () => {
     expect(bootstrapOf(stack).match(/[\d.]+:9092/g)).toHaveLength(servers);
     expect(advertised(stack)).toEqual([]);
     expect(openPorts(stack)).toEqual(['9092/9092']);
+  });
+
+  it('are drawn at the load balancer alone', async () => {
+    const picture = await drawStack(stackOf({ frontEnd: 'slb' }));
+    expect(picture.match(/>clients</g)).toHaveLength(1);
+    expect(picture).not.toMatch(/>1909\d</);
   });
 
   it('find the hosts in private DNS without a front end', () => {
