@@ -1,4 +1,7 @@
 import { createHash } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { App, TerraformOutput, TerraformStack, TerraformVariable, Testing } from 'cdktf';
 import { ValidationError } from '../../lib/core/model/errors';
 import { assertSecret } from '../../lib/core/model/secret';
@@ -26,6 +29,18 @@ describe('Secret', () => {
         user: { input: '${sensitive(terraform_data.cookie.triggers_replace)}' },
       },
     });
+  });
+
+  it('comes from a file, without its byte order mark', () => {
+    const folder = mkdtempSync(join(tmpdir(), 'secret-'));
+    const path = join(folder, 'key "${1}".pem');
+    writeFileSync(path, '\uFEFFhunter2\r\n');
+    const scope = new TerraformStack(new App(), 'stack');
+    new TerraformOutput(scope, 'texts', { value: [Secret.fromFile(path).value], sensitive: true });
+    const text = Testing.synth(scope, true);
+    expect(text).not.toContain('hunter2');
+    expect(applied(JSON.parse(text) as object)).toEqual(['hunter2\r\n']);
+    rmSync(folder, { recursive: true });
   });
 
   it('comes from a variable without a default', () => {

@@ -103,6 +103,14 @@ describe('a listener that ends TLS', () => {
     ]);
   });
 
+  it.each([
+    [{}, 'required'],
+    [{ clientCertificates: 'asked' }, 'optional'],
+  ] as const)('verifies clients by their authority with %j', (options, word) => {
+    const listener = HaproxyListener.amqp(PLAIN, { tls: { ...tls, clientAuthority: authority, ...options } });
+    expect(textOf(listener)).toContain(`amqp.clients.crt" verify ${word}`);
+  });
+
   it('brings scripts that other proxies do not get', () => {
     const names = (options: AmqpListenerOptions) => serviceOf(options).scripts.map(({ name }) => name);
     expect(names({ tls })).toEqual([...names({}), 'proxy-certificates', 'proxy-tls-reload']);

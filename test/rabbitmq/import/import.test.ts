@@ -93,6 +93,14 @@ describe('addDefinitions', () => {
     ]);
   });
 
+  it('leaves out of an operator policy what the series lacks', () => {
+    const value = { pattern: '.*', definition: { 'ha-mode': 'all', 'max-length': 9 } };
+    const { parameters } = imported({ parameters: [{ name: 'caps', component: 'operator_policy', value }] });
+    expect(parameters?.map((each) => each.value)).toEqual([
+      { pattern: '.*', definition: { 'max-length': 9 } },
+    ]);
+  });
+
   it('keeps mirroring, lazy and transient queues for a series that has them', () => {
     const content = {
       policies: [{ name: 'ha', pattern: '.*', definition: { 'ha-mode': 'all' } }],
@@ -128,7 +136,10 @@ describe('addDefinitions', () => {
     const outdir = join(folder, name);
     const app = new App({ outdir, skipValidation: true });
     const stack = new TerraformStack(app, 'stack');
-    const global_parameters = [{ name: 'a', value: { apiToken: 'hunter2', b: [['password', 'hunter2']] } }];
+    const uri = 'amqps://far?keyfile=/key.pem&password=hunter2';
+    const global_parameters = [
+      { name: 'a', value: { uri, apiToken: 'hunter2', b: [['password', 'hunter2']] } },
+    ];
     const definitions = file({ ...EXPORTED, global_parameters });
     new RabbitMqCluster(stack, 'orders', { platform: platformOf(stack), hosts: 1 }).addDefinitions(
       definitions,
