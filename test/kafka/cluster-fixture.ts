@@ -1,0 +1,42 @@
+import { Images } from '../../lib/core/images';
+import { GroupSpec, hostNamed, serviceNamed } from '../../lib/core/model/host';
+import { IPlacedGroup } from '../../lib/core/platform';
+import { DockerPlatform } from '../../lib/docker/docker-platform';
+import { KafkaCluster } from '../../lib/kafka/cluster';
+import { KafkaClusterProps } from '../../lib/kafka/cluster-props';
+import { stack } from '../docker/fixture';
+
+/** Keeps what constructs ask to be placed. */
+class KeepingPlatform extends DockerPlatform {
+  public readonly specs: (() => GroupSpec)[] = [];
+
+  public override place(...args: Parameters<DockerPlatform['place']>): IPlacedGroup {
+    this.specs.push(args[0] as () => GroupSpec);
+    return super.place(...args);
+  }
+}
+
+/** Makes the cluster `kafka` on Docker. */
+export function made(props: Partial<KafkaClusterProps> = {}) {
+  const scope = stack();
+  const images = Images.onEngine({ kafka: 'kafka:test', proxy: 'proxy:test' });
+  const platform = new KeepingPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
+  const cluster = new KafkaCluster(scope, 'kafka', { platform, ...props });
+  const groups = () => platform.specs.map((spec) => spec());
+  const hosts = () => groups().flatMap((group) => group.hosts);
+  const service = (host: string, name: string) =>
+    serviceNamed(hostNamed({ name: 'kafka', readyTimeoutSeconds: 1, hosts: hosts() }, host), name);
+  const file = (host: string, name: string, path: string): string =>
+    service(host, name).files.find((each) => each.path === `/etc/kafka/${path}`)?.text ?? '';
+  return {
+    scope,
+    platform,
+    cluster,
+    hosts,
+    service,
+    file,
+    lines: (host = 'kafka-1', name = 'broker') => file(host, name, 'server.properties').split('\n'),
+    declared: () => JSON.parse(file('kafka-1', 'broker', 'declared.json')) as Record<string, unknown>,
+    warnings: () => cluster.node.metadata.map(({ data }): unknown => data),
+  };
+}

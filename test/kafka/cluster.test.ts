@@ -1,0 +1,182 @@
+import { TerraformStack, Testing } from 'cdktf';
+import { LoadBalancer, LoadBalancerListener } from '../../lib/alicloud';
+import { Peer } from '../../lib/core/connections/peer';
+import { Images } from '../../lib/core/images';
+import { Secret } from '../../lib/core/secret';
+import { KafkaCluster, KafkaClusterProps, KafkaVersion } from '../../lib/kafka';
+import { platformIn } from '../alicloud/ecs-fixture';
+import { stack } from '../docker/fixture';
+import { certificateFor } from '../rabbitmq/certificates';
+import { made } from './cluster-fixture';
+
+const servicesOf = (props: Partial<KafkaClusterProps>) =>
+  Object.fromEntries(
+    made(props)
+      .hosts()
+      .map(({ name, services }) => [name, services.map((service) => service.name)]),
+  );
+
+describe('a KafkaCluster', () => {
+  it('runs a broker on each host, and a controller on the first three', () => {
+    const both = ['controller', 'broker'];
+    expect(servicesOf({ hosts: 4 })).toEqual({
+      'kafka-1': both,
+      'kafka-2': both,
+      'kafka-3': both,
+      'kafka-4': ['broker'],
+    });
+    expect(servicesOf({ hosts: 1 })).toEqual({ 'kafka-1': both });
+  });
+
+  it('runs dedicated controllers as a group of their own, which its brokers ask', () => {
+    const props = { hosts: 1, dedicatedControllers: { addresses: ['172.29.0.71', '172.29.0.72', '172.29.0.73'] } };
+    expect(servicesOf(props)).toEqual({
+      'kafka-controller-1': ['controller'],
+      'kafka-controller-2': ['controller'],
+      'kafka-controller-3': ['controller'],
+      'kafka-1': ['broker'],
+    });
+    expect(made(props).lines()).toContain(
+      'controller.quorum.bootstrap.servers=172.29.0.71:9093,172.29.0.72:9093,172.29.0.73:9093',
+    );
+  });
+
+  it.each([
+    ['controller', 'server.properties'],
+    ['broker', 'server.properties'],
+    ['broker', 'cluster.json'],
+    ['broker', 'declared.json'],
+  ])('renders for a %s its %s', async (service, name) => {
+    const { cluster, file } = made({ defaultQuota: { requestPercentage: 50 } });
+    const orders = cluster.addTopic('orders', { partitions: 6, config: { 'retention.ms': 3_600_000 } });
+    orders.grantProduce(cluster.addUser('shop'), { transactionalIds: ['shop-*'] });
+    const billing = cluster.addUser('billing', { quota: { consumerBytesPerSecond: 1_048_576 } });
+    orders.grantConsume(billing, { groups: ['billing'] });
+    cluster.addAcl('billing', { cluster: true, operations: ['Describe'], deny: true });
+    await expect(file('kafka-2', service, name)).toMatchFileSnapshot(`../golden/kafka/${service}-${name}`);
+  });
+
+  it('restarts no server for a fourth host, a topic or a user', () => {
+    const restarting = ({ hosts }: ReturnType<typeof made>) =>
+      hosts()
+        .slice(0, 3)
+        .flatMap(({ services }) => services)
+        .map(({ files, environment, command, healthCheck }) => ({
+          files: files.filter(({ onChange }) => onChange !== 'none'),
+          environment,
+          command,
+          healthCheck,
+        }));
+    const grown = made({ hosts: 4, rebalance: true, metadataVersion: KafkaVersion.V4_4 });
+    grown.cluster.addTopic('orders').grantProduce(grown.cluster.addUser('shop'));
+    expect(restarting(grown)).toEqual(restarting(made()));
+  });
+
+  it('needs no second replica on a single host', () => {
+    const { lines, declared } = made({ hosts: 1 });
+    expect(lines()).toContain('offsets.topic.replication.factor=1');
+    expect(declared()).toMatchObject({ replicationFactor: 1, minInSyncReplicas: 1 });
+  });
+
+  it('gives half of the memory to the heap, and a quarter of that to the cleaner', () => {
+    const { service, lines } = made({ memoryMiB: { broker: 512 } });
+    expect(service('kafka-1', 'broker').environment['HEAP_MIB']).toBe('256');
+    expect(lines()).toContain(`log.cleaner.dedupe.buffer.size=${64 * 1024 * 1024}`);
+  });
+
+  it('lets properties replace its defaults, and keeps their text', () => {
+    const { lines } = made({
+      brokerProperties: { 'broker.heartbeat.interval.ms': 1000, 'metrics.context.site': 'a\\b 杭' },
+      extraLines: ['# from the article', 'log.retention.hours = 72', 'unclean.leader.election.enable=FALSE'],
+      controllerProperties: { 'broker.session.timeout.ms': 6000 },
+    });
+    const named = (all: string[], name: string) => all.filter((line) => line.startsWith(`${name}=`));
+    expect(named(lines(), 'broker.heartbeat.interval.ms')).toEqual(['broker.heartbeat.interval.ms=1000']);
+    expect(lines()).toContain(String.raw`metrics.context.site=a\\b \u676d`);
+    expect(lines()).toContain('log.retention.hours=72');
+    expect(named(lines('kafka-1', 'controller'), 'broker.session.timeout.ms')).toEqual([
+      'broker.session.timeout.ms=6000',
+    ]);
+  });
+
+  it('tells clients of published ports the published addresses, and others its own', () => {
+    const { platform, cluster, lines } = made();
+    platform.publish(cluster, {
+      'broker-1': '192.168.1.5:9001',
+      'broker-2': '192.168.1.5:9002',
+      'broker-3': '192.168.1.5:9003',
+    });
+    expect(lines('kafka-2')).toContain(
+      'advertised.listeners=INNER://172.29.0.12:9091,CLIENTS://172.29.0.12:9092,FORWARDED://192.168.1.5:9002',
+    );
+    expect(cluster.forwardedServers).toEqual(['192.168.1.5:9001', '192.168.1.5:9002', '192.168.1.5:9003']);
+    expect(cluster.bootstrapServers).toEqual(['172.29.0.11:9092', '172.29.0.12:9092', '172.29.0.13:9092']);
+  });
+
+  it('takes a certificate for the one name that forwarded clients use, and reloads it', () => {
+    const { certificate, key } = certificateFor('kafka.example.com');
+    const { scope, cluster, service, lines } = made({ tls: { certificate, key } });
+    cluster.sendClientsTo('kafka.example.com');
+    Testing.synth(scope, true);
+    expect(cluster.securityProtocol).toBe('SASL_SSL');
+    expect(lines().find((line) => line.startsWith('listener.security'))).toMatch(
+      /,CLIENTS:SASL_SSL,FORWARDED:SASL_SSL$/,
+    );
+    const pair = service('kafka-1', 'broker').files.find(({ path }) => path === '/etc/kafka/tls.pem');
+    expect(pair).toMatchObject({ onChange: 'reload', mode: '0600', text: `@@secret:tls-key@@\n${certificate}\n` });
+  });
+
+  it('gives passwords of users to brokers alone, each user another', () => {
+    const { scope, cluster, service } = made();
+    const own = Secret.fromVariable(scope, 'own');
+    const [one, other] = ['one', 'other'].map((name): unknown => scope.resolve(cluster.addUser(name).password.value));
+    expect(one).not.toEqual(other);
+    expect(cluster.addUser('Given@example', { password: own }).password).toBe(own);
+    expect(service('kafka-1', 'controller').secrets.map(({ name }) => name)).toEqual(['inner-password']);
+    expect(service('kafka-1', 'broker').secrets).toHaveLength(5);
+  });
+
+  it('warns of a topic without a replica to spare, and of a series that it does not know', () => {
+    const { cluster, warnings } = made({ version: KafkaVersion.of('4.9.1') });
+    cluster.addTopic('safe');
+    cluster.addTopic('tight', { replicationFactor: 2 });
+    expect(warnings()).toEqual([
+      expect.stringContaining('version 4.9.1 is newer'),
+      expect.stringContaining('topic tight has replicationFactor 2 and needs 2 in sync'),
+    ]);
+  });
+});
+
+describe('a KafkaCluster on ECS', () => {
+  function onEcs(props: Partial<KafkaClusterProps> = {}) {
+    const scope: TerraformStack = stack();
+    const platform = platformIn(scope, {
+      images: Images.fromRegistry({ kafka: 'registry.example.com/brokers/kafka:4.4' }),
+      machines: { kafka: { instanceType: 'ecs.g8i.large', dataDisk: { sizeGiB: 100 } } },
+    });
+    return { scope, platform, cluster: new KafkaCluster(scope, 'kafka', { platform, ...props }) };
+  }
+
+  it('has the zones as racks', () => {
+    const racks = Testing.synth(onEcs().scope, true).match(/broker\.rack=[\w-]+/g);
+    expect(new Set(racks).size).toBe(3);
+  });
+
+  it('lets brokers reach dedicated controllers', () => {
+    const { resource } = JSON.parse(Testing.synth(onEcs({ dedicatedControllers: {} }).scope, true)) as {
+      resource: { alicloud_security_group_rule: Record<string, Record<string, string>> };
+    };
+    const rules = Object.values(resource.alicloud_security_group_rule);
+    const between = rules.filter((rule) => rule['security_group_id'] !== rule['source_security_group_id']);
+    expect(between.map((rule) => rule['port_range'])).toEqual(['9093/9093']);
+  });
+
+  it('refuses a load balancer that spreads the port of one broker over all', () => {
+    const { scope, platform, cluster } = onEcs();
+    const listeners = () => [LoadBalancerListener.tcp(cluster, { name: 'kafka', targetPort: 19_091 })];
+    expect(
+      () =>
+        new LoadBalancer(scope, 'balancer', { platform, allowFrom: [Peer.ipv4('10.0.0.0/8')], listeners: listeners() }),
+    ).toThrow('19091');
+  });
+});

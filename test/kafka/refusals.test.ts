@@ -1,0 +1,74 @@
+import { Testing } from 'cdktf';
+import { KafkaClusterProps, KafkaVersion } from '../../lib/kafka';
+import { certificateFor } from '../rabbitmq/certificates';
+import { refusalOf } from '../refusal';
+import { made } from './cluster-fixture';
+
+type Made = ReturnType<typeof made>;
+
+const refusal = (props: object, then: (site: Made) => unknown = () => undefined): string =>
+  refusalOf(() => {
+    const site = made(props as Partial<KafkaClusterProps>);
+    then(site);
+    Testing.synth(site.scope, true);
+  });
+
+describe('a KafkaCluster refuses', () => {
+  it.each<[object, string]>([
+    [{ hosts: 2 }, 'hosts must be 1, or 3 or more, got 2'],
+    [{ hosts: 10 }, 'hosts must be a whole number from 1 to 9, got 10'],
+    [{ host: 3 }, 'got "host": did you mean hosts?'],
+    [{ version: '4.4' }, 'version must be a KafkaVersion'],
+    [{ version: KafkaVersion.V4_3, metadataVersion: KafkaVersion.V4_4 }, 'deploy the new version first'],
+    [{ dedicatedControllers: { hosts: 4 } }, 'dedicatedControllers.hosts must be odd'],
+    [{ dedicatedControllers: true }, 'dedicatedControllers must be an object'],
+    [{ topics: 'auto' }, 'topics must be one of declared, made-by-clients, got "auto"'],
+    [{ memoryMiB: { broker: 128 } }, 'memoryMiB.broker must be a whole number from 256'],
+    [{ administrator: { password: 'hunter2' } }, 'administrator.password must be a Secret, got plain text'],
+    [{ administrator: { name: 'a;User:b' } }, 'user must be at most 128 letters'],
+    [{ defaultQuota: { producerBytesPerSecond: 0 } }, 'defaultQuota.producerBytesPerSecond must be'],
+    [{ extraLines: ['zookeeper.connect=zk:2181'] }, 'controllers have replaced ZooKeeper'],
+    [{ extraLines: ['broker.id=0'] }, 'each host gets its own'],
+    [{ extraLines: ['listeners=PLAINTEXT://:9092'] }, 'use tls, sendClientsTo or published ports'],
+    [{ extraLines: ['num.partitions=8'] }, 'got "num.partitions=8": use controllerProperties'],
+    [{ brokerProperties: { 'min.insync.replicas': 1 } }, 'set it in the config of a topic'],
+    [{ brokerProperties: { 'auto.create.topics.enable': true } }, 'use topics'],
+    [{ controllerProperties: { 'unclean.leader.election.enable': true } }, 'must not contradict'],
+    [{ brokerProperties: { 'log.retention.hours': '1\nsuper.users=User:x' } }, 'control characters'],
+  ])('the option %j', (props, message) => {
+    const told = refusal(props);
+    expect(told).toContain(message);
+    expect(told).not.toContain('hunter2');
+  });
+
+  it.each<[string, (site: Made) => unknown]>([
+    ['topic must be 1 to 249 letters', ({ cluster }) => cluster.addTopic('my orders')],
+    ["one of Kafka's own", ({ cluster }) => cluster.addTopic('__consumer_offsets')],
+    ['topic "a" is declared twice', ({ cluster }) => ['a', 'a'].map((name) => cluster.addTopic(name))],
+    ['got "a.b" and "a_b"', ({ cluster }) => ['a.b', 'a_b'].map((name) => cluster.addTopic(name))],
+    ['replicationFactor of topic a must be a whole number from 1 to 3, got 4', ({ cluster }) => cluster.addTopic('a', { replicationFactor: 4 })],
+    ['min.insync.replicas of topic a must be a whole number from 1 to 3, got 4', ({ cluster }) => cluster.addTopic('a', { config: { 'min.insync.replicas': 4 } })],
+    ["one of the servers' own", ({ cluster }) => cluster.addUser('inner')],
+    ['user "administrator" is declared twice', ({ cluster }) => cluster.addUser('administrator')],
+    ['got "shpo": did you mean shop?', ({ cluster }) => { cluster.addUser('shop'); cluster.addTopic('a').grantProduce('shpo'); }],
+    ['who may do everything', ({ cluster }) => { cluster.addTopic('a').grantProduce('administrator'); }],
+    ['an operation on a group must be one of', ({ cluster }) => { cluster.addAcl('a', { groups: ['g'], operations: ['Write'] }); }],
+    ['a prefix with a final *', ({ cluster }) => { cluster.addAcl('a', { topics: ['*-eu'], operations: ['Read'] }); }],
+    ['must name topics, groups', ({ cluster }) => { cluster.addAcl('a', { operations: ['Read'] }); }],
+    ['must name operations', ({ cluster }) => { cluster.addAcl('a', { topics: ['a'], operations: [] }); }],
+    ['leave out scheme and port', ({ cluster }) => { cluster.sendClientsTo('kafka.example.com:9092'); }],
+    ['no way to kafka-2, kafka-3: publish or forward broker-2, broker-3 too', ({ platform, cluster }) => { platform.publish(cluster, { 'broker-1': '127.0.0.1:9001' }); }],
+    ['127.0.0.1:9092 for both kafka-1 and kafka-2: publish or forward broker-1', ({ platform, cluster }) => { platform.publish(cluster, { kafka: '127.0.0.1:9092' }); }],
+  ])('with "%s"', (message, then) => {
+    expect(refusal({}, then)).toContain(message);
+  });
+
+  it('a certificate that lacks an address which clients are sent to', () => {
+    const { certificate, key } = certificateFor('172.29.0.11', '172.29.0.12');
+    expect(refusal({ tls: { certificate, key } })).toContain('tls.certificate must name 172.29.0.13');
+  });
+
+  it.each(['4.2', '3.9.2', 'latest'])('the version %s', (version) => {
+    expect(() => KafkaVersion.of(version)).toThrow(`version must be 4.3 or later, got "${version}"`);
+  });
+});
