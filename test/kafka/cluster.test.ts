@@ -1,5 +1,5 @@
-import { TerraformStack, Testing } from 'cdktf';
-import { LoadBalancer, LoadBalancerListener } from '../../lib/alicloud';
+import { DefaultTokenResolver, StringConcat, Testing, Tokenization } from 'cdktf';
+import { AlibabaCloudProvider, LoadBalancer, LoadBalancerListener, Network } from '../../lib/alicloud';
 import { Peer } from '../../lib/core/connections/peer';
 import { Images } from '../../lib/core/images';
 import { Secret } from '../../lib/core/secret';
@@ -29,7 +29,10 @@ describe('a KafkaCluster', () => {
   });
 
   it('runs dedicated controllers as a group of their own, which its brokers ask', () => {
-    const props = { hosts: 1, dedicatedControllers: { addresses: ['172.29.0.71', '172.29.0.72', '172.29.0.73'] } };
+    const props = {
+      hosts: 1,
+      dedicatedControllers: { addresses: ['172.29.0.71', '172.29.0.72', '172.29.0.73'] },
+    };
     expect(servicesOf(props)).toEqual({
       'kafka-controller-1': ['controller'],
       'kafka-controller-2': ['controller'],
@@ -123,13 +126,20 @@ describe('a KafkaCluster', () => {
       /,CLIENTS:SASL_SSL,FORWARDED:SASL_SSL$/,
     );
     const pair = service('kafka-1', 'broker').files.find(({ path }) => path === '/etc/kafka/tls.pem');
-    expect(pair).toMatchObject({ onChange: 'reload', mode: '0600', text: `@@secret:tls-key@@\n${certificate}\n` });
+    expect(pair).toMatchObject({
+      onChange: 'reload',
+      mode: '0600',
+      text: `@@secret:tls-key@@\n${certificate}\n`,
+    });
   });
 
   it('gives passwords of users to brokers alone, each user another', () => {
     const { scope, cluster, service } = made();
+    const resolver = new DefaultTokenResolver(new StringConcat());
     const own = Secret.fromVariable(scope, 'own');
-    const [one, other] = ['one', 'other'].map((name): unknown => scope.resolve(cluster.addUser(name).password.value));
+    const [one, other] = ['one', 'other'].map((name): unknown =>
+      Tokenization.resolve(cluster.addUser(name).password.value, { scope, resolver }),
+    );
     expect(one).not.toEqual(other);
     expect(cluster.addUser('Given@example', { password: own }).password).toBe(own);
     expect(service('kafka-1', 'controller').secrets.map(({ name }) => name)).toEqual(['inner-password']);
@@ -149,12 +159,18 @@ describe('a KafkaCluster', () => {
 
 describe('a KafkaCluster on ECS', () => {
   function onEcs(props: Partial<KafkaClusterProps> = {}) {
-    const scope: TerraformStack = stack();
+    const scope = stack();
+    new AlibabaCloudProvider(scope, 'alicloud', { region: 'cn-hangzhou' });
+    const network = new Network(scope, 'network', {
+      cidr: '10.0.0.0/16',
+      zones: ['h', 'i', 'j'].map((zone) => `cn-hangzhou-${zone}`),
+    });
     const platform = platformIn(scope, {
+      network,
       images: Images.fromRegistry({ kafka: 'registry.example.com/brokers/kafka:4.4' }),
       machines: { kafka: { instanceType: 'ecs.g8i.large', dataDisk: { sizeGiB: 100 } } },
     });
-    return { scope, platform, cluster: new KafkaCluster(scope, 'kafka', { platform, ...props }) };
+    return { scope, network, platform, cluster: new KafkaCluster(scope, 'kafka', { platform, ...props }) };
   }
 
   it('has the zones as racks', () => {
@@ -172,11 +188,16 @@ describe('a KafkaCluster on ECS', () => {
   });
 
   it('refuses a load balancer that spreads the port of one broker over all', () => {
-    const { scope, platform, cluster } = onEcs();
+    const { scope, network, platform, cluster } = onEcs();
     const listeners = () => [LoadBalancerListener.tcp(cluster, { name: 'kafka', targetPort: 19_091 })];
     expect(
       () =>
-        new LoadBalancer(scope, 'balancer', { platform, allowFrom: [Peer.ipv4('10.0.0.0/8')], listeners: listeners() }),
+        new LoadBalancer(scope, 'balancer', {
+          network,
+          servers: platform,
+          allowFrom: [Peer.ipv4('10.0.0.0/8')],
+          listeners: listeners(),
+        }),
     ).toThrow('19091');
   });
 });

@@ -22,7 +22,11 @@ print(json.dumps([after(case) for case in json.load(sys.stdin)]))`;
 
 /** Returns the replicas of all partitions after the plan of each case. */
 function placed(cases: readonly Case[]): number[][][] {
-  const options = { cwd: join(__dirname, '../../lib/kafka/node'), input: JSON.stringify(cases), stdio: 'pipe' as const };
+  const options = {
+    cwd: join(__dirname, '../../lib/kafka/node'),
+    input: JSON.stringify(cases),
+    stdio: 'pipe' as const,
+  };
   return JSON.parse(execFileSync('python3', ['-B', '-c', PROGRAM], options).toString()) as number[][][];
 }
 
@@ -33,14 +37,18 @@ const ROUND = Array.from({ length: 12 }, (_, first) => [0, 1, 2].map((step) => (
 describe('the placement of replicas', () => {
   it('gives a new broker an even share, and some leaders, only when asked to', () => {
     const racks = { 1: '', 2: '', 3: '', 4: '' };
-    const [kept, even = []] = placed([false, true].map((rebalance) => ({ current: ROUND, racks, rebalance })));
+    const [kept, even = []] = placed(
+      [false, true].map((rebalance) => ({ current: ROUND, racks, rebalance })),
+    );
     expect(kept).toEqual(ROUND);
     expect(loadsOf(even, [1, 2, 3, 4])).toEqual([9, 9, 9, 9]);
     expect(even.filter(([leader]) => leader === 4).length).toBeGreaterThan(1);
   });
 
   it('keeps a replica in each zone, so that a new broker shares only with that of its zone', () => {
-    const [even = []] = placed([{ current: ROUND, racks: { 1: 'a', 2: 'b', 3: 'c', 4: 'a' }, rebalance: true }]);
+    const [even = []] = placed([
+      { current: ROUND, racks: { 1: 'a', 2: 'b', 3: 'c', 4: 'a' }, rebalance: true },
+    ]);
     expect(loadsOf(even, [1, 2, 3, 4])).toEqual([6, 12, 12, 6]);
   });
 
@@ -54,7 +62,9 @@ describe('the placement of replicas', () => {
     const cases = fc.sample(
       fc.record(
         {
-          current: fc.array(fc.shuffledSubarray([1, 2, 3, 4, 5, 6], { minLength: 3, maxLength: 3 }), { maxLength: 20 }),
+          current: fc.array(fc.shuffledSubarray([1, 2, 3, 4, 5, 6], { minLength: 3, maxLength: 3 }), {
+            maxLength: 20,
+          }),
           racks: fc
             .array(fc.constantFrom('a', 'b', 'c'), { minLength: 3, maxLength: 7 })
             .map((racks) => Object.fromEntries(racks.map((rack, index) => [index + 1, rack]))),

@@ -46,19 +46,71 @@ describe('a KafkaCluster refuses', () => {
     ["one of Kafka's own", ({ cluster }) => cluster.addTopic('__consumer_offsets')],
     ['topic "a" is declared twice', ({ cluster }) => ['a', 'a'].map((name) => cluster.addTopic(name))],
     ['got "a.b" and "a_b"', ({ cluster }) => ['a.b', 'a_b'].map((name) => cluster.addTopic(name))],
-    ['replicationFactor of topic a must be a whole number from 1 to 3, got 4', ({ cluster }) => cluster.addTopic('a', { replicationFactor: 4 })],
-    ['min.insync.replicas of topic a must be a whole number from 1 to 3, got 4', ({ cluster }) => cluster.addTopic('a', { config: { 'min.insync.replicas': 4 } })],
+    [
+      'replicationFactor of topic a must be a whole number from 1 to 3, got 4',
+      ({ cluster }) => cluster.addTopic('a', { replicationFactor: 4 }),
+    ],
+    [
+      'min.insync.replicas of topic a must be a whole number from 1 to 3, got 4',
+      ({ cluster }) => cluster.addTopic('a', { config: { 'min.insync.replicas': 4 } }),
+    ],
     ["one of the servers' own", ({ cluster }) => cluster.addUser('inner')],
     ['user "administrator" is declared twice', ({ cluster }) => cluster.addUser('administrator')],
-    ['got "shpo": did you mean shop?', ({ cluster }) => { cluster.addUser('shop'); cluster.addTopic('a').grantProduce('shpo'); }],
-    ['who may do everything', ({ cluster }) => { cluster.addTopic('a').grantProduce('administrator'); }],
-    ['an operation on a group must be one of', ({ cluster }) => { cluster.addAcl('a', { groups: ['g'], operations: ['Write'] }); }],
-    ['a prefix with a final *', ({ cluster }) => { cluster.addAcl('a', { topics: ['*-eu'], operations: ['Read'] }); }],
-    ['must name topics, groups', ({ cluster }) => { cluster.addAcl('a', { operations: ['Read'] }); }],
-    ['must name operations', ({ cluster }) => { cluster.addAcl('a', { topics: ['a'], operations: [] }); }],
-    ['leave out scheme and port', ({ cluster }) => { cluster.sendClientsTo('kafka.example.com:9092'); }],
-    ['no way to kafka-2, kafka-3: publish or forward broker-2, broker-3 too', ({ platform, cluster }) => { platform.publish(cluster, { 'broker-1': '127.0.0.1:9001' }); }],
-    ['127.0.0.1:9092 for both kafka-1 and kafka-2: publish or forward broker-1', ({ platform, cluster }) => { platform.publish(cluster, { kafka: '127.0.0.1:9092' }); }],
+    [
+      'got "shpo": did you mean shop?',
+      ({ cluster }) => {
+        cluster.addUser('shop');
+        cluster.addTopic('a').grantProduce('shpo');
+      },
+    ],
+    [
+      'who may do everything',
+      ({ cluster }) => {
+        cluster.addTopic('a').grantProduce('administrator');
+      },
+    ],
+    [
+      'an operation on a group must be one of',
+      ({ cluster }) => {
+        cluster.addAcl('a', { groups: ['g'], operations: ['Write'] });
+      },
+    ],
+    [
+      'a prefix with a final *',
+      ({ cluster }) => {
+        cluster.addAcl('a', { topics: ['*-eu'], operations: ['Read'] });
+      },
+    ],
+    [
+      'must name topics, groups',
+      ({ cluster }) => {
+        cluster.addAcl('a', { operations: ['Read'] });
+      },
+    ],
+    [
+      'must name operations',
+      ({ cluster }) => {
+        cluster.addAcl('a', { topics: ['a'], operations: [] });
+      },
+    ],
+    [
+      'leave out scheme and port',
+      ({ cluster }) => {
+        cluster.sendClientsTo('kafka.example.com:9092');
+      },
+    ],
+    [
+      'no way to kafka-2, kafka-3: publish or forward broker-2, broker-3 too',
+      ({ platform, cluster }) => {
+        platform.publish(cluster, { 'broker-1': '127.0.0.1:9001' });
+      },
+    ],
+    [
+      '127.0.0.1:9092 for both kafka-1 and kafka-2: publish or forward broker-1',
+      ({ platform, cluster }) => {
+        platform.publish(cluster, { kafka: '127.0.0.1:9092' });
+      },
+    ],
   ])('with "%s"', (message, then) => {
     expect(refusal({}, then)).toContain(message);
   });

@@ -40,7 +40,7 @@ def assert_serves(me: Member, without: list[str]) -> None:
     except NoAnswer:
         # The trouble is not its own if the excluded hosts keep a majority from forming.
         if 2 * sum(each.host not in without for each in CONTROLLERS) > len(CONTROLLERS):
-            raise Trouble("no controller is active") from None
+            raise
         return
     if me.id not in quorum.caught_up():
         raise Trouble("the controller has not caught up as a voter")

@@ -20,7 +20,7 @@ JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/l
 TOPIC, BROKER = 2, 4
 # A voter that fetched everything this recently can take part in an election. It is Kafka's fetch timeout.
 CAUGHT_UP_MILLISECONDS = 2000
-LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND = 5, 72
+LEADER_NOT_AVAILABLE, SASL_AUTHENTICATION_FAILED, LISTENER_NOT_FOUND = 5, 58, 72
 # Exit codes that a roll-out reads.
 UNCHANGED, NOT_YET = 3, 75
 
@@ -44,7 +44,8 @@ class Member(NamedTuple):
         return f"{self.role} {self.id} on {self.host}"
 
     def connect(self) -> Connection:
-        return Connection(str(self), self.address, self.port, DECLARED["innerUser"], inner_password())
+        title = f"the {self.role}" if self == myself() else str(self)
+        return Connection(title, self.address, self.port, DECLARED["innerUser"], inner_password())
 
 
 class Partition(NamedTuple):
@@ -100,13 +101,15 @@ def series_of(version: str) -> tuple[int, ...]:
 
 def first_answer(members: Iterable[Member], ask: Callable[[Connection], Answer], problem: str) -> Answer:
     """Asks one member after the other, the one on this host first."""
-    reasons = []
     for member in sorted(members, key=lambda each: each.host != myself().host):
         try:
             return ask(member.connect())
-        except (NoAnswer, Refusal) as reason:
-            reasons.append(str(reason))
-    raise NoAnswer("; ".join([problem, *reasons]))
+        except NoAnswer:
+            continue
+        except Refusal as refusal:
+            if refusal.code == SASL_AUTHENTICATION_FAILED:
+                problem += f", and {member} has another innerPassword"
+    raise NoAnswer(problem)
 
 
 def quorum() -> Quorum:
