@@ -131,6 +131,7 @@ describe('an application in another project', () => {
     ['proxy', 'HaproxyPair'],
     ['rabbitmq', 'RabbitMqCluster'],
     ['rocketmq', 'RocketMqCluster'],
+    ['kafka', 'KafkaCluster'],
   ])('gets from the entry %s the %s of the main entry', (entry, name) => {
     const program = `import { ${name} } from 'cdktf-brokers/${entry}';
       import * as all from 'cdktf-brokers';

@@ -1,0 +1,57 @@
+import { must, run } from '../../../scripts/command';
+import { KafkaDayTwoSettings } from '../kafka-day-two-app';
+import { Deployment } from '../support/deployment';
+import { KafkaLogin } from './client-process';
+
+/** Outputs of `kafka-day-two-app.ts`. */
+interface Outputs {
+  readonly bootstrap_servers: string;
+  readonly forwarded_servers: string;
+  readonly app_password: string;
+  readonly administrator_password: string;
+}
+
+/** A deployment of `kafka-day-two-app.ts`. */
+export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
+  public constructor(settings: KafkaDayTwoSettings) {
+    super(settings, 'kafka-day-two-app');
+  }
+
+  /** Deploys with `settings` changed, and returns what was printed. @throws Error when the deploy fails */
+  public async deployed(settings: Partial<KafkaDayTwoSettings> = {}): Promise<string> {
+    this.change(settings);
+    const { code, output } = await this.apply();
+    if (code !== 0) throw new Error(output);
+    return output;
+  }
+
+  /** Deploys with `settings` changed, and returns why that fails. @throws Error when the deploy succeeds */
+  public async refused(settings: Partial<KafkaDayTwoSettings>): Promise<string> {
+    this.change(settings);
+    const { code, output } = await this.apply();
+    if (code === 0) throw new Error(`the deploy was not refused:\n${output}`);
+    return output.replace(/\s+/g, ' ');
+  }
+
+  public async login(
+    user: 'app' | 'administrator',
+    way: 'bootstrap' | 'forwarded' = 'bootstrap',
+  ): Promise<KafkaLogin> {
+    const outputs = await this.outputs<Outputs>();
+    return { servers: outputs[`${way}_servers`], user, password: outputs[`${user}_password`] };
+  }
+}
+
+/** Asks the server in `container`. Returns its answer, or its reason. */
+export async function askNode(container: string, action: string): Promise<string> {
+  return (await run('docker', ['exec', container, '/opt/brokers/bin/kafka-node', action])).output.trim();
+}
+
+/** Kills the servers in `containers` and empties their disks. */
+export async function loseDisks(image: string, containers: readonly string[]): Promise<void> {
+  await must('docker', 'kill', ...containers);
+  for (const container of containers) {
+    const options = ['--rm', '--network=none', `--volumes-from=${container}`, '--entrypoint=find'];
+    await must('docker', 'run', ...options, image, '/var/lib/kafka', '-mindepth', '1', '-delete');
+  }
+}

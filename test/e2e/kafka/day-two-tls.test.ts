@@ -1,0 +1,104 @@
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { issueServerCertificate } from '../../../lib/certificates/issue';
+import { eventually, run } from '../../../scripts/command';
+import { registryImages } from '../../../stacks/images';
+import { expire } from '../../rabbitmq/certificates';
+import { containers } from '../support/containers';
+import { frugalImages, provideImages } from '../support/test-images';
+import { shownCertificate } from '../support/tls-client';
+import { KafkaAdmin } from './administration';
+import { KafkaLogin } from './client-process';
+import { DayTwoCluster } from './day-two-cluster';
+import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
+import { KafkaTraffic, roundTrip } from './traffic';
+
+const PREFIX = 'e2e-kafka-tls';
+const IMAGE = `${PREFIX}:${registryImages().kafka.split(':').at(-1)}`;
+const BROKER = `${PREFIX}-kafka-1`;
+const [ADDRESS, PUBLISHED_ABOVE] = ['172.26.31.50', 29_190];
+
+const cluster = new DayTwoCluster({
+  prefix: PREFIX,
+  subnet: '172.26.31.0/24',
+  images: { kafka: IMAGE, proxy: frugalImages().proxy },
+  hosts: 1,
+  addresses: [ADDRESS],
+  dedicatedControllers: { hosts: 5 },
+  brokerProperties: FEW_PARTITIONS,
+  topics: { orders: {} },
+  publishedAbove: PUBLISHED_ABOVE,
+});
+const issue = (name: string, ...hosts: readonly string[]) =>
+  issueServerCertificate({ folder: join(cluster.directory, 'certificates'), name, hosts });
+const pair = issue('first', '127.0.0.1', ADDRESS);
+const authority = readFileSync(pair.authority.certificate, 'utf8');
+const login = async (...who: Parameters<DayTwoCluster['login']>): Promise<KafkaLogin> => ({
+  ...(await cluster.login(...who)),
+  authority,
+});
+
+beforeAll(async () => {
+  await provideImages();
+  await buildFrugalImage(IMAGE);
+  await cluster.deployed({ pair });
+});
+
+afterAll(async () => {
+  await cluster.remove();
+  await run('docker', ['rmi', IMAGE]);
+});
+
+describe('a Kafka broker with TLS, a published port and dedicated controllers', () => {
+  it('serves clients through the published port and inside the network, and none without TLS', async () => {
+    for (const way of ['forwarded', 'bootstrap'] as const)
+      expect(await roundTrip(await login('app', way), 'orders', { count: 10 })).toEqual({
+        sent: 10,
+        read: 10,
+      });
+    const plain = { ...(await cluster.login('app')), settings: { 'max.block.ms': '5000' } };
+    expect((await roundTrip(plain, 'orders', { count: 1 })).error).toBeDefined();
+  });
+
+  it('refuses a foreign key, an expired certificate and another name', async () => {
+    const [other, expired] = [issue('other', 'other.example.com'), issue('expired', '127.0.0.1')];
+    await expire(expired);
+    expect(await cluster.refused({ pair: { ...pair, key: other.key } })).toMatch(/tls.key .*fit/);
+    expect(await cluster.refused({ pair: expired })).toMatch(/tls.certificate .*(expired|valid now)/);
+    expect(await cluster.refused({ pair: other })).toContain('tls.certificate must name 127.0.0.1');
+    cluster.change({ pair });
+  });
+
+  it('shows a renewed certificate on both listeners without a restart', async () => {
+    const before = await containers([BROKER]);
+    const traffic = await KafkaTraffic.start(await login('app', 'forwarded'), 'orders');
+    const renewed = issue('renewed', '127.0.0.1', ADDRESS, 'kafka.example.com');
+    await cluster.deployed({ pair: renewed });
+    const { fingerprint256 } = new X509Certificate(readFileSync(renewed.certificate));
+    for (const [host, port] of [
+      [ADDRESS, 9092],
+      ['127.0.0.1', PUBLISHED_ABOVE + 1],
+    ] as const)
+      expect(await shownCertificate({ host, port, ca: authority })).toBe(fingerprint256);
+    expect(await containers([BROKER])).toEqual(before);
+    expect(await traffic.stop()).toMatchObject({ lost: 0 });
+  });
+
+  it('shrinks from five controllers to three', async () => {
+    const output = await cluster.deployed({ dedicatedControllers: { hosts: 3 } });
+    expect(output).toMatch(/removed controller 104 from the quorum/);
+    const admin = new KafkaAdmin(await login('administrator', 'forwarded'));
+    await eventually('three voters', 120, () => admin.whole(3)).finally(() => admin.close());
+  });
+
+  it('takes another inner password in a stop of all servers', async () => {
+    await cluster.renew('inner-password');
+    expect(await cluster.deployed()).toContain('inner-password changes');
+    expect(await roundTrip(await login('app', 'forwarded'), 'orders', { count: 10 })).toEqual({
+      sent: 10,
+      read: 10,
+    });
+  });
+});
