@@ -9,7 +9,6 @@ import { assertKind, assertOptions, defined } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { problemsIn } from '../core/model/problems';
 import { assertSecret, ISecret } from '../core/model/secret';
-import { newerSeriesWarning } from '../core/model/series';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { Secret } from '../core/secret';
@@ -34,9 +33,9 @@ import {
 import { OPTIONS } from './options.generated';
 import { assertNamed, brokerService, controllerService, KafkaServers } from './servers';
 import { KAFKA_KIND, withDeclarations } from './services';
-import { KAFKA_CLUSTER_PROPS, KafkaSettings, settingsOf } from './settings';
+import { KAFKA_CLUSTER_PROPS, KafkaSettings, settingsOf, warningsOf } from './settings';
 import { KafkaTopic, topicHandle } from './topic';
-import { KafkaVersion, NEWEST_SERIES } from './version';
+import { KafkaVersion } from './version';
 
 /** Moving the partitions of a large broker takes hours. */
 const MOVE_SECONDS = 86_400;
@@ -92,8 +91,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
     this.#props = props;
     const settings = settingsOf(this, props);
     this.version = settings.version;
-    if (!this.version.isKnown)
-      Annotations.of(this).addWarning(newerSeriesWarning(this.version.toString(), NEWEST_SERIES));
+    for (const warning of warningsOf(settings)) Annotations.of(this).addWarning(warning);
     this.securityProtocol = settings.tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
     this.administratorName = settings.administratorName;
     const { password } = props.administrator ?? {};
@@ -194,10 +192,10 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
       this.advertisedAddresses.advertise(name, port, { address, port });
   }
 
-  /** Describes for a picture that brokers register with the controllers. */
+  /** Describes for a picture that brokers register with dedicated controllers. */
   public describeTopology(): Partial<Topology> {
-    const { brokers, controllers } = this.#servers;
-    if (brokers.length === 1 && this.#props.dedicatedControllers === undefined) return {};
+    if (this.#props.dedicatedControllers === undefined) return {};
+    const { controllers } = this.#servers;
     const ports = [{ name: 'controller', port: KAFKA_PORTS.controller }];
     return { links: [{ kind: 'registers', from: this.nodes, to: controllers.map(hostOf), ports }] };
   }

@@ -2,16 +2,16 @@ import { GivenProperty, givenProperties } from '../core/config/given-properties'
 import { assertLimits } from '../core/config/limits';
 import { assertInteger, assertOneOf } from '../core/config/values';
 import { MOST_HOSTS } from '../core/model/addresses';
-import { firstCertificateOf } from '../core/model/certificate';
+import { assertKeyFits, dateWarningOf, firstCertificateOf } from '../core/model/certificate';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { having } from '../core/model/option-kinds';
 import { assertOptions, OptionNames, withDefaults } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
-import { compareSeries } from '../core/model/series';
+import { compareSeries, newerSeriesWarning } from '../core/model/series';
 import { KafkaClusterProps, KafkaMemory, KafkaTls } from './cluster-props';
 import { assertUserName } from './declarations/user';
 import { OPTIONS } from './options.generated';
-import { KafkaVersion } from './version';
+import { KafkaVersion, NEWEST_SERIES } from './version';
 
 const VERSION = having('isKnown', 'a KafkaVersion, e.g. KafkaVersion.V4_4', false);
 /** Option names of `KafkaClusterProps`, to refuse misspelt ones. */
@@ -77,6 +77,14 @@ export function settingsOf(subject: ErrorSubject, props: KafkaClusterProps): Kaf
   };
 }
 
+/** Lists what may go wrong with `settings`, although they can be deployed. */
+export function warningsOf({ version, tls }: KafkaSettings): readonly string[] {
+  return [
+    version.isKnown ? undefined : newerSeriesWarning(version.toString(), NEWEST_SERIES),
+    tls === undefined ? undefined : dateWarningOf('tls.certificate', tls.certificate),
+  ].filter((warning) => warning !== undefined);
+}
+
 function assertBrokers(subject: ErrorSubject, count: number): void {
   assertInteger(subject, 'hosts', count, 1, MOST_HOSTS);
   if (count !== 2) return;
@@ -110,7 +118,7 @@ function assertMetadataVersion(subject: ErrorSubject, metadata: KafkaVersion, ve
 function assertTls(subject: ErrorSubject, tls: KafkaTls): void {
   assertOptions(subject, tls, OPTIONS.KafkaTls, 'tls');
   assertSecret(subject, 'tls.key', tls.key);
-  firstCertificateOf(subject, 'tls.certificate', tls.certificate);
+  assertKeyFits(subject, 'tls', firstCertificateOf(subject, 'tls.certificate', tls.certificate), tls.key);
 }
 
 function memoryOf(subject: ErrorSubject, props: KafkaClusterProps): Required<KafkaMemory> {

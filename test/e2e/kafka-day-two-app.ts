@@ -1,4 +1,4 @@
-import { App, TerraformOutput, TerraformStack } from 'cdktf';
+import { App, Fn, TerraformOutput, TerraformStack } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { Images } from '../../lib/core/images';
 import { defined } from '../../lib/core/model/options';
@@ -24,7 +24,7 @@ export interface KafkaDayTwoSettings extends Pick<
   readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
   /** Quota of a further user, `guest`, who exists only with it. */
   readonly guest?: KafkaQuota | undefined;
-  /** Paths of the certificate and its key. Terraform reads both as secrets. */
+  /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
   readonly pair?: { readonly certificate: string; readonly key: string };
   /** Broker N is published on the loopback address, N ports above this one. */
   readonly publishedAbove?: number;
@@ -51,7 +51,7 @@ const cluster = new KafkaCluster(stack, 'kafka', {
   ...defined({
     version: versionOf(version),
     metadataVersion: versionOf(metadataVersion),
-    tls: pair && { certificate: Secret.fromFile(pair.certificate), key: Secret.fromFile(pair.key) },
+    tls: pair && { certificate: Secret.of(Fn.file(pair.certificate)), key: Secret.of(Fn.file(pair.key)) },
   }),
   ...settings,
 });

@@ -1,6 +1,5 @@
 import { DefaultTokenResolver, StringConcat, Testing, Tokenization } from 'cdktf';
-import { AlibabaCloudProvider, LoadBalancer, LoadBalancerListener, Network } from '../../lib/alicloud';
-import { Peer } from '../../lib/core/connections/peer';
+import { AlibabaCloudProvider, Network } from '../../lib/alicloud';
 import { Images } from '../../lib/core/images';
 import { Secret } from '../../lib/core/secret';
 import { KafkaCluster, KafkaClusterProps, KafkaVersion } from '../../lib/kafka';
@@ -170,34 +169,21 @@ describe('a KafkaCluster on ECS', () => {
       images: Images.fromRegistry({ kafka: 'registry.example.com/brokers/kafka:4.4' }),
       machines: { kafka: { instanceType: 'ecs.g8i.large', dataDisk: { sizeGiB: 100 } } },
     });
-    return { scope, network, platform, cluster: new KafkaCluster(scope, 'kafka', { platform, ...props }) };
+    new KafkaCluster(scope, 'kafka', { platform, ...props });
+    return Testing.synth(scope, true);
   }
 
   it('has the zones as racks', () => {
-    const racks = Testing.synth(onEcs().scope, true).match(/broker\.rack=[\w-]+/g);
+    const racks = onEcs().match(/broker\.rack=[\w-]+/g);
     expect(new Set(racks).size).toBe(3);
   });
 
   it('lets brokers reach dedicated controllers', () => {
-    const { resource } = JSON.parse(Testing.synth(onEcs({ dedicatedControllers: {} }).scope, true)) as {
+    const { resource } = JSON.parse(onEcs({ dedicatedControllers: {} })) as {
       resource: { alicloud_security_group_rule: Record<string, Record<string, string>> };
     };
     const rules = Object.values(resource.alicloud_security_group_rule);
     const between = rules.filter((rule) => rule['security_group_id'] !== rule['source_security_group_id']);
     expect(between.map((rule) => rule['port_range'])).toEqual(['9093/9093']);
-  });
-
-  it('refuses a load balancer that spreads the port of one broker over all', () => {
-    const { scope, network, platform, cluster } = onEcs();
-    const listeners = () => [LoadBalancerListener.tcp(cluster, { name: 'kafka', targetPort: 19_091 })];
-    expect(
-      () =>
-        new LoadBalancer(scope, 'balancer', {
-          network,
-          servers: platform,
-          allowFrom: [Peer.ipv4('10.0.0.0/8')],
-          listeners: listeners(),
-        }),
-    ).toThrow('19091');
   });
 });

@@ -1,5 +1,6 @@
 import { Testing } from 'cdktf';
 import { KafkaClusterProps, KafkaVersion } from '../../lib/kafka';
+import { HaproxyListener } from '../../lib/proxy';
 import { certificateFor } from '../rabbitmq/certificates';
 import { refusalOf } from '../refusal';
 import { made } from './cluster-fixture';
@@ -118,6 +119,20 @@ describe('a KafkaCluster refuses', () => {
   it('a certificate that lacks an address which clients are sent to', () => {
     const { certificate, key } = certificateFor('172.29.0.11', '172.29.0.12');
     expect(refusal({ tls: { certificate, key } })).toContain('tls.certificate must name 172.29.0.13');
+  });
+
+  it('proxies that spread the port of one broker over all', () => {
+    const balance = ({ cluster }: Made) =>
+      HaproxyListener.tcp(cluster, { name: 'kafka', targetPort: 19_091 });
+    expect(refusal({}, balance)).toContain('one of `brokers`');
+  });
+
+  it('the key of another certificate', () => {
+    const tls = {
+      certificate: certificateFor('one.example.com').certificate,
+      key: certificateFor('other.example.com').key,
+    };
+    expect(refusal({ tls })).toContain('tls.key must belong to the first certificate');
   });
 
   it.each(['4.2', '3.9.2', 'latest'])('the version %s', (version) => {

@@ -66,7 +66,8 @@ def move(before: Placement, changes: Placement) -> None:
             for way, ids in (("off", old - new), ("to", new - old))
             if ids
         ]
-        numbers.setdefault(f"moved {topic} {' '.join(ways)}", []).append(number)
+        if ways:
+            numbers.setdefault(f"moved {topic} {' '.join(ways)}", []).append(number)
     for deed, each in numbers.items():
         print(f"{deed}: partitions {', '.join(map(str, each))}")
 
@@ -99,6 +100,13 @@ def place() -> None:
         elect_preferred()
 
 
+def hand_over(before: Placement, staying: set[int]) -> None:
+    """Lets staying brokers lead at once, since a forwarded port goes before its broker is empty."""
+    ordered = {key: sorted(ids, key=lambda each: each not in staying) for key, ids in before.items()}
+    move(before, {key: ids for key, ids in ordered.items() if ids != before[key]})
+    elect_preferred()
+
+
 def leave(*hosts: str) -> None:
     staying = [each for each in BROKERS if each.host not in hosts]
     cluster.until(MOVE_SECONDS, assert_at_rest)
@@ -106,6 +114,7 @@ def leave(*hosts: str) -> None:
         before, changes = plan(staying, rebalance=False)
     except Trouble as trouble:
         raise Verdict(str(trouble), UNCHANGED) from None
+    hand_over(before, {each.id for each in staying})
     # A topic that is made meanwhile may land on a leaving broker.
     while changes:
         move(before, changes)

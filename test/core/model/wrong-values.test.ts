@@ -4,6 +4,7 @@ import {
   HaproxyListener,
   HaproxyPair,
   Images,
+  KafkaCluster,
   RabbitMqCluster,
   RabbitMqVersion,
   RocketMqCluster,
@@ -22,7 +23,7 @@ class Site {
   public readonly platform: DockerPlatform;
 
   public constructor(settings: Members = {}) {
-    const images = Images.onEngine({ rabbitmq: 'r:1', proxy: 'p:1', rocketmq: 'q:1' });
+    const images = Images.onEngine({ rabbitmq: 'r:1', proxy: 'p:1', rocketmq: 'q:1', kafka: 'k:1' });
     this.platform = new DockerPlatform(this.stack, 'docker', {
       subnet: '172.29.0.0/24',
       images,
@@ -37,6 +38,10 @@ class Site {
 
   public rocketmq(settings: Members = {}): RocketMqCluster {
     return new RocketMqCluster(this.stack, 'rocket', { platform: this.platform, ...settings });
+  }
+
+  public kafka(settings: Members = {}): KafkaCluster {
+    return new KafkaCluster(this.stack, 'kafka', { platform: this.platform, ...settings });
   }
 
   public proxies(settings: Members = {}, listener: Members = {}): HaproxyPair {
@@ -79,6 +84,26 @@ const CASES: readonly Case[] = [
     'RocketMqCluster',
     'platform hosts name version replication memoryMiB extraBrokerLines tls addresses after slaveActingMaster',
     (site, settings) => site.rocketmq(settings),
+  ],
+  [
+    'KafkaCluster',
+    'platform hosts name version metadataVersion dedicatedControllers topics rebalance administrator innerPassword tls ' +
+      'defaultQuota memoryMiB openFiles brokerProperties controllerProperties extraLines addresses after',
+    (site, settings) => site.kafka(settings),
+  ],
+  [
+    'addTopic of Kafka',
+    'partitions replicationFactor config',
+    (site, settings) => site.kafka().addTopic('t', settings),
+  ],
+  ['addUser of Kafka', 'password quota', (site, settings) => site.kafka().addUser('u', settings)],
+  [
+    'addAcl of Kafka',
+    'operations topics groups transactionalIds cluster deny',
+    (site, settings) => {
+      const cluster = site.kafka();
+      cluster.addAcl(cluster.addUser('u'), { operations: ['Describe'], topics: ['t'], ...settings });
+    },
   ],
   [
     'HaproxyPair',
@@ -130,7 +155,7 @@ const CASES: readonly Case[] = [
 ];
 
 /** Lists methods of clusters, and the arguments before the last one. */
-const METHODS: readonly (readonly ['rabbitmq' | 'rocketmq', string, readonly string[]])[] = [
+const METHODS: readonly (readonly ['rabbitmq' | 'rocketmq' | 'kafka', string, readonly string[]])[] = [
   ['rabbitmq', 'addUser', ['u']],
   ['rabbitmq', 'addQueue', ['q']],
   ['rabbitmq', 'addPolicy', ['p']],
@@ -140,6 +165,13 @@ const METHODS: readonly (readonly ['rabbitmq' | 'rocketmq', string, readonly str
   ['rabbitmq', 'addUpstreamSet', ['u']],
   ['rocketmq', 'addTopic', ['t']],
   ['rocketmq', 'addAcl', ['administrator']],
+  ['kafka', 'addTopic', []],
+  ['kafka', 'addTopic', ['t']],
+  ['kafka', 'addUser', []],
+  ['kafka', 'addUser', ['u']],
+  ['kafka', 'addAcl', []],
+  ['kafka', 'addAcl', ['u']],
+  ['kafka', 'sendClientsTo', []],
 ];
 
 const FUNCTIONS: readonly (readonly [string, (site: Site, wrong: never) => unknown])[] = [

@@ -65,8 +65,10 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
   it('refuses a foreign key, an expired certificate and another name', async () => {
     const [other, expired] = [issue('other', 'other.example.com'), issue('expired', '127.0.0.1')];
     await expire(expired);
-    expect(await cluster.refused({ pair: { ...pair, key: other.key } })).toMatch(/tls.key .*fit/);
-    expect(await cluster.refused({ pair: expired })).toMatch(/tls.certificate .*(expired|valid now)/);
+    expect(await cluster.refused({ pair: { ...pair, key: other.key } })).toContain(
+      'tls.key does not fit tls.certificate',
+    );
+    expect(await cluster.refused({ pair: expired })).toContain('give one that is valid now');
     expect(await cluster.refused({ pair: other })).toContain('tls.certificate must name 127.0.0.1');
     cluster.change({ pair });
   });
