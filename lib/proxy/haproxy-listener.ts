@@ -148,7 +148,7 @@ export class HaproxyListener {
    * Serves the management pages and their HTTP API, under the name `management`.
    * By default the listener is not essential, since AMQP may work without the pages.
    * The floating address then stays even when no node answers here.
-   * HTTPS of a target with `tls.only` passes through as TCP, unless the listener has `tls`.
+   * HTTPS of a target with `tls` passes through as TCP, unless the listener has `tls`.
    */
   public static management(target: IRabbitMqTarget, options: ListenerOptions = {}): HaproxyListener {
     const name = options.name ?? 'management';
@@ -318,7 +318,9 @@ function isAmqpPort(target: IRabbitMqTarget, port: number): boolean {
 }
 
 function speaksHttps(target: IRabbitMqTarget, port: number | undefined): boolean {
-  return target.tls?.only === true && port === managementPortOf(target);
+  const { tls } = target;
+  if (tls === undefined) return false;
+  return port === (tls.only ? managementPortOf(target) : (tls.managementPort ?? TLS_PORTS.management));
 }
 
 /** Makes a probe of the management port speak HTTPS where that port does. */

@@ -44,6 +44,12 @@ describe('listeners before brokers with TLS', () => {
     expect(textOf(HaproxyListener.management(target))).toContain(':15671 check check-ssl verify none ');
   });
 
+  it('pass HTTPS through beside plain ports, if that is their port', () => {
+    const listener = HaproxyListener.management(withTls({}), { targetPort: 15_671 });
+    expect(listener.config()).toMatchObject({ port: 15_671, mode: 'tcp' });
+    expect(textOf(listener)).toContain(':15671 check check-ssl verify none ');
+  });
+
   it('leave the plain ports as they are', () => {
     expect(textOf(HaproxyListener.amqp(withTls({})))).toBe(textOf(HaproxyListener.amqp(PLAIN)));
     expect(textOf(HaproxyListener.management(withTls({})))).toBe(textOf(HaproxyListener.management(PLAIN)));
