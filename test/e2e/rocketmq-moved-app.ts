@@ -34,7 +34,11 @@ const cluster = new RocketMqCluster(stack, 'mq', {
   hosts: 1,
   replication: 'async',
   readyTimeoutSeconds: 900,
-  tls: { certificate: Secret.of(Fn.file(pair.certificate)), key: Secret.of(Fn.file(pair.key)) },
+  tls: {
+    certificate: Secret.of(Fn.file(pair.certificate)),
+    key: Secret.of(Fn.file(pair.key)),
+    serverName: 'mq.example.com',
+  },
   ...settings,
 });
 if (published !== undefined) platform.publish(cluster, { remoting: published });

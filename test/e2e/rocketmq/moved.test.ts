@@ -130,6 +130,12 @@ describe('a new certificate', () => {
     await expectRefusal('tls.key does not fit tls.certificate');
   });
 
+  it('is refused before it is installed when it names another host', async () => {
+    await certify('foreign', 'second', 'other.example.com');
+    usePair('foreign', 'second');
+    await expectRefusal('tls.certificate must name mq.example.com');
+  });
+
   it('is refused before it is installed when it is expired', async () => {
     // OpenSSL makes a certificate for no days end in the second in which it begins.
     const signed = ['-signkey', pathOf('second.key'), '-days', '0', '-out', pathOf('expired.crt')];
@@ -179,9 +185,10 @@ function grpc(...topics: string[]): BaseClientOptions {
 }
 
 /** Makes a certificate whose subject and file are called `name`. */
-async function certify(name: string, key: string): Promise<void> {
+async function certify(name: string, key: string, host = 'mq.example.com'): Promise<void> {
+  const names = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=DNS:${host}`];
   const files = ['-key', pathOf(`${key}.key`), '-out', pathOf(`${name}.crt`)];
-  await must('openssl', 'req', '-x509', '-days', '2', '-subj', `/CN=${name}`, ...files);
+  await must('openssl', 'req', '-x509', '-days', '2', ...names, ...files);
 }
 
 function usePair(certificate: string, key: string): void {
