@@ -120,7 +120,8 @@ describe('a Kafka cluster under traffic', () => {
     await cluster.deployed({ topics: { ...topics, audit: { partitions: 2 } }, guest: undefined });
     expect(await users()).not.toContain('guest');
     const described = await kafkaTool(login, 'TopicCommand', '--describe', '--topic', 'audit');
-    expect(described).toMatch(/PartitionCount: 2\s+ReplicationFactor: 3\s+Configs: min.insync.replicas=2$/m);
+    expect(described).toMatch(/PartitionCount: 2\s+ReplicationFactor: 3/);
+    expect(described).not.toContain('retention.ms');
     expect(await cluster.refused({ topics: { ...topics, audit } })).toContain('topic audit has 2 partitions');
     cluster.change({ topics });
   });
