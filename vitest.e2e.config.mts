@@ -53,10 +53,12 @@ const SCENARIOS = [
 const TIMED = ['test/e2e/cluster.test.ts', 'test/parsers/proxy-scripts.test.ts'];
 /** Its servers take more than a core. Beside other brokers its roll-out takes three times as long, and so do theirs. */
 const ROCKETMQ = 'test/e2e/rocketmq/rocketmq.test.ts';
+/** Six Java processes start on both cores, and a broker that waits 3 s for one is fenced. So it runs alone. */
+const KAFKA = 'test/e2e/kafka/kafka.test.ts';
 /** They start no broker that would wait for the processor, so they run beside RocketMQ. */
 const WITHOUT_BROKERS = ['test/e2e/alicloud-*.test.ts', 'test/e2e/scan.test.ts', 'test/package/*.test.ts'];
 
-const missing = [...QUICK, ...SCENARIOS, ...TIMED, ROCKETMQ].filter(
+const missing = [...QUICK, ...SCENARIOS, ...TIMED, ROCKETMQ, KAFKA].filter(
   (file) => !existsSync(join(import.meta.dirname, file)),
 );
 if (missing.length > 0) throw new Error(`there is no ${missing.join(', ')}`);
@@ -121,7 +123,7 @@ export default defineConfig({
               'simulator/test/e2e/**/*.test.ts',
             ]),
           ],
-          exclude: [...TIMED, ROCKETMQ, ...WITHOUT_BROKERS, ...(LEFT_OUT[CHOSEN] ?? [])],
+          exclude: [...TIMED, ROCKETMQ, KAFKA, ...WITHOUT_BROKERS, ...(LEFT_OUT[CHOSEN] ?? [])],
           // One engine serves them all: each has names and subnets of its own. Three at a time keep two cores at work while one
           // of them waits. Scenarios run alone, since they hold times against bounds.
           maxWorkers: ['quick', 'rest', 'all'].includes(CHOSEN) ? 3 : 1,
@@ -136,6 +138,14 @@ export default defineConfig({
           // Both wait more than they work.
           maxWorkers: 2,
           sequence: { groupOrder: 3 },
+        },
+      },
+      {
+        test: {
+          ...shared,
+          name: 'kafka',
+          include: CHOSEN in ONE_SELECTION ? [] : [KAFKA],
+          sequence: { groupOrder: 4 },
         },
       },
     ],

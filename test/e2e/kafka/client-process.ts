@@ -12,7 +12,8 @@ export const FAIL_OVER_SETTINGS: Readonly<Record<string, string>> = {
   'delivery.timeout.ms': '60000',
   'socket.connection.setup.timeout.ms': '2000',
   'socket.connection.setup.timeout.max.ms': '4000',
-  'retry.backoff.max.ms': '500',
+  // A client asks for the new leader this often. By default its pauses grow to a second.
+  'retry.backoff.max.ms': '100',
 };
 
 /** How much of the clients' log an error quotes. */

@@ -1,0 +1,147 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { must, run } from '../../../scripts/command';
+import { engineImages } from '../../../scripts/engine-images';
+import { check } from '../checker/check';
+import { kill } from '../checker/host-faults';
+import { broken } from '../checker/report';
+import type { KafkaSettings } from '../kafka-app';
+import { containers } from '../support/containers';
+import { Deployment } from '../support/deployment';
+import { takeAway } from '../support/take-away';
+import { kafkaTool } from './administration';
+import { CheckedKafka, UNTIL_FAIL_OVER } from './checked';
+import { administratorOf, appOf, KafkaAccess } from './client-process';
+import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
+import { KafkaTraffic, roundTrip } from './traffic';
+
+const PREFIX = 'e2e-stream';
+const IMAGE = `${PREFIX}:brief`;
+const deployment = new Deployment<KafkaSettings>(
+  {
+    prefix: PREFIX,
+    subnet: '172.26.20.0/24',
+    users: { stranger: [] },
+    brokerProperties: FEW_PARTITIONS,
+    readyTimeoutSeconds: 900,
+  },
+  'kafka-app',
+);
+let outputs: KafkaAccess & { readonly stranger_password: string; readonly billing_password: string };
+let kafka: CheckedKafka;
+/** Command lines of all processes, as they were seen during deploys. */
+const commandLines = new Set<string>();
+
+beforeAll(async () => {
+  await buildFrugalImage(IMAGE);
+  deployment.change({ images: { kafka: IMAGE, proxy: engineImages().proxy } });
+  await deployWatched();
+  kafka = new CheckedKafka(`${PREFIX}-kafka`, outputs);
+  return () => kafka.admin.close();
+});
+
+afterAll(async () => {
+  await takeAway(deployment);
+  await must('docker', 'rmi', IMAGE);
+});
+
+async function deployWatched(): Promise<void> {
+  const look = async (): Promise<void> => {
+    const { stdout } = await run('ps', ['-eww', '-o', 'args']);
+    for (const line of stdout.split('\n')) commandLines.add(line);
+  };
+  const timer = setInterval(() => void look(), 1000);
+  await deployment.mustApply().finally(() => {
+    clearInterval(timer);
+  });
+  outputs = await deployment.outputs();
+}
+
+async function logsOf(servers: readonly string[]): Promise<string[]> {
+  const logs = await Promise.all(servers.map((name) => run('docker', ['logs', name])));
+  return logs.map(({ output }) => output);
+}
+
+describe('a Kafka cluster', () => {
+  it('serves when its deploy ends, and has nothing left to change', async () => {
+    expect(await roundTrip(appOf(outputs), 'orders', { group: 'shop' })).toEqual({ sent: 6, read: 6 });
+    const { partitions, voters } = await kafka.admin.state();
+    const orders = partitions.filter(({ topic }) => topic === 'orders');
+    expect(orders.map(({ replicas }) => replicas.length)).toEqual([3, 3, 3]);
+    expect(voters.map(({ id }) => id).sort()).toEqual([101, 102, 103]);
+    expect((await deployment.plan()).output).toContain('No changes.');
+  });
+
+  it('refuses a wrong password, and a user without rights', async () => {
+    const login = { ...appOf(outputs), password: outputs.stranger_password };
+    expect((await roundTrip(login, 'orders')).error).toContain('SaslAuthenticationException');
+    const { sent, error } = await roundTrip({ ...login, user: 'stranger' }, 'orders');
+    expect(sent).toBe(0);
+    expect(error).toContain('TopicAuthorizationException');
+  });
+
+  // Other tests share the cores, so only `npm run check` holds waits against bounds.
+  it('loses nothing acknowledged and keeps transactions whole when a leader dies or a host is cut off', async () => {
+    const outcome = await check({
+      ...kafka.workload(10),
+      architecture: 'kafka',
+      faults: [
+        kill('kill leader', kafka.leader, UNTIL_FAIL_OVER),
+        kafka.cutOff('cut leader and active controller off', 'active'),
+      ],
+      promises: {
+        lost: { atMost: 0 },
+        duplicated: { atMost: 0 },
+        reordered: { atMost: 0 },
+        unhealed: { atMost: 0 },
+      },
+    });
+    expect([...broken(outcome), ...kafka.clients.transactions.broken]).toEqual([]);
+    expect(kafka.clients.transactions.whole).toBeGreaterThan(0);
+  });
+
+  it('takes a setting, a user and a topic more under traffic, and restarts only the brokers', async () => {
+    const [brokers, controllers] = await Promise.all([
+      containers(kafka.brokers),
+      containers(kafka.controllers),
+    ]);
+    const traffic = await KafkaTraffic.start(appOf(outputs), 'orders');
+    deployment.change({
+      users: { stranger: [], billing: ['invoices'] },
+      brokerProperties: { ...FEW_PARTITIONS, 'num.replica.fetchers': 2 },
+    });
+    const deployed = deployWatched();
+    await Promise.allSettled([deployed]);
+    const result = await traffic.stop();
+    await deployed;
+    console.log(`roll-out of a setting: ${JSON.stringify(result)}`);
+    expect(result).toMatchObject({ lost: 0, duplicates: 0 });
+
+    expect(await containers(kafka.controllers)).toEqual(controllers);
+    const restarts = (await containers(kafka.brokers)).filter(
+      ({ startedAt }, index) => startedAt !== brokers[index]?.startedAt,
+    );
+    expect(restarts).toHaveLength(3);
+    const describeAll = ['--describe', '--all', '--entity-type=brokers'];
+    const settings = await kafkaTool(administratorOf(outputs), 'ConfigCommand', ...describeAll);
+    expect(settings.match(/^ *num\.replica\.fetchers=2 /gm)).toHaveLength(3);
+    const billing = { ...appOf(outputs), user: 'billing', password: outputs.billing_password };
+    expect(await roundTrip(billing, 'invoices', { group: 'billing' })).toEqual({ sent: 6, read: 6 });
+  });
+
+  it('shows no secret in a diff, a log or the process list', async () => {
+    const [broker = ''] = kafka.brokers;
+    const properties = await must('docker', 'exec', broker, 'cat', '/etc/kafka/server.properties');
+    const [, inner = ''] = /password="([^"]+)"/.exec(properties) ?? [];
+    const { administrator_password, app_password, stranger_password, billing_password } = outputs;
+    const secrets = [inner, administrator_password, app_password, stranger_password, billing_password];
+    const logs = await logsOf([...kafka.brokers, ...kafka.controllers]);
+    const seen = [deployment.transcript, ...logs, ...commandLines].join('\n');
+    for (const sign of [
+      'Apply complete!',
+      'Kafka Server started',
+      'kafka.Kafka /etc/kafka/server.properties',
+    ])
+      expect(seen.includes(sign), sign).toBe(true);
+    expect(secrets.map((secret) => seen.includes(secret))).toEqual(secrets.map(() => false));
+  });
+});
