@@ -38,6 +38,7 @@ const SCENARIOS = [
   // `npm run check` has them all, for as long as one likes.
   ...[
     'federation',
+    'kafka',
     'mirrored',
     'ordinary',
     'ram-nodes',

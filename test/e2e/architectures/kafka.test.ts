@@ -1,0 +1,79 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
+import { kill, killAll, pause, stop } from '../checker/host-faults';
+import { broken } from '../checker/report';
+import type { KafkaSettings } from '../kafka-app';
+import { CheckedKafka, holdDisk, loseDisk, UNTIL_FAIL_OVER } from '../kafka/checked';
+import { Deployment } from '../support/deployment';
+import { takeAway } from '../support/take-away';
+
+const PREFIX = 'e2e-checked';
+const NAME = `${PREFIX}-kafka`;
+/** The broker with a disk that can be filled. */
+const SMALL = 3;
+
+const deployment = new Deployment<KafkaSettings>(
+  {
+    prefix: PREFIX,
+    subnet: '172.26.21.0/24',
+    smallVolume: `${NAME}-${SMALL}-broker-data`,
+    readyTimeoutSeconds: 900,
+  },
+  'kafka-app',
+);
+let kafka: CheckedKafka;
+let releaseDisk: () => Promise<unknown>;
+
+beforeAll(async () => {
+  await deployment.mustApply();
+  releaseDisk = await holdDisk(`${NAME}-${SMALL}-broker`);
+  kafka = new CheckedKafka(NAME, await deployment.outputs());
+});
+
+afterAll(() => takeAway(deployment));
+
+describe('Kafka under the checker', () => {
+  it(
+    'loses nothing that it acknowledged, keeps transactions whole, and heals by itself, whatever fails',
+    async ({ onTestFinished }) => {
+      onTestFinished(async () => {
+        await Promise.all([kafka.admin.close(), releaseDisk()]);
+      });
+      const { leader, activeController, brokers, controllers, clients } = kafka;
+      const outcome = await check({
+        ...kafka.workload(50),
+        architecture: 'kafka',
+        faults: [
+          kill('kill leader', leader, UNTIL_FAIL_OVER),
+          stop('stop leader', leader),
+          pause('pause leader', leader, UNTIL_FAIL_OVER),
+          kafka.cutOff('cut leader off', 'standby'),
+          kafka.cutOff('cut leader and active controller off', 'active'),
+          kill('kill active controller', activeController),
+          stop('stop active controller', activeController),
+          pause('pause active controller', activeController),
+          kafka.fillDisk('fill disk of a leader', SMALL),
+          loseDisk('lose disk of a leader', leader),
+          loseDisk('lose disk of the active controller', activeController),
+          killAll([...brokers, ...controllers]),
+        ],
+        promises: {
+          lost: { atMost: 0 },
+          duplicated: { atMost: 0 },
+          reordered: { atMost: 0 },
+          unhealed: { atMost: 0 },
+          // The controllers miss a broker after 3 s. A client leaves a silent one after 4 s.
+          waits: {
+            'kill leader': { publishers: { atMost: 4 } },
+            'cut leader off': { publishers: { atMost: 5 } },
+          },
+        },
+      });
+      expect([...broken(outcome), ...clients.transactions.broken]).toEqual([]);
+      expect(clients.transactions.whole).toBeGreaterThan(100);
+      expect(outcome.findings.confirmed).toBeGreaterThan(1000);
+      expect((await deployment.plan()).output).toContain('No changes.');
+    },
+    CHECK_TIMEOUT_MILLISECONDS + 600_000,
+  );
+});
