@@ -1,0 +1,149 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { USER_DATA_LIMIT_BYTES } from '../../../lib/alicloud/boot/cloud-init';
+import { eventually, run } from '../../../scripts/command';
+import { engineImages } from '../../../scripts/engine-images';
+import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
+import { agentLines } from '../support/agent-lines';
+import { Environments } from '../support/environments';
+import { prodSettings } from '../support/prod-settings';
+import { KafkaAdmin, kafkaTool } from './administration';
+import { administratorOf, appOf, KafkaAccess, serversOf } from './client-process';
+import { buildFrugalImage } from './frugal-servers';
+import { KafkaTraffic } from './traffic';
+
+const CIDR = '172.26.12.0/22';
+const IMAGE = 'e2e-kafka-ecs/kafka:4.4';
+const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
+
+let network: MachineNetwork;
+let cloud: MachineCloud;
+let environments: Environments;
+let settings: object;
+
+beforeAll(async () => {
+  await buildFrugalImage(IMAGE);
+  network = await MachineNetwork.create('e2e-kafka-ecs', CIDR);
+  cloud = await startMachineCloud(network);
+  const registry = await Registry.start(network, { address: '172.26.15.5', images: [IMAGE] });
+  settings = {
+    ...prodSettings(registry, engineImages(), CIDR),
+    zones: ZONES,
+    frontEnd: 'slb',
+    architecture: 'kafka',
+    queues: undefined,
+    topics: ['orders'],
+    rebalance: true,
+    memoryMiB: 640,
+    readyTimeoutSeconds: 900,
+  };
+  environments = new Environments(cloud.provider.environment, { prod: settings });
+});
+
+afterAll(async () => {
+  await network.remove();
+  environments.remove();
+  cloud.stop();
+  await run('docker', ['rmi', IMAGE]);
+});
+
+const access = (): KafkaAccess => environments.outputs('prod') as unknown as KafkaAccess;
+
+/** Runs `change` while clients publish through the load balancer, and expects all acknowledged messages back. */
+async function underTraffic(what: string, change: () => Promise<void>): Promise<void> {
+  const traffic = await KafkaTraffic.start(appOf(access()), 'orders');
+  const [changed] = await Promise.allSettled([change()]);
+  const [stopped] = await Promise.allSettled([traffic.stop()]);
+  if (changed.status === 'rejected') throw changed.reason;
+  if (stopped.status === 'rejected') throw stopped.reason;
+  console.log(`${what}: ${JSON.stringify(stopped.value)}`);
+  expect(stopped.value).toMatchObject({ lost: 0, duplicates: 0 });
+}
+
+async function deployHosts(hosts: number): Promise<void> {
+  environments.write('prod', { ...settings, hosts });
+  const { code, output } = await environments.apply('prod');
+  expect(code, output).toBe(0);
+  console.log(agentLines(output).join('\n'));
+}
+
+/** Connects to each broker where the cluster tells clients to. Lists those that answer as `ENDPOINT RACK`. */
+async function brokersReached(): Promise<readonly string[]> {
+  const said = await kafkaTool(administratorOf(access()), 'BrokerApiVersionsCommand');
+  const answers = [...said.matchAll(/^(\S+) \(id: \d+ rack: ([\w-]+).*\) -> \($/gm)];
+  return answers.map(([, endpoint = '', rack = '']) => `${endpoint} ${rack}`).sort();
+}
+
+/** Lists the port of the load balancer for each of `count` brokers, with the zone of its machine. */
+function brokersDeclared(count: number): readonly string[] {
+  const [balancer] = cloud.provider.resources('alicloud_slb_load_balancer');
+  const machines = cloud.provider.resources('alicloud_instance').map(({ values }) => values);
+  return Array.from({ length: count }, (_, index) => {
+    const machine = machines.find((values) => values['host_name'] === `prod-kafka-${index + 1}`);
+    return `${balancer?.values['address'] as string}:${19_091 + index} ${machine?.['availability_zone'] as string}`;
+  });
+}
+
+async function asAdministrator<T>(ask: (admin: KafkaAdmin) => Promise<T>): Promise<T> {
+  const admin = new KafkaAdmin(administratorOf(access()));
+  return ask(admin).finally(() => admin.close());
+}
+
+describe('Kafka on machines', () => {
+  it('is deployed when it serves, and has no changes after it', async () => {
+    const started = performance.now();
+    const deployed = await environments.deploy('prod');
+    expect(deployed.code, deployed.output).toBe(0);
+    console.log(`deploy to serving: ${((performance.now() - started) / 1000).toFixed(1)} s, three machines`);
+    const status = await environments.status('prod');
+    console.log(status.output);
+    expect(status.code, status.output).toBe(0);
+    expect((await environments.plan('prod')).output).toContain('No changes.');
+  });
+
+  it('fits into the user data of its machines', () => {
+    const sizes = cloud.provider
+      .resources('alicloud_instance')
+      .map(({ values }) => Buffer.from(values['user_data'] as string, 'base64').length);
+    console.log(`user data: ${sizes.join(', ')} bytes`);
+    expect(sizes).toHaveLength(3);
+    expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
+  });
+
+  it('has a port of the load balancer for each broker, whose rack is its zone', async () => {
+    const reached = await brokersReached();
+    expect(reached).toEqual(brokersDeclared(3));
+    expect(reached.map((line) => line.split(' ')[1])).toEqual(ZONES);
+    expect(reached.map((line) => line.split(' ')[0]).join(',')).toBe(serversOf(appOf(access())));
+  });
+
+  it('loses nothing when the power of a machine is cut, which comes back by itself', async () => {
+    const machine = cloud.instances.machine('prod-kafka-1');
+    await underTraffic('a machine without power', () =>
+      asAdministrator(async (admin) => {
+        await machine.powerOff();
+        await eventually('broker 1 is out of sync', 60, async () =>
+          (await admin.state()).partitions.some(({ inSync }) => inSync.includes(1)) ? undefined : true,
+        );
+        await machine.boot();
+        await eventually('all replicas and controllers have caught up', 300, () => admin.whole());
+      }),
+    );
+    expect((await environments.plan('prod')).output).toContain('No changes.');
+  });
+
+  it('gets a fourth host, which takes replicas', async () => {
+    await underTraffic('a host more', () => deployHosts(4));
+    expect(await brokersReached()).toEqual(brokersDeclared(4));
+    const { partitions } = await asAdministrator((admin) => admin.state());
+    expect(partitions.flatMap(({ inSync }) => inSync)).toContain(4);
+  });
+
+  it('gives the fourth host up again, and unregisters its broker', async () => {
+    await underTraffic('a host less', () => deployHosts(3));
+    const login = administratorOf(access());
+    const listed = await kafkaTool(login, 'ClusterTool list-endpoints', '--include-fenced-brokers');
+    expect(listed.match(/^\d+(?= )/gm)?.sort()).toEqual(['1', '2', '3']);
+    expect(await asAdministrator((admin) => admin.whole())).toBe(true);
+    expect((await environments.plan('prod')).output).toContain('No changes.');
+  });
+});
