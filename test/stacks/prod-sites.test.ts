@@ -104,7 +104,7 @@ it('a password that nodes fetch is in no stack of several sites', () => {
 
 it('the settings on the page are a shovel from one region to another', () => {
   const [, yaml = ''] =
-    /```yaml\n(architecture: .*?)```/s.exec(readFileSync(join(ROOT, 'docs/alicloud.md'), 'utf8')) ?? [];
+    /```yaml\n(architecture: shovel.*?)```/s.exec(readFileSync(join(ROOT, 'docs/alicloud.md'), 'utf8')) ?? [];
   const { stack } = synthesise(parse(yaml) as object);
   expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
   expect(stack.provider.alicloud.map(({ region: at }) => at)).toEqual(['cn-hangzhou', 'cn-beijing']);

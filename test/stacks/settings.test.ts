@@ -95,7 +95,7 @@ describe('settings', () => {
     ],
     [{ registry: 'registry.example.com/' }, 'registry: must be a host'],
     [{ images: { redis: 'redis:7' } }, 'images.redis: is no setting'],
-    [{ frontEnd: 'nginx' }, 'frontEnd: must be slb, nlb or haproxy-keepalived'],
+    [{ frontEnd: 'nginx' }, 'frontEnd: must be slb, nlb, haproxy-keepalived or none'],
     [{ heartbeatSeconds: 0 }, 'heartbeatSeconds: must be a whole number from 1'],
     [{ memoryMiB: 64 }, 'memoryMiB: must be a whole number from 256'],
     [{ openFiles: 1024 }, 'openFiles: must be a whole number from 4096'],
