@@ -4,11 +4,12 @@
 ARG BASE=debian:forky-slim
 FROM ${BASE}
 ENV LANG=C.UTF-8
+# Kafka's image begins with the same lines, so the engine builds and keeps this layer once.
+RUN apt-get update \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-21-jre-headless openssl python3 \
+    && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/apt/archives/*.deb /var/log/apt /var/log/dpkg.log
 RUN groupadd --gid 3000 --system rocketmq \
     && useradd --uid 3000 --system --home-dir /var/lib/rocketmq --gid rocketmq rocketmq \
-    && apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-21-jre-headless python3 \
-    && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/apt/archives/*.deb /var/log/apt /var/log/dpkg.log \
     && install -d -o rocketmq -g rocketmq /var/lib/rocketmq
 COPY lib /opt/rocketmq/lib
 COPY mend-store.py /opt/rocketmq/

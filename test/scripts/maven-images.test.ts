@@ -1,0 +1,14 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../../scripts/load';
+
+/** Reads the instructions of a Dockerfile up to the end of its first RUN, without comments. */
+function beginningOf(product: string): string | undefined {
+  const text = readFileSync(join(ROOT, 'images', product, 'Dockerfile'), 'utf8').replace(/^#.*\n/gm, '');
+  return /^[\s\S]*?^RUN (?:.*\\\n)*.*/m.exec(text)?.[0];
+}
+
+it('the images of Kafka and RocketMQ begin alike, so the engine installs Java once', () => {
+  expect(beginningOf('kafka')).toContain('jre-headless');
+  expect(beginningOf('rocketmq')).toBe(beginningOf('kafka'));
+});
