@@ -198,10 +198,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return group;
   }
 
-  /**
-   * Returns the instance id of a host as a token, e.g. for a load balancer.
-   * @throws ValidationError when no such host was placed
-   */
+  /** Returns the instance id of a host as a token. @throws ValidationError when no such host was placed */
   public instanceId(hostName: string): string {
     for (const group of this.groups) {
       const id = group.instanceId(hostName);

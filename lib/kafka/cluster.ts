@@ -134,7 +134,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
     return this.nodes.map((host) => endpointText(this.advertisedAddresses.of(host, this.clientPort)));
   }
 
-  /** `bootstrap.servers` for clients elsewhere. Read it after `sendClientsTo`, or after publishing the ports. */
+  /** `bootstrap.servers` for clients elsewhere. Read it after `sendClientsTo` or `publish`. */
   public get forwardedServers(): readonly string[] {
     return this.brokers.map((broker) =>
       endpointText(this.advertisedAddresses.of(broker, broker.forwardedPort)),

@@ -13,7 +13,13 @@ import { KafkaVersion } from '../../lib/kafka/version';
 /** Settings of a cluster that a scenario changes from deploy to deploy. */
 export interface KafkaDayTwoSettings extends Pick<
   KafkaClusterProps,
-  'hosts' | 'addresses' | 'dedicatedControllers' | 'rebalance' | 'brokerProperties' | 'defaultQuota'
+  | 'hosts'
+  | 'addresses'
+  | 'dedicatedControllers'
+  | 'rebalance'
+  | 'brokerProperties'
+  | 'controllerProperties'
+  | 'defaultQuota'
 > {
   readonly prefix: string;
   readonly subnet: string;

@@ -1,5 +1,7 @@
+import { TerraformStack } from 'cdktf';
 import { Images } from '../../lib/core/images';
-import { GroupSpec, hostNamed, serviceNamed } from '../../lib/core/model/host';
+import { GroupSpec, hostNamed, HostSpec, serviceNamed } from '../../lib/core/model/host';
+import { ServiceSpec } from '../../lib/core/model/service';
 import { IPlacedGroup } from '../../lib/core/platform';
 import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { KafkaCluster } from '../../lib/kafka/cluster';
@@ -16,8 +18,22 @@ class KeepingPlatform extends DockerPlatform {
   }
 }
 
+/** A cluster, and views of what it places. */
+export interface Made {
+  readonly scope: TerraformStack;
+  readonly platform: DockerPlatform;
+  readonly cluster: KafkaCluster;
+  readonly hosts: () => readonly HostSpec[];
+  readonly service: (host: string, name: string) => ServiceSpec;
+  readonly file: (host: string, service: string, path: string) => string;
+  /** Lines of a `server.properties`, by default that of the first broker. */
+  readonly lines: (host?: string, service?: string) => string[];
+  readonly declared: () => unknown;
+  readonly warnings: () => readonly unknown[];
+}
+
 /** Makes the cluster `kafka` on Docker. */
-export function made(props: Partial<KafkaClusterProps> = {}) {
+export function made(props: Partial<KafkaClusterProps> = {}): Made {
   const scope = stack();
   const images = Images.onEngine({ kafka: 'kafka:test', proxy: 'proxy:test' });
   const platform = new KeepingPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
@@ -36,7 +52,7 @@ export function made(props: Partial<KafkaClusterProps> = {}) {
     service,
     file,
     lines: (host = 'kafka-1', name = 'broker') => file(host, name, 'server.properties').split('\n'),
-    declared: () => JSON.parse(file('kafka-1', 'broker', 'declared.json')) as Record<string, unknown>,
+    declared: () => JSON.parse(file('kafka-1', 'broker', 'declared.json')) as unknown,
     warnings: () => cluster.node.metadata.map(({ data }): unknown => data),
   };
 }

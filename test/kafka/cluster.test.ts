@@ -6,7 +6,7 @@ import { KafkaCluster, KafkaClusterProps, KafkaVersion } from '../../lib/kafka';
 import { platformIn } from '../alicloud/ecs-fixture';
 import { stack } from '../docker/fixture';
 import { certificateFor } from '../rabbitmq/certificates';
-import { made } from './cluster-fixture';
+import { made, Made } from './cluster-fixture';
 
 const servicesOf = (props: Partial<KafkaClusterProps>) =>
   Object.fromEntries(
@@ -59,7 +59,7 @@ describe('a KafkaCluster', () => {
   });
 
   it('restarts no server for a fourth host, a topic or a user', () => {
-    const restarting = ({ hosts }: ReturnType<typeof made>) =>
+    const restarting = ({ hosts }: Made) =>
       hosts()
         .slice(0, 3)
         .flatMap(({ services }) => services)

@@ -1,15 +1,13 @@
 import { Testing } from 'cdktf';
-import { KafkaClusterProps, KafkaVersion } from '../../lib/kafka';
+import { KafkaVersion } from '../../lib/kafka';
 import { HaproxyListener } from '../../lib/proxy';
 import { certificateFor } from '../rabbitmq/certificates';
 import { refusalOf } from '../refusal';
-import { made } from './cluster-fixture';
-
-type Made = ReturnType<typeof made>;
+import { made, Made } from './cluster-fixture';
 
 const refusal = (props: object, then: (site: Made) => unknown = () => undefined): string =>
   refusalOf(() => {
-    const site = made(props as Partial<KafkaClusterProps>);
+    const site = made(props);
     then(site);
     Testing.synth(site.scope, true);
   });

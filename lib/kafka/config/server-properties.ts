@@ -123,7 +123,9 @@ function commonProperties({ member, controllers, settings }: ServerConfig): Prop
   return {
     'node.id': member.id,
     'log.dirs': `${HOME}/data`,
+    // Any majority of five has one of the first three. Two controllers more thus restart nothing.
     'controller.quorum.bootstrap.servers': controllers
+      .slice(0, 3)
       .map(({ address }) => `${address}:${KAFKA_PORTS.controller}`)
       .join(','),
     'controller.listener.names': 'CONTROLLER',

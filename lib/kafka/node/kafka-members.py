@@ -29,19 +29,6 @@ def leave(*hosts: str) -> None:
     print(f"{left} of {voters} controllers stay")
 
 
-def remove_voters() -> None:
-    """Waits for each to stop, since a running controller would join again."""
-    quorum, declared = cluster.quorum(), {each.id for each in CONTROLLERS}
-    for voter in quorum.voters:
-        number = voter["ReplicaId"]
-        if number in declared:
-            continue
-        if number in quorum.caught_up():
-            raise Trouble(f"controller {number} is not declared, but still runs: stop it, and deploy again")
-        quorum.connection.ask("RemoveRaftVoter", VoterId=number, VoterDirectoryId=voter["ReplicaDirectoryId"])
-        print(f"removed controller {number} from the quorum")
-
-
 def unregister_brokers() -> None:
     """Waits for each to stop, since an unregistered broker hangs in its shutdown."""
     broker, declared = cluster.myself().connect(), {each.id for each in BROKERS}
@@ -59,7 +46,7 @@ def unregister_brokers() -> None:
 
 
 def forget() -> None:
-    cluster.until(STOP_SECONDS, remove_voters)
+    cluster.until(STOP_SECONDS, cluster.remove_former_voters)
     if cluster.myself() in BROKERS:
         cluster.until(STOP_SECONDS, unregister_brokers)
 

@@ -53,6 +53,8 @@ def may_stop() -> None:
 
 def assert_majority_without(me: Member) -> None:
     """Lets a controller stop if the others that caught up are a majority, or never could be."""
+    # Controllers that have left in the same deploy would count against the majority for ever.
+    cluster.until(30, cluster.remove_former_voters)
     quorum = cluster.quorum()
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
     if voters > 2 and 2 * others <= voters:

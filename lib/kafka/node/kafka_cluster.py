@@ -122,6 +122,19 @@ def quorum() -> Quorum:
     return first_answer(CONTROLLERS, describe, "no controller is active")
 
 
+def remove_former_voters() -> None:
+    """Removes the voters that are no longer declared. Refuses a running one, which would join again."""
+    state, declared = quorum(), {each.id for each in CONTROLLERS}
+    for voter in state.voters:
+        number = voter["ReplicaId"]
+        if number in declared:
+            continue
+        if number in state.caught_up():
+            raise Trouble(f"controller {number} is not declared, but still runs: stop it, and deploy again")
+        state.connection.ask("RemoveRaftVoter", VoterId=number, VoterDirectoryId=voter["ReplicaDirectoryId"])
+        print(f"removed controller {number} from the quorum")
+
+
 def partitions(broker: Connection) -> list[Partition]:
     topics = broker.ask("Metadata", (LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND))["Topics"]
     found = [

@@ -59,7 +59,7 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
         read: 10,
       });
     const plain = { ...(await cluster.login('app')), settings: { 'max.block.ms': '5000' } };
-    expect((await roundTrip(plain, 'orders', { count: 1 })).error).toBeDefined();
+    expect((await roundTrip(plain, 'orders', { count: 1 })).error).toContain('TimeoutException');
   });
 
   it('refuses a foreign key, an expired certificate and another name', async () => {
@@ -88,9 +88,12 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
     expect(await traffic.stop()).toMatchObject({ lost: 0 });
   });
 
-  it('shrinks from five controllers to three', async () => {
-    const output = await cluster.deployed({ dedicatedControllers: { hosts: 3 } });
-    expect(output).toMatch(/removed controller 104 from the quorum/);
+  it('shrinks from five controllers to three, while those three restart for a setting', async () => {
+    const before = await containers([BROKER]);
+    const controllerProperties = { 'broker.session.timeout.ms': 10_000 };
+    const output = await cluster.deployed({ dedicatedControllers: { hosts: 3 }, controllerProperties });
+    expect(output.match(/controller-\d: restarting/g)).toHaveLength(3);
+    expect(await containers([BROKER])).toEqual(before);
     const admin = new KafkaAdmin(await login('administrator', 'forwarded'));
     await eventually('three voters', 120, () => admin.whole(3)).finally(() => admin.close());
   });
