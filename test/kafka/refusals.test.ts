@@ -1,6 +1,6 @@
 import { Testing } from 'cdktf';
 import { KafkaVersion } from '../../lib/kafka';
-import { HaproxyListener } from '../../lib/proxy';
+import { HaproxyListener, HaproxyPair } from '../../lib/proxy';
 import { certificateFor } from '../rabbitmq/certificates';
 import { refusalOf } from '../refusal';
 import { made, Made } from './cluster-fixture';
@@ -120,8 +120,10 @@ describe('a KafkaCluster refuses', () => {
   });
 
   it('proxies that spread the port of one broker over all', () => {
-    const balance = ({ cluster }: Made) =>
-      HaproxyListener.tcp(cluster, { name: 'kafka', targetPort: 19_091 });
+    const balance = ({ scope, platform, cluster }: Made) => {
+      const listeners = [HaproxyListener.tcp(cluster, { name: 'kafka', targetPort: 19_091 })];
+      return new HaproxyPair(scope, 'front', { platform, listeners });
+    };
     expect(refusal({}, balance)).toContain('one of `brokers`');
   });
 
