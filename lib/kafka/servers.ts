@@ -10,7 +10,7 @@ import { forwardedPortName, forwardedPortOf, KAFKA_PORTS, KafkaMember } from './
 import { heapMiBOf, kafkaService, withCertificate } from './services';
 import { KafkaSettings } from './settings';
 
-/** What all servers of a cluster have in common. */
+/** Holds what all servers of a cluster have in common. */
 export interface KafkaServers {
   readonly settings: KafkaSettings;
   readonly innerPassword: ISecret;

@@ -27,6 +27,7 @@ describe('a KafkaCluster refuses', () => {
     [{ administrator: { name: 'a;User:b' } }, 'user must be at most 128 letters'],
     [{ defaultQuota: { producerBytesPerSecond: 0 } }, 'defaultQuota.producerBytesPerSecond must be'],
     [{ extraLines: ['zookeeper.connect=zk:2181'] }, 'controllers have replaced ZooKeeper'],
+    [{ extraLines: ['ssl.keystore.password=hunter2'] }, 'must not hold a secret'],
     [{ extraLines: ['broker.id=0'] }, 'each host gets its own'],
     [{ extraLines: ['listeners=PLAINTEXT://:9092'] }, 'use tls, sendClientsTo or published ports'],
     [{ extraLines: ['num.partitions=8'] }, 'got "num.partitions=8": use controllerProperties'],

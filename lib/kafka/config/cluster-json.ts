@@ -4,7 +4,7 @@ import { KAFKA_PORTS, KafkaMember } from '../members';
 import { KafkaSettings } from '../settings';
 import { ClientListener } from './listeners';
 
-/** What the scripts of one server know of the cluster. */
+/** Holds what the scripts of one server know of the cluster. */
 export interface ClusterConfig {
   readonly controllers: readonly KafkaMember[];
   readonly brokers: readonly KafkaMember[];

@@ -1,5 +1,6 @@
 import { AdvertisedAddresses, Endpoint } from '../../core/model/advertised-addresses';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { hasDnsLabels } from '../../core/model/names';
 import { isUnresolved } from '../../core/model/unresolved';
 import { forwardedPortName, forwardedPortOf, KAFKA_PORTS, KafkaMember } from '../members';
 
@@ -70,7 +71,7 @@ function assertEndpoints(subject: ErrorSubject, listeners: Listeners): void {
 }
 
 function assertAddress(subject: ErrorSubject, address: string): void {
-  if (isUnresolved(address) || /^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(address)) return;
+  if (isUnresolved(address) || hasDnsLabels(address)) return;
   throw new ValidationError(
     subject,
     `brokers tell clients an IPv4 address or a DNS name, got ${JSON.stringify(address)}: leave out scheme and port`,

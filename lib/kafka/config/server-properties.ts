@@ -47,14 +47,17 @@ const WAYS: Ways = {
 /** Properties that only controllers read. A broker would take them without effect. */
 const OF_CONTROLLERS = ['broker.session.timeout.ms', 'auto.leader.rebalance.enable', 'num.partitions'];
 
-/** What the files of both roles are made from. */
+/** Matches the properties that Kafka hides in its log. */
+const SECRET = /(?:password|jaas\.config|keystore\.key|secret(?:\.key)?)$/;
+
+/** Holds what the files of both roles are made from. */
 export interface ServerConfig {
   readonly member: KafkaMember;
   readonly controllers: readonly KafkaMember[];
   readonly settings: KafkaSettings;
 }
 
-/** What the file of a broker is made from. */
+/** Holds what the file of a broker is made from. */
 export interface BrokerConfig extends ServerConfig {
   readonly listeners: readonly ClientListener[];
   readonly rack: string | undefined;
@@ -176,6 +179,13 @@ function render(
   defaults: Properties,
   given: readonly GivenProperty[],
 ): string {
+  const secret = given.find(({ name }) => SECRET.test(name));
+  if (secret !== undefined) {
+    throw new ValidationError(
+      subject,
+      `${secret.source} must not hold a secret, which would show in every plan, got ${secret.name}: use tls or addUser`,
+    );
+  }
   const reserved = given.find(({ name }) => Object.hasOwn(WAYS, name) && !Object.hasOwn(fixed, name));
   if (reserved !== undefined) {
     throw new ValidationError(
