@@ -4,6 +4,7 @@ import { measureBoot } from './boot';
 import { measureDayTwo } from './day-two';
 import { measureDeploy } from './deploy';
 import { withPart, writeMeasurements } from './figures-page';
+import { measureKafka } from './kafka';
 import { load, machine, quietLoad } from './machine';
 import { measurePlans } from './plans';
 import { measureProd } from './prod';
@@ -21,6 +22,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   'day-two': measureDayTwo,
   throughput: measureThroughput,
   rocketmq: measureRocketMq,
+  kafka: measureKafka,
 };
 
 async function main(args: readonly string[]): Promise<number> {

@@ -7,7 +7,7 @@ import { ROOT } from './setup/paths.mjs';
 import { runMain } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
-const PARTS = ['synth', 'prod', 'plans', 'deploy', 'boot', 'day-two', 'throughput', 'rocketmq'];
+const PARTS = ['synth', 'prod', 'plans', 'deploy', 'boot', 'day-two', 'throughput', 'rocketmq', 'kafka'];
 /** Parts that need no Docker engine. */
 const PROCESSES = ['synth', 'prod'];
 const HELP = `Usage: npm run bench [-- OPTION]
@@ -25,6 +25,7 @@ that does nothing else.
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven
                   rocketmq     RocketMQ through its proxies and directly (8 min)
+                  kafka        Kafka's deploy, and its throughput against a cluster set up by hand (5 min)
   --write       put the result into docs/figures.md as well
   --help        print this
 
@@ -35,8 +36,8 @@ async function bench({ only = PARTS, write }) {
     engine: only.some((part) => !PROCESSES.includes(part)),
     terraform: only.some((part) => part !== 'synth'),
     simulator: only.includes('boot') || only.includes('day-two'),
-    // The client of RocketMQ is one of them.
-    tests: only.includes('rocketmq'),
+    // The clients of RocketMQ and Kafka are among them.
+    tests: only.includes('rocketmq') || only.includes('kafka'),
   });
   const { code } = await run(
     process.execPath,

@@ -1,0 +1,13 @@
+/** The stack `kafka` under names and in a network of its own. */
+import { App } from 'cdktf';
+import { localImages } from '../stacks/images';
+import { KafkaStack } from '../stacks/kafka';
+import { PREFIX } from './names';
+
+const app = new App();
+new KafkaStack(app, 'local', {
+  images: localImages(),
+  prefix: PREFIX,
+  subnet: '172.26.24.0/24',
+});
+app.synth();

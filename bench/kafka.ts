@@ -1,0 +1,104 @@
+/** Kafka: the time to deploy it, and its throughput against a cluster set up by hand. The checker measures its fail-over. */
+import { appOf, ClientProcess, KafkaAccess, KafkaLogin } from '../test/e2e/kafka/client-process';
+import { assertNotInterrupted, BenchError } from './command';
+import { Deployment } from './deployment';
+import { sweep } from './engine';
+import { startHandWrittenKafka } from './hand-written-kafka';
+import { Part, ratio } from './report';
+
+/** The Java machines still compile. */
+const WARM_UP_SECONDS = 45;
+const MEASURED_SECONDS = 75;
+/** Many short runs say more than a few long ones, since the machine's speed drifts. */
+const MESSAGES = 50_000;
+const MESSAGE_BYTES = 200;
+const TOPIC = 'orders';
+
+/** Messages a second of both clusters, a value a round. */
+type Rates = Readonly<Record<'ours' | 'byHand', number[]>>;
+type Logins = Readonly<Record<keyof Rates, KafkaLogin>>;
+
+/** Measures Kafka. @throws BenchError when it does not come to serve */
+export async function measureKafka(say: (line: string) => void): Promise<Part> {
+  const deployment = new Deployment('kafka-app');
+  try {
+    await sweep();
+    const deploySeconds = (await deployment.deploy()).at(-1)?.seconds ?? Number.NaN;
+    say(`  deployed in ${deploySeconds.toFixed(1)} s`);
+    const access = await deployment.outputs<KafkaAccess>();
+    const { ours, byHand } = await compare(
+      { ours: appOf(access), byHand: await startHandWrittenKafka(TOPIC) },
+      say,
+    );
+    return {
+      title: 'Kafka',
+      method: [
+        'The stack `kafka` has three brokers and three controllers.',
+        'Its deploy is timed from the start of `cdktf deploy` to its end, when all servers serve and the topic exists.',
+        'The cluster by hand runs beside it, with the same image, heaps, SCRAM login, authorizer and three replicas.',
+        `Kafka's \`ProducerPerformance\` sends ${MESSAGES.toLocaleString('en')} messages of ${MESSAGE_BYTES} bytes a run, with \`acks=all\`.`,
+        'Each round runs it against both clusters, the order alternating.',
+        `Rounds count for ${MEASURED_SECONDS} s, after ${WARM_UP_SECONDS} s to warm up.`,
+      ],
+      programs: ['Kafka 4.4.0'],
+      measurements: [
+        { what: 'cdktf deploy', unit: 's', values: [deploySeconds] },
+        { what: 'our cluster', unit: 'messages/s', values: ours },
+        { what: 'the cluster by hand', unit: 'messages/s', values: byHand },
+      ],
+      figures: [
+        { what: 'Kafka: deploy to serving, seconds', value: deploySeconds },
+        ratio('Kafka: throughput of our cluster / by hand', ours, byHand, { atLeast: 0.97 }),
+      ],
+      remarks: [
+        'The client and twelve servers share the cores of one machine, so single rounds differ widely.',
+      ],
+    };
+  } finally {
+    await sweep();
+    deployment.remove();
+  }
+}
+
+/** Runs all rounds in one client process, whose Java has its optimising compiler. */
+async function compare(logins: Logins, say: (line: string) => void): Promise<Rates> {
+  const client = new ClientProcess(logins.ours, { java: '-XX:+UseSerialGC' });
+  const roundsFor = async (seconds: number, name: string): Promise<Rates> => {
+    const rates: Rates = { ours: [], byHand: [] };
+    const end = performance.now() + 1000 * seconds;
+    for (let round = 0; performance.now() < end; round++) {
+      for (const side of round % 2 === 0 ? (['ours', 'byHand'] as const) : (['byHand', 'ours'] as const))
+        rates[side].push(await produce(client, logins[side]));
+      const [ours, byHand] = [rates.ours, rates.byHand].map((each) => each.at(-1)?.toFixed(0));
+      say(`  ${name} ${round + 1}: ours ${ours}, by hand ${byHand} messages/s`);
+    }
+    return rates;
+  };
+  try {
+    await roundsFor(WARM_UP_SECONDS, 'warm-up');
+    return await roundsFor(MEASURED_SECONDS, 'round');
+  } finally {
+    await client.close();
+  }
+}
+
+/** Measures the messages a second of one run. */
+async function produce(client: ClientProcess, login: KafkaLogin): Promise<number> {
+  assertNotInterrupted();
+  client.logIn(login);
+  const amount = ['--num-records', MESSAGES, '--record-size', MESSAGE_BYTES, '--throughput', -1];
+  const told = await client.mustDo(
+    'tool',
+    'ProducerPerformance',
+    '--topic',
+    TOPIC,
+    ...amount,
+    '--command-config',
+    'SETTINGS',
+  );
+  const [, rate] =
+    new RegExp(`^${MESSAGES} records sent, ([\\d.]+) records/sec`).exec(told.at(-1) ?? '') ?? [];
+  if (rate === undefined)
+    throw new BenchError(`ProducerPerformance did not send all messages: ${told.join('\n')}`);
+  return Number(rate);
+}
