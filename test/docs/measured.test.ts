@@ -20,7 +20,9 @@ const failovers = pages().flatMap(({ text }) => rowsOf(text, 'Fault'));
 describe('the measurements', () => {
   it('have a run of each architecture', () => {
     const names = runs.map(({ name }) => name);
-    expect(names.sort()).toEqual([...ARCHITECTURE_NAMES, ...SITES_ARCHITECTURES, ...ROCKETMQ].sort());
+    expect(names.sort()).toEqual(
+      [...ARCHITECTURE_NAMES, ...SITES_ARCHITECTURES, ...ROCKETMQ, 'kafka'].sort(),
+    );
   });
 
   it('are what the page of figures shows', () => {
