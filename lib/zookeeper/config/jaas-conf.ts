@@ -1,0 +1,33 @@
+import { secretPlaceholder } from '../../core/model/secret';
+import { secretNameOf } from '../../core/model/secret-name';
+import { INNER_USER, ZooKeeperUser } from '../user';
+
+/** Name of the secret with which the members log in. */
+export const INNER_PASSWORD = 'inner-password';
+
+/** Names the secret of a user on the nodes. */
+export function passwordNameOf({ name }: ZooKeeperUser): string {
+  return secretNameOf('user', name);
+}
+
+/** Renders who may log in, and as whom members and node scripts do. The order of `users` does not count. */
+export function renderJaasConf(users: readonly ZooKeeperUser[]): string {
+  const inner = option(`user_${INNER_USER}`, INNER_PASSWORD);
+  const login = [`username="${INNER_USER}"`, option('password', INNER_PASSWORD)];
+  const clients = users.map((user) => option(`user_${user.name}`, passwordNameOf(user))).sort();
+  return [
+    section('Server', [inner, ...clients]),
+    section('QuorumServer', [inner]),
+    section('QuorumLearner', login),
+    section('Client', login),
+  ].join('');
+}
+
+function option(name: string, secret: string): string {
+  return `${name}="${secretPlaceholder(secret, 'raw')}"`;
+}
+
+function section(name: string, options: readonly string[]): string {
+  const lines = options.map((each) => `    ${each}\n`).join('');
+  return `${name} {\n  org.apache.zookeeper.server.auth.DigestLoginModule required\n${lines}  ;\n};\n`;
+}

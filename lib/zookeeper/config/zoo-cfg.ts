@@ -1,0 +1,167 @@
+import { GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
+import { Properties, renderProperties } from '../../core/config/properties';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { ZooKeeperTls } from '../ensemble-props';
+import { ZOOKEEPER_PORTS } from '../ports';
+import { ZooKeeperSettings } from '../settings';
+import { INNER_USER } from '../user';
+
+/** Where a member keeps its data, and the configuration that the server rewrites. */
+export const HOME = '/var/lib/zookeeper';
+
+const WORDS = '4lw.commands.whitelist';
+/** The four-letter words that the node scripts send. */
+const NEEDED_WORDS = ['srvr', 'conf'];
+
+/** What the user may change. */
+const DEFAULTS = {
+  // Followers leave a silent leader after 1.5 s.
+  tickTime: 250,
+  syncLimit: 6,
+  // A follower has 30 s to load the leader's data, but only 2 s to reach it.
+  initLimit: 120,
+  connectToLearnerMasterLimit: 8,
+  // These limits would follow the short tick. HBase asks for sessions of 90 s.
+  minSessionTimeout: 2000,
+  maxSessionTimeout: 90_000,
+  quorumCnxnTimeoutMs: 10_000,
+  // A member without a leader would ask the others only once a minute.
+  'fastleader.maxNotificationInterval': 1000,
+  // Counts by address, and all clients behind a proxy have one.
+  maxClientCnxns: 1000,
+  'autopurge.snapRetainCount': 5,
+  'autopurge.purgeInterval': 1,
+  [WORDS]: [...NEEDED_WORDS, 'mntr'].join(','),
+} as const;
+
+/** The least value of each property that is a number. */
+const LEAST: Readonly<Record<string, number>> = {
+  tickTime: 50,
+  syncLimit: 2,
+  initLimit: 2,
+  connectToLearnerMasterLimit: 1,
+  minSessionTimeout: 1,
+  maxSessionTimeout: 1,
+  quorumCnxnTimeoutMs: 1,
+  'fastleader.maxNotificationInterval': 1,
+  maxClientCnxns: 0,
+  'autopurge.snapRetainCount': 3,
+  'autopurge.purgeInterval': 0,
+  'jute.maxbuffer': 1024,
+};
+const LARGEST_INT = 2 ** 31 - 1;
+
+/** Properties that only options set, and what to do instead. */
+const RESERVED: readonly (readonly [RegExp, string])[] = [
+  [/^(?:server\.|group|weight|peerType$|dynamicConfigFile$|oraclePath$)/, 'use hosts and addresses'],
+  [/^(?:secureC|c)lientPort(?:Address)?$/, `clients use port ${ZOOKEEPER_PORTS.clients}, also with tls`],
+  [/^data(?:Log)?Dir$/, `leave it out, the data is in ${HOME}`],
+  [/^(?:ssl\.keyStore\.|ssl\.authProvider$|client\.portUnification$)/, 'use tls'],
+  [/^(?:sslQuorum|portUnification)$/, 'leave it out, members log in to each other without TLS'],
+  [/^(?:sessionRequireClientSASLAuth$|enforce\.auth\.)/, 'use anonymousClients'],
+  [/^(?:superUser|skipACL$)/, 'use administrator'],
+  [/^forceSync$/, 'leave it out, an acknowledged write must be on disk'],
+];
+const SECRET = /password$|superDigest$/i;
+
+/**
+ * Renders the settings of every member. The members are not among them, so that two more restart nothing.
+ * @throws ValidationError for a property that is reserved, secret or out of range
+ */
+export function renderZooCfg(subject: ErrorSubject, settings: ZooKeeperSettings): string {
+  const given = settings.properties;
+  const fixed: Properties = {
+    dataDir: `${HOME}/data`,
+    ...listenerProperties(settings.tls),
+    standaloneEnabled: false,
+    reconfigEnabled: true,
+    // A member with an empty disk has no vote until it has the leader's data.
+    'db.autocreate': false,
+    'admin.enableServer': false,
+    // The default forbids DIGEST-MD5.
+    'fips-mode': false,
+    'authProvider.sasl': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+    sessionRequireClientSASLAuth: !settings.anonymousClients,
+    superUser: settings.administratorName,
+    'superUser.inner': INNER_USER,
+    'quorum.auth.enableSasl': true,
+    'quorum.auth.learnerRequireSasl': true,
+    'quorum.auth.serverRequireSasl': true,
+  };
+  for (const property of given) {
+    assertNotReserved(subject, property, fixed);
+    assertNumber(subject, property);
+  }
+  assertSessions(subject, given);
+  assertWords(subject, given);
+  const kept = Object.entries(DEFAULTS).filter(([name]) => valueOf(given, name) === undefined);
+  return renderProperties(subject, { ...fixed, ...Object.fromEntries(kept) }, given);
+}
+
+/** Returns the port on which the node scripts reach their own member without TLS. */
+export function plainPortOf(tls: ZooKeeperTls | undefined): number {
+  return tls === undefined || tls.allowPlaintext === true ? ZOOKEEPER_PORTS.clients : ZOOKEEPER_PORTS.local;
+}
+
+function listenerProperties(tls: ZooKeeperTls | undefined): Properties {
+  const clientPort = plainPortOf(tls);
+  if (tls === undefined) return { clientPort };
+  return {
+    clientPort,
+    ...(tls.allowPlaintext === true
+      ? { 'client.portUnification': true }
+      : { clientPortAddress: '127.0.0.1', secureClientPort: ZOOKEEPER_PORTS.clients }),
+    serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+    // The server reads this file for each new connection.
+    'ssl.keyStore.location': '/run/zookeeper/tls.pem',
+    'ssl.keyStore.type': 'PEM',
+    'ssl.clientAuth': 'none',
+  };
+}
+
+function assertNotReserved(subject: ErrorSubject, property: GivenProperty, fixed: Properties): void {
+  const { name, value, source } = property;
+  if (SECRET.test(name)) {
+    throw new ValidationError(
+      subject,
+      `${source} must not hold a secret, which would show in every plan, got ${name}: use tls, administrator or addUser`,
+    );
+  }
+  const [, way] = RESERVED.find(([pattern]) => pattern.test(name)) ?? [];
+  if (way === undefined || (Object.hasOwn(fixed, name) && String(fixed[name]) === value.trim())) return;
+  throw new ValidationError(subject, `${source} must not set ${name}, got ${quoted(property)}: ${way}`);
+}
+
+function assertNumber(subject: ErrorSubject, property: GivenProperty): void {
+  const { name, source } = property;
+  const [least, value] = [Object.hasOwn(LEAST, name) ? LEAST[name] : undefined, property.value.trim()];
+  // Java reads some of them with a leading zero as octal.
+  const number = /^(?:0|[1-9]\d*)$/.test(value) ? Number(value) : NaN;
+  if (least === undefined || (number >= least && number <= LARGEST_INT)) return;
+  throw new ValidationError(
+    subject,
+    `${source} must set ${name} to a whole number from ${least} to ${LARGEST_INT}, got ${quoted(property)}`,
+  );
+}
+
+function assertSessions(subject: ErrorSubject, given: readonly GivenProperty[]): void {
+  const limit = (name: 'minSessionTimeout' | 'maxSessionTimeout'): number =>
+    Number(valueOf(given, name) ?? DEFAULTS[name]);
+  const [least, most] = [limit('minSessionTimeout'), limit('maxSessionTimeout')];
+  if (least <= most) return;
+  throw new ValidationError(
+    subject,
+    `minSessionTimeout must not exceed maxSessionTimeout, got ${least} and ${most}: set both, in milliseconds`,
+  );
+}
+
+function assertWords(subject: ErrorSubject, given: readonly GivenProperty[]): void {
+  const text = valueOf(given, WORDS) ?? DEFAULTS[WORDS];
+  const words = text.split(',').map((word) => word.trim());
+  const missing = NEEDED_WORDS.filter((word) => !words.includes(word));
+  if (missing.length === 0 || words.includes('*')) return;
+  throw new ValidationError(
+    subject,
+    `${WORDS} must have the words that a deploy sends, got "${text}": add ${missing.join(' and ')}`,
+  );
+}

@@ -1,0 +1,63 @@
+import { ServerProperties } from '../core/config/given-properties';
+import { HostGroupProps } from '../core/host-group';
+import { ISecret } from '../core/model/secret';
+import { TlsOptions } from '../core/model/tls';
+import { ZooKeeperVersion } from './version';
+
+/**
+ * The certificate that the members show to clients, and its key.
+ * A deploy installs a new pair without a restart.
+ * It refuses a key that does not fit, and a certificate that is not valid now.
+ */
+export interface ZooKeeperTls extends TlsOptions {
+  /**
+   * Whether the client port also takes clients without TLS, so that they can move over one by one.
+   * @default false
+   */
+  readonly allowPlaintext?: boolean;
+}
+
+/** The user whom no ACL restricts. */
+export interface ZooKeeperAdministrator {
+  /** @default 'administrator' */
+  readonly name?: string;
+  /** @default a generated password */
+  readonly password?: ISecret;
+}
+
+/** Settings of a `ZooKeeperEnsemble`. */
+export interface ZooKeeperEnsembleProps extends HostGroupProps {
+  /** @default ZooKeeperVersion.V3_9 */
+  readonly version?: ZooKeeperVersion;
+  /** Number of members: 3 or 5. Another number restarts no member. @default 3 */
+  readonly hosts?: number;
+  /** The user whom no ACL restricts. */
+  readonly administrator?: ZooKeeperAdministrator;
+  /**
+   * Password that the members use with each other. Another one stops all members together.
+   * @default a generated one
+   */
+  readonly innerPassword?: ISecret;
+  /**
+   * Whether clients are served without a SASL login. Clients that know only the scheme `digest` need this.
+   * Only the ACLs of the znodes then keep others out.
+   * @default false
+   */
+  readonly anonymousClients?: boolean;
+  /** Makes clients speak TLS. @default clients log in over plain TCP */
+  readonly tls?: ZooKeeperTls;
+  /** Memory of a member in MiB, at least 256. Java's heap takes half, and holds all znodes. @default 1024 */
+  readonly memoryMiB?: number;
+  /** Limit of open files for each member, at least 1024. @default the engine's own */
+  readonly openFiles?: number;
+  /**
+   * Properties of every member, e.g. `{ maxSessionTimeout: 180_000 }`.
+   * A property that contradicts an option or a fixed setting is refused.
+   * @default none
+   */
+  readonly properties?: ServerProperties;
+  /** Lines of a `zoo.cfg`, comments included. They count like `properties`. @default none */
+  readonly extraLines?: readonly string[];
+  /** How long a deploy waits for all members, 1 to 86,400. @default 180 */
+  readonly readyTimeoutSeconds?: number;
+}

@@ -1,0 +1,4 @@
+export * from './ensemble';
+export * from './ensemble-props';
+export type { ZooKeeperUser, ZooKeeperUserOptions } from './user';
+export { ZooKeeperVersion } from './version';

@@ -1,0 +1,26 @@
+#!/bin/bash
+# Entry point of a ZooKeeper container. Installs the files, prepares the disk, and runs the server as the user zookeeper.
+# HEAP_MIB is the size of Java's heap.
+set -euo pipefail
+
+# Before the server runs, a stop has nothing to shut down.
+trap 'exit 0' TERM
+
+/opt/brokers/bin/install-files >/dev/null
+rm -f /run/brokers/unapplied
+home=/var/lib/zookeeper
+install -d -o zookeeper -g zookeeper /run/zookeeper
+find "$home" ! -user zookeeper -exec chown -h zookeeper: {} +
+touch /run/brokers/started
+[[ ! -e /etc/zookeeper/tls.pem ]] || /opt/brokers/bin/zookeeper-certificate install
+as_server=(setpriv --reuid=zookeeper --regid=zookeeper --init-groups)
+cd "$home"
+# Bash handles a stop during `wait`, but not during a foreground program.
+"${as_server[@]}" /opt/brokers/bin/zookeeper-prepare start &
+wait $!
+
+# The server takes this property only from its command line.
+mapfile -t limit < <(sed -n 's/^jute\.maxbuffer=\([0-9]*\).*/-Djute.maxbuffer=\1/p' zoo.cfg)
+exec "${as_server[@]}" java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" -XX:MaxGCPauseMillis=50 -XX:+ExitOnOutOfMemoryError "${limit[@]}" \
+  -Dlogback.configurationFile=/etc/zookeeper/logback.xml -Djava.security.auth.login.config=/etc/zookeeper/jaas.conf \
+  -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.server.quorum.QuorumPeerMain "$home/zoo.cfg"

@@ -1,0 +1,156 @@
+#!/usr/bin/env python3
+# zookeeper-node ACTION
+# Answers a roll-out's questions about the member in this container, and changes the membership.
+#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it serves
+#   may-stop        exits 0 when a majority serves without it, and 75 when none does yet
+#   leads           exits 0 on the leader
+#   describe        prints its release and role
+#   joined          makes the declared members the voters
+#   leave HOST...   takes the votes of these hosts away; exits 3 when they have to stay
+#   accept-loss     lets it vote although its disk is empty
+#   client WORD...  runs a command of ZooKeeper's shell, with all rights
+import argparse
+import os
+import subprocess
+from collections.abc import Callable
+
+import zookeeper_ensemble as ensemble
+from zookeeper_ensemble import MY_ID, WAITING, Members, Membership, Trouble
+
+STAYS, NOT_YET = 3, 75
+# A change of the membership may cost an election, and fails while another is under way.
+CHANGE_SECONDS = 90
+
+
+def own_state() -> str:
+    try:
+        raise Trouble(WAITING.read_text())
+    except FileNotFoundError:
+        state = ensemble.ask_myself("srvr")
+    if not state:
+        raise Trouble("the server does not answer")
+    if not ensemble.value_in(state, "Mode"):
+        raise Trouble("this member has no leader")
+    return state
+
+
+def membership() -> Membership:
+    return ensemble.membership_in(ensemble.ask_myself("conf"))
+
+
+def ready(*words: str) -> None:
+    parser = argparse.ArgumentParser("zookeeper-node ready")
+    parser.add_argument("--wait", type=int, default=0)
+    parser.add_argument("--explain", action="store_true")
+    # A member without a leader counts as broken, whoever is to blame. A deploy may then change it at once.
+    parser.add_argument("--without", action="append")
+    ensemble.until(parser.parse_args(words).wait, own_state)
+
+
+def leads() -> None:
+    if ensemble.value_in(own_state(), "Mode") != "leader":
+        raise Trouble("another member leads")
+
+
+def describe() -> None:
+    state, voters = own_state(), membership().voters
+    release = ensemble.value_in(state, "Zookeeper version").split("-")[0]
+    role = ensemble.value_in(state, "Mode") + ("" if MY_ID in voters else " without a vote")
+    nodes = ensemble.value_in(state, "Node count")
+    print(f"ZooKeeper {release}, server {MY_ID}, {role}, {len(voters)} voters, {nodes} znodes")
+
+
+def may_stop() -> None:
+    # A member that does not serve is part of no majority.
+    if not ensemble.members_in(ensemble.ask_myself("conf")):
+        return
+    try:
+        # Members that came or moved earlier in this deploy must count before the next one stops.
+        change(lambda voters: voters | ensemble.serving(ensemble.declared().members))
+        voters = membership().voters
+    except Trouble as trouble:
+        raise Trouble(str(trouble), NOT_YET) from None
+    others = ensemble.serving(voters).keys() - {MY_ID}
+    if 2 * len(others) <= len(voters):
+        missing = ensemble.declared().names(voters.keys() - others - {MY_ID})
+        raise Trouble(f"no majority would be left while {missing} cannot serve", NOT_YET)
+
+
+def joined() -> None:
+    declared = ensemble.declared()
+    if ensemble.until(CHANGE_SECONDS, membership).voters != declared.members:
+        ensemble.until(CHANGE_SECONDS, lambda: change(lambda _: declared.members))
+        print(f"the voters are {declared.names(declared.members)}")
+
+
+def leave(*hosts: str) -> None:
+    leaving = {int(host.rpartition("-")[2]) for host in hosts}
+
+    def staying(voters: Members) -> Members:
+        return {each: address for each, address in voters.items() if each not in leaving}
+
+    def assert_majority() -> None:
+        rest = staying(membership().voters)
+        missing = rest.keys() - ensemble.serving(rest).keys()
+        if 2 * len(missing) >= len(rest):
+            names = ensemble.declared().names(missing)
+            raise Trouble(f"no majority would be left while {names} cannot serve")
+
+    try:
+        ensemble.until(15, assert_majority)
+    except Trouble as trouble:
+        raise Trouble(f"{trouble}: start the members that stay, and deploy again", STAYS) from None
+    ensemble.until(CHANGE_SECONDS, lambda: change(staying))
+    print(f"{hosts[0]} has no vote any more")
+
+
+def change(wanted_of: Callable[[Members], Members]) -> None:
+    """Changes the voters in one step. The answer may get lost, so the server's own list decides."""
+    voters, version = membership()
+    wanted = wanted_of(voters)
+    if wanted == voters:
+        return
+    words = ["reconfig", "-v", version, "-members", ",".join(ensemble.server_lines(wanted))]
+    try:
+        told = subprocess.run(shell(*words), capture_output=True, text=True, timeout=60, check=False).stderr
+    except subprocess.TimeoutExpired:
+        told = ""
+    if ensemble.until(15, membership).voters != wanted:
+        reasons = [line for line in told.splitlines() if line[:1].isalpha()] or ["no answer"]
+        raise Trouble(f"the voters cannot be changed: {reasons[-1]}")
+
+
+def shell(*words: str) -> list[str]:
+    return [
+        *["java", "-Xmx64m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/zookeeper/lib/*"],
+        "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+        "-Dslf4j.internal.verbosity=ERROR",
+        "-Djava.security.auth.login.config=/etc/zookeeper/jaas.conf",
+        "-Dzookeeper.fips-mode=false",
+        *["org.apache.zookeeper.ZooKeeperMain", "-server", f"127.0.0.1:{ensemble.local_port()}", *words],
+    ]
+
+
+def client(*words: str) -> None:
+    own_state()
+    os.execvp("java", shell(*words))
+
+
+def accept_loss() -> None:
+    if not WAITING.exists():
+        raise Trouble("this member does not wait with an empty disk")
+    ensemble.replace(ensemble.MAY_VOTE, "")
+
+
+ensemble.main(
+    {
+        "ready": ready,
+        "may-stop": may_stop,
+        "leads": leads,
+        "describe": describe,
+        "joined": joined,
+        "leave": leave,
+        "accept-loss": accept_loss,
+        "client": client,
+    }
+)

@@ -1,0 +1,168 @@
+# What the scripts of a member know of their ensemble, and how they ask its servers.
+import json
+import os
+import re
+import socket
+import ssl
+import sys
+import time
+from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import NamedTuple, TypeVar
+
+HOME = Path("/var/lib/zookeeper")
+# The delivered settings, and the copy that the server runs with and rewrites.
+SETTINGS = Path("/etc/zookeeper/zoo.cfg")
+RUNNING = HOME / "zoo.cfg"
+# Lets a server with an empty disk vote. The server removes it.
+MAY_VOTE = HOME / "data/initialize"
+# Says why the server has not been started yet.
+WAITING = Path("/run/zookeeper/waiting")
+MY_ID = int(os.environ["SERVER_ID"])
+ANSWER_SECONDS = 3
+
+Answer = TypeVar("Answer")
+# Addresses by server id.
+Members = dict[int, str]
+
+
+class Trouble(Exception):
+    """Ends a command with one sentence."""
+
+    def __init__(self, sentence: str, exit_code: int = 1) -> None:
+        super().__init__(sentence)
+        self.exit_code = exit_code
+
+
+class Declared(NamedTuple):
+    members: Members
+    hosts: dict[int, str]
+    ports: dict[str, int]
+
+    def names(self, ids: Iterable[int]) -> str:
+        return ", ".join(self.hosts.get(each, f"server {each}") for each in sorted(ids))
+
+
+class Membership(NamedTuple):
+    voters: Members
+    version: str
+
+
+def declared() -> Declared:
+    """Reads the file anew, since a deploy replaces it beside running scripts."""
+    told = json.loads(Path("/etc/zookeeper/ensemble.json").read_text())
+    members = told["members"]
+    addresses = {each["id"]: each["address"] for each in members}
+    return Declared(addresses, {each["id"]: each["host"] for each in members}, told["ports"])
+
+
+def server_lines(members: Members) -> list[str]:
+    """Leaves out the client port, so that a change of TLS is no change of the membership."""
+    ports = declared().ports
+    return [f"server.{each}={members[each]}:{ports['quorum']}:{ports['election']}" for each in sorted(members)]
+
+
+def members_in(text: str) -> Members:
+    return {int(each): address for each, address in re.findall(r"(?m)^server\.(\d+)=([^:]+):", text)}
+
+
+def value_in(text: str, name: str) -> str:
+    found = re.search(rf"(?m)^{name}(?:=|: )(.*)$", text)
+    return found[1] if found else ""
+
+
+def exchange(address: str, port: int, word: str, tls: bool = False) -> str | None:
+    """Returns the answer to a word: empty if the other side hangs up, and None if it is silent or absent."""
+    try:
+        connection = socket.create_connection((address, port), ANSWER_SECONDS)
+    except OSError:
+        return None
+    answer = b""
+    try:
+        if tls:
+            # The words are public, and the certificate need not name the address.
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            connection = context.wrap_socket(connection)
+        connection.sendall(word.encode())
+        while part := connection.recv(4096):
+            answer += part
+    except TimeoutError:
+        return None
+    except OSError:
+        pass
+    finally:
+        connection.close()
+    text = answer.decode(errors="replace")
+    # A port with TLS answers a plain word with an alert.
+    return text if text[:1].isalpha() else ""
+
+
+def ask(address: str, word: str) -> str:
+    """Sends a four-letter word to a server. During a roll-out it may differ from this one in TLS."""
+    port, secure = declared().ports["clients"], "\nsecureClientPort=" in SETTINGS.read_text()
+    answer = exchange(address, port, word, secure)
+    return (exchange(address, port, word, not secure) if answer == "" else answer) or ""
+
+
+def local_port() -> int:
+    return int(value_in(RUNNING.read_text(), "clientPort"))
+
+
+def ask_myself(word: str) -> str:
+    return (exchange("127.0.0.1", local_port(), word) or "") if RUNNING.exists() else ""
+
+
+def from_each(members: Members, question: Callable[[str], Answer]) -> dict[int, Answer]:
+    with ThreadPoolExecutor() as pool:
+        return dict(zip(members, pool.map(question, members.values()), strict=True))
+
+
+def serving(members: Members) -> Members:
+    """Keeps those that lead, or that have the leader's data and follow it."""
+    modes = from_each(members, lambda address: value_in(ask(address, "srvr"), "Mode"))
+    return {each: address for each, address in members.items() if modes[each] in ("leader", "follower")}
+
+
+def membership_in(conf: str) -> Membership:
+    if not (voters := members_in(conf)):
+        raise Trouble("this member has no leader")
+    return Membership(voters, value_in(conf, "version"))
+
+
+def replace(path: Path, text: str, mode: int = 0o644) -> None:
+    """Writes a file so that a crash leaves the old or the new text."""
+    draft = path.with_name(f"{path.name}.new")
+    with open(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode), "w") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    owner = path.parent.stat()
+    os.chown(draft, owner.st_uid, owner.st_gid)
+    draft.replace(path)
+
+
+def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
+    """Repeats an attempt while it has trouble, and raises the last trouble when the time is over."""
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            return attempt()
+        except Trouble:
+            if time.monotonic() >= deadline:
+                raise
+        time.sleep(0.3)
+
+
+def main(actions: Mapping[str, Callable[..., object]]) -> None:
+    """Runs the action that the first argument names. Prints trouble as one sentence."""
+    name, *words = sys.argv[1:] or [""]
+    if name not in actions:
+        print(f"usage: {Path(sys.argv[0]).name} {'|'.join(actions)}", file=sys.stderr)
+        sys.exit(2)
+    try:
+        actions[name](*words)
+    except Trouble as trouble:
+        print(trouble, file=sys.stderr)
+        sys.exit(trouble.exit_code)

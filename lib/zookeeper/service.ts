@@ -1,0 +1,140 @@
+import { CERTIFICATE_FORM } from '../core/model/certificate';
+import { defined } from '../core/model/options';
+import { tcpPort } from '../core/model/ports';
+import { ISecret, secretPlaceholder } from '../core/model/secret';
+import { PRIVATE_KEY_FORM, SecretForm } from '../core/model/secret-form';
+import { renewableName } from '../core/model/secret-name';
+import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { ROOT_CAUSE } from '../core/node/java-failure';
+import { nodeScript, pythonScript } from '../core/node/script';
+import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
+import { LOGBACK_XML } from './config/logback-xml';
+import { HOME } from './config/zoo-cfg';
+import { ZooKeeperTls } from './ensemble-props';
+import { ZOOKEEPER_PORTS } from './ports';
+import { ZooKeeperSettings } from './settings';
+import { ZooKeeperUser } from './user';
+
+/** Names the software where images and machines are chosen. */
+export const ZOOKEEPER_KIND = 'zookeeper';
+const NODE = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
+const CERTIFICATE = `${SCRIPTS_DIRECTORY}/zookeeper-certificate`;
+/** A password is a quoted word of a login file, in which Java expands backslashes and `${…}`. */
+const PASSWORD_FORM: SecretForm = {
+  pattern: String.raw`[!#%-\x5b\x5d-~]+`,
+  rule: 'must be printable ASCII without blanks, double quotes, backslashes and dollar signs',
+};
+
+/** Holds what all members of an ensemble have in common. */
+export interface ZooKeeperServers {
+  readonly settings: ZooKeeperSettings;
+  readonly innerPassword: ISecret;
+  /** The administrator is among them. */
+  readonly users: readonly ZooKeeperUser[];
+  readonly zooCfg: string;
+  readonly ensembleJson: string;
+}
+
+/** Describes the container of the member with the server id `id`. */
+export function memberService(servers: ZooKeeperServers, id: number): ServiceSpec {
+  const { tls } = servers.settings;
+  const service = plainService(servers, id);
+  return tls === undefined ? service : withCertificate(service, tls);
+}
+
+function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
+  const { version, openFiles, memoryMiB } = servers.settings;
+  return {
+    name: ZOOKEEPER_KIND,
+    software: {
+      kind: ZOOKEEPER_KIND,
+      label: 'ZooKeeper',
+      look: 'broker',
+      version: version.line,
+      versionIsChecked: false,
+    },
+    command: [`${SCRIPTS_DIRECTORY}/zookeeper-entrypoint`],
+    environment: {
+      SERVER_ID: String(id),
+      // The rest is for code, threads and network buffers.
+      HEAP_MIB: String(Math.floor(memoryMiB / 2)),
+      // A compiled module could outlive its source, which a deploy replaces.
+      PYTHONDONTWRITEBYTECODE: '1',
+    },
+    // The entry point hands files to the server's user and then becomes it.
+    capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
+    volumes: [{ name: 'data', mountPath: HOME }],
+    healthCheck: {
+      command: [NODE, 'ready'],
+      intervalSeconds: 30,
+      timeoutSeconds: 10,
+      retries: 3,
+      startPeriodSeconds: 120,
+    },
+    stopTimeoutSeconds: 30,
+    reservedMemoryMiB: memoryMiB,
+    ...defined({ openFiles }),
+    files: [
+      file('zoo.cfg', servers.zooCfg, 'restart'),
+      { ...file('jaas.conf', renderJaasConf(servers.users), 'restart'), mode: '0600', owner: 'zookeeper' },
+      file('logback.xml', LOGBACK_XML, 'restart'),
+      file('ensemble.json', servers.ensembleJson, 'none'),
+    ],
+    scripts: [
+      ...['install-files', 'zookeeper-entrypoint'].map(nodeScript),
+      ...['zookeeper-prepare', 'zookeeper-node'].map(pythonScript),
+      // Python finds a module only under its full file name.
+      { ...pythonScript('zookeeper_ensemble'), name: 'zookeeper_ensemble.py' },
+    ],
+    secrets: [
+      { name: INNER_PASSWORD, secret: servers.innerPassword, form: PASSWORD_FORM, onChange: 'full-stop' },
+      ...servers.users.map((user) => ({
+        name: passwordNameOf(user),
+        secret: user.password,
+        form: PASSWORD_FORM,
+      })),
+    ],
+    ports: [
+      tcpPort('zookeeper', ZOOKEEPER_PORTS.clients, 'clients'),
+      tcpPort('quorum', ZOOKEEPER_PORTS.quorum, 'group'),
+      tcpPort('election', ZOOKEEPER_PORTS.election, 'group'),
+      tcpPort('founding', ZOOKEEPER_PORTS.founding, 'group'),
+    ],
+    operations: {
+      ready: [NODE, 'ready'],
+      mayStop: [NODE, 'may-stop'],
+      leads: [NODE, 'leads'],
+      describe: [NODE, 'describe'],
+      failures: [ROOT_CAUSE],
+    },
+  };
+}
+
+/** Gives a member a certificate, which it checks and takes without a restart. */
+function withCertificate(member: ServiceSpec, { certificate, key }: ZooKeeperTls): ServiceSpec {
+  const secretOf = (name: string, secret: ISecret, form: SecretForm) => ({
+    name: renewableName(name, secret),
+    secret,
+    form,
+  });
+  const parts = [
+    secretOf('tls-key', key, PRIVATE_KEY_FORM),
+    typeof certificate === 'string'
+      ? certificate
+      : secretOf('tls-certificate', certificate, CERTIFICATE_FORM),
+  ];
+  const text = parts.map(
+    (part) => `${typeof part === 'string' ? part : secretPlaceholder(part.name, 'raw')}\n`,
+  );
+  return {
+    ...member,
+    files: [...member.files, { ...file('tls.pem', text.join(''), 'reload'), mode: '0600' }],
+    scripts: [...member.scripts, pythonScript('zookeeper-certificate')],
+    secrets: [...member.secrets, ...parts.filter((part) => typeof part !== 'string')],
+    operations: { ...member.operations, check: [CERTIFICATE, 'check'], reload: [CERTIFICATE, 'install'] },
+  };
+}
+
+function file(name: string, text: string, onChange: ChangeEffect): FileSpec {
+  return { path: `/etc/zookeeper/${name}`, text, mode: '0644', owner: 'root', onChange };
+}
