@@ -1,8 +1,8 @@
 // `npm run cdktf -- <command> …`: the cdktf command with what set-up found out about this machine.
 import { join } from 'node:path';
 import { converse } from './setup/command.mjs';
-import { productsOf } from './setup/maven-images.mjs';
 import { CDKTF, ROOT } from './setup/paths.mjs';
+import { productsOf } from './setup/product-images.mjs';
 import { replacedHost, runsFor, synthesised } from './setup/replaced-machine.mjs';
 import { progressTo, runMain } from './setup/report.mjs';
 import { removeSavedPlans } from './setup/saved-plans.mjs';

@@ -5,7 +5,7 @@ import { provideEngine } from './setup/engine.mjs';
 import { OLDER_SERIES } from './setup/build-image.mjs';
 import { provideImages, provideSeries } from './setup/images.mjs';
 import { exclusively } from './setup/lock.mjs';
-import { MAVEN_PRODUCTS, provideMavenImage } from './setup/maven-images.mjs';
+import { PRODUCTS, provideProductImage } from './setup/product-images.mjs';
 import { runMain, say, step } from './setup/report.mjs';
 import { checkSystem } from './setup/system.mjs';
 
@@ -21,6 +21,8 @@ registry answers, on Debian otherwise.
   --series 3.10      as well as the image of RabbitMQ of that older release series, ${OLDER_SERIES.join(' or ')}
   --rocketmq         as well as the image of RocketMQ, which is always built here, from Maven Central
   --kafka            as well as the image of Kafka, which is always built here, from Maven Central
+  --zookeeper        as well as the image of ZooKeeper, which is always built here, from Maven Central
+  --valkey           as well as the image of Valkey, which is always built here, from Debian's packages
   --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their names;
                      log in to it before (\`docker login\`), and out after it: Docker keeps the password
   --help             print this
@@ -34,8 +36,8 @@ async function provide({ build, pull, push, series, ...products }) {
   const images = await provideImages(build ? 'build' : pull ? 'pull' : undefined);
   const names = { rabbitmq: images.rabbitmq, proxy: images.proxy };
   if (series !== undefined) names[`rabbitmq ${series}`] = await provideSeries(series, images);
-  for (const product of MAVEN_PRODUCTS.filter((name) => products[name]))
-    names[product] = await provideMavenImage(product, { registry: images.source === 'registry' });
+  for (const product of PRODUCTS.filter((name) => products[name]))
+    names[product] = await provideProductImage(product, { registry: images.source === 'registry' });
   if (push !== undefined) {
     for (const image of Object.values(names)) await pushImage(image, push);
   }
@@ -64,6 +66,8 @@ const chosen = readArguments(
     push: { type: 'string' },
     rocketmq: { type: 'boolean' },
     series: { type: 'string' },
+    valkey: { type: 'boolean' },
+    zookeeper: { type: 'boolean' },
   },
   ({ build, pull, series }) => {
     if (build && pull) throw new Error('Use --build or --pull, not both.');

@@ -6,23 +6,28 @@ import { IImageSource, Images } from '../lib/core/images';
 const ROOT = existsSync(join(__dirname, '..', 'package.json'))
   ? join(__dirname, '..')
   : join(__dirname, '..', '..');
-/** Images that are built from Maven Central, because no registry has them as they are needed here. */
-const FROM_MAVEN = { kafka: 'cdktf-brokers/kafka:4.4', rocketmq: 'cdktf-brokers/rocketmq:5.5' };
+/** Images that `npm run images` always builds itself, and names so. */
+const ALWAYS_BUILT = {
+  kafka: 'cdktf-brokers/kafka:4.4',
+  rocketmq: 'cdktf-brokers/rocketmq:5.5',
+  valkey: 'cdktf-brokers/valkey:8.1',
+  zookeeper: 'cdktf-brokers/zookeeper:3.9',
+};
 /** Names that `npm run images -- --series` gives to what it builds. */
 const BUILT_SERIES = { '3.10': 'cdktf-brokers/rabbitmq:3.10', '4.0': 'cdktf-brokers/rabbitmq:4.0' };
 
-/** What images/registry.json says. */
+/** Describes images/registry.json. */
 interface RegistryNames {
   readonly rabbitmq: string;
   /** Release series of the image `rabbitmq`. */
   readonly rabbitmqVersion: string;
-  /** What the image of the proxies is built on. */
+  /** Base of the proxies' image. */
   readonly haproxy: string;
   /** Images of older series of RabbitMQ. */
   readonly series: Readonly<Record<string, string>>;
 }
 
-/** What `npm run images` found out about this machine's engine. */
+/** Holds what `npm run images` found out about this machine's engine. */
 interface NamedImages {
   readonly rabbitmq: string;
   readonly proxy: string;
@@ -36,6 +41,8 @@ export type SeriesImages = Readonly<{
   proxy: string;
   kafka: string;
   rocketmq: string;
+  valkey: string;
+  zookeeper: string;
 }>;
 
 /**
@@ -53,12 +60,14 @@ export function registryImages(): SeriesImages {
  * @param series of RabbitMQ; none where it is not used
  */
 export function pushedImages(series = ''): Readonly<Record<keyof SeriesImages, string>> {
-  const { rabbitmq, proxy, kafka, rocketmq } = registryImages();
+  const { rabbitmq, proxy, kafka, rocketmq, valkey, zookeeper } = registryImages();
   return {
     rabbitmq: lastPart(rabbitmq[series] ?? ''),
     proxy: lastPart(proxy),
     kafka: lastPart(kafka),
     rocketmq: lastPart(rocketmq),
+    valkey: lastPart(valkey),
+    zookeeper: lastPart(zookeeper),
   };
 }
 
@@ -77,7 +86,7 @@ function bySeries(
   { rabbitmq, proxy, rabbitmqVersion }: NamedImages,
   others: Readonly<Record<string, string>>,
 ): SeriesImages {
-  return { rabbitmq: { ...others, [rabbitmqVersion]: rabbitmq }, proxy, ...FROM_MAVEN };
+  return { rabbitmq: { ...others, [rabbitmqVersion]: rabbitmq }, proxy, ...ALWAYS_BUILT };
 }
 
 function lastPart(name: string): string {

@@ -1,5 +1,6 @@
-// Images of the brokers that run on Java, built from Maven Central and Debian. RocketMQ's official image has a
+// Images of the servers that run on Java, built from Maven Central and Debian. RocketMQ's official image has a
 // shell as its first process, which hears no stop. Kafka's formats its disk by itself and has no Python.
+// ZooKeeper's node scripts need Python too.
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -27,6 +28,7 @@ const RECIPES = {
     series: '5.5',
     jars: { 5.5: 'jars.sha256' },
   },
+  zookeeper: { title: 'ZooKeeper', files: ['Dockerfile'], series: '3.9', jars: { 3.9: 'jars.sha256' } },
 };
 const MIRROR = (process.env.BROKERS_MAVEN_MIRROR || 'https://repo.maven.apache.org/maven2').replace(
   /\/$/,
@@ -37,18 +39,6 @@ const AT_A_TIME = 8;
 
 /** Products whose image is built from Maven Central. */
 export const MAVEN_PRODUCTS = Object.keys(RECIPES);
-
-/**
- * Names the products whose image the stacks among `words` run on this engine. An environment in the folder
- * `environments` needs none, whatever its name: its machines pull from a registry.
- */
-export function productsOf(words, environments) {
-  const isEnvironment = (word) =>
-    ['yaml', 'yml'].some((end) => existsSync(join(environments, `${word}.${end}`)));
-  return MAVEN_PRODUCTS.filter((product) =>
-    words.some((word) => word.startsWith(product) && !isEnvironment(word)),
-  );
-}
 
 /** Builds one image at a time, so that the second finds the Java runtime's layer in the engine's cache. */
 const oneByOne = atMost(1);

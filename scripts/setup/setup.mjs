@@ -8,7 +8,7 @@ import { provideEngine } from './engine.mjs';
 import { OLDER_SERIES } from './build-image.mjs';
 import { provideImages, provideSeries } from './images.mjs';
 import { exclusively } from './lock.mjs';
-import { provideMavenImage } from './maven-images.mjs';
+import { provideProductImage } from './product-images.mjs';
 import { provideProvider } from './provider.mjs';
 import { SetupError, say, secondsSince, step } from './report.mjs';
 import { provideSimulatorImages } from './simulator-images.mjs';
@@ -22,7 +22,7 @@ const done = new Map();
 /**
  * Sets up what is missing. `engine: false` leaves out Docker and the images, and Terraform as well unless
  * `terraform: true`; `compile: false` the compiling; `simulator: true` adds the images of simulated machines,
- * `products: ['kafka']` those from Maven Central, `tests: true` all that only tests need.
+ * `products: ['kafka']` those of these products, `tests: true` all that only tests need.
  * Resolves to the environment variables that `cdktf` needs; a second call in a process returns the first one's result.
  * @throws SetupError with one sentence that says what to install or to do
  */
@@ -76,7 +76,7 @@ async function allImages({ simulator, tests, products }) {
   await together(
     // The tests' images include the next two.
     () => tests && provideTestImages(options),
-    ...(tests ? [] : products).map((product) => () => provideMavenImage(product, options)),
+    ...(tests ? [] : products).map((product) => () => provideProductImage(product, options)),
     () => simulator && !tests && provideSimulatorImages(options),
     ...(tests ? OLDER_SERIES : []).map((series) => () => provideSeries(series, { source })),
   );

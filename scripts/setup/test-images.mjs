@@ -1,9 +1,10 @@
 // Images that the tests need besides the brokers' and the proxies': those of the simulator, ShellCheck,
-// iptables, Redis, and RocketMQ and Kafka with their clients.
+// iptables, Redis, Valkey, ZooKeeper, and RocketMQ and Kafka with their clients.
 import { join } from 'node:path';
 import { provideMavenImage } from './maven-images.mjs';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
+import { provideProductImage } from './product-images.mjs';
 import { provideSimulatorImages } from './simulator-images.mjs';
 import { together } from './together.mjs';
 
@@ -54,6 +55,7 @@ export async function provideTestImages({ registry }) {
     () => provideSimulatorImages({ registry }),
     async () => provide({ ...ROCKETMQ_CLIENT, on: await provideMavenImage('rocketmq', { registry }) }),
     async () => provide({ ...KAFKA_CLIENT, on: await provideMavenImage('kafka', { registry }) }),
+    ...['zookeeper', 'valkey'].map((product) => () => provideProductImage(product, { registry })),
     ...OWN.map((image) => () => provide(image)),
   );
 }

@@ -8,7 +8,10 @@ function beginningOf(product: string): string | undefined {
   return /^[\s\S]*?^RUN (?:.*\\\n)*.*/m.exec(text)?.[0];
 }
 
-it('the images of Kafka and RocketMQ begin alike, so the engine installs Java once', () => {
-  expect(beginningOf('kafka')).toContain('jre-headless');
-  expect(beginningOf('rocketmq')).toBe(beginningOf('kafka'));
-});
+it.each(['rocketmq', 'zookeeper'])(
+  'the image %s begins as that of Kafka, so Java is installed once',
+  (product) => {
+    expect(beginningOf('kafka')).toContain('jre-headless');
+    expect(beginningOf(product)).toBe(beginningOf('kafka'));
+  },
+);

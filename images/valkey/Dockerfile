@@ -1,0 +1,18 @@
+# Valkey from Debian's own packages. Its user has the same number as in the official image.
+# The image holds programs only: entry point, configuration and secrets are delivered.
+ARG BASE=debian:trixie-slim
+FROM ${BASE}
+ENV LANG=C.UTF-8
+# policy-rc.d keeps the package from starting a server here.
+RUN groupadd --gid 999 --system valkey \
+    && useradd --uid 999 --system --home-dir /var/lib/valkey --gid valkey valkey \
+    && printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d \
+    && chmod 755 /usr/sbin/policy-rc.d \
+    && apt-get update \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends valkey-server valkey-tools openssl \
+    && rm -rf /usr/sbin/policy-rc.d /etc/valkey /var/lib/apt/lists/* /var/cache/apt/*.bin /var/cache/apt/archives/*.deb \
+        /var/log/apt /var/log/dpkg.log \
+    && install -d -o valkey -g valkey /var/lib/valkey
+WORKDIR /var/lib/valkey
+EXPOSE 6379 26379
+CMD ["valkey-server"]
