@@ -1,0 +1,17 @@
+import { secretPlaceholder } from '../../core/model/secret';
+import { ValkeyRole } from '../ports';
+import { Account, INNER_USER } from '../user';
+import { INNER_PLACEHOLDER } from './common-lines';
+
+/** Renders the ACL file of a server or a sentinel. Nobody gets in without a login. */
+export function renderUsersAcl(role: ValkeyRole, accounts: readonly Account[]): string {
+  const lines = [
+    'user default off',
+    `user ${INNER_USER} on >${INNER_PLACEHOLDER} ~* &* +@all`,
+    ...accounts.map(
+      ({ name, secret, rules }) =>
+        `user ${name} on >${secretPlaceholder(secret.name, 'raw')} ${rules[role].join(' ')}`,
+    ),
+  ];
+  return `${lines.join('\n')}\n`;
+}

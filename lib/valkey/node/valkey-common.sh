@@ -1,0 +1,92 @@
+#!/bin/bash
+# Functions that the Valkey scripts share. They work with the programs of Valkey and of Redis.
+# ROLE is `server` or `sentinel`, ADDRESS the host's address, PRIMARY_NAME the name that sentinels know.
+# shellcheck disable=SC2034
+readonly SERVER=6379 SENTINEL=26379 HOME_FOLDER=/var/lib/valkey COPIES=/run/valkey
+# A replica has this priority once it has the primary's data. Sentinels prefer lower numbers, and never take 0.
+readonly IN_SYNC=100
+
+brand=valkey
+command -v valkey-server >/dev/null || brand=redis
+user=valkey
+id valkey >/dev/null 2>&1 || user=redis
+
+fail() {
+  printf '%s\n' "$1" >&2
+  exit "${2:-1}"
+}
+
+# ask ADDRESS PORT COMMAND...: prints the answer. Fails for an error, and after 2 s.
+ask() {
+  local answer
+  answer=$(REDISCLI_AUTH=$(</etc/brokers/secrets/inner-password) timeout "${ASK_SECONDS:-2}" \
+    "$brand-cli" -e --raw --user inner -h "$1" -p "$2" "${@:3}" 2>/dev/null) || return
+  printf '%s\n' "${answer//$'\r'/}"
+}
+
+# field NAME TEXT: prints a value of an answer to INFO.
+field() {
+  [[ $'\n'$2 =~ $'\n'$1:([^$'\n']*) ]] || return 0
+  printf '%s\n' "${BASH_REMATCH[1]}"
+}
+
+# Prints the addresses of all declared hosts.
+addresses() {
+  cut -d ' ' -f 2 /etc/valkey/members
+}
+
+# Prints the addresses of the other declared hosts.
+others() {
+  addresses | grep -vxF "$ADDRESS"
+}
+
+majority() {
+  echo $(($(wc -l </etc/valkey/members) / 2 + 1))
+}
+
+name_of() {
+  awk -v address="$1" '$2 == address { name = $1 } END { print name == "" ? address : name }' /etc/valkey/members
+}
+
+address_of() {
+  awk -v name="$1" '$1 == name { print $2 }' /etc/valkey/members
+}
+
+# view ADDRESS master|replicas|sentinels FIELD...: prints a line for each instance that a sentinel lists.
+view() {
+  ask "$1" "$SENTINEL" sentinel "$2" "$PRIMARY_NAME" | awk -v fields="${*:3}" '
+    function show(   count, names, i, line) {
+      count = split(fields, names, " ")
+      for (i = 1; i <= count; i++) line = line (i > 1 ? " " : "") value[names[i]]
+      if ("name" in value) print line
+    }
+    NR % 2 { key = $0; if (key == "name") show(); next }
+    { value[key] = $0 }
+    END { show() }'
+}
+
+# Prints the epoch and the primary of each sentinel that answers, the newest first.
+opinions() {
+  local address
+  for address in $(addresses); do view "$address" master config-epoch ip & done | sort -rn
+}
+
+# Prints the primary of the newest epoch. Fails unless a majority of the sentinels answers.
+elected() {
+  opinions | awk -v majority="$(majority)" 'NR == 1 { ip = $2 } END { if (NR < majority) exit 1; print ip }'
+}
+
+# Prints the address and the offset of each replica that follows, from a primary's answer to INFO.
+followers() {
+  sed -n 's/^slave[0-9]*:ip=\([^,]*\),.*state=online,offset=\([0-9]*\),.*/\1 \2/p' <<<"$1"
+}
+
+# Copies the delivered files for the user of the image. A server may rewrite its copy of valkey.conf.
+copy_files() {
+  local file
+  install -d -m 700 -o "$user" "$COPIES"
+  for file in "$@"; do
+    rm -f "$COPIES/$file"
+    [[ ! -e /etc/valkey/$file ]] || install -m 600 -o "$user" "/etc/valkey/$file" "$COPIES/$file"
+  done
+}

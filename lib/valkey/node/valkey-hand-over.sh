@@ -1,0 +1,89 @@
+#!/bin/bash
+# valkey-hand-over ADDRESS
+# Makes a replica the primary in the place of the server at ADDRESS, and loses no write.
+# SENTINEL FAILOVER alone loses what the former primary takes until it is told. So writes pause first.
+set -euo pipefail
+# shellcheck source=lib/valkey/node/valkey-common.sh
+source /opt/brokers/bin/valkey-common
+
+readonly former=$1
+# The pause outlasts both waits within it, and ends by itself if this script is killed.
+readonly STEP_SECONDS=15 PAUSE_MILLISECONDS=45000
+
+# await WHAT SECONDS COMMAND...
+await() {
+  local deadline=$((SECONDS + $2))
+  until "${@:3}"; do
+    ((SECONDS < deadline)) || fail "$(name_of "$former") cannot hand over: $1 after $2 s"
+    sleep 0.05
+  done
+}
+
+# A sentinel reads the priorities of replicas only every 10 s.
+priorities_known() {
+  local seen address priority
+  seen=$(view "$ADDRESS" replicas ip flags slave-priority) || return
+  for address in $replicas; do
+    priority=$(field slave_priority "$(ask "$address" "$SERVER" info replication)")
+    [[ $priority != 0 ]] && grep -qxF "$address slave $priority" <<<"$seen" && continue
+    sleep 0.5
+    return 1
+  done
+}
+
+caught_up() {
+  local address
+  for address in $replicas; do
+    (($(field slave_repl_offset "$(ask "$address" "$SERVER" info replication)") + 0 >= offset)) || return
+  done
+}
+
+promoted() {
+  for successor in $replicas; do
+    [[ $(field role "$(ask "$successor" "$SERVER" info replication)") != master ]] || return 0
+  done
+  # Asks again each time, since a sentinel may give a fail-over up.
+  [[ $(view "$ADDRESS" master ip) != "$former" ]] ||
+    ask "$ADDRESS" "$SENTINEL" sentinel failover "$PRIMARY_NAME" >/dev/null || true
+  return 1
+}
+
+agreed() {
+  [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$ADDRESS" master flags) == master ]] &&
+    followers "$(ask "$successor" "$SERVER" info replication)" | grep -v "^$former " >/dev/null
+}
+
+# Sets how long all sentinels bear a silent primary.
+set_patience() {
+  local address
+  for address in $(addresses); do
+    ask "$address" "$SENTINEL" sentinel set "$PRIMARY_NAME" down-after-milliseconds "$1" >/dev/null &
+  done
+  wait
+}
+
+resume() {
+  ask "$former" "$SERVER" client unpause >/dev/null || true
+  set_patience "$patience"
+}
+
+info=$(ask "$former" "$SERVER" info replication) || fail "$(name_of "$former") does not answer"
+replicas=$(followers "$info" | cut -d ' ' -f 1)
+[[ -n $replicas ]] || fail "$(name_of "$former") cannot hand over: no replica follows it"
+await 'the sentinel does not see all replicas in sync' 120 priorities_known
+
+# The pause also holds up the sentinels' pings. A second fail-over must not compete with this one.
+patience=$(</etc/valkey/down-after)
+trap resume EXIT
+set_patience "$PAUSE_MILLISECONDS"
+ask "$former" "$SERVER" client pause "$PAUSE_MILLISECONDS" write >/dev/null || fail "$(name_of "$former") does not pause"
+info=$(ask "$former" "$SERVER" info replication) || fail "$(name_of "$former") does not answer"
+offset=$(field master_repl_offset "$info")
+await 'its replicas have not caught up' "$STEP_SECONDS" caught_up
+await 'the sentinel has promoted no replica' "$STEP_SECONDS" promoted
+ask "$former" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || fail "$(name_of "$former") does not become a replica"
+for type in normal pubsub; do ask "$former" "$SERVER" client kill type "$type" >/dev/null || true; done
+trap - EXIT
+resume
+await 'the sentinels and replicas do not all follow its successor' 600 agreed
+echo "$(name_of "$former") has handed over to $(name_of "$successor")"

@@ -1,0 +1,146 @@
+#!/bin/bash
+# valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
+# valkey-node may-stop | leads | before-stop | reload | describe | leave HOST...
+# Answers a roll-out for the server or the sentinel of this container. A refusal is one sentence on standard error.
+set -euo pipefail
+# shellcheck source=lib/valkey/node/valkey-common.sh
+source /opt/brokers/bin/valkey-common
+
+readonly NOT_YET=75 NO_ANSWER=69 STAYS=3
+port=$SERVER
+[[ $ROLE == server ]] || port=$SENTINEL
+# Addresses of the hosts whose trouble is ignored, between blanks.
+without=' '
+
+own() {
+  ask 127.0.0.1 "$port" "$@"
+}
+
+counts() {
+  [[ $without != *" $1 "* ]]
+}
+
+server_ready() {
+  local info primary follows
+  [[ ! -e $COPIES/waiting ]] || fail "$(<"$COPIES/waiting")"
+  info=$(own info) || fail 'the server does not answer'
+  [[ $(field loading "$info") == 0 ]] || fail 'loads its data'
+  [[ $(field aof_last_write_status "$info") == ok ]] || fail 'cannot write its append-only file'
+  follows=$(field master_host "$info")
+  primary=$(elected) || primary=${follows:-$ADDRESS}
+  counts "$primary" || return 0
+  [[ ${follows:-$ADDRESS} == "$primary" ]] ||
+    fail "takes $(name_of "${follows:-$ADDRESS}") for the primary, but the sentinels name $(name_of "$primary")"
+  if [[ -n $follows ]]; then
+    [[ $(field master_link_status "$info") == up && $(field slave_priority "$info") != 0 ]] ||
+      fail "does not have the data of the primary $(name_of "$primary") yet"
+  elif [[ $(field min_slaves_good_slaves "$info") == 0 ]]; then
+    for follows in $(others); do ! counts "$follows" || fail 'takes no writes, since no replica follows'; done
+  fi
+}
+
+sentinel_ready() {
+  local info primary flags seen address
+  info=$(own info sentinel) || fail 'the sentinel does not answer'
+  [[ $(field sentinel_tilt "$info") == 0 ]] || fail 'was stalled, and acts again 30 s later (TILT)'
+  read -r primary flags < <(view 127.0.0.1 master ip flags) || fail "does not watch $PRIMARY_NAME"
+  ! counts "$primary" || [[ $flags == master ]] || fail "sees the primary $(name_of "$primary") as $flags"
+  seen=$(view 127.0.0.1 replicas ip flags && view 127.0.0.1 sentinels ip flags) || fail 'the sentinel does not answer'
+  for address in $(others); do
+    counts "$address" || continue
+    grep -qxF "$address sentinel" <<<"$seen" || fail "does not reach the sentinel of $(name_of "$address")"
+    [[ $address == "$primary" ]] || grep -qxF "$address slave" <<<"$seen" ||
+      fail "does not reach the replica $(name_of "$address")"
+  done
+}
+
+ready() {
+  local seconds=0 reason
+  while (($# > 0)); do
+    case $1 in
+      --wait) seconds=$2 && shift ;;
+      --without) without+="$(address_of "$2") " && shift ;;
+    esac
+    shift
+  done
+  until reason=$("${ROLE}_ready" 2>&1); do
+    ((SECONDS < seconds)) || fail "$reason"
+    sleep 0.5
+  done
+}
+
+# Succeeds if the primary at $1 would keep enough replicas without the hosts in $without. Otherwise exits with $2.
+assert_writable() {
+  local info needed address left=0
+  info=$(ask "$1" "$SERVER" info replication) || fail "the primary $(name_of "$1") does not answer" "$2"
+  needed=$(ask "$1" "$SERVER" config get min-replicas-to-write | tail -n 1) || needed=1
+  # One of the replicas becomes the primary.
+  counts "$1" || needed=$((needed + 1))
+  for address in $(followers "$info" | cut -d ' ' -f 1); do ! counts "$address" || left=$((left + 1)); done
+  ((left >= needed)) || fail "writes would stop: they need $needed other replicas in sync, and $left are" "$2"
+}
+
+server_may_stop() {
+  local info
+  [[ ! -e $COPIES/waiting ]] || return 0
+  info=$(own info replication) || fail 'the server does not answer' "$NO_ANSWER"
+  without+="$ADDRESS "
+  if [[ $(field role "$info") == master ]]; then
+    assert_writable "$ADDRESS" "$NOT_YET"
+  elif [[ $(field master_link_status "$info") == up ]]; then
+    assert_writable "$(field master_host "$info")" "$NOT_YET"
+  fi
+}
+
+sentinel_may_stop() {
+  own ping >/dev/null || return 0
+  (($(opinions | wc -l) > $(majority))) || fail 'the other sentinels would be no majority' "$NOT_YET"
+}
+
+leads() {
+  [[ $(field role "$(own info replication)") == master ]]
+}
+
+before_stop() {
+  ! leads || /opt/brokers/bin/valkey-hand-over "$ADDRESS"
+}
+
+# Moves the primary to a host that stays. The sentinels forget the others when the roll-out restarts them.
+leave() {
+  local host primary address
+  for host in "$@"; do without+="$(address_of "$host") "; done
+  primary=$(elected) || fail 'no majority of the sentinels answers' "$STAYS"
+  assert_writable "$primary" "$STAYS"
+  for address in $without; do
+    ask "$address" "$SERVER" config set replica-priority $((IN_SYNC * 10)) >/dev/null || true
+  done
+  counts "$primary" || /opt/brokers/bin/valkey-hand-over "$primary"
+}
+
+reload() {
+  copy_files users.acl tls.pem
+  [[ ! -e $COPIES/waiting ]] || return 0
+  ASK_SECONDS=60 own acl load >/dev/null || fail "the $ROLE does not take its users"
+  [[ $ROLE == server && -e $COPIES/tls.pem ]] || return 0
+  ASK_SECONDS=60 own config set tls-cert-file "$COPIES/tls.pem" >/dev/null || fail 'the server does not take its certificate'
+}
+
+describe() {
+  local info release primary
+  info=$(own info) || fail "the $ROLE does not answer"
+  release=$(field "${brand}_version" "$info")
+  if [[ $ROLE == sentinel ]]; then
+    primary=$(view 127.0.0.1 master ip)
+    echo "${brand^} $release, sentinel, names $(name_of "$primary") as the primary"
+  elif [[ $(field role "$info") == master ]]; then
+    echo "${brand^} $release, primary of $(followers "$info" | wc -l) replicas, $(field used_memory_human "$info") used"
+  else
+    echo "${brand^} $release, replica of $(name_of "$(field master_host "$info")"), link $(field master_link_status "$info")"
+  fi
+}
+
+case ${1:-} in
+  ready | leads | before-stop | leave | reload | describe) "${1/-/_}" "${@:2}" ;;
+  may-stop) "${ROLE}_may_stop" ;;
+  *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|reload|describe' 64 ;;
+esac

@@ -1,0 +1,27 @@
+#!/bin/bash
+# valkey-trial FOLDER
+# Starts a second server with the files below FOLDER, without data and on a Unix socket.
+# Exits 0 when it starts. Otherwise prints its reason in one sentence on standard error.
+set -euo pipefail
+# The functions come from the same delivery as this script.
+# shellcheck source=lib/valkey/node/valkey-common.sh
+source "${0%/*}/valkey-common"
+
+files=$1/etc/valkey
+if [[ -e $files/tls.pem ]] && command -v openssl >/dev/null; then
+  [[ $(openssl x509 -in "$files/tls.pem" -noout -pubkey 2>&1) == "$(openssl pkey -in "$files/tls.pem" -pubout 2>&1)" ]] ||
+    fail 'tls.key does not fit tls.certificate: give both of one pair'
+  openssl x509 -in "$files/tls.pem" -noout -checkend 0 >/dev/null || fail 'tls.certificate has expired: renew it'
+fi
+
+trial=$(mktemp -d)
+trap 'kill -KILL $(jobs -p) 2>/dev/null || true; rm -rf "$trial"' EXIT
+"$brand-server" "$files/valkey.conf" --port 0 --tls-port 0 --unixsocket "$trial/socket" --dir "$trial" \
+  --aclfile "$files/users.acl" --appendonly no --loglevel notice >"$trial/log" 2>&1 &
+while kill -0 $! 2>/dev/null; do
+  ! grep -qi 'ready to accept' "$trial/log" || exit 0
+  ((SECONDS < 60)) || fail 'a trial server does not start within 60 s'
+  sleep 0.05
+done
+reason=$(sed -n '/^>>> /,$ { s/^>>> //; p; }' "$trial/log" | paste -sd ' ')
+fail "${brand^} refuses ${reason:-"to start: $(tail -n 1 "$trial/log" | sed "s/^[^#]*# //; s#$files/##g")"}"

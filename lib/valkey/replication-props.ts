@@ -1,0 +1,69 @@
+import { HostGroupProps } from '../core/host-group';
+import { ISecret } from '../core/model/secret';
+import { TlsOptions } from '../core/model/tls';
+import { ValkeyVersion } from './version';
+
+/**
+ * The certificate that servers and sentinels show to clients, and its key.
+ * Servers take a new pair without a restart. A deploy refuses a key that does not fit, and an expired
+ * certificate.
+ */
+// eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the servers need no more options
+export interface ValkeyTls extends TlsOptions {}
+
+/** The user who may do everything, on servers and sentinels. */
+export interface ValkeyAdministrator {
+  /** @default 'administrator' */
+  readonly name?: string;
+  /** @default a generated password */
+  readonly password?: ISecret;
+}
+
+/**
+ * Directives of `valkey.conf` by name. A text is written as it is, so it may hold several arguments.
+ * `true` and `false` become `yes` and `no`. A member that is `undefined` counts as left out.
+ */
+export type ValkeySettings = Readonly<Record<string, string | number | boolean | undefined>>;
+
+/** Settings of a `ValkeyReplication`. */
+export interface ValkeyReplicationProps extends HostGroupProps {
+  /** Chooses among images that are given by series. @default ValkeyVersion.V8_1 */
+  readonly version?: ValkeyVersion;
+  /** Number of hosts, 3 to 9. Each runs a server and a sentinel. @default 3 */
+  readonly hosts?: number;
+  /** The user who may do everything. */
+  readonly administrator?: ValkeyAdministrator;
+  /**
+   * Password that servers and sentinels use with each other. Another one stops them all together.
+   * @default a generated one
+   */
+  readonly innerPassword?: ISecret;
+  /** Password with which proxies look for the primary. @default a generated one */
+  readonly probePassword?: ISecret;
+  /** Opens the ports 6380 and 26380 for clients with TLS. @default clients log in over plain TCP */
+  readonly tls?: ValkeyTls;
+  /**
+   * Memory of each server in MiB, at least 64. Data may take half, as `maxmemory`.
+   * The rest is for buffers, and for the copy that a rewrite of the append-only file needs.
+   * @default 1024
+   */
+  readonly memoryMiB?: number;
+  /**
+   * How long the primary may be silent until sentinels replace it, 500 to 600,000.
+   * It must exceed the slowest command and the longest stall of a disk.
+   * @default 1500
+   */
+  readonly downAfterMilliseconds?: number;
+  /** Limit of open files for each server and sentinel, at least 1024. @default the engine's own */
+  readonly openFiles?: number;
+  /**
+   * Directives of every server, e.g. `{ 'maxmemory-policy': 'allkeys-lru' }`. They replace the library's
+   * defaults. A directive that the replication depends on is refused. A change restarts the servers in turn.
+   * @default none
+   */
+  readonly settings?: ValkeySettings;
+  /** Lines of a `valkey.conf`, comments included. They count like `settings`. @default none */
+  readonly extraLines?: readonly string[];
+  /** How long a deploy waits for all hosts, 1 to 86,400. @default 300 */
+  readonly readyTimeoutSeconds?: number;
+}

@@ -1,0 +1,152 @@
+import { CERTIFICATE_FORM } from '../core/model/certificate';
+import { HostAlias } from '../core/model/host';
+import { defined } from '../core/model/options';
+import { tcpPort } from '../core/model/ports';
+import { ISecret, NamedSecret, secretPlaceholder } from '../core/model/secret';
+import { PRIVATE_KEY_FORM, SecretForm } from '../core/model/secret-form';
+import { renewableName } from '../core/model/secret-name';
+import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { nodeScript } from '../core/node/script';
+import { HOME, INNER_PASSWORD } from './config/common-lines';
+import { renderUsersAcl } from './config/users-acl';
+import { VALKEY_PORTS, ValkeyRole } from './ports';
+import { ValkeyTls } from './replication-props';
+import { ReplicationSettings } from './settings';
+import { Account } from './user';
+
+/** Names the software where images and machines are chosen. */
+export const VALKEY_KIND = 'valkey';
+/** The program that answers a roll-out. */
+export const NODE = `${SCRIPTS_DIRECTORY}/valkey-node`;
+const SENTINEL_MIB = 32;
+/** A sentinel rewrites the password into its file without quotes. */
+const INNER_PASSWORD_FORM: SecretForm = {
+  pattern: '[A-Za-z0-9._~+/=-]+',
+  rule: 'must consist of letters, digits and ._~+/=-',
+};
+
+/** Holds what all services of a replication have in common. */
+export interface ValkeyGroup {
+  readonly primaryName: string;
+  readonly settings: ReplicationSettings;
+  readonly hosts: readonly HostAlias[];
+  readonly innerPassword: ISecret;
+  readonly accounts: readonly Account[];
+}
+
+/**
+ * Describes the container of a server or a sentinel.
+ * @param conf text of its `valkey.conf` or `sentinel.conf`
+ */
+export function valkeyService(
+  group: ValkeyGroup,
+  role: ValkeyRole,
+  host: HostAlias,
+  conf: string,
+): ServiceSpec {
+  const { version, openFiles, memoryMiB, tls } = group.settings;
+  const isServer = role === 'server';
+  const ports = VALKEY_PORTS[role];
+  const accounts = group.accounts.filter(({ rules }) => rules[role].length > 0);
+  const members = group.hosts.map(({ name, address }) => `${name} ${address}\n`).join('');
+  const service: ServiceSpec = {
+    name: role,
+    software: {
+      kind: VALKEY_KIND,
+      label: `Valkey ${role}`,
+      look: 'broker',
+      version: version.line,
+      versionIsChecked: false,
+    },
+    command: [`${SCRIPTS_DIRECTORY}/valkey-entrypoint`],
+    environment: { ROLE: role, ADDRESS: host.address, PRIMARY_NAME: group.primaryName },
+    // The entry point hands files to the server's user and then becomes it.
+    capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
+    volumes: [{ name: 'data', mountPath: HOME }],
+    healthCheck: {
+      command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/${ports.plain}`],
+      intervalSeconds: 30,
+      timeoutSeconds: 5,
+      retries: 3,
+      startPeriodSeconds: 120,
+    },
+    // A primary waits up to 10 s for its replicas, and then flushes its file.
+    stopTimeoutSeconds: 60,
+    reservedMemoryMiB: isServer ? memoryMiB : SENTINEL_MIB,
+    ...defined({ openFiles }),
+    files: [
+      secretFile(isServer ? 'valkey.conf' : 'sentinel.conf', conf, 'restart'),
+      secretFile('users.acl', renderUsersAcl(role, accounts), 'reload'),
+      scriptsFile('members', members),
+    ],
+    scripts: ['install-files', 'valkey-entrypoint', 'valkey-node', 'valkey-common'].map(nodeScript),
+    secrets: [
+      { name: INNER_PASSWORD, secret: group.innerPassword, form: INNER_PASSWORD_FORM, onChange: 'full-stop' },
+      ...accounts.map(({ secret }) => secret),
+    ],
+    ports: [
+      tcpPort(isServer ? 'valkey' : 'sentinel', tls === undefined ? ports.plain : ports.tls, 'clients'),
+      tcpPort(isServer ? 'replication' : 'votes', ports.plain, 'group'),
+    ],
+    operations: {
+      ready: [NODE, 'ready'],
+      mayStop: [NODE, 'may-stop'],
+      reload: [NODE, 'reload'],
+      describe: [NODE, 'describe'],
+      failures: [
+        { pattern: String.raw`^>>> (?<reason>'.*'\n.*)$`, keyword: 'FATAL CONFIG', fatal: false },
+        { pattern: '# (?<reason>(?:Aborting|Failed to load|Bad file format).*)$', fatal: false },
+      ],
+    },
+  };
+  const whole = isServer ? withHandOver(service, group.settings) : service;
+  // A sentinel has no command that reads a certificate again.
+  return tls === undefined ? whole : withCertificate(whole, tls, isServer ? 'reload' : 'restart');
+}
+
+/** Lets a server try its changed files, and hand the primary's role over before it stops. */
+function withHandOver(server: ServiceSpec, { downAfterMilliseconds }: ReplicationSettings): ServiceSpec {
+  return {
+    ...server,
+    files: [...server.files, scriptsFile('down-after', `${downAfterMilliseconds}\n`)],
+    scripts: [...server.scripts, ...['valkey-trial', 'valkey-hand-over'].map(nodeScript)],
+    operations: {
+      ...server.operations,
+      check: [`${SCRIPTS_DIRECTORY}/valkey-trial`],
+      leads: [NODE, 'leads'],
+      beforeStop: [NODE, 'before-stop'],
+    },
+  };
+}
+
+function withCertificate(service: ServiceSpec, tls: ValkeyTls, onChange: ChangeEffect): ServiceSpec {
+  const secretOf = (name: string, secret: ISecret, form: SecretForm): NamedSecret => ({
+    name: renewableName(name, secret),
+    secret,
+    form,
+  });
+  const { certificate, key } = tls;
+  const parts = [
+    secretOf('tls-key', key, PRIVATE_KEY_FORM),
+    typeof certificate === 'string'
+      ? certificate
+      : secretOf('tls-certificate', certificate, CERTIFICATE_FORM),
+  ];
+  const text = parts.map(
+    (part) => `${typeof part === 'string' ? part : secretPlaceholder(part.name, 'raw')}\n`,
+  );
+  return {
+    ...service,
+    files: [...service.files, secretFile('tls.pem', text.join(''), onChange)],
+    secrets: [...service.secrets, ...parts.filter((part) => typeof part !== 'string')],
+  };
+}
+
+function secretFile(name: string, text: string, onChange: ChangeEffect): FileSpec {
+  return { path: `/etc/valkey/${name}`, text, mode: '0600', owner: 'root', onChange };
+}
+
+/** Describes a file that only the scripts read. */
+function scriptsFile(name: string, text: string): FileSpec {
+  return { path: `/etc/valkey/${name}`, text, mode: '0644', owner: 'root', onChange: 'none' };
+}
