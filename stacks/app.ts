@@ -64,7 +64,7 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   return app;
 }
 
-/** What a construct refuses is of its settings: which file has them, no construct knows. */
+/** Adds the file of the settings to a construct's refusal, since no construct knows it. */
 function sayingWhere(file: string, create: () => void): void {
   try {
     create();

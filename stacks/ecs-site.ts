@@ -18,8 +18,9 @@ import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../lib/proxy/haproxy-pair';
 import { Secret } from '../lib/core/secret';
 import { pushedImages } from './images';
+import { IOutputs } from './logins';
 import { fetchedSecret } from './secrets';
-import { EnvironmentSettings } from './settings';
+import { EnvironmentSettings, hostsOf } from './settings';
 import { defined } from '../lib/core/model/options';
 
 type FrontEnd = { readonly address: string } | { readonly name: string };
@@ -29,7 +30,7 @@ type SiteSoftware =
   | { readonly kind: 'rabbitmq'; readonly series: string }
   | { readonly kind: 'rocketmq' | 'kafka'; readonly series?: never };
 
-/** What is particular to one of several sites. */
+/** Tells one site from the others. */
 export interface EcsSiteProps {
   /** Prefix of all names that the cloud shows, and of the secrets. */
   readonly name: string;
@@ -52,7 +53,7 @@ export interface SiteListeners {
 }
 
 /** A network with machines for brokers, and what clients connect to: all of an environment, or one of its sites. */
-export class EcsSite {
+export class EcsSite implements IOutputs {
   public readonly network: Network;
   public readonly platform: EcsPlatform;
 
@@ -77,6 +78,25 @@ export class EcsSite {
     return `${this.props.name}-${this.props.software.kind}`;
   }
 
+  /** Returns the props that every product beside RabbitMQ takes from the settings. */
+  public productProps() {
+    const { platform, brokersName: name, settings } = this;
+    return {
+      platform,
+      name,
+      openFiles: settings.openFiles,
+      readyTimeoutSeconds: settings.readyTimeoutSeconds,
+      administrator: this.secret('password', 'administrator-password'),
+      ...this.secret('innerPassword', 'inner-password'),
+      ...defined({ hosts: hostsOf(settings) }),
+    };
+  }
+
+  /** Generates the password of the user for applications, unless the nodes fetch it. */
+  public createAppPassword(): Secret {
+    return this.secret('password', 'app-password').password ?? Secret.generate(this.scope, 'app-password');
+  }
+
   /** Puts in front of the brokers what the settings choose, and returns the address or the name that clients connect to. */
   public createFrontEnd(listeners: SiteListeners): string {
     return this.createNames(listeners, this.createBalancer(listeners));
@@ -97,7 +117,7 @@ export class EcsSite {
     return found === undefined ? {} : ({ [prop]: found } as Record<Name, Secret>);
   }
 
-  /** Where a node fetches it, its name is what a person needs. */
+  /** Outputs the value of a secret, or its name if the nodes fetch it. */
   public outputSecret(name: string, secret: ISecret): void {
     const { reference } = secret;
     if (reference === undefined) this.output(name, secret.value, true);
@@ -172,7 +192,7 @@ export class EcsSite {
     });
   }
 
-  /** What clients connect to: an address, or a name of the cloud. */
+  /** Creates the front end, and returns its address or its name in the cloud. */
   private createBalancer(listeners: SiteListeners): FrontEnd {
     switch (this.settings.frontEnd) {
       case 'slb': {
@@ -236,7 +256,7 @@ export class EcsSite {
     return pair;
   }
 
-  /** Of an output or a variable, which are the stack's. */
+  /** Makes the id of an output or a variable unique among the sites of a stack. */
   private idOf(name: string): string {
     return `${this.props.idPrefix ?? ''}${name}`;
   }

@@ -3,7 +3,7 @@ import { RabbitMqCluster } from '../lib/rabbitmq/cluster';
 import { createFederatedSites } from './architectures/federation';
 import { SitesStack, SitesStackProps } from './sites';
 
-/** What can be varied of the stack with a federation. */
+/** Configures the stack with a federation. */
 export interface FederationStackProps extends SitesStackProps {
   /** Two or three. @default `north`, `south` and `west` */
   readonly sites?: readonly string[];

@@ -3,39 +3,30 @@ import { LoadBalancerListener } from '../lib/alicloud/load-balancer-listener';
 import { Peer } from '../lib/core/connections/peer';
 import { Port } from '../lib/core/connections/port';
 import { defined } from '../lib/core/model/options';
-import { Secret } from '../lib/core/secret';
 import { KafkaCluster, KafkaVersion } from '../lib/kafka';
 import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { EcsSite } from './ecs-site';
-import { APP_NAME, declareTopics } from './kafka-topics';
-import { hostsOf } from './settings';
+import { declareTopics } from './kafka-topics';
+import { outputLogins } from './logins';
 
 /** Makes a Kafka cluster on the machines of a site, lets clients reach every broker, and says how. */
 export function serveKafka(scope: Construct, site: EcsSite): void {
-  const { platform, brokersName: name, settings } = site;
-  const { memoryMiB: broker, openFiles, readyTimeoutSeconds, rebalance } = settings;
+  const { settings } = site;
+  const { memoryMiB: broker, rebalance } = settings;
   const cluster = new KafkaCluster(scope, 'kafka', {
-    platform,
-    name,
-    openFiles,
-    readyTimeoutSeconds,
+    ...site.productProps(),
     memoryMiB: defined({ broker }),
-    administrator: site.secret('password', 'administrator-password'),
-    ...site.secret('innerPassword', 'inner-password'),
     ...defined({
-      hosts: hostsOf(settings),
+      
       version: versionOf(settings.version),
       metadataVersion: versionOf(settings.metadataVersion),
       rebalance,
     }),
   });
-  const { password = Secret.generate(scope, 'app-password') } = site.secret('password', 'app-password');
+  const password = site.createAppPassword();
   declareTopics(cluster, settings.topics, password);
   site.output('bootstrap_servers', openToClients(site, cluster).join(','));
-  site.output('app_name', APP_NAME);
-  site.outputSecret('app_password', password);
-  site.output('administrator_name', cluster.administratorName);
-  site.outputSecret('administrator_password', cluster.administratorPassword);
+  outputLogins(site, cluster, password);
 }
 
 /** Puts in front of the brokers what the settings choose, and returns the bootstrap servers. */

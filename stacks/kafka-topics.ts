@@ -1,8 +1,6 @@
 import { ISecret } from '../lib/core/model/secret';
 import { KafkaCluster } from '../lib/kafka/cluster';
-
-/** Name of the user for applications. */
-export const APP_NAME = 'app';
+import { APP_NAME } from './logins';
 
 /** Declares topics, and a user who may produce to them, also in transactions, and consume them in any group. */
 export function declareTopics(cluster: KafkaCluster, topics: readonly string[], password: ISecret): void {

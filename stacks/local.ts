@@ -10,14 +10,14 @@ import { renamedOption } from '../lib/core/model/renamed-option';
 import { defined } from '../lib/core/model/options';
 import { MetadataStore } from '../lib/rabbitmq/version';
 
-/** What can be varied of the local stack. */
+/** Configures the local stack. */
 export interface LocalStackProps {
   readonly images: IImageSource;
   /** @default '172.29.0.0/24' */
   readonly subnet?: string;
   /** How the brokers work together. @default 'quorum' */
   readonly architecture?: ArchitectureName;
-  /** What clients connect to. @default a pair of proxies, but for a single broker none */
+  /** Stands between clients and brokers. @default a pair of proxies; none for a single broker */
   readonly frontEnd?: 'haproxy-keepalived' | 'none';
   /** Brokers. @default what the architecture says: 3 for a cluster */
   readonly hosts?: number;

@@ -1,9 +1,7 @@
 import { ISecret } from '../lib/core/model/secret';
 import { HaproxyListener } from '../lib/proxy/haproxy-listener';
 import { RocketMqCluster } from '../lib/rocketmq/cluster';
-
-/** Name of the user for applications. */
-export const APP_NAME = 'app';
+import { APP_NAME } from './logins';
 
 /** Declares topics for plain messages, each with a consumer group of its name, and a user who may use all topics and groups. */
 export function declareTopics(cluster: RocketMqCluster, topics: readonly string[], password: ISecret): void {

@@ -9,7 +9,7 @@ import { pushedImages } from './images';
 const NETWORK = 'must be a network such as 10.0.0.0/16';
 const DOCKER = 'must be mirror, distribution, image or the address of a mirror';
 
-/** What to write for a setting that nobody can guess. */
+/** Says what to write for each setting that has no default. */
 const MISSING: Readonly<Record<string, string>> = {
   region: 'name the region, e.g. cn-hangzhou',
   zones: 'name at least one zone, e.g. [cn-hangzhou-h]',
@@ -64,7 +64,7 @@ const entries = {
   proxyInstanceType: v.optional(text),
   /** Id of the machines' image. A change reaches new machines only. */
   image: identifier,
-  /** What that image holds. */
+  /** Names the system in that image. */
   os: oneOf('debian-12', 'debian-13', 'ubuntu-22.04', 'ubuntu-24.04', 'alinux-3'),
   /** `mirror` (inside the VPC), `distribution`, `image`, or the address of another mirror. */
   docker: v.optional(
@@ -120,9 +120,9 @@ const entries = {
   openFiles: v.optional(whole(4096), 65_536),
   /** How long a deploy gives a broker to serve; longer for one that reads many messages from its disk. */
   readyTimeoutSeconds: v.optional(whole(1, 86_400, 'seconds'), 180),
-  /** Of every machine. */
+  /** Sizes the system disk of every machine. */
   systemDiskGiB: v.optional(whole(20, 2048, 'GiB'), 40),
-  /** Of every broker: its messages and its log. */
+  /** Sizes the disk that holds a broker's messages and its log. */
   dataDiskGiB: v.optional(whole(20, 32_768, 'GiB'), 100),
   /** Id of the key of KMS that encrypts the disks; the service's own key when absent. */
   kmsKey: v.optional(identifier),
@@ -194,7 +194,7 @@ const OWN_SETTINGS: Readonly<Record<'rabbitmq' | 'rocketmq' | 'kafka', readonly 
 };
 
 const schema = v.strictObject(entries, keyProblem);
-/** Of every setting. */
+/** Lists the names of all settings. */
 export const SETTING_NAMES: readonly string[] = Object.keys(entries);
 
 /** Settings of one environment; each is explained above. */

@@ -2,7 +2,7 @@ import { Construct } from 'constructs';
 import { createShovelSites, ShovelSites } from './architectures/shovel';
 import { SitesStack, SitesStackProps } from './sites';
 
-/** What can be varied of the stack with shovels. */
+/** Configures the stack with shovels. */
 export interface ShovelStackProps extends SitesStackProps {
   /** Queues with a dynamic shovel each. @default one named `orders` */
   readonly queues?: readonly string[];

@@ -27,7 +27,7 @@ const OF_ALL_SITES = [
   'sites',
 ];
 
-/** What is wrong with the sites or the queues of an architecture, if anything is. */
+/** Finds the problem with the sites or the queues of an architecture, if there is one. */
 const PROBLEMS: Readonly<
   Record<SitesArchitecture, (sites: readonly string[], queues: readonly string[]) => string | undefined>
 > = {

@@ -7,7 +7,7 @@ import { SiteProps } from './architectures/site';
 import { renamedOption } from '../lib/core/model/renamed-option';
 import { defined } from '../lib/core/model/options';
 
-/** What can be varied of a stack with several sites. */
+/** Configures a stack with several sites. */
 export interface SitesStackProps {
   readonly images: IImageSource;
   /** One network for all sites: networks of one engine reach each other no more than two regions without a peering. */

@@ -34,7 +34,7 @@ export function synthesise(variables: NodeJS.ProcessEnv, create: () => App): voi
   }
 }
 
-/** What to tell a person of `error`, where a stack trace would not help: of bad input, and of a file that cannot be written. */
+/** Explains bad input or a file that cannot be written, for which a stack trace would not help. */
 export function sentenceOf(error: unknown): string | undefined {
   if (error instanceof ValidationError) return error.message;
   if (!(error instanceof Error)) return undefined;

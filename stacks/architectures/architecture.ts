@@ -5,7 +5,7 @@ import { RabbitMqBrokersOptions } from '../../lib/rabbitmq/brokers-props';
 import { QueueOptions } from '../../lib/rabbitmq/declarations/queue';
 import { MetadataStore, RabbitMqVersion } from '../../lib/rabbitmq/version';
 
-/** What a stack decides for any brokers; the architecture decides everything else. */
+/** Holds a stack's choices for any brokers. The architecture decides everything else. */
 export type StackChoices = Pick<
   RabbitMqBrokersOptions,
   | 'version'
@@ -21,7 +21,7 @@ export type StackChoices = Pick<
   | 'readyTimeoutSeconds'
 >;
 
-/** What a stack decides for the brokers of an architecture. */
+/** Holds a stack's choices for the brokers of an architecture. */
 export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersOptions, 'name'> {
   /** Number of brokers. @default what the architecture says */
   readonly hosts?: number;
@@ -39,7 +39,7 @@ export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersOpt
 export interface Architecture {
   /** Release series that it runs unless a stack names another; the platform needs an image of it. */
   readonly version: RabbitMqVersion;
-  /** What is wrong with a number of brokers, and the way out. @default that is for the brokers themselves to say */
+  /** Says why a number of brokers is wrong, and the way out. @default the brokers check it themselves */
   readonly hostsProblem?: (hosts: number) => string | undefined;
   /** The brokers, under the construct id `id` of `scope`. @throws ValidationError for what the architecture cannot do */
   readonly create: (scope: Construct, id: string, props: ArchitectureProps) => RabbitMqBrokers;

@@ -38,7 +38,7 @@ export function createFederatedSites(
       cluster.addBinding({ source: exchange, destination: exchange, routingKey: '#' });
       // A message counts a delivery whenever its link is cut, and must not be dropped for it.
       cluster.addQueue(queue, { deliveryLimit: -1 });
-      // What a link needs at its upstream: its own queue and exchanges, whose names begin so, and what it fetches from.
+      // Lets a link use its own queue and exchanges at its upstream, and read the sources of its messages.
       cluster.addUser(LINK_USER, {
         password: linkPassword ?? Secret.generate(scope, `${id}-link-password`),
         permissions: [

@@ -1,7 +1,7 @@
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { StackChoices } from './architecture';
 
-/** What a stack decides for the cluster of one site. */
+/** Holds a stack's choices for the cluster of one site. */
 export interface SiteProps extends StackChoices {
   /** Hosts are `<name>-1` and so on; sites know each other by it, so each has another one. */
   readonly name: string;
