@@ -55,7 +55,7 @@ const SCENARIOS = [
 const TIMED = ['test/e2e/cluster.test.ts', 'test/parsers/proxy-scripts.test.ts'];
 /** Its servers take more than a core. Beside other brokers its roll-out takes three times as long, and so do theirs. */
 const ROCKETMQ = 'test/e2e/rocketmq/rocketmq.test.ts';
-/** Six Java processes start on both cores, and a broker that waits 3 s for one is fenced. So it runs alone. */
+/** Six Java processes start on both cores, and a broker that waits 2.5 s for one is fenced. So it runs alone. */
 const KAFKA = 'test/e2e/kafka/kafka.test.ts';
 /** They start no broker that would wait for the processor, so they run beside RocketMQ. */
 const WITHOUT_BROKERS = ['test/e2e/alicloud-*.test.ts', 'test/e2e/scan.test.ts', 'test/package/*.test.ts'];

@@ -31,4 +31,6 @@ export * from './kafka/index';
 export * from './proxy/index';
 export * from './rabbitmq/index';
 export * from './rocketmq/index';
+export * from './valkey/index';
+export * from './zookeeper/index';
 export type { ClientCertificates, ServedTls, TlsOptions } from './core/model/tls';

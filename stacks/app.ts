@@ -10,6 +10,8 @@ import { ProdSitesStack } from './prod-sites';
 import { readEnvironments } from './environments';
 import { RocketMqStack } from './rocketmq';
 import { ShovelStack } from './shovel';
+import { ValkeyStack } from './valkey';
+import { ZooKeeperStack } from './zookeeper';
 
 /** Stacks on the engine of this machine besides `local`, which is `quorum`: each in a network of its own. */
 const SUBNETS: Readonly<Record<Exclude<ArchitectureName, 'quorum'>, string>> = {
@@ -51,9 +53,11 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
     console.error(sentence);
   };
   const environments = readEnvironments(folder, variables, warn);
-  // An environment may be called kafka. It then takes the place of this stack.
-  if (!environments.some(({ name }) => name === 'kafka'))
-    new KafkaStack(app, 'kafka', { images, subnet: '172.29.11.0/24' });
+  // An environment may have one of these names. It then takes the place of the stack.
+  const isFree = (id: string): boolean => !environments.some(({ name }) => name === id);
+  if (isFree('kafka')) new KafkaStack(app, 'kafka', { images, subnet: '172.29.11.0/24' });
+  if (isFree('zookeeper')) new ZooKeeperStack(app, 'zookeeper', { images, subnet: '172.29.12.0/24' });
+  if (isFree('valkey')) new ValkeyStack(app, 'valkey', { images, subnet: '172.29.13.0/24' });
   for (const environment of environments) {
     const { name } = environment;
     sayingWhere(environment.source, () => {

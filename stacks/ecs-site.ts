@@ -8,6 +8,7 @@ import { MachineImage } from '../lib/alicloud/machine-image';
 import { Network } from '../lib/alicloud/network';
 import { NetworkLoadBalancer, NetworkLoadBalancerProps } from '../lib/alicloud/network-load-balancer';
 import { PrivateDns } from '../lib/alicloud/private-dns';
+import { Connections } from '../lib/core/connections/connections';
 import { Peer } from '../lib/core/connections/peer';
 import { Port } from '../lib/core/connections/port';
 import { Images } from '../lib/core/images';
@@ -19,6 +20,7 @@ import { HaproxyPair } from '../lib/proxy/haproxy-pair';
 import { Secret } from '../lib/core/secret';
 import { pushedImages } from './images';
 import { IOutputs } from './logins';
+import { ProductName } from './products';
 import { fetchedSecret } from './secrets';
 import { EnvironmentSettings, hostsOf } from './settings';
 import { defined } from '../lib/core/model/options';
@@ -28,7 +30,7 @@ type FrontEnd = { readonly address: string } | { readonly name: string };
 /** Software of the brokers of a site; of RabbitMQ with the release series whose image the machines run. */
 type SiteSoftware =
   | { readonly kind: 'rabbitmq'; readonly series: string }
-  | { readonly kind: 'rocketmq' | 'kafka'; readonly series?: never };
+  | { readonly kind: ProductName; readonly series?: never };
 
 /** Tells one site from the others. */
 export interface EcsSiteProps {
@@ -45,8 +47,8 @@ export interface SiteListeners {
   readonly alias: string;
   /** Hosts of the brokers, which get names as well. */
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
-  /** Made for that kind of front end alone: the other one may not suit the brokers. */
-  readonly balancer: () => readonly LoadBalancerListener[];
+  /** Made for that kind of front end alone: the other one may not suit the brokers. @default no listeners */
+  readonly balancer?: () => readonly LoadBalancerListener[];
   readonly proxy: () => readonly HaproxyListener[];
   /** Ports of proxies that applications may use, and those for operators alone. */
   readonly ports: { readonly clients: readonly Port[]; readonly operators: readonly Port[] };
@@ -100,6 +102,13 @@ export class EcsSite implements IOutputs {
   /** Puts in front of the brokers what the settings choose, and returns the address or the name that clients connect to. */
   public createFrontEnd(listeners: SiteListeners): string {
     return this.createNames(listeners, this.createBalancer(listeners));
+  }
+
+  /** Lets the networks of the applications reach these ports of the hosts themselves. */
+  public allowClients(connections: Connections, ports: readonly number[]): void {
+    for (const cidr of this.settings.clients) {
+      for (const port of ports) connections.allowFrom(Peer.ipv4(cidr), Port.tcp(port), 'clients');
+    }
   }
 
   /** Names the hosts in private DNS, where there is a zone for it. `createFrontEnd` does so itself. */
@@ -229,7 +238,7 @@ export class EcsSite implements IOutputs {
       servers: this.platform,
       name: this.props.name,
       allowFrom: settings.clients.map((cidr) => Peer.ipv4(cidr)),
-      listeners: balancer(),
+      listeners: balancer?.() ?? [],
       deletionProtection: settings.deletionProtection,
       tags: settings.tags,
     };

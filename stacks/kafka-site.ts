@@ -1,6 +1,5 @@
 import { Construct } from 'constructs';
 import { LoadBalancerListener } from '../lib/alicloud/load-balancer-listener';
-import { Peer } from '../lib/core/connections/peer';
 import { Port } from '../lib/core/connections/port';
 import { defined } from '../lib/core/model/options';
 import { KafkaCluster, KafkaVersion } from '../lib/kafka';
@@ -17,7 +16,6 @@ export function serveKafka(scope: Construct, site: EcsSite): void {
     ...site.productProps(),
     memoryMiB: defined({ broker }),
     ...defined({
-      
       version: versionOf(settings.version),
       metadataVersion: versionOf(settings.metadataVersion),
       rebalance,
@@ -31,12 +29,11 @@ export function serveKafka(scope: Construct, site: EcsSite): void {
 
 /** Puts in front of the brokers what the settings choose, and returns the bootstrap servers. */
 function openToClients(site: EcsSite, cluster: KafkaCluster): readonly string[] {
-  const { frontEnd, clients } = site.settings;
+  const { frontEnd } = site.settings;
   const { nodes, clientPort } = cluster;
   const isBalanced = frontEnd === 'slb' || frontEnd === 'nlb';
   // A pair serves the bootstrap only: clients then connect to the brokers, as they do without a front end.
-  for (const cidr of isBalanced ? [] : clients)
-    cluster.connections.allowFrom(Peer.ipv4(cidr), Port.tcp(clientPort), 'clients');
+  if (!isBalanced) site.allowClients(cluster.connections, [clientPort]);
   if (frontEnd === 'none') {
     site.nameHosts(nodes);
     return cluster.bootstrapServers;

@@ -5,6 +5,7 @@ import { hasTemplate } from '../lib/core/terraform/identifiers';
 import { ARCHITECTURE_NAMES, ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures';
 import { Architecture } from './architectures/architecture';
 import { pushedImages } from './images';
+import { FRONT_ENDS, Product, PRODUCT_NAMES, ProductName, PRODUCTS } from './products';
 
 const NETWORK = 'must be a network such as 10.0.0.0/16';
 const DOCKER = 'must be mirror, distribution, image or the address of a mirror';
@@ -18,7 +19,7 @@ const MISSING: Readonly<Record<string, string>> = {
   os: 'name the system of that image, e.g. debian-12',
   registry:
     'name the registry that holds the images, e.g. acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
-  frontEnd: 'name slb, nlb or haproxy-keepalived, or none for Kafka',
+  frontEnd: 'name slb, nlb or haproxy-keepalived, or none for Kafka, ZooKeeper or Valkey',
   clients: 'name the networks that may connect, e.g. [10.0.0.0/8]',
 };
 
@@ -52,8 +53,8 @@ const entries = {
   zoneSpread: v.optional(whole(1), 3),
   /** A way to the internet for the nodes. */
   natGateway: v.optional(flag, false),
-  /** How the brokers of RabbitMQ work together, or `rocketmq`, or `kafka`. */
-  architecture: v.optional(oneOf(...ARCHITECTURE_NAMES, 'rocketmq', 'kafka'), 'quorum'),
+  /** Names an architecture of RabbitMQ, or `rocketmq`, `kafka`, `zookeeper` or `valkey`. */
+  architecture: v.optional(oneOf(...ARCHITECTURE_NAMES, ...PRODUCT_NAMES), 'quorum'),
   /** Number of machines for brokers; what the architecture says when absent, 3 for a cluster. */
   hosts: v.optional(whole(1)),
   /** @deprecated Use `hosts`. */
@@ -91,7 +92,7 @@ const entries = {
   registryUser: v.optional(text),
   /** Registries without TLS, as host:port. */
   insecureRegistries: v.optional(texts, []),
-  /** Release series of RabbitMQ or Kafka, e.g. '4.3'; that of the architecture when absent. A deploy over another series then refuses. */
+  /** Release series, e.g. '4.3', not for RocketMQ; that of the architecture when absent. A deploy over another series then refuses. */
   version: v.optional(releaseSeries),
   /** Image names below the registry; when absent, those of images/registry.json without what is before their last slash. */
   images: v.optional(
@@ -101,13 +102,15 @@ const entries = {
         proxy: v.optional(text),
         rocketmq: v.optional(text),
         kafka: v.optional(text),
+        zookeeper: v.optional(text),
+        valkey: v.optional(text),
       },
       keyProblem,
     ),
     {},
   ),
-  /** What clients connect to. With `none`, which is for Kafka, they connect to the brokers. */
-  frontEnd: oneOf('slb', 'nlb', 'haproxy-keepalived', 'none'),
+  /** Stands between clients and brokers. ZooKeeper needs `none`; Valkey takes `none` or the pair. */
+  frontEnd: oneOf(...FRONT_ENDS),
   /** Networks of the applications. */
   clients: v.pipe(v.array(network, 'must be a list'), v.minLength(1, 'must name at least one network')),
   /** Networks of those who may open the management pages. */
@@ -186,13 +189,6 @@ const entries = {
   rebalance: v.optional(flag),
 };
 
-/** Settings by the software that reads them. They would do nothing for another. */
-const OWN_SETTINGS: Readonly<Record<'rabbitmq' | 'rocketmq' | 'kafka', readonly string[]>> = {
-  rabbitmq: ['version', 'queues', 'quorumQueues', 'heartbeatSeconds'],
-  rocketmq: ['topics', 'groups', 'replication'],
-  kafka: ['topics', 'version', 'metadataVersion', 'rebalance'],
-};
-
 const schema = v.strictObject(entries, keyProblem);
 /** Lists the names of all settings. */
 export const SETTING_NAMES: readonly string[] = Object.keys(entries);
@@ -261,13 +257,20 @@ function gotten({ type, message, input }: v.BaseIssue<unknown>): string {
 
 /** Settings that are given for software that the architecture does not have. */
 function strangersIn(values: unknown, { architecture }: EnvironmentSettings): readonly string[] {
-  const own = OWN_SETTINGS[isRabbitMq(architecture) ? 'rabbitmq' : architecture];
-  return [...new Set(Object.values(OWN_SETTINGS).flat())]
+  const own = productOf(architecture).settings;
+  return [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))]
     .filter((name) => !own.includes(name) && Object.hasOwn(values as object, name))
     .map((name) => `${name}: does nothing for the architecture ${architecture}: leave it out`);
 }
 
-function isRabbitMq(architecture: EnvironmentSettings['architecture']): architecture is ArchitectureName {
+function productOf(architecture: EnvironmentSettings['architecture']): Product {
+  return PRODUCTS[isRabbitMq(architecture) ? 'rabbitmq' : architecture];
+}
+
+/** Tells the architectures of RabbitMQ from the other products. */
+export function isRabbitMq(
+  architecture: EnvironmentSettings['architecture'],
+): architecture is ArchitectureName {
   return Object.hasOwn(RABBITMQ_ARCHITECTURES, architecture);
 }
 
@@ -301,7 +304,7 @@ export function seriesOf({ architecture, version }: EnvironmentSettings): string
 /** An image of another series than the declared one would be found out on the machines. */
 function imageProblems(settings: EnvironmentSettings): readonly string[] {
   if (settings.architecture === 'rocketmq') return [];
-  if (settings.architecture === 'kafka') return kafkaImageProblems(settings);
+  if (!isRabbitMq(settings.architecture)) return productImageProblems(settings.architecture, settings);
   const series = seriesOf(settings);
   const image = settings.images.rabbitmq ?? pushedImages(series).rabbitmq;
   if (image === '') return [`images.rabbitmq: is missing: name your image of RabbitMQ ${series}`];
@@ -312,23 +315,25 @@ function imageProblems(settings: EnvironmentSettings): readonly string[] {
     : [`version: must be that of the image, got ${series} for ${image}: add the line version: '${tagged}'`];
 }
 
-function kafkaImageProblems({ version, images }: EnvironmentSettings): readonly string[] {
-  const own = pushedImages().kafka;
-  const seriesIn = (image: string) => /(?:^|\/)kafka:(\d+\.\d+)[^/]*$/.exec(image)?.[1];
+function productImageProblems(
+  kind: ProductName,
+  { version, images }: EnvironmentSettings,
+): readonly string[] {
+  const own = pushedImages()[kind];
+  const given = images[kind];
+  const seriesIn = (image: string) => new RegExp(`(?:^|/)${kind}:(\\d+\\.\\d+)[^/]*$`).exec(image)?.[1];
   const declared = version ?? seriesIn(own) ?? '';
-  const tagged = seriesIn(images.kafka ?? own) ?? declared;
+  const tagged = seriesIn(given ?? own) ?? declared;
   if (tagged === declared) return [];
-  return images.kafka === undefined
-    ? [`images.kafka: is missing: name your image of Kafka ${declared}`]
-    : [
-        `version: must be that of the image, got ${declared} for ${images.kafka}: add the line version: '${tagged}'`,
-      ];
+  return given === undefined
+    ? [`images.${kind}: is missing: name your image of ${PRODUCTS[kind].title} ${declared}`]
+    : [`version: must be that of the image, got ${declared} for ${given}: add the line version: '${tagged}'`];
 }
 
 function frontEndProblems({ architecture, frontEnd }: EnvironmentSettings): readonly string[] {
-  return frontEnd === 'none' && architecture !== 'kafka'
-    ? ['frontEnd: must be slb, nlb or haproxy-keepalived, got none: only Kafka runs without one']
-    : [];
+  const { frontEnds } = productOf(architecture);
+  if (frontEnds === undefined || frontEnds.only.includes(frontEnd)) return [];
+  return [`frontEnd: must be ${alternatives(frontEnds.only)}, got ${frontEnd}: ${frontEnds.reason}`];
 }
 
 function hostsProblems(settings: EnvironmentSettings): readonly string[] {
@@ -336,7 +341,7 @@ function hostsProblems(settings: EnvironmentSettings): readonly string[] {
   const count = hostsOf(settings);
   if (hosts !== undefined && hosts !== count)
     return [`nodes: is the former name of hosts, got ${count} beside hosts ${hosts}: leave it out`];
-  // Clusters of RocketMQ and Kafka check their size themselves.
+  // The other products check their size themselves.
   if (!isRabbitMq(architecture) || count === undefined) return [];
   const { hostsProblem }: Architecture = RABBITMQ_ARCHITECTURES[architecture];
   const problem = hostsProblem?.(count);
@@ -354,7 +359,12 @@ function whole(least: number, most = Number.MAX_SAFE_INTEGER, unit = ''): v.Gene
 }
 
 function oneOf<const Words extends readonly string[]>(...words: Words): v.PicklistSchema<Words, string> {
-  return v.picklist(words, `must be ${words.slice(0, -1).join(', ')} or ${words.at(-1) ?? ''}`);
+  return v.picklist(words, `must be ${alternatives(words)}`);
+}
+
+/** Writes `a, b or c`. */
+function alternatives(words: readonly string[]): string {
+  return words.join(', ').replace(/, (?=[^,]*$)/, ' or ');
 }
 
 function keyProblem({ expected, path, received }: v.StrictObjectIssue): string {

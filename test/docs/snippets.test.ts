@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { TerraformOutput, TerraformStack } from 'cdktf';
 import { CommunityPlugin } from 'cdktf-brokers';
 import { Construct } from 'constructs';
-import { Definitions, KafkaCluster } from 'cdktf-brokers';
+import { Definitions, KafkaCluster, ValkeyReplication, ValkeyVersion, ZooKeeperEnsemble, ZooKeeperVersion } from 'cdktf-brokers';
 import * as brokers from 'cdktf-brokers';
 import * as alicloud from 'cdktf-brokers/alicloud';
 import {

@@ -81,3 +81,20 @@ describe('Kafka on ECS', () => {
     expect(second.code, second.output).toBe(0);
   });
 });
+
+test.each([
+  ['zookeeper', 'none', 3, /connect_string = "(10\.0\.\d+\.\d+:2181,?){3}"/],
+  ['valkey', 'haproxy-keepalived', 5, /primary_address = "10\.0\.\d+\.\d+:6379"/],
+])(
+  '%s on ECS with the front end %s applies, and then plans nothing',
+  async (architecture, frontEnd, machines, output) => {
+    const settings = parseSettings('test', { ...FEWEST, architecture, frontEnd });
+    folder.write(resourcesAlone(new ProdStack(new App(), 'prod', settings)));
+    const applied = await folder.apply(provider.environment);
+    expect(applied.code, applied.output).toBe(0);
+    expect(applied.output).toMatch(output);
+    expect(provider.resources('alicloud_instance')).toHaveLength(machines);
+    const second = await folder.plan(provider.environment);
+    expect(second.code, second.output).toBe(0);
+  },
+);

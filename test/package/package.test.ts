@@ -132,6 +132,8 @@ describe('an application in another project', () => {
     ['rabbitmq', 'RabbitMqCluster'],
     ['rocketmq', 'RocketMqCluster'],
     ['kafka', 'KafkaCluster'],
+    ['zookeeper', 'ZooKeeperEnsemble'],
+    ['valkey', 'ValkeyReplication'],
   ])('gets from the entry %s the %s of the main entry', (entry, name) => {
     const program = `import { ${name} } from 'cdktf-brokers/${entry}';
       import * as all from 'cdktf-brokers';

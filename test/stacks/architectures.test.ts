@@ -188,7 +188,7 @@ describe('architectures', () => {
 
   it('are one of those that exist', () => {
     expect(() => prod({ architecture: 'mirror' })).toThrow(
-      /architecture: must be mirrored, ordinary, .*, warren-moving-store, rocketmq or kafka/,
+      /architecture: must be mirrored, ordinary, .*, warren-moving-store, rocketmq, kafka, zookeeper or valkey/,
     );
   });
 });

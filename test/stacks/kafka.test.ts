@@ -1,4 +1,4 @@
-import { App, TerraformStack, Testing } from 'cdktf';
+import { App } from 'cdktf';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,13 +12,7 @@ import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../stacks/settings';
 import { userDataSizes } from '../alicloud/user-data-document';
 import { FEWEST } from './fewest-settings';
-
-type Values = Readonly<Record<string, unknown>>;
-
-interface Synthesised {
-  readonly resource: Readonly<Record<string, Readonly<Record<string, Values>>>>;
-  readonly output: Readonly<Record<string, { readonly value: unknown; readonly sensitive?: boolean }>>;
-}
+import { all, identitiesOf, openPorts, Synthesised, synthesised } from './synthesised';
 
 const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived', 'none'] as const;
 
@@ -27,21 +21,8 @@ function stackOf(changes: object = {}): ProdStack {
   return new ProdStack(new App(), 'log', parseSettings('test', settings));
 }
 
-const synthesised = (stack: TerraformStack): Synthesised =>
-  JSON.parse(Testing.synth(stack, true)) as Synthesised;
 const prod = (changes: object = {}): Synthesised => synthesised(stackOf(changes));
-const all = ({ resource }: Synthesised, type: string): Values[] => Object.values(resource[type] ?? {});
 const bootstrapOf = ({ output }: Synthesised): string => String(output['bootstrap_servers']?.value);
-
-/** Lists the brokers' ports that are open to a network. */
-function openPorts({ resource }: Synthesised): unknown[] {
-  const ports = Object.entries(resource['alicloud_security_group_rule'] ?? {})
-    .filter(
-      ([id, rule]) => id.startsWith('ecs_log-kafka_') && 'cidr_ip' in rule && rule['policy'] === 'accept',
-    )
-    .map(([, rule]) => rule['port_range']);
-  return [...new Set(ports)];
-}
 
 /** Lists what the brokers tell clients that come through a load balancer. */
 function advertised(stack: Synthesised): string[] {
@@ -91,12 +72,8 @@ describe.each(FRONT_ENDS)('Kafka with the front end %s', (frontEnd) => {
   });
 
   it('keeps every resource and address when it gets a host more', () => {
-    const named = ({ resource }: Synthesised): string[] =>
-      Object.entries(resource).flatMap(([type, resources]) =>
-        Object.entries(resources).map(([id, { private_ip: address }]) => JSON.stringify([type, id, address])),
-      );
     const [three = [], four = []] = [3, 4].map((hosts) =>
-      named(prod({ frontEnd, hosts, dnsZone: 'log.internal' })),
+      identitiesOf(prod({ frontEnd, hosts, dnsZone: 'log.internal' })),
     );
     expect(three.filter((name) => !four.includes(name))).toEqual([]);
     expect(four.filter((name) => !three.includes(name) && !/kafka-4|broker-4|19094/.test(name))).toEqual([]);
@@ -115,7 +92,7 @@ describe('clients of Kafka', () => {
       ['19091', '19092', '19093'].map((port): unknown[] => [expect.stringMatching(host), port]),
     );
     expect(advertised(stack)).toEqual(expect.arrayContaining(servers));
-    expect(openPorts(stack)).toEqual(['19091/19091', '19092/19092', '19093/19093']);
+    expect(openPorts(stack, 'log-kafka')).toEqual(['19091/19091', '19092/19092', '19093/19093']);
   });
 
   it.each([
@@ -125,7 +102,7 @@ describe('clients of Kafka', () => {
     const stack = prod({ frontEnd });
     expect(bootstrapOf(stack).match(/[\d.]+:9092/g)).toHaveLength(servers);
     expect(advertised(stack)).toEqual([]);
-    expect(openPorts(stack)).toEqual(['9092/9092']);
+    expect(openPorts(stack, 'log-kafka')).toEqual(['9092/9092']);
   });
 
   it('are drawn at the load balancer alone', async () => {
@@ -165,7 +142,10 @@ describe('settings of Kafka', () => {
     [{ queues: ['orders'] }, 'queues: does nothing for the architecture kafka: leave it out'],
     [{ groups: 2 }, 'groups: does nothing for the architecture kafka: leave it out'],
     [{ architecture: 'rocketmq', rebalance: true }, 'rebalance: does nothing for the architecture rocketmq'],
-    [{ architecture: 'rocketmq', frontEnd: 'none' }, 'got none: only Kafka runs without one'],
+    [
+      { architecture: 'rocketmq', frontEnd: 'none' },
+      'got none: only Kafka, ZooKeeper and Valkey run without one',
+    ],
     [{ metadataVersion: 4.4 }, 'metadataVersion: must be a text, got 4.4: put it in quotes'],
     [{ version: '4.3' }, 'images.kafka: is missing: name your image of Kafka 4.3'],
     [{ images: { kafka: 'kafka:4.3' } }, "got 4.4 for kafka:4.3: add the line version: '4.3'"],

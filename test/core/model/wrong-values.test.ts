@@ -10,6 +10,8 @@ import {
   RocketMqCluster,
   Secret,
   ValidationError,
+  ValkeyReplication,
+  ZooKeeperEnsemble,
 } from '../../../lib';
 
 /** Lists values of different kinds: most settings take one of them at most. */
@@ -23,7 +25,14 @@ class Site {
   public readonly platform: DockerPlatform;
 
   public constructor(settings: Members = {}) {
-    const images = Images.onEngine({ rabbitmq: 'r:1', proxy: 'p:1', rocketmq: 'q:1', kafka: 'k:1' });
+    const images = Images.onEngine({
+      rabbitmq: 'r:1',
+      proxy: 'p:1',
+      rocketmq: 'q:1',
+      kafka: 'k:1',
+      zookeeper: 'z:1',
+      valkey: 'v:1',
+    });
     this.platform = new DockerPlatform(this.stack, 'docker', {
       subnet: '172.29.0.0/24',
       images,
@@ -42,6 +51,14 @@ class Site {
 
   public kafka(settings: Members = {}): KafkaCluster {
     return new KafkaCluster(this.stack, 'kafka', { platform: this.platform, ...settings });
+  }
+
+  public zookeeper(settings: Members = {}): ZooKeeperEnsemble {
+    return new ZooKeeperEnsemble(this.stack, 'zookeeper', { platform: this.platform, ...settings });
+  }
+
+  public valkey(settings: Members = {}): ValkeyReplication {
+    return new ValkeyReplication(this.stack, 'valkey', { platform: this.platform, ...settings });
   }
 
   public proxies(settings: Members = {}, listener: Members = {}): HaproxyPair {
@@ -106,6 +123,24 @@ const CASES: readonly Case[] = [
     },
   ],
   [
+    'ZooKeeperEnsemble',
+    'platform hosts name version administrator innerPassword tls memoryMiB openFiles properties extraLines ' +
+      'anonymousClients readyTimeoutSeconds addresses after',
+    (site, settings) => site.zookeeper(settings),
+  ],
+  ['addUser of ZooKeeper', 'password', (site, settings) => site.zookeeper().addUser('u', settings)],
+  [
+    'ValkeyReplication',
+    'platform hosts name version administrator innerPassword tls memoryMiB openFiles settings extraLines ' +
+      'probePassword downAfterMilliseconds readyTimeoutSeconds addresses after',
+    (site, settings) => site.valkey(settings),
+  ],
+  [
+    'addUser of Valkey',
+    'password keys channels commands',
+    (site, settings) => site.valkey().addUser('u', settings),
+  ],
+  [
     'HaproxyPair',
     'platform listeners name version statistics vrrp floatingAddress addresses after extraLines extraGlobalLines',
     (site, settings) => site.proxies(settings),
@@ -154,8 +189,10 @@ const CASES: readonly Case[] = [
   ],
 ];
 
+type Product = 'rabbitmq' | 'rocketmq' | 'kafka' | 'zookeeper' | 'valkey';
+
 /** Lists methods of clusters, and the arguments before the last one. */
-const METHODS: readonly (readonly ['rabbitmq' | 'rocketmq' | 'kafka', string, readonly string[]])[] = [
+const METHODS: readonly (readonly [Product, string, readonly string[]])[] = [
   ['rabbitmq', 'addUser', ['u']],
   ['rabbitmq', 'addQueue', ['q']],
   ['rabbitmq', 'addPolicy', ['p']],
@@ -172,6 +209,10 @@ const METHODS: readonly (readonly ['rabbitmq' | 'rocketmq' | 'kafka', string, re
   ['kafka', 'addAcl', []],
   ['kafka', 'addAcl', ['u']],
   ['kafka', 'sendClientsTo', []],
+  ['zookeeper', 'addUser', []],
+  ['zookeeper', 'addUser', ['u']],
+  ['valkey', 'addUser', []],
+  ['valkey', 'addUser', ['u']],
 ];
 
 const FUNCTIONS: readonly (readonly [string, (site: Site, wrong: never) => unknown])[] = [

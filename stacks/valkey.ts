@@ -1,0 +1,38 @@
+import { Construct } from 'constructs';
+import { HaproxyPair } from '../lib/proxy/haproxy-pair';
+import { ValkeyReplication, ValkeyReplicationProps } from '../lib/valkey';
+import { ProductStack, ProductStackProps } from './product-stack';
+import { admitClients } from './valkey-clients';
+
+/** Settings of the stack. */
+export type ValkeyStackProps = ProductStackProps &
+  Pick<
+    ValkeyReplicationProps,
+    | 'hosts'
+    | 'version'
+    | 'memoryMiB'
+    | 'downAfterMilliseconds'
+    | 'settings'
+    | 'extraLines'
+    | 'readyTimeoutSeconds'
+    | 'tls'
+  >;
+
+/** Runs Valkey behind a HAProxy/Keepalived pair on the Docker engine of this machine, with a user `app`. */
+export class ValkeyStack extends ProductStack {
+  /** Takes more users until the app is synthesised. */
+  public readonly replication: ValkeyReplication;
+
+  public constructor(scope: Construct, id: string, props: ValkeyStackProps) {
+    super(scope, id);
+    const placed = this.place('valkey', props);
+    this.replication = new ValkeyReplication(this, 'valkey', placed);
+    admitClients(this, this.replication, this.createAppPassword());
+    const proxy = new HaproxyPair(this, 'proxy', {
+      platform: placed.platform,
+      name: `${placed.name}-proxy`,
+      listeners: [this.replication.primaryListener()],
+    });
+    this.output('primary_address', proxy.endpoint('primary'));
+  }
+}

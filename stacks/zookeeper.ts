@@ -1,0 +1,26 @@
+import { Construct } from 'constructs';
+import { ZooKeeperEnsemble, ZooKeeperEnsembleProps } from '../lib/zookeeper';
+import { APP_NAME, outputLogins } from './logins';
+import { ProductStack, ProductStackProps } from './product-stack';
+
+/** Settings of the stack. */
+export type ZooKeeperStackProps = ProductStackProps &
+  Pick<
+    ZooKeeperEnsembleProps,
+    'hosts' | 'version' | 'memoryMiB' | 'properties' | 'extraLines' | 'readyTimeoutSeconds' | 'tls'
+  >;
+
+/** Runs ZooKeeper on the Docker engine of this machine, with a user `app`. Clients reach each server. */
+export class ZooKeeperStack extends ProductStack {
+  /** Takes more users until the app is synthesised. */
+  public readonly ensemble: ZooKeeperEnsemble;
+
+  public constructor(scope: Construct, id: string, props: ZooKeeperStackProps) {
+    super(scope, id);
+    this.ensemble = new ZooKeeperEnsemble(this, 'zookeeper', this.place('zookeeper', props));
+    const password = this.createAppPassword();
+    this.ensemble.addUser(APP_NAME, { password });
+    this.output('connect_string', this.ensemble.connectString);
+    outputLogins(this, this.ensemble, password);
+  }
+}

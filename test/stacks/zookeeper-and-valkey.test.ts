@@ -1,0 +1,145 @@
+import { App, TerraformStack } from 'cdktf';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { USER_DATA_LIMIT_BYTES } from '../../lib/alicloud/boot/cloud-init';
+import { load } from '../../scripts/load';
+import { checkAgainstSchema, checkValues } from '../../simulator/lib';
+import { createApp } from '../../stacks/app';
+import { ProdStack } from '../../stacks/prod';
+import { parseSettings } from '../../stacks/settings';
+import { userDataSizes } from '../alicloud/user-data-document';
+import { FEWEST } from './fewest-settings';
+import { all, identitiesOf, openPorts, Synthesised, synthesised } from './synthesised';
+
+const PAIR = 'haproxy-keepalived';
+
+function stackOf(architecture: string, changes: object = {}): ProdStack {
+  const settings = { ...FEWEST, architecture, frontEnd: 'none', ...changes };
+  return new ProdStack(new App(), 'shop', parseSettings('test', settings));
+}
+
+const prod = (architecture: string, changes?: object): Synthesised =>
+  synthesised(stackOf(architecture, changes));
+
+const valuesOf = ({ output }: Synthesised): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(output).map(([name, { value }]) => [name, value]));
+
+describe.each([
+  ['zookeeper', { connect_string: '172.29.12.11:2181,172.29.12.12:2181,172.29.12.13:2181' }],
+  [
+    'valkey',
+    {
+      primary_address: '172.29.13.20:6379',
+      primary_name: 'valkey',
+      sentinels: '172.29.13.11:26379,172.29.13.12:26379,172.29.13.13:26379',
+    },
+  ],
+])('the stack %s', (name, addresses) => {
+  it('says where clients connect, and prints no password', () => {
+    const stack = synthesised(TerraformStack.of(createApp({}).node.findChild(name)));
+    expect(valuesOf(stack)).toMatchObject({ ...addresses, app_name: 'app' });
+    const hidden = Object.keys(stack.output).filter((output) => stack.output[output]?.sensitive);
+    expect(hidden).toEqual(['administrator_password', 'app_password']);
+  });
+
+  it('gives way to an environment of that name, which needs no image here', async () => {
+    const { productsOf } = await load<{ productsOf: (words: string[], folder: string) => string[] }>(
+      'product-images',
+    );
+    const folder = mkdtempSync(join(tmpdir(), `${name}-environment-`));
+    onTestFinished(() => {
+      rmSync(folder, { recursive: true });
+    });
+    expect(productsOf(['deploy', name], folder)).toEqual([name]);
+    writeFileSync(join(folder, `${name}.yaml`), JSON.stringify(FEWEST));
+    expect(createApp({}, folder).node.findChild(name)).toBeInstanceOf(ProdStack);
+    expect(productsOf(['deploy', name], folder)).toEqual([]);
+  });
+});
+
+describe.each([
+  ['zookeeper', 'none', ['2181/2181']],
+  ['valkey', 'none', ['26379/26379', '6379/6379']],
+  ['valkey', PAIR, ['26379/26379', '6379/6379']],
+])('%s with the front end %s', (architecture, frontEnd, ports) => {
+  const hosts = [
+    ...[1, 2, 3].map((number) => `shop-${architecture}-${number}`),
+    ...(frontEnd === PAIR ? ['shop-proxy-1', 'shop-proxy-2'] : []),
+  ];
+
+  it.each(['generated', 'kms'])('and secrets %s is what the provider takes', (secrets) => {
+    const stack = prod(architecture, { frontEnd, secrets, ramRole: 'brokers' });
+    expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
+    const machines = all(stack, 'alicloud_instance').map((machine) => machine['host_name']);
+    expect(machines.sort()).toEqual([...hosts].sort());
+    const password = secrets === 'generated' ? 'app_password' : 'app_password_is_in';
+    expect(stack.output[password]).toBeDefined();
+    expect(stack.output[password]?.sensitive ?? false).toBe(secrets === 'generated');
+  });
+
+  it('opens the ports for clients, and no other', () => {
+    expect(openPorts(prod(architecture, { frontEnd }), `shop-${architecture}`).sort()).toEqual(ports);
+  });
+
+  it('names its hosts in private DNS', () => {
+    const stack = prod(architecture, { frontEnd, dnsZone: 'shop.internal' });
+    const names = all(stack, 'alicloud_pvtz_zone_record').map((record) => record['rr']);
+    expect(names).toEqual(expect.arrayContaining(hosts.slice(0, 3)));
+    expect(valuesOf(stack)['primary_address']).toBe(
+      frontEnd === PAIR ? 'valkey.shop.internal:6379' : undefined,
+    );
+  });
+
+  it('keeps every resource and address when it grows to five hosts', () => {
+    const [three = [], five = []] = [3, 5].map((count) =>
+      identitiesOf(prod(architecture, { frontEnd, hosts: count })),
+    );
+    expect(three.filter((name) => !five.includes(name))).toEqual([]);
+    expect(five.filter((name) => !three.includes(name) && !/(?:zookeeper|valkey)-[45]/.test(name))).toEqual(
+      [],
+    );
+  });
+
+  it.each(['generated', 'kms'])('fits into user data with five hosts and secrets %s', (secrets) => {
+    const sizes = userDataSizes(stackOf(architecture, { frontEnd, hosts: 5, secrets, ramRole: 'brokers' }));
+    expect(sizes).toHaveLength(hosts.length + 2);
+    expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
+  });
+});
+
+describe('settings', () => {
+  it.each([
+    ['zookeeper', {}, 'registry.example.com/brokers/zookeeper:3.9'],
+    ['zookeeper', { memoryMiB: 3000 }, /HEAP_MIB\W+1500/],
+    ['valkey', {}, 'registry.example.com/brokers/valkey:8.1'],
+    ['valkey', { images: { valkey: 'redis:8.0' } }, 'registry.example.com/brokers/redis:8.0'],
+    ['valkey', { memoryMiB: 3000 }, 'maxmemory 1500mb'],
+  ])('of %s reach the machines: %j', (architecture, changes, text) => {
+    expect(JSON.stringify(prod(architecture, changes))).toMatch(text);
+  });
+
+  it.each([
+    [
+      'zookeeper',
+      { frontEnd: 'slb' },
+      'frontEnd: must be none, got slb: clients of ZooKeeper choose a server',
+    ],
+    ['zookeeper', { frontEnd: PAIR }, 'frontEnd: must be none, got haproxy-keepalived'],
+    ['zookeeper', { topics: ['a'] }, 'topics: does nothing for the architecture zookeeper: leave it out'],
+    ['zookeeper', { hosts: 4 }, /hosts must be .*got 4/],
+    ['zookeeper', { version: '3.10' }, 'images.zookeeper: is missing: name your image of ZooKeeper 3.10'],
+    ['zookeeper', { version: '3.4', images: { zookeeper: 'zookeeper:3.4' } }, /got "?3\.4/],
+    ['valkey', { frontEnd: 'nlb' }, 'frontEnd: must be haproxy-keepalived or none, got nlb: a load balancer'],
+    ['valkey', { queues: ['a'] }, 'queues: does nothing for the architecture valkey: leave it out'],
+    ['valkey', { hosts: 2 }, /hosts must be .*got 2/],
+    [
+      'valkey',
+      { images: { valkey: 'valkey:9.0.1' } },
+      "got 8.1 for valkey:9.0.1: add the line version: '9.0'",
+    ],
+    ['valkey', { memoryMiB: 9000 }, /shop-valkey-1 gives its services \d+ MiB of memory/],
+  ])('of %s are refused: %j', (architecture, changes, problem) => {
+    expect(() => prod(architecture, changes)).toThrow(problem);
+  });
+});
