@@ -41,6 +41,17 @@ export interface EcsSiteProps {
   readonly idPrefix?: string;
 }
 
+/** Holds the props that RocketMQ, Kafka, ZooKeeper and Valkey share. */
+export interface ProductProps {
+  readonly platform: EcsPlatform;
+  readonly name: string;
+  readonly hosts?: number;
+  readonly openFiles: number;
+  readonly readyTimeoutSeconds: number;
+  readonly administrator: { readonly password?: Secret };
+  readonly innerPassword?: Secret;
+}
+
 /** Ports of a site's brokers, as each kind of front end opens them. */
 export interface SiteListeners {
   /** Name of the front end in private DNS, where there is a zone for it. */
@@ -80,8 +91,8 @@ export class EcsSite implements IOutputs {
     return `${this.props.name}-${this.props.software.kind}`;
   }
 
-  /** Returns the props that every product beside RabbitMQ takes from the settings. */
-  public productProps() {
+  /** Reads from the settings what the products beside RabbitMQ have in common. */
+  public productProps(): ProductProps {
     const { platform, brokersName: name, settings } = this;
     return {
       platform,

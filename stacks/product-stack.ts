@@ -14,6 +14,12 @@ export interface ProductStackProps {
   readonly prefix?: string;
 }
 
+/** Holds a product's props: its own settings, a platform and a name. */
+type Placed<Props> = ReturnType<typeof defined<Omit<Props, keyof ProductStackProps>>> & {
+  readonly platform: DockerPlatform;
+  readonly name: string;
+};
+
 /** Runs one product on the Docker engine of this machine, with a user for applications. */
 export abstract class ProductStack extends TerraformStack implements IOutputs {
   public output(name: string, value: unknown): void {
@@ -24,8 +30,8 @@ export abstract class ProductStack extends TerraformStack implements IOutputs {
     new TerraformOutput(this, name, { value, sensitive: true, staticId: true });
   }
 
-  /** Creates the platform, and returns the product's props: platform, name, and the other settings. */
-  protected place<Props extends ProductStackProps>(kind: string, props: Props) {
+  /** Creates the platform, and returns the props of the product `kind`. */
+  protected place<Props extends ProductStackProps>(kind: string, props: Props): Placed<Props> {
     const { images, subnet, prefix = '', ...settings } = props;
     const name = `${prefix}${kind}`;
     const platform = new DockerPlatform(this, 'docker', { subnet, images, networkName: name });

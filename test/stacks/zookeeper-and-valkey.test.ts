@@ -73,8 +73,9 @@ describe.each([
     expect([...checkAgainstSchema(stack), ...checkValues(stack)]).toEqual([]);
     const machines = all(stack, 'alicloud_instance').map((machine) => machine['host_name']);
     expect(machines.sort()).toEqual([...hosts].sort());
-    const password = secrets === 'generated' ? 'app_password' : 'app_password_is_in';
-    expect(stack.output[password]).toBeDefined();
+    const [password, value] =
+      secrets === 'generated' ? ['app_password', '${'] : ['app_password_is_in', 'shop-app-password'];
+    expect(stack.output[password]?.value).toContain(value);
     expect(stack.output[password]?.sensitive ?? false).toBe(secrets === 'generated');
   });
 
@@ -114,6 +115,7 @@ describe('settings', () => {
     ['zookeeper', { memoryMiB: 3000 }, /HEAP_MIB\W+1500/],
     ['valkey', {}, 'registry.example.com/brokers/valkey:8.1'],
     ['valkey', { images: { valkey: 'redis:8.0' } }, 'registry.example.com/brokers/redis:8.0'],
+    ['valkey', { secrets: 'kms', ramRole: 'brokers' }, 'shop-probe-password'],
     ['valkey', { memoryMiB: 3000 }, 'maxmemory 1500mb'],
   ])('of %s reach the machines: %j', (architecture, changes, text) => {
     expect(JSON.stringify(prod(architecture, changes))).toMatch(text);
