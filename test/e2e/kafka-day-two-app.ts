@@ -52,8 +52,8 @@ const cluster = new KafkaCluster(stack, 'kafka', {
   name: `${prefix}-kafka`,
   readyTimeoutSeconds: 900,
   memoryMiB: { broker: 512, controller: 256 },
-  // A busy machine must not fence brokers.
-  controllerProperties: { 'broker.session.timeout.ms': 9000 },
+  // A busy machine must neither fence brokers nor depose controllers.
+  controllerProperties: { 'broker.session.timeout.ms': 9000, 'controller.quorum.fetch.timeout.ms': 4000 },
   ...defined({
     version: versionOf(version),
     metadataVersion: versionOf(metadataVersion),

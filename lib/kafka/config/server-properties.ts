@@ -47,6 +47,18 @@ const WAYS: Ways = {
 /** Properties that only controllers read. A broker would take them without effect. */
 const OF_CONTROLLERS = ['broker.session.timeout.ms', 'auto.leader.rebalance.enable', 'num.partitions'];
 
+/**
+ * Lets a server leave a host that has gone silent. With Kafka's defaults a broker finds the next active controller
+ * only after its session has run out, and is fenced although it works.
+ */
+const SILENCE_TIMEOUTS: Properties = {
+  'controller.quorum.fetch.timeout.ms': 1500,
+  'controller.quorum.request.timeout.ms': 1000,
+  'controller.quorum.election.timeout.ms': 500,
+  'socket.connection.setup.timeout.ms': 500,
+  'socket.connection.setup.timeout.max.ms': 1000,
+};
+
 /** Matches the properties that Kafka hides in its log. */
 const SECRET = /(?:password|jaas\.config|keystore\.key|secret(?:\.key)?)$/;
 
@@ -84,7 +96,7 @@ export function renderControllerProperties(subject: ErrorSubject, config: Server
     'min.insync.replicas': settings.minInSyncReplicas,
   };
   // Only a missing heartbeat reveals a killed broker. Kafka waits 9 s for it by default.
-  const defaults = { 'broker.session.timeout.ms': 3000, 'num.partitions': 3 };
+  const defaults = { 'broker.session.timeout.ms': 2500, ...SILENCE_TIMEOUTS, 'num.partitions': 3 };
   return render(subject, fixed, defaults, settings.controllerProperties);
 }
 
@@ -116,6 +128,13 @@ export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConf
   };
   const defaults = {
     'broker.heartbeat.interval.ms': 500,
+    ...SILENCE_TIMEOUTS,
+    // A leader asks the controller before a replica counts as in sync again. It would wait 30 s for a silent one.
+    'controller.socket.timeout.ms': 5000,
+    // Bounds fetches and transaction markers between brokers. A leader holds producers for a follower that is back.
+    'request.timeout.ms': 5000,
+    // A follower that hears of a new leader before that leader does is refused once, and pauses so long.
+    'replica.fetch.backoff.ms': 200,
     // The cleaner takes 128 MiB of the heap by default, however small that is.
     'log.cleaner.dedupe.buffer.size': Math.min(128, Math.floor(heapMiB / 4)) * MIB,
   };

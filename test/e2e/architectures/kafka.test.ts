@@ -3,7 +3,7 @@ import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
 import { kill, killAll, pause, stop } from '../checker/host-faults';
 import { broken } from '../checker/report';
 import type { KafkaSettings } from '../kafka-app';
-import { CheckedKafka, holdDisk, loseDisk, UNTIL_FAIL_OVER } from '../kafka/checked';
+import { CheckedKafka, holdDisk, loseDisk, UNTIL_FAIL_OVER, whenCalm } from '../kafka/checked';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 
@@ -41,14 +41,15 @@ describe('Kafka under the checker', () => {
       });
       const { leader, activeController, brokers, controllers, clients } = kafka;
       const outcome = await check({
-        ...kafka.workload(50),
+        // More messages would keep two cores busy, and the waits would measure those.
+        ...kafka.workload(15),
         architecture: 'kafka',
         faults: [
-          kill('kill leader', leader, UNTIL_FAIL_OVER),
+          whenCalm(kill('kill leader', leader, UNTIL_FAIL_OVER)),
           stop('stop leader', leader),
           pause('pause leader', leader, UNTIL_FAIL_OVER),
-          kafka.cutOff('cut leader off', 'standby'),
-          kafka.cutOff('cut leader and active controller off', 'active'),
+          whenCalm(kafka.cutOff('cut leader off', 'standby')),
+          whenCalm(kafka.cutOff('cut leader and active controller off', 'active')),
           kill('kill active controller', activeController),
           stop('stop active controller', activeController),
           pause('pause active controller', activeController),
@@ -62,10 +63,12 @@ describe('Kafka under the checker', () => {
           duplicated: { atMost: 0 },
           reordered: { atMost: 0 },
           unhealed: { atMost: 0 },
-          // The controllers miss a broker after 3 s. A client leaves a silent one after 4 s.
+          // The controllers miss a broker after 2.5 s. A client leaves a silent one after 3 s.
           waits: {
             'kill leader': { publishers: { atMost: 4 } },
             'cut leader off': { publishers: { atMost: 5 } },
+            // The session begins anew after an election, which a split vote may repeat.
+            'cut leader and active controller off': { publishers: { atMost: 8 } },
           },
         },
       });

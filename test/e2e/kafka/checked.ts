@@ -1,3 +1,5 @@
+import { cpus } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
 import { eventually, must } from '../../../scripts/command';
 import { registryImages } from '../../../stacks/images';
 import { CheckProps } from '../checker/check';
@@ -14,9 +16,34 @@ const DISK = '/var/lib/kafka';
 /** The controller of host N has the id 100 + N, and its broker the id N. */
 const CONTROLLER_IDS = 100;
 const NUMBERS = [1, 2, 3];
+const CALM_SHARE = 0.4;
 
 /** Longer than the controllers need to miss a broker, and than a client waits for an answer. */
 export const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [7, 9];
+
+/**
+ * Begins `fault` once the cores have room, or after a minute. Servers that have just started keep them busy with
+ * compiling, and all hosts share them.
+ */
+export function whenCalm(fault: Fault): Fault {
+  return {
+    ...fault,
+    aim: async (draw) => {
+      await eventually('idle cores', 60, async () => (await idleShare()) > CALM_SHARE || undefined).catch(
+        () => undefined,
+      );
+      return fault.aim(draw);
+    },
+  };
+}
+
+/** Measures for two seconds how much of their time the cores are idle. */
+async function idleShare(): Promise<number> {
+  const idle = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0) / cpus().length;
+  const before = idle();
+  await setTimeout(2000);
+  return (idle() - before) / 2000;
+}
 
 /** The stack `kafka` with three hosts, as the checker sees it. */
 export class CheckedKafka {

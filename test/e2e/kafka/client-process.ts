@@ -8,18 +8,19 @@ export const CLIENT_IMAGE = 'cdktf-brokers-test/kafka-client:4.4';
 /** Lets a client leave a silent broker in seconds. By default it waits 30 s for an answer. */
 export const FAIL_OVER_SETTINGS: Readonly<Record<string, string>> = {
   acks: 'all',
-  'request.timeout.ms': '4000',
+  'request.timeout.ms': '3000',
   'delivery.timeout.ms': '60000',
-  'socket.connection.setup.timeout.ms': '2000',
-  'socket.connection.setup.timeout.max.ms': '4000',
+  // A client tries the silent broker once more before it asks another one.
+  'socket.connection.setup.timeout.ms': '500',
+  'socket.connection.setup.timeout.max.ms': '1000',
   // A client asks for the new leader this often. By default its pauses grow to a second.
   'retry.backoff.max.ms': '100',
 };
 
-/** How much of the clients' log an error quotes. */
+/** Limits how much of the clients' log an error quotes. */
 const LOG_CHARACTERS = 4000;
 
-/** Who connects to a cluster, and from where. */
+/** Says who connects to a cluster, and from where. */
 export interface KafkaLogin {
   /** `address:port` of brokers, as a list or with commas. */
   readonly servers: string | readonly string[];
@@ -29,6 +30,8 @@ export interface KafkaLogin {
   readonly authority?: string;
   /** Docker network that the client joins. @default 'host' */
   readonly network?: string;
+  /** Addresses of DNS names that no server here resolves. @default none */
+  readonly names?: Readonly<Record<string, string>>;
   /** More settings of the client. @default none */
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -74,7 +77,7 @@ export function settingsOf(login: KafkaLogin): Record<string, string> {
   };
 }
 
-/** What a job of `Clients.java` told. */
+/** Holds what a job of `Clients.java` told. */
 export interface JobResult {
   readonly lines: readonly string[];
   /** The client's exception with its causes. Absent when the job succeeded. */
@@ -101,6 +104,8 @@ export class ClientProcess {
 
   public constructor(login: KafkaLogin, { hear, java = BRIEF_JAVA }: ClientProcessOptions = {}) {
     const options = [`--env=JAVA_TOOL_OPTIONS=${java}`, `--network=${login.network ?? 'host'}`];
+    for (const [name, address] of Object.entries(login.names ?? {}))
+      options.push(`--add-host=${name}:${address}`);
     this.program = spawn('docker', ['run', '--rm', '--interactive', ...options, CLIENT_IMAGE]);
     // A process that ends early closes the pipe. Its exit code tells why.
     this.program.stdin.on('error', () => undefined);
