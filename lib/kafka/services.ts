@@ -62,6 +62,8 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     environment: {
       NODE_ID: String(member.id),
       HEAP_MIB: String(heapMiBOf(memoryMiB[role])),
+      // A broker shuts down cleanly only with a controller's consent, also when all servers stop at once.
+      ...(role === 'controller' ? { STOP_DELAY_SECONDS: '5' } : {}),
       // A compiled module could outlive its source, which a deploy replaces.
       PYTHONDONTWRITEBYTECODE: '1',
     },

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Entry point of a Kafka container. Installs the files, formats an empty disk, and runs the server as the user kafka.
-# HEAP_MIB is the size of Java's heap.
+# HEAP_MIB is the size of Java's heap. STOP_DELAY_SECONDS, if set, keeps the server running so long after a stop.
 set -euo pipefail
 
 # Before the server runs, a stop has nothing to shut down.
@@ -18,6 +18,12 @@ touch /run/brokers/started
 wait $!
 
 cd "$home"
-exec setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" \
-  -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -XX:+ExitOnOutOfMemoryError \
-  -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties
+server=(setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
+  -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -XX:+ExitOnOutOfMemoryError
+  -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
+[[ -v STOP_DELAY_SECONDS ]] || exec "${server[@]}"
+"${server[@]}" &
+pid=$!
+trap 'sleep "$STOP_DELAY_SECONDS"; kill "$pid"' TERM
+# A stop ends the first wait. The second has the server's exit code.
+wait "$pid" || wait "$pid"

@@ -144,4 +144,11 @@ describe('a Kafka cluster', () => {
       expect(seen.includes(sign), sign).toBe(true);
     expect(secrets.map((secret) => seen.includes(secret))).toEqual(secrets.map(() => false));
   });
+
+  it('shuts down cleanly when all servers stop at once', async () => {
+    const servers = [...kafka.controllers, ...kafka.brokers];
+    await must('docker', 'stop', ...servers);
+    const codes = await must('docker', 'inspect', '--format={{.State.ExitCode}}', ...servers);
+    expect(codes.split('\n')).toEqual(servers.map(() => '143'));
+  });
 });
