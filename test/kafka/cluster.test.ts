@@ -115,6 +115,17 @@ describe('a KafkaCluster', () => {
     expect(cluster.bootstrapServers).toEqual(['172.29.0.11:9092', '172.29.0.12:9092', '172.29.0.13:9092']);
   });
 
+  it('waits for a load balancer to admit a broker only where clients are forwarded', () => {
+    const { cluster, service } = made();
+    const declared = (): unknown =>
+      JSON.parse(
+        service('kafka-1', 'broker').files.find(({ path }) => path.endsWith('cluster.json'))?.text ?? '',
+      );
+    expect(declared()).not.toHaveProperty('admissionSeconds');
+    cluster.sendClientsTo('kafka.example.com');
+    expect(declared()).toHaveProperty('admissionSeconds', 12);
+  });
+
   it('takes a certificate for the one name that forwarded clients use, and reloads it', () => {
     const { certificate, key } = certificateFor('kafka.example.com');
     const { scope, cluster, service, lines } = made({ tls: { certificate, key } });

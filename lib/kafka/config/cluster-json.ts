@@ -4,6 +4,9 @@ import { KAFKA_PORTS, KafkaMember } from '../members';
 import { KafkaSettings } from '../settings';
 import { ClientListener } from './listeners';
 
+/** A load balancer passes traffic to a broker that has started after two checks, which come 5 s apart. */
+const ADMISSION_SECONDS = 12;
+
 /** Holds what the scripts of one server know of the cluster. */
 export interface ClusterConfig {
   readonly controllers: readonly KafkaMember[];
@@ -26,6 +29,7 @@ export function renderClusterJson({ controllers, brokers, settings, listeners }:
     ...defined({ metadataVersion: settings.metadataVersion?.line }),
     controllers: listening(controllers, KAFKA_PORTS.controller),
     brokers: listening(brokers, KAFKA_PORTS.inner),
+    ...(listeners.some(({ name }) => name === 'forwarded') ? { admissionSeconds: ADMISSION_SECONDS } : {}),
     ...(settings.tls === undefined || listeners.length === 0 ? {} : { tls }),
   };
   return `${JSON.stringify(cluster, null, 2)}\n`;

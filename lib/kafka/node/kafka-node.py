@@ -48,7 +48,13 @@ def assert_serves(me: Member, without: list[str]) -> None:
 
 def may_stop() -> None:
     me = cluster.myself()
-    (assert_majority_without if me in CONTROLLERS else assert_in_sync_without)(me)
+    if me in CONTROLLERS:
+        assert_majority_without(me)
+        return
+    assert_in_sync_without(me)
+    if "admissionSeconds" in cluster.DECLARED:
+        cluster.await_admission()
+        assert_in_sync_without(me)
 
 
 def assert_majority_without(me: Member) -> None:

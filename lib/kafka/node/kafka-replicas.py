@@ -95,8 +95,9 @@ def move_together(batch: Placement) -> None:
 def place() -> None:
     cluster.until(MOVE_SECONDS, assert_at_rest)
     before, changes = cluster.until(30, lambda: plan(BROKERS, DECLARED["rebalance"]))
-    move(before, changes)
     if changes:
+        cluster.await_admission()
+        move(before, changes)
         elect_preferred()
 
 
@@ -137,6 +138,7 @@ def settle() -> None:
         cluster.until(CATCH_UP_SECONDS, assert_in_sync)
     except Trouble as trouble:
         print(trouble)
+    cluster.await_admission()
     elect_preferred()
 
 

@@ -18,7 +18,7 @@ PROPERTIES = Path("/etc/kafka/server.properties")
 WAITING = Path("/run/kafka/waiting")
 JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"]
 TOPIC, BROKER = 2, 4
-# A voter that fetched everything this recently can take part in an election. It is Kafka's fetch timeout.
+# A voter that fetched everything this recently can take part in an election.
 CAUGHT_UP_MILLISECONDS = 2000
 LEADER_NOT_AVAILABLE, SASL_AUTHENTICATION_FAILED, LISTENER_NOT_FOUND = 5, 58, 72
 # Exit codes that a roll-out reads.
@@ -180,6 +180,11 @@ def metadata_levels(server: Connection) -> tuple[int, int]:
     used = {each["Name"]: each["MaxVersionLevel"] for each in answer.get("FinalizedFeatures", [])}
     known = {each["Name"]: each["MaxVersion"] for each in answer["SupportedFeatures"]}
     return used.get("metadata.version", 0), known["metadata.version"]
+
+
+def await_admission() -> None:
+    """Gives a load balancer time to admit the brokers that serve now, before they get partitions to lead."""
+    time.sleep(DECLARED.get("admissionSeconds", 0))
 
 
 def some(items: Iterable[object]) -> str:

@@ -21,7 +21,7 @@ export interface VoterState {
   readonly behindMilliseconds: number;
 }
 
-/** What a cluster says of itself. */
+/** Holds what a cluster says of itself. */
 export interface ClusterState {
   /** Those of Kafka's own topics too. */
   readonly partitions: readonly PartitionState[];

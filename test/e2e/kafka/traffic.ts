@@ -9,7 +9,7 @@ import { passOn } from './kafka-clients';
 const GROUP = 'publishers';
 const PATIENCE_SECONDS = 120;
 
-/** What became of steady traffic. */
+/** Tells what became of steady traffic. */
 export interface TrafficResult {
   readonly acknowledged: number;
   /** Acknowledged messages that the topic lacks in the end. */
@@ -20,11 +20,11 @@ export interface TrafficResult {
   readonly longestWaitSeconds: number;
 }
 
-/** How much is sent. */
+/** Sets how much is sent. */
 export interface TrafficOptions {
   /** Publisher N keeps to partition N. @default 3 */
   readonly publishers?: number;
-  /** Of each publisher. @default 10 */
+  /** Counts for each publisher. @default 10 */
   readonly messagesPerSecond?: number;
 }
 
@@ -113,7 +113,7 @@ export class KafkaTraffic {
   }
 }
 
-/** What came of messages that were sent and read back. */
+/** Tells what came of messages that were sent and read back. */
 export interface RoundTrip {
   readonly sent: number;
   readonly read: number;
@@ -121,7 +121,7 @@ export interface RoundTrip {
   readonly error?: string;
 }
 
-/** How many messages make a round trip, and who reads them. */
+/** Sets how many messages make a round trip, and who reads them. */
 export interface RoundTripOptions {
   /** @default 6 */
   readonly count?: number;
