@@ -18,7 +18,7 @@ declare const stack: TerraformStack;
 declare const platform: IPlatform;
 declare const docker: import('cdktf-brokers').DockerPlatform;
 declare const network: alicloud.INetwork;
-declare function valkeyService(): ServiceSpec;
+declare function natsService(): ServiceSpec;
 declare const password: Secret;
 declare const cluster: RabbitMqCluster, near: RabbitMqCluster, far: RabbitMqCluster, north: RabbitMqCluster, south: RabbitMqCluster;
 `;
