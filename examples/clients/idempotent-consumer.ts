@@ -1,87 +1,105 @@
 // Idempotent consumption: copies of a message, from a publisher that sent it again or a broker that delivered it again,
-// are worked on once. Redis remembers the ids: `SET … NX PX` takes a lease on an id, which becomes a mark when the work
-// is done. A mark alone, set before the work, would lose the message of a consumer that dies in between.
+// are worked on once. Valkey or Redis remembers the ids: a worker takes a lease on an id, which becomes a mark when the
+// work is done. A mark alone, set before the work, would lose the message of a consumer that dies in between.
 import { randomUUID } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createClient } from '@redis/client';
 import { AsyncMessage, Connection, Consumer } from 'rabbitmq-client';
-import { connect, setting } from './connection';
+import { connect } from './connection';
+import {
+  checkWholeNumbers,
+  Durability,
+  evaluate,
+  PATIENCE_MILLISECONDS,
+  Redis,
+  redisOfEnvironment,
+  Script,
+  write,
+} from './redis';
 
-/** Times of the marks. */
+export { connectRedis, type Redis } from './redis';
+
+/** How long and how safely ids are remembered. */
 export interface Memory {
   /** How long a dead worker holds up its message; a living one prolongs its lease. @default 5000 */
   readonly leaseMilliseconds?: number;
   /** How late a copy may come: longer than any outage. @default 24 hours */
   readonly rememberMilliseconds?: number;
+  /**
+   * How many replicas must have a lease before the work begins, and a mark before `run` returns. With 0, a
+   * fail-over can forget marks. Otherwise, also choose a lease that outlasts a fail-over. @default 0
+   */
+  readonly replicas?: number;
+  /** How long a lease or a mark is written again while no primary confirms it. @default 60000 */
+  readonly patienceMilliseconds?: number;
 }
 
 const DONE = 'done';
 const POLL_MILLISECONDS = 50;
 
-/** Changes a key only while it has the caller's value: another worker may have taken over. */
-const FINISH = `if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2], 'PX', ARGV[3]) return 1 end return 0`;
+/** Answers with the holder of a key. The caller may be that already, if its first answer was lost. */
+const LEASE = `local holder = redis.call('GET', KEYS[1]) or ARGV[1]
+if holder == ARGV[1] then redis.call('SET', KEYS[1], holder, 'PX', ARGV[2]) end
+return holder`;
+/** The work is done even if its lease has ended, or a fail-over has lost it. */
+const MARK = `redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])`;
+/** Both change a key only while it has the caller's value: another worker may have taken over. */
 const PROLONG = `if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('PEXPIRE', KEYS[1], ARGV[2]) end return 0`;
 const RELEASE = `if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0`;
-
-const createRedis = (host: string, port: number, password: string) =>
-  createClient({ socket: { host, port, connectTimeout: 1000 }, password });
-
-/** A client of Redis. */
-export type Redis = ReturnType<typeof createRedis>;
-
-/** A client that waits for Redis when it is away, so that messages stay where they are meanwhile. */
-export function connectRedis(endpoint: string, password: string): Redis {
-  const [host = '', port = ''] = endpoint.split(':');
-  const redis = createRedis(host, Number(port), password);
-  redis.on('error', (error: unknown) => {
-    console.error(`redis: ${String(error)}`);
-  });
-  return redis;
-}
 
 /** Does work once an id. */
 export class Once {
   private readonly leaseMilliseconds: number;
   private readonly rememberMilliseconds: number;
+  private readonly durability: Durability;
 
+  /** @throws RangeError when `replicas` or the patience is no whole number from 0 */
   public constructor(
     private readonly redis: Redis,
-    { leaseMilliseconds = 5000, rememberMilliseconds = 86_400_000 }: Memory = {},
+    {
+      leaseMilliseconds = 5000,
+      rememberMilliseconds = 86_400_000,
+      replicas = 0,
+      patienceMilliseconds = PATIENCE_MILLISECONDS,
+    }: Memory = {},
   ) {
+    checkWholeNumbers(0, { replicas, patienceMilliseconds });
     this.leaseMilliseconds = leaseMilliseconds;
     this.rememberMilliseconds = rememberMilliseconds;
+    this.durability = { replicas, patienceMilliseconds };
   }
 
   /**
    * Runs `work` unless it was done under this id before, and returns whether it ran. While another worker is at it, waits
    * until that one is done or dead: to put the message back would only bring it again, up to the delivery limit.
+   * Waits through a fail-over for the same reason.
    */
   public async run(id: string, work: () => Promise<void> | void): Promise<boolean> {
-    const key = `once:${id}`;
     const token = randomUUID();
-    const lease = { condition: 'NX', expiration: { type: 'PX', value: this.leaseMilliseconds } } as const;
-    while ((await this.redis.set(key, token, lease)) === null) {
-      if ((await this.redis.get(key)) === DONE) return false;
+    const script = (source: string, ...values: Script['values']): Script => ({
+      source,
+      keys: [`once:${id}`],
+      values,
+    });
+    for (;;) {
+      const holder = await write(this.redis, script(LEASE, token, this.leaseMilliseconds), this.durability);
+      if (holder === DONE) return false;
+      if (holder === token) break;
       await pause(POLL_MILLISECONDS);
     }
     const alive = setInterval(() => {
-      this.ifMine(PROLONG, key, token, this.leaseMilliseconds).catch(() => undefined);
+      evaluate(this.redis, script(PROLONG, token, this.leaseMilliseconds)).catch(() => undefined);
     }, this.leaseMilliseconds / 3);
     try {
       await work();
-      await this.ifMine(FINISH, key, token, DONE, this.rememberMilliseconds);
+      await write(this.redis, script(MARK, DONE, this.rememberMilliseconds), this.durability);
       return true;
     } catch (error) {
-      await this.ifMine(RELEASE, key, token);
+      // A lease that cannot be released ends by itself.
+      await evaluate(this.redis, script(RELEASE, token)).catch(() => undefined);
       throw error;
     } finally {
       clearInterval(alive);
     }
-  }
-
-  private ifMine(script: string, key: string, ...args: readonly (string | number)[]): Promise<unknown> {
-    return this.redis.eval(script, { keys: [key], arguments: args.map(String) });
   }
 }
 
@@ -108,16 +126,13 @@ export function consumeOnce(
 
 async function main(): Promise<void> {
   const { WORK_MILLISECONDS: milliseconds = '0', LEASE_MILLISECONDS: lease = '5000' } = process.env;
-  const redis = connectRedis(
-    setting('REDIS_ENDPOINT'),
-    readFileSync(setting('REDIS_PASSWORD_FILE'), 'utf8').trim(),
-  );
-  await redis.connect();
+  const replicas = Number(process.env['REDIS_REPLICAS'] ?? 0);
+  const redis = await redisOfEnvironment();
   const connection = connect('idempotent-consumer');
   const consumer = consumeOnce(
     connection,
     'shop.orders',
-    new Once(redis, { leaseMilliseconds: Number(lease) }),
+    new Once(redis, { leaseMilliseconds: Number(lease), replicas }),
     async ({ messageId = '' }) => {
       console.log(`began ${messageId}`);
       await pause(Number(milliseconds));
