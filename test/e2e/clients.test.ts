@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, vi } from 'vitest';
 import { brokerKilled } from './clients/broker-killed';
 import { copies } from './clients/copies';
+import { delayRules } from './clients/delay-rules';
 import { failingWork } from './clients/failing-work';
 import { proxyKilled } from './clients/proxy-killed';
 import { Shop } from './clients/shop';
@@ -30,5 +31,6 @@ unroutable(shop);
 waiting(shop);
 failingWork(shop);
 copies(shop);
+delayRules(() => ({ endpoint: shop().redis.endpoint, user: 'default', password: shop().redis.password }), 0);
 brokerKilled(shop);
 proxyKilled(shop);
