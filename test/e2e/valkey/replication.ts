@@ -1,0 +1,126 @@
+import { createClient } from '@redis/client';
+import { eventually, must, run } from '../../../scripts/command';
+import { registryImages } from '../../../stacks/images';
+import { Deployment } from '../support/deployment';
+import { frugalImages } from '../support/test-images';
+import { ValkeyAppSettings } from '../valkey-day-two-app';
+
+/** Outputs of `valkey-day-two-app.ts`. */
+interface Outputs {
+  readonly floating_address: string;
+  readonly addresses: string;
+  readonly app_password: string;
+  readonly guest_password: string;
+  readonly administrator_password: string;
+}
+
+/** Where and as whom a client logs in. */
+export interface Login {
+  readonly host: string;
+  readonly port: number;
+  readonly username?: string;
+  readonly password?: string;
+  /** PEM that verifies the server. @default no TLS */
+  readonly ca?: string;
+}
+
+/** Sends one command on a new connection. @throws Error with the server's refusal, and after 2 s */
+export async function ask({ host, port, ca, ...user }: Login, ...command: string[]): Promise<unknown> {
+  const socket = { host, port, reconnectStrategy: false, connectTimeout: 2000, socketTimeout: 2000 } as const;
+  const client = createClient({
+    ...user,
+    RESP: 2,
+    socket: ca === undefined ? socket : { ...socket, tls: true, ca },
+  });
+  client.on('error', () => undefined);
+  try {
+    await client.connect();
+    return await client.sendCommand(command);
+  } finally {
+    if (client.isOpen) client.destroy();
+  }
+}
+
+/** A deployment of `valkey-day-two-app.ts`. Hosts are given by their numbers. */
+export class Replication extends Deployment<ValkeyAppSettings> {
+  /** Name of the group, and of its primary. */
+  public readonly name: string;
+
+  public constructor(settings: Omit<ValkeyAppSettings, 'images'>) {
+    super({ images: imagesWith(registryImages().valkey), ...settings }, 'valkey-day-two-app');
+    this.name = `${settings.prefix}-valkey`;
+  }
+
+  /** Deploys with `settings` changed, and returns what was printed. @throws Error when the deploy fails */
+  public async deployed(settings: Partial<ValkeyAppSettings> = {}): Promise<string> {
+    this.change(settings);
+    const { code, output } = await this.apply();
+    if (code !== 0) throw new Error(output);
+    return output;
+  }
+
+  /** Deploys with `settings` changed, and returns why that fails. @throws Error when the deploy succeeds */
+  public async refused(settings: Partial<ValkeyAppSettings>): Promise<string> {
+    this.change(settings);
+    const { code, output } = await this.apply();
+    if (code === 0) throw new Error(`the deploy was not refused:\n${output}`);
+    return output.replace(/\s+/g, ' ');
+  }
+
+  /** Describes a login through the pair, or at the server of `host`. */
+  public async login(username: 'app' | 'guest' | 'administrator', host?: number): Promise<Login> {
+    const outputs = await this.outputs<Outputs>();
+    const address = host === undefined ? outputs.floating_address : outputs.addresses.split(',')[host - 1];
+    return { host: address ?? '', port: 6379, username, password: outputs[`${username}_password`] };
+  }
+
+  public async hosts(): Promise<number[]> {
+    return (await this.outputs<Outputs>()).addresses.split(',').map((_, index) => index + 1);
+  }
+
+  /** Names the containers of `hosts`, by default both of each. */
+  public containers(hosts: readonly number[], roles: readonly string[] = ['server', 'sentinel']): string[] {
+    return hosts.flatMap((host) => roles.map((role) => `${this.name}-${host}-${role}`));
+  }
+
+  /** Asks the script of a container. Returns its answer, or its reason. */
+  public async tell(host: number, role: string, action: string): Promise<string> {
+    const command = ['/opt/brokers/bin/valkey-node', action];
+    return (await run('docker', ['exec', ...this.containers([host], [role]), ...command])).output.trim();
+  }
+
+  /** Lists the hosts whose servers call themselves the primary. */
+  public async primaries(): Promise<number[]> {
+    const found = await Promise.all(
+      (await this.hosts()).map(async (host) => {
+        const info = await ask(await this.login('administrator', host), 'INFO').catch(() => '');
+        return String(info).includes('role:master') ? [host] : [];
+      }),
+    );
+    return found.flat();
+  }
+
+  /** Waits until all servers and sentinels are ready. Resolves to the primary and the replicas. */
+  public async whole(): Promise<{ readonly primary: number; readonly replicas: number[] }> {
+    const hosts = await this.hosts();
+    const ready = ['/opt/brokers/bin/valkey-node', 'ready', '--wait', '10'];
+    for (const container of this.containers(hosts))
+      await eventually(`${container} is ready`, 120, () => must('docker', 'exec', container, ...ready));
+    const [primary = 0] = await this.primaries();
+    return { primary, replicas: hosts.filter((host) => host !== primary) };
+  }
+
+  /** Empties the disks of a host whose containers have stopped. */
+  public async loseDisks(host: number): Promise<void> {
+    for (const container of this.containers([host])) {
+      const options = ['--rm', '--network=none', `--volumes-from=${container}`, '--entrypoint=find'];
+      const what = ['/var/lib/valkey', '-mindepth', '1', '-delete'];
+      await must('docker', 'run', ...options, registryImages().valkey, ...what);
+    }
+  }
+}
+
+/** Names the images of a deployment whose servers and sentinels run `valkey`. */
+export function imagesWith(valkey: string): ValkeyAppSettings['images'] {
+  return { valkey, proxy: frugalImages().proxy };
+}
