@@ -1,5 +1,5 @@
 // Images that the tests need besides the brokers' and the proxies': those of the simulator, ShellCheck,
-// iptables, Redis, Valkey, ZooKeeper, and RocketMQ and Kafka with their clients.
+// iptables, Redis, Valkey, and RocketMQ, Kafka and ZooKeeper with their clients.
 import { join } from 'node:path';
 import { provideMavenImage } from './maven-images.mjs';
 import { provideOwnImage } from './own-images.mjs';
@@ -30,6 +30,11 @@ const KAFKA_CLIENT = {
   directory: join(ROOT, 'test/e2e/kafka/client-image'),
   expected: '10 s',
 };
+const ZOOKEEPER_CLIENT = {
+  name: 'cdktf-brokers-test/zookeeper-client:3.9',
+  directory: join(ROOT, 'test/e2e/zookeeper/client-image'),
+  expected: '10 s',
+};
 const ROCKETMQ_CLIENT = {
   name: 'cdktf-brokers-test/rocketmq-client:5.5',
   directory: join(ROOT, 'test/e2e/rocketmq/client-image'),
@@ -55,7 +60,8 @@ export async function provideTestImages({ registry }) {
     () => provideSimulatorImages({ registry }),
     async () => provide({ ...ROCKETMQ_CLIENT, on: await provideMavenImage('rocketmq', { registry }) }),
     async () => provide({ ...KAFKA_CLIENT, on: await provideMavenImage('kafka', { registry }) }),
-    ...['zookeeper', 'valkey'].map((product) => () => provideProductImage(product, { registry })),
+    async () => provide({ ...ZOOKEEPER_CLIENT, on: await provideProductImage('zookeeper', { registry }) }),
+    () => provideProductImage('valkey', { registry }),
     ...OWN.map((image) => () => provide(image)),
   );
 }
