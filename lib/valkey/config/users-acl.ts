@@ -6,7 +6,8 @@ import { INNER_PLACEHOLDER } from './common-lines';
 /** Renders the ACL file of a server or a sentinel. Nobody gets in without a login. */
 export function renderUsersAcl(role: ValkeyRole, accounts: readonly Account[]): string {
   const lines = [
-    'user default off',
+    // A start replays transactions from the disk as this user, and would drop them without these rights.
+    'user default off ~* &* +@all',
     `user ${INNER_USER} on >${INNER_PLACEHOLDER} ~* &* +@all`,
     ...accounts.map(
       ({ name, secret, rules }) =>
