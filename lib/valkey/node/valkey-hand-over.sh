@@ -38,13 +38,16 @@ caught_up() {
   done
 }
 
+fail_over() {
+  ask "$ADDRESS" "$SENTINEL" sentinel failover "$PRIMARY_NAME" >/dev/null || true
+}
+
 promoted() {
   for successor in $replicas; do
     [[ $(field role "$(ask "$successor" "$SERVER" info replication)") != master ]] || return 0
   done
   # Asks again each time, since a sentinel may give a fail-over up.
-  [[ $(view "$ADDRESS" master ip) != "$former" ]] ||
-    ask "$ADDRESS" "$SENTINEL" sentinel failover "$PRIMARY_NAME" >/dev/null || true
+  [[ $(view "$ADDRESS" master ip) != "$former" ]] || fail_over
   return 1
 }
 
@@ -80,6 +83,7 @@ ask "$former" "$SERVER" client pause "$PAUSE_MILLISECONDS" write >/dev/null || f
 info=$(ask "$former" "$SERVER" info replication) || fail "$(name_of "$former") does not answer"
 offset=$(field master_repl_offset "$info")
 await 'its replicas have not caught up' "$STEP_SECONDS" caught_up
+fail_over
 await 'the sentinel has promoted no replica' "$STEP_SECONDS" promoted
 ask "$former" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || fail "$(name_of "$former") does not become a replica"
 for type in normal pubsub; do ask "$former" "$SERVER" client kill type "$type" >/dev/null || true; done
