@@ -1,5 +1,6 @@
 import { createClient } from '@redis/client';
 import { eventually, must, run } from '../../../scripts/command';
+import { stretched } from '../../../scripts/patience';
 import { registryImages } from '../../../stacks/images';
 import { Deployment } from '../support/deployment';
 import { frugalImages } from '../support/test-images';
@@ -24,9 +25,16 @@ export interface Login {
   readonly ca?: string;
 }
 
-/** Sends one command on a new connection. @throws Error with the server's refusal, and after 2 s */
+/** Sends one command on a new connection. @throws Error with the server's refusal, and after 5 s */
 export async function ask({ host, port, ca, ...user }: Login, ...command: string[]): Promise<unknown> {
-  const socket = { host, port, reconnectStrategy: false, connectTimeout: 2000, socketTimeout: 2000 } as const;
+  const limit = stretched(5000);
+  const socket = {
+    host,
+    port,
+    reconnectStrategy: false,
+    connectTimeout: limit,
+    socketTimeout: limit,
+  } as const;
   const client = createClient({
     ...user,
     RESP: 2,

@@ -63,6 +63,15 @@ describe('a ValkeyReplication behind a pair', () => {
     expect(secrets.map((secret) => seen.includes(secret))).toEqual(files.map(() => false));
   });
 
+  it('keeps the writes of a script when all servers are killed', async () => {
+    const script = "redis.call('SET', KEYS[1], 'a') redis.call('APPEND', KEYS[1], 'b')";
+    await ask(await valkey.login('app', 1), 'EVAL', script, '1', 'orders:2');
+    for (const action of ['kill', 'start'])
+      await must('docker', action, ...valkey.containers(HOSTS, ['server']));
+    expect((await valkey.whole()).primary).toBe(1);
+    expect(await ask(await valkey.login('app', 3), 'GET', 'orders:2')).toBe('ab');
+  });
+
   it('keeps its data when the primary comes back at once with empty disks', async () => {
     await must('docker', 'kill', ...valkey.containers([1]));
     await valkey.loseDisks(1);
