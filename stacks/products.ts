@@ -38,7 +38,7 @@ export const PRODUCTS: Readonly<Record<ProductName | 'rabbitmq', Product>> = {
   },
   valkey: {
     title: 'Valkey',
-    settings: ['version'],
+    settings: ['version', 'downAfterMilliseconds'],
     frontEnds: {
       only: ['haproxy-keepalived', 'none'],
       reason: "a load balancer cannot tell Valkey's primary from a replica",

@@ -187,6 +187,8 @@ const entries = {
   metadataVersion: v.optional(releaseSeries),
   /** Move replicas of Kafka's partitions to brokers that join; false when absent. */
   rebalance: v.optional(flag),
+  /** Limits the silence of Valkey's primary before sentinels replace it; 1500 when absent. */
+  downAfterMilliseconds: v.optional(whole(500, 600_000, 'milliseconds')),
 };
 
 const schema = v.strictObject(entries, keyProblem);

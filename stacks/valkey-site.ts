@@ -7,12 +7,12 @@ import { admitClients } from './valkey-clients';
 
 /** Runs Valkey on the machines of a site, behind a pair if the settings choose one, and says how to reach it. */
 export function serveValkey(scope: Construct, site: EcsSite): void {
-  const { frontEnd, memoryMiB, version: series } = site.settings;
+  const { frontEnd, memoryMiB, downAfterMilliseconds, version: series } = site.settings;
   const version = series === undefined ? undefined : ValkeyVersion.of(series);
   const replication = new ValkeyReplication(scope, 'valkey', {
     ...site.productProps(),
     ...site.secret('probePassword', 'probe-password'),
-    ...defined({ memoryMiB, version }),
+    ...defined({ memoryMiB, downAfterMilliseconds, version }),
   });
   const { nodes, port, sentinelPort } = replication;
   admitClients(site, replication, site.createAppPassword());

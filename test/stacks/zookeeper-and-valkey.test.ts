@@ -116,6 +116,7 @@ describe('settings', () => {
     ['valkey', {}, 'registry.example.com/brokers/valkey:8.1'],
     ['valkey', { images: { valkey: 'redis:8.0' } }, 'registry.example.com/brokers/redis:8.0'],
     ['valkey', { secrets: 'kms', ramRole: 'brokers' }, 'shop-probe-password'],
+    ['valkey', { downAfterMilliseconds: 4000 }, /down-after-milliseconds \S+ 4000/],
     ['valkey', { memoryMiB: 3000 }, 'maxmemory 1500mb'],
   ])('of %s reach the machines: %j', (architecture, changes, text) => {
     expect(JSON.stringify(prod(architecture, changes))).toMatch(text);
@@ -134,6 +135,7 @@ describe('settings', () => {
     ['zookeeper', { version: '3.4', images: { zookeeper: 'zookeeper:3.4' } }, /got "?3\.4/],
     ['valkey', { frontEnd: 'nlb' }, 'frontEnd: must be haproxy-keepalived or none, got nlb: a load balancer'],
     ['valkey', { queues: ['a'] }, 'queues: does nothing for the architecture valkey: leave it out'],
+    ['valkey', { downAfterMilliseconds: 5 }, 'must be 500 to 600000 milliseconds, got 5'],
     ['valkey', { hosts: 2 }, /hosts must be .*got 2/],
     [
       'valkey',
