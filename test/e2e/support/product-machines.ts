@@ -1,0 +1,66 @@
+import { eventually } from '../../../scripts/command';
+import { engineImages } from '../../../scripts/engine-images';
+import { Machine, MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
+import { registryImages } from '../../../stacks/images';
+import { Environments } from './environments';
+import { prodSettings } from './prod-settings';
+
+/** Chooses the product, and the addresses of its test. */
+export interface ProductMachinesProps {
+  readonly architecture: 'zookeeper' | 'valkey';
+  readonly frontEnd: 'haproxy-keepalived' | 'none';
+  readonly cidr: string;
+  readonly registryAddress: string;
+  /** More settings of the environment. @default none */
+  readonly settings?: object;
+}
+
+/** Runs the environment `prod` with three hosts of one product on machines of the simulator. */
+export class ProductMachines {
+  /** Starts the cloud and a registry with the images. Deploys nothing. */
+  public static async start(props: ProductMachinesProps): Promise<ProductMachines> {
+    const { architecture, frontEnd, cidr, registryAddress: address } = props;
+    const network = await MachineNetwork.create(`e2e-${architecture}-ecs`, cidr);
+    const cloud = await startMachineCloud(network);
+    const images = [registryImages()[architecture], ...(frontEnd === 'none' ? [] : [engineImages().proxy])];
+    const registry = await Registry.start(network, { address, images });
+    const own = { architecture, frontEnd, queues: undefined, memoryMiB: 256, ...props.settings };
+    const prod = { ...prodSettings(registry, engineImages(), cidr), ...own };
+    const environments = new Environments(cloud.provider.environment, { prod });
+    return new ProductMachines(architecture, network, cloud, environments);
+  }
+
+  private constructor(
+    private readonly architecture: string,
+    private readonly network: MachineNetwork,
+    private readonly cloud: MachineCloud,
+    public readonly environments: Environments,
+  ) {}
+
+  /** Finds the machine whose container `service` leads. */
+  public leader(service: string): Promise<Machine> {
+    const leads = `docker exec ${service} /opt/brokers/bin/${this.architecture}-node leads`;
+    return eventually('a leader', 60, async () => {
+      for (const number of [1, 2, 3]) {
+        const machine = this.cloud.instances.machine(`prod-${this.architecture}-${number}`);
+        if (machine.isRunning && (await machine.exec(leads)).code === 0) return machine;
+      }
+      return undefined;
+    });
+  }
+
+  /** Waits until `status` finds that every host serves, and returns what it printed. */
+  public whole(): Promise<string> {
+    return eventually('all hosts serve', 300, async () => {
+      const { code, output } = await this.environments.status('prod');
+      if (code !== 0) throw new Error(output);
+      return output;
+    });
+  }
+
+  public async remove(): Promise<void> {
+    await this.network.remove();
+    this.environments.remove();
+    this.cloud.stop();
+  }
+}
