@@ -35,14 +35,14 @@ def checked_pair(folder: str = "") -> tuple[str, list[str]]:
     chain = re.findall(r"(?s)-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", given) or [""]
     unreadable = "tls.certificate cannot be read: give certificates as PEM"
     chain = [openssl(unreadable, each, "x509") for each in chain]
-    told = openssl(unreadable, chain[0], "x509", "-noout", "-dates", "-pubkey")
+    told = openssl(unreadable, chain[0], "x509", "-noout", "-dates", "-pubkey", "-text")
     unreadable = "tls.key cannot be read: give a private key as PEM, without a passphrase"
     key = openssl(unreadable, given, "pkey", "-passin", "pass:")
     if openssl(unreadable, key, "pkey", "-pubout") not in told:
         raise Trouble("tls.key does not fit tls.certificate: give the key of the first certificate")
-    if not re.search(r"rsaEncryption|id-ecPublicKey", openssl(unreadable, chain[0], "x509", "-noout", "-text")):
+    if not re.search(r"Public Key Algorithm: (?:rsaEncryption|id-ecPublicKey)", told):
         raise Trouble("tls.key is of a kind that ZooKeeper cannot read: give an RSA or EC key")
-    begin, end = re.findall(r"not\w+=(.*)", told)[:2]
+    begin, end = re.findall(r"(?m)^not\w+=(.*)", told)[:2]
     valid = ssl.cert_time_to_seconds(begin) <= time.time() <= ssl.cert_time_to_seconds(end)
     if not valid and not is_accepted(chain[0]):
         raise Trouble(f"tls.certificate is valid from {begin} to {end}: give one that is valid now")

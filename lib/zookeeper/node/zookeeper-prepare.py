@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # zookeeper-prepare start
-# Writes the configuration that the server starts with: the delivered settings, and the members that it knew last.
+# Writes the server's configuration: the delivered settings, and the members that it knew last.
 #
-# A member with an empty disk may have acknowledged writes before. Its vote could elect a leader that lacks them.
+# A member with an empty disk may have acknowledged writes. Its vote could elect a leader that lacks them.
 # So it waits for an ensemble that serves, and has no vote until it has that ensemble's data.
 # Only when every other member says that its disk is empty too, it becomes a founder, which may vote.
 # Founders start once all are founders, so that none waits for the word of one that has gone on.

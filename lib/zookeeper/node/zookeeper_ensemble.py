@@ -60,7 +60,7 @@ def declared() -> Declared:
 def server_lines(members: Members) -> list[str]:
     """Leaves out the client port, so that a change of TLS is no change of the membership."""
     ports = declared().ports
-    return [f"server.{each}={members[each]}:{ports['quorum']}:{ports['election']}" for each in sorted(members)]
+    return [f"server.{n}={members[n]}:{ports['quorum']}:{ports['election']}" for n in sorted(members)]
 
 
 def members_in(text: str) -> Members:

@@ -1,0 +1,35 @@
+import { TerraformStack } from 'cdktf';
+import { Images } from '../../lib/core/images';
+import { GroupSpec } from '../../lib/core/model/host';
+import { ServiceSpec } from '../../lib/core/model/service';
+import { DockerPlatform } from '../../lib/docker/docker-platform';
+import { ZooKeeperEnsemble, ZooKeeperEnsembleProps } from '../../lib/zookeeper';
+import { stack } from '../docker/fixture';
+
+/** An ensemble, and views of what it places. */
+export interface Made {
+  readonly scope: TerraformStack;
+  readonly ensemble: ZooKeeperEnsemble;
+  readonly services: () => readonly ServiceSpec[];
+  /** Text of a file of the first member. */
+  readonly file: (name: string) => string;
+  readonly warnings: () => readonly unknown[];
+}
+
+/** Makes the ensemble `zookeeper` on Docker. */
+export function made(props: Partial<ZooKeeperEnsembleProps> = {}): Made {
+  const scope = stack();
+  const images = Images.onEngine({ zookeeper: 'zookeeper:test' });
+  const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
+  const place = vi.spyOn(platform, 'place');
+  const ensemble = new ZooKeeperEnsemble(scope, 'zookeeper', { platform, ...props });
+  const spec = place.mock.calls[0]?.[0] as () => GroupSpec;
+  const services = () => spec().hosts.flatMap((host) => host.services);
+  return {
+    scope,
+    ensemble,
+    services,
+    file: (name) => services()[0]?.files.find(({ path }) => path === `/etc/zookeeper/${name}`)?.text ?? '',
+    warnings: () => ensemble.node.metadata.map(({ data }): unknown => data),
+  };
+}

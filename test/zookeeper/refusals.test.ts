@@ -1,0 +1,64 @@
+import { Testing } from 'cdktf';
+import { ZooKeeperVersion } from '../../lib/zookeeper';
+import { certificateFor } from '../rabbitmq/certificates';
+import { refusalOf } from '../refusal';
+import { made, Made } from './ensemble-fixture';
+
+const refusal = (props: object, then: (site: Made) => unknown = () => undefined): string =>
+  refusalOf(() => {
+    const site = made(props);
+    then(site);
+    Testing.synth(site.scope, true);
+  });
+
+describe('a ZooKeeperEnsemble refuses', () => {
+  it.each<[object, string]>([
+    [{ hosts: 4 }, 'hosts must be 3 or 5, since a majority has to live, got 4'],
+    [{ hosts: '3' }, 'hosts must be 3 or 5'],
+    [{ host: 3 }, 'got "host": did you mean hosts?'],
+    [{ version: '3.9' }, 'version must be a ZooKeeperVersion'],
+    [{ memoryMiB: 128 }, 'memoryMiB must be a whole number from 256'],
+    [{ anonymousClients: 'false' }, 'anonymousClients must be true or false'],
+    [{ administrator: { password: 'hunter2' } }, 'administrator.password must be a Secret, got plain text'],
+    [{ administrator: { name: 'a="b"' } }, 'user must be at most 128 letters'],
+    [{ innerPassword: 'hunter2' }, 'innerPassword must be a Secret'],
+    [{ tls: { certificate: 'x', key: 'hunter2' } }, 'tls.key must be a Secret'],
+    [{ extraLines: ['server.1=zk1:2888:3888'] }, 'use hosts and addresses'],
+    [{ extraLines: ['dataDir=/tmp/zookeeper'] }, 'the data is in /var/lib/zookeeper'],
+    [{ extraLines: ['clientPort=2182'] }, 'clients use port 2181'],
+    [{ extraLines: ['ssl.keyStore.password=hunter2'] }, 'must not hold a secret'],
+    [{ extraLines: ['4lw.commands.whitelist=ruok, srvr'] }, 'got "ruok, srvr": add conf'],
+    [{ properties: { forceSync: 'no' } }, 'an acknowledged write must be on disk'],
+    [{ properties: { skipACL: 'yes' } }, 'use administrator'],
+    [{ properties: { 'enforce.auth.schemes': 'digest' } }, 'use anonymousClients'],
+    [{ properties: { 'db.autocreate': true } }, 'must not contradict "db.autocreate=false"'],
+    [{ properties: { tickTime: '2s' } }, 'must set tickTime to a whole number from 50'],
+    [{ properties: { 'jute.maxbuffer': '04096' } }, 'must set jute.maxbuffer to a whole number'],
+    [{ properties: { maxSessionTimeout: 60 } }, 'must not exceed maxSessionTimeout, got 2000 and 60'],
+    [{ properties: { snapCount: '1\nskipACL=yes' } }, 'control characters'],
+  ])('the option %j', (props, message) => {
+    const told = refusal(props);
+    expect(told).toContain(message);
+    expect(told).not.toContain('hunter2');
+  });
+
+  it.each<[string, (site: Made) => unknown]>([
+    ['got "app@example.com"', ({ ensemble }) => ensemble.addUser('app@example.com')],
+    ['the members\' own, got "super"', ({ ensemble }) => ensemble.addUser('super')],
+    ['the members\' own, got "inner"', ({ ensemble }) => ensemble.addUser('inner')],
+    ['user "administrator" is declared twice', ({ ensemble }) => ensemble.addUser('administrator')],
+    [
+      'password of user a must be a Secret',
+      ({ ensemble }) => ensemble.addUser('a', { password: 'x' as never }),
+    ],
+    ['did you mean password?', ({ ensemble }) => ensemble.addUser('a', { pasword: 1 } as never)],
+    ['version must be 3.9 or later, got "3.8.4"', () => ZooKeeperVersion.of('3.8.4')],
+  ])('with %s', (message, then) => {
+    expect(refusal({}, then)).toContain(message);
+  });
+
+  it('the key of another certificate', () => {
+    const [{ certificate }, { key }] = [certificateFor('one.example.com'), certificateFor('two.example.com')];
+    expect(refusal({ tls: { certificate, key } })).toContain('tls.key must belong to the first certificate');
+  });
+});
