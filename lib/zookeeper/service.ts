@@ -9,7 +9,7 @@ import { ROOT_CAUSE } from '../core/node/java-failure';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
 import { LOGBACK_XML } from './config/logback-xml';
-import { HOME } from './config/zoo-cfg';
+import { HOME, plainPortOf } from './config/zoo-cfg';
 import { ZooKeeperTls } from './ensemble-props';
 import { ZOOKEEPER_PORTS } from './ports';
 import { ZooKeeperSettings } from './settings';
@@ -43,7 +43,8 @@ export function memberService(servers: ZooKeeperServers, id: number): ServiceSpe
 }
 
 function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
-  const { version, openFiles, memoryMiB } = servers.settings;
+  const { version, openFiles, memoryMiB, tls } = servers.settings;
+  const port = plainPortOf(tls);
   return {
     name: ZOOKEEPER_KIND,
     software: {
@@ -65,7 +66,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
     volumes: [{ name: 'data', mountPath: HOME }],
     healthCheck: {
-      command: [NODE, 'ready'],
+      command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/${port} && printf srvr >&3 && grep ^Mode <&3`],
       intervalSeconds: 30,
       timeoutSeconds: 10,
       retries: 3,

@@ -2,7 +2,7 @@
 export const LOGBACK_XML = `<configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
-      <pattern>[%d] %p %m \\(%c{0}\\)%n</pattern>
+      <pattern>[%d] %p %m \\(%c{0}\\)%n%ex{5}</pattern>
     </encoder>
   </appender>
   <logger name="org.apache.zookeeper.server.NIOServerCnxn" level="WARN"/>
