@@ -79,11 +79,11 @@ def last_membership() -> tuple[Path, Members]:
 
 
 def at_present_addresses(members: Members) -> Members:
-    """Takes the declared address of each member, unless the member still answers at its former one."""
+    """Takes the declared address of each member, unless another member still answers at its former one."""
     declared = ensemble.declared().members
     moved = {each: address for each, address in members.items() if declared.get(each, address) != address}
     stays = ensemble.from_each(moved, lambda address: ensemble.ask(address, "srvr"))
-    return members | {each: declared[each] for each in moved if not stays[each]}
+    return members | {each: declared[each] for each in moved if each == MY_ID or not stays[each]}
 
 
 def start() -> None:

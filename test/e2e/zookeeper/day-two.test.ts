@@ -68,35 +68,6 @@ async function votersSeenBy(...ids: readonly number[]): Promise<(string | undefi
 const firstNode = (id: number): Promise<string> => ensemble.ask(id, 'client', 'get', '/first');
 
 describe('a ZooKeeper ensemble on day two', () => {
-  it('takes settings and users under traffic, the leader last', async () => {
-    const leader = await ensemble.leaderOf(1, 2, 3);
-    const guestPassword = "a'b;c{d}=/*&[e]#";
-    const properties = { ...PATIENT, maxClientCnxns: 77, 'jute.maxbuffer': 2_000_000 };
-    const output = await underTraffic({ properties, users: ['late'], guestPassword });
-    expect(idsIn(output, 'restarting')).toEqual([...[1, 2, 3].filter((id) => id !== leader), leader]);
-    const shown = 'exec 3<>/dev/tcp/127.0.0.1/2181; echo conf >&3; cat - /proc/1/cmdline <&3';
-    for (const name of ensemble.names(1, 2, 3))
-      expect(await must('docker', 'exec', name, 'bash', '-c', shown)).toMatch(
-        /maxClientCnxns=77\n[^]*-Djute\.maxbuffer=2000000/,
-      );
-    expect(await roundTrip(await ensemble.login('late'))).toEqual({});
-    const guest = { ...(await ensemble.login()), user: 'guest', password: guestPassword };
-    expect(await roundTrip(guest)).toEqual({});
-  });
-
-  it('refuses a password that its login file cannot hold', async () => {
-    expect(await ensemble.refused({ guestPassword: 'a"b' })).toContain('must be printable ASCII');
-    ensemble.change({ guestPassword: undefined });
-  });
-
-  it('takes a new image under traffic, and lets clients with the scheme digest in', async () => {
-    const output = await underTraffic({ image: IMAGES[1], anonymousClients: true });
-    expect(idsIn(output, 'replaced')).toHaveLength(3);
-    const login = 'addauth digest clickhouse:secret';
-    expect(await ensemble.anonymously(1, login, 'create /own text auth::cdrwa')).toContain('Created /own');
-    expect(await ensemble.anonymously(1, 'get /own')).toContain('Insufficient permission');
-  });
-
   it('grows to five under traffic without a restart', async () => {
     const before = await containers(ensemble.names(1, 2, 3));
     await underTraffic({ hosts: 5, addresses: FIVE });
@@ -120,6 +91,35 @@ describe('a ZooKeeper ensemble on day two', () => {
     await underTraffic({ hosts: 3, addresses: THREE });
     expect(await containers(ensemble.names(1, 2, 3))).toEqual(before);
     expect(await votersSeenBy(1, 2, 3)).toEqual(['3', '3', '3']);
+  });
+
+  it('takes a new image under traffic, and lets clients with the scheme digest in', async () => {
+    const output = await underTraffic({ image: IMAGES[1], anonymousClients: true });
+    expect(idsIn(output, 'replaced')).toHaveLength(3);
+    const login = 'addauth digest clickhouse:secret';
+    expect(await ensemble.anonymously(1, login, 'create /own text auth::cdrwa')).toContain('Created /own');
+    expect(await ensemble.anonymously(1, 'get /own')).toContain('Insufficient permission');
+  });
+
+  it('takes settings and users under traffic, the leader last', async () => {
+    const leader = await ensemble.leaderOf(1, 2, 3);
+    const guestPassword = "a'b;c{d}=/*&[e]#";
+    const properties = { ...PATIENT, maxClientCnxns: 77, 'jute.maxbuffer': 2_000_000 };
+    const output = await underTraffic({ properties, users: ['late'], guestPassword });
+    expect(idsIn(output, 'restarting')).toEqual([...[1, 2, 3].filter((id) => id !== leader), leader]);
+    const shown = 'exec 3<>/dev/tcp/127.0.0.1/2181; echo conf >&3; cat - /proc/[0-9]*/cmdline <&3';
+    for (const name of ensemble.names(1, 2, 3))
+      expect((await run('docker', ['exec', name, 'bash', '-c', shown])).stdout).toMatch(
+        /maxClientCnxns=77\n[^]*-Djute\.maxbuffer=2000000/,
+      );
+    expect(await roundTrip(await ensemble.login('late'))).toEqual({});
+    const guest = { ...(await ensemble.login()), user: 'guest', password: guestPassword };
+    expect(await roundTrip(guest)).toEqual({});
+  });
+
+  it('refuses a password that its login file cannot hold', async () => {
+    expect(await ensemble.refused({ guestPassword: 'a"b' })).toContain('must be printable ASCII');
+    ensemble.change({ guestPassword: undefined });
   });
 
   it('moves to TLS under traffic in two deploys, and then serves no plain client', async () => {
