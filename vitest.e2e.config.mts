@@ -32,6 +32,7 @@ const SCENARIOS = [
   'test/e2e/kafka/day-two.test.ts',
   'test/e2e/kafka/day-two-tls.test.ts',
   'test/e2e/kafka/machines.test.ts',
+  'test/e2e/zookeeper/day-two.test.ts',
   'test/e2e/rocketmq/hosts.test.ts',
   'test/e2e/rocketmq/machines.test.ts',
   'test/e2e/rocketmq/message-types.test.ts',

@@ -85,7 +85,7 @@ describe('a ZooKeeper ensemble on day two', () => {
 
   it('shrinks to three under traffic, while a leaving member leads', async () => {
     // Among members with the same data, the highest id wins.
-    for (let leader; (leader = await ensemble.leaderOf(1, 2, 3, 4, 5)) < 4; )
+    for (let leader; (leader = await ensemble.leaderOf(1, 2, 3, 4, 5)) < 4;)
       await must('docker', 'restart', ...ensemble.names(leader));
     const before = await containers(ensemble.names(1, 2, 3));
     await underTraffic({ hosts: 3, addresses: THREE });

@@ -23,9 +23,16 @@ export interface EnsembleSettings extends Pick<
   readonly allowPlaintext?: boolean;
 }
 
-const { prefix, subnet, image, users = [], guestPassword, pair, allowPlaintext, ...settings } = JSON.parse(
-  readFileSync('settings.json', 'utf8'),
-) as EnsembleSettings;
+const {
+  prefix,
+  subnet,
+  image,
+  users = [],
+  guestPassword,
+  pair,
+  allowPlaintext,
+  ...settings
+} = JSON.parse(readFileSync('settings.json', 'utf8')) as EnsembleSettings;
 const app = new App();
 const stack = new TerraformStack(app, 'local');
 const platform = new DockerPlatform(stack, 'docker', {
@@ -50,7 +57,10 @@ if (guestPassword !== undefined) {
   const password = Secret.of(Fn.base64decode(Buffer.from(guestPassword).toString('base64')));
   ensemble.addUser('guest', { password });
 }
-const passwords = ['app', ...users].map((name) => [`${name}_password`, ensemble.addUser(name).password.value]);
+const passwords = ['app', ...users].map((name) => [
+  `${name}_password`,
+  ensemble.addUser(name).password.value,
+]);
 for (const [name, value] of Object.entries({
   connect_string: ensemble.connectString,
   administrator_password: ensemble.administratorPassword.value,

@@ -61,7 +61,9 @@ describe('a ZooKeeper ensemble', () => {
   it('forms no majority of a member that lost its disk and one that missed a write', async () => {
     await must('docker', 'kill', ...ensemble.names(3));
     await ensemble.leaderOf(1, 2);
-    expect(await ensemble.ask(1, 'may-stop')).toContain(`no majority would be left while ${PREFIX}-zookeeper-3`);
+    expect(await ensemble.ask(1, 'may-stop')).toContain(
+      `no majority would be left while ${PREFIX}-zookeeper-3`,
+    );
     expect(await ensemble.ask(1, 'client', 'create', '/kept', 'acknowledged')).toContain('Created /kept');
     await must('docker', 'kill', ...ensemble.names(1));
     await ensemble.loseDisks(2);
@@ -79,7 +81,11 @@ describe('a ZooKeeper ensemble', () => {
     const secrets = [...new Set(logins.match(/[0-9a-f]{64}/g))];
     const logs = await Promise.all(ensemble.names(1, 2, 3).map((name) => run('docker', ['logs', name])));
     const seen = [ensemble.transcript, ...logs.map(({ output }) => output), ...commandLines].join('\n');
-    for (const sign of ['Apply complete!', 'authenticated client', 'QuorumPeerMain /var/lib/zookeeper/zoo.cfg'])
+    for (const sign of [
+      'Apply complete!',
+      'authenticated client',
+      'QuorumPeerMain /var/lib/zookeeper/zoo.cfg',
+    ])
       expect(seen.includes(sign), sign).toBe(true);
     expect(secrets.map((secret) => seen.includes(secret))).toEqual([false, false, false]);
   });
