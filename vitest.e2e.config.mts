@@ -38,6 +38,8 @@ const SCENARIOS = [
   'test/e2e/rocketmq/message-types.test.ts',
   'test/e2e/rocketmq/moved.test.ts',
   'test/e2e/rocketmq/one-host.test.ts',
+  'test/e2e/valkey/day-two.test.ts',
+  'test/e2e/valkey/restarts.test.ts',
   // `npm run check` has them all, for as long as one likes.
   ...[
     'federation',

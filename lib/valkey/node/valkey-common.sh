@@ -1,7 +1,7 @@
 #!/bin/bash
 # Functions that the Valkey scripts share. They work with the programs of Valkey and of Redis.
 # ROLE is `server` or `sentinel`, ADDRESS the host's address, PRIMARY_NAME the name that sentinels know.
-# shellcheck disable=SC2034
+# shellcheck disable=SC2034,SC2153
 readonly SERVER=6379 SENTINEL=26379 HOME_FOLDER=/var/lib/valkey COPIES=/run/valkey
 # A replica has this priority once it has the primary's data. Sentinels prefer lower numbers, and never take 0.
 readonly IN_SYNC=100

@@ -1,0 +1,153 @@
+import { createSentinel } from '@redis/client';
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { issueServerCertificate } from '../../../lib/certificates/issue';
+import { eventually } from '../../../scripts/command';
+import { expire } from '../../rabbitmq/certificates';
+import { containers } from '../support/containers';
+import { provideImages } from '../support/test-images';
+import { shownCertificate } from '../support/tls-client';
+import { ask, imagesWith, Replication } from './replication';
+import { Traffic } from './traffic';
+
+// A busy machine must not cause a fail-over, which may lose writes.
+const valkey = new Replication({
+  prefix: 'e2e-vk-day',
+  subnet: '172.26.46.0/24',
+  downAfterMilliseconds: 5000,
+});
+const HOSTS = [1, 2, 3];
+const servers = () => containers(valkey.containers(HOSTS, ['server']));
+let traffic: Traffic;
+
+async function issue(name: string) {
+  const logins = await Promise.all([undefined, ...HOSTS].map((host) => valkey.login('app', host)));
+  const hosts = logins.map(({ host }) => host);
+  return issueServerCertificate({ folder: join(valkey.directory, 'certificates'), name, hosts });
+}
+
+/** Reads a field of what each sentinel knows of the primary. */
+async function sentinelsTell(field: string): Promise<unknown[]> {
+  return Promise.all(
+    (await valkey.hosts()).map(async (host) => {
+      const login = { ...(await valkey.login('app', host)), port: 26_379 };
+      const fields = (await ask(login, 'SENTINEL', 'MASTER', valkey.name)) as string[];
+      return fields[fields.indexOf(field) + 1];
+    }),
+  );
+}
+
+beforeAll(async () => {
+  await provideImages();
+  await valkey.deployed();
+});
+
+beforeEach(async () => {
+  traffic = await Traffic.start(await valkey.login('app'));
+});
+
+afterEach(async () => {
+  expect(await traffic.stop()).toMatchObject({ lost: 0 });
+});
+
+afterAll(() => valkey.remove());
+
+describe('a ValkeyReplication under traffic, with no write lost', () => {
+  it('takes settings of servers and sentinels, the primary last', async () => {
+    const output = await valkey.deployed({ settings: { maxclients: 500 }, downAfterMilliseconds: 6000 });
+    expect(output.match(/\d(?=, server: restarting)/g)).toEqual(['2', '3', '1']);
+    for (const host of HOSTS) {
+      const administrator = await valkey.login('administrator', host);
+      expect(await ask(administrator, 'CONFIG', 'GET', 'maxclients')).toEqual(['maxclients', '500']);
+    }
+    expect(await sentinelsTell('down-after-milliseconds')).toEqual(['6000', '6000', '6000']);
+  });
+
+  it('refuses a misspelt setting and an unknown command before anything stops', async () => {
+    const before = await servers();
+    expect(await valkey.refused({ settings: { maxclient: 500 } })).toContain("refuses 'maxclient 500' Bad");
+    const misspelt = { settings: { maxclients: 500 }, guest: { commands: ['+gett'] } };
+    const told = await valkey.refused(misspelt);
+    expect(told).toContain("'+gett': Unknown command");
+    expect(told).not.toMatch(/>[\da-f]{64}/);
+    expect(await servers()).toEqual(before);
+  });
+
+  it('adds and removes a user without a restart', async () => {
+    const before = await containers(valkey.containers(HOSTS));
+    await valkey.deployed({ guest: { commands: ['+@read'] } });
+    const guest = await valkey.login('guest');
+    expect(await ask(guest, 'GET', 'any')).toBeNull();
+    await expect(ask(guest, 'SET', 'any', '1')).rejects.toThrow('NOPERM');
+    await valkey.deployed({ guest: undefined });
+    await expect(ask(guest, 'PING')).rejects.toThrow('WRONGPASS');
+    expect(await containers(valkey.containers(HOSTS))).toEqual(before);
+  });
+
+  it('grows by two hosts without restarting a server', async () => {
+    const before = await servers();
+    await valkey.deployed({ hosts: 5 });
+    expect(await sentinelsTell('quorum')).toEqual(Array(5).fill('3'));
+    expect(await sentinelsTell('num-slaves')).toEqual(Array(5).fill('4'));
+    expect(await servers()).toEqual(before);
+  });
+
+  it('shrinks while a leaving host is the primary, and forgets the hosts', async () => {
+    await ask(await valkey.login('administrator', 5), 'CONFIG', 'SET', 'replica-priority', '1');
+    const [primary = 0] = await valkey.primaries();
+    expect(await valkey.tell(primary, 'server', 'before-stop')).toContain(`handed over to ${valkey.name}-5`);
+    expect(await valkey.deployed({ hosts: 3 })).toMatch(/-5 has handed over to \S+-[123]/);
+    for (const field of ['quorum', 'num-slaves', 'num-other-sentinels'])
+      expect(await sentinelsTell(field)).toEqual(['2', '2', '2']);
+  });
+
+  it('switches TLS on, for clients of the pair and of the sentinels', async () => {
+    const pair = await issue('first');
+    const ca = readFileSync(pair.authority.certificate, 'utf8');
+    await valkey.deployed({ pair });
+    const app = { ...(await valkey.login('app')), port: 6380, ca };
+    expect(await eventually('a write', 10, () => ask(app, 'SET', 'orders:tls', 'on'))).toBe('OK');
+    const { host, username = '', password = '' } = await valkey.login('app', 1);
+    const options = { username, password, socket: { tls: true, ca } } as const;
+    const client = createSentinel({
+      name: valkey.name,
+      sentinelRootNodes: [{ host, port: 26_380 }],
+      nodeAddressMap: (address) => {
+        const [host = '', port] = address.split(':');
+        return { host, port: port?.startsWith('26') === true ? 26_380 : 6380 };
+      },
+      nodeClientOptions: options,
+      sentinelClientOptions: options,
+    });
+    await client.connect();
+    expect(await client.get('orders:tls').finally(() => client.destroy())).toBe('on');
+  });
+
+  it('refuses a foreign key and an expired certificate, and renews one without restarting a server', async () => {
+    const before = await servers();
+    const [pair, expired] = [await issue('renewed'), await issue('expired')];
+    await expire(expired);
+    expect(await valkey.refused({ pair: { ...pair, key: expired.key } })).toContain('tls.key does not fit');
+    expect(await valkey.refused({ pair: expired })).toContain('tls.certificate has expired');
+    await valkey.deployed({ pair });
+    const ca = readFileSync(pair.authority.certificate, 'utf8');
+    const { host } = await valkey.login('app', 2);
+    const { fingerprint256 } = new X509Certificate(readFileSync(pair.certificate));
+    for (const port of [6380, 26_380])
+      expect(await shownCertificate({ host, port, ca })).toBe(fingerprint256);
+    expect(await servers()).toEqual(before);
+  });
+
+  it('takes another inner password in a stop of all hosts', async () => {
+    await valkey.renew('inner-password');
+    expect(await valkey.deployed()).toContain('inner-password changes');
+  });
+
+  it('takes a new image, which is one of Redis', async () => {
+    await valkey.deployed({ images: imagesWith('cdktf-brokers-test/redis:trixie') });
+    for (const host of HOSTS) expect(await valkey.tell(host, 'server', 'describe')).toMatch(/^Redis 8/);
+    expect((await valkey.plan()).output).toContain('No changes.');
+  });
+});
