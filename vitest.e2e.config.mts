@@ -29,6 +29,7 @@ const SCENARIOS = [
   'test/e2e/earlier-machines.test.ts',
   'test/e2e/services-docker.test.ts',
   'test/e2e/valkey-machines.test.ts',
+  'test/e2e/zookeeper-machines.test.ts',
   'test/e2e/kafka/day-two.test.ts',
   'test/e2e/kafka/day-two-tls.test.ts',
   'test/e2e/kafka/machines.test.ts',

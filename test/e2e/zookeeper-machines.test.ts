@@ -1,0 +1,56 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ProductMachines } from './support/product-machines';
+import { ZooKeeperLogin } from './zookeeper/client-process';
+import { roundTrip, ZooKeeperTraffic } from './zookeeper/traffic';
+
+let machines: ProductMachines;
+
+beforeAll(async () => {
+  machines = await ProductMachines.start({
+    architecture: 'zookeeper',
+    frontEnd: 'none',
+    cidr: '172.26.48.0/22',
+    registryAddress: '172.26.51.5',
+  });
+});
+
+afterAll(() => machines.remove());
+
+function app(): ZooKeeperLogin {
+  const {
+    connect_string: servers,
+    app_name: user,
+    app_password: password,
+  } = machines.environments.outputs('prod');
+  return { servers, user, password } as ZooKeeperLogin;
+}
+
+describe('ZooKeeper on machines', () => {
+  it('is deployed when it serves, and has no changes after it', async () => {
+    const { environments } = machines;
+    const deployed = await environments.deploy('prod');
+    expect(deployed.code, deployed.output).toBe(0);
+    expect(await roundTrip(app())).toEqual({});
+    expect((await environments.plan('prod')).output).toContain('No changes.');
+    expect(environments.transcript).not.toContain(app().password);
+  });
+
+  it("loses nothing when the power of the leader's machine is cut, which comes back by itself", async () => {
+    const leader = await machines.leader('zookeeper');
+    const traffic = await ZooKeeperTraffic.start(app());
+    const cut = async (): Promise<void> => {
+      await leader.powerOff();
+      expect((await machines.leader('zookeeper')).name).not.toBe(leader.name);
+      expect(await roundTrip(app())).toEqual({});
+      await leader.boot();
+      console.log(await machines.whole());
+    };
+    const [changed] = await Promise.allSettled([cut()]);
+    // The member that was away must have every write.
+    const written = await traffic.stop(changed.status === 'fulfilled' ? `${leader.address}:2181` : undefined);
+    if (changed.status === 'rejected') throw changed.reason;
+    console.log(`a machine without power: ${JSON.stringify(written)}`);
+    expect(written.lost).toBe(0);
+    expect((await machines.environments.plan('prod')).output).toContain('No changes.');
+  });
+});
