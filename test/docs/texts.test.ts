@@ -6,7 +6,7 @@ import { ROOT, textFiles } from './repository';
 const UNWANTED: readonly (readonly [what: string, found: RegExp, example: string])[] = [
   [
     'a folder of the machine that they were written on',
-    /(?<![\w.@%})-])\/(?:work|root|home\/\w+|Users\/\w+)(?![\w-])/,
+    /(?<![\w.@%})-])\/(?:work|root|home\/\w+|Users\/\w+)(?![\w>-])/,
     `cd ${['', 'home', 'me'].join('/')}`,
   ],
   ['the folder of this checkout', new RegExp(ROOT.replace(/[.+^${}()|[\]\\]/g, '\\$&')), `cd ${ROOT}`],
