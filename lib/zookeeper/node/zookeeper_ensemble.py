@@ -72,12 +72,12 @@ def value_in(text: str, name: str) -> str:
     return found[1] if found else ""
 
 
-def exchange(address: str, port: int, word: str, tls: bool = False) -> str | None:
-    """Returns the answer to a word: empty if the other side hangs up, and None if it is silent or absent."""
+def exchange(address: str, port: int, word: str, tls: bool = False) -> str:
+    """Returns the answer to a word. A port with TLS stays silent, since a word is shorter than its header."""
     try:
         connection = socket.create_connection((address, port), ANSWER_SECONDS)
     except OSError:
-        return None
+        return ""
     answer = b""
     try:
         if tls:
@@ -89,21 +89,19 @@ def exchange(address: str, port: int, word: str, tls: bool = False) -> str | Non
         while part := connection.recv(4096):
             answer += part
     except TimeoutError:
-        return None
+        return ""
     except OSError:
+        # The other side may reset the connection after its answer.
         pass
     finally:
         connection.close()
-    text = answer.decode(errors="replace")
-    # A port with TLS answers a plain word with an alert.
-    return text if text[:1].isalpha() else ""
+    return answer.decode(errors="replace")
 
 
 def ask(address: str, word: str) -> str:
     """Sends a four-letter word to a server. During a roll-out it may differ from this one in TLS."""
     port, secure = declared().ports["clients"], "\nsecureClientPort=" in SETTINGS.read_text()
-    answer = exchange(address, port, word, secure)
-    return (exchange(address, port, word, not secure) if answer == "" else answer) or ""
+    return exchange(address, port, word, secure) or exchange(address, port, word, not secure)
 
 
 def local_port() -> int:
@@ -111,7 +109,7 @@ def local_port() -> int:
 
 
 def ask_myself(word: str) -> str:
-    return (exchange("127.0.0.1", local_port(), word) or "") if RUNNING.exists() else ""
+    return exchange("127.0.0.1", local_port(), word) if RUNNING.exists() else ""
 
 
 def from_each(members: Members, question: Callable[[str], Answer]) -> dict[int, Answer]:
