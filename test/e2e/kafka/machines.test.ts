@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { USER_DATA_LIMIT_BYTES } from '../../../lib/alicloud/boot/cloud-init';
-import { eventually, run } from '../../../scripts/command';
+import { eventually, must, run } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
 import { agentLines } from '../support/agent-lines';
@@ -13,6 +13,7 @@ import { KafkaTraffic, roundTrip } from './traffic';
 
 const CIDR = '172.26.12.0/22';
 const IMAGE = 'e2e-kafka-ecs/kafka:4.4';
+const PROXY_IMAGE = 'e2e-kafka-ecs/proxy:3.2';
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
 let network: MachineNetwork;
@@ -22,9 +23,10 @@ let settings: object;
 
 beforeAll(async () => {
   await buildFrugalImage(IMAGE);
+  await must('docker', 'tag', engineImages().proxy, PROXY_IMAGE);
   network = await MachineNetwork.create('e2e-kafka-ecs', CIDR);
   cloud = await startMachineCloud(network);
-  const registry = await Registry.start(network, { address: '172.26.15.5', images: [IMAGE] });
+  const registry = await Registry.start(network, { address: '172.26.15.5', images: [IMAGE, PROXY_IMAGE] });
   settings = {
     ...prodSettings(registry, engineImages(), CIDR),
     zones: ZONES,
@@ -43,7 +45,7 @@ afterAll(async () => {
   await network.remove();
   environments.remove();
   cloud.stop();
-  await run('docker', ['rmi', IMAGE]);
+  await run('docker', ['rmi', IMAGE, PROXY_IMAGE]);
 });
 
 const access = (): KafkaAccess => environments.outputs('prod') as unknown as KafkaAccess;
