@@ -65,7 +65,7 @@ def may_stop() -> None:
     if not ensemble.members_in(ensemble.ask_myself("conf")):
         return
     try:
-        # Members that came or moved earlier in this deploy must count before the next one stops.
+        # Members that came earlier in this deploy must count before the next one stops.
         change(lambda voters: voters | ensemble.serving(ensemble.declared().members))
         voters = membership().voters
     except Trouble as trouble:

@@ -78,14 +78,6 @@ def last_membership() -> tuple[Path, Members]:
     return Path(name), ensemble.members_in(Path(name).read_text())
 
 
-def at_present_addresses(members: Members) -> Members:
-    """Takes the declared address of each member, unless another member still answers at its former one."""
-    declared = ensemble.declared().members
-    moved = {each: address for each, address in members.items() if declared.get(each, address) != address}
-    stays = ensemble.from_each(moved, lambda address: ensemble.ask(address, "srvr"))
-    return members | {each: declared[each] for each in moved if each == MY_ID or not stays[each]}
-
-
 def start() -> None:
     WAITING.unlink(missing_ok=True)
     DATA.mkdir(exist_ok=True)
@@ -101,7 +93,7 @@ def start() -> None:
     if MY_ID not in members:
         # A server starts only if it is listed. It follows without a vote until a deploy adds it.
         path, members = UNVERSIONED, members | {MY_ID: ensemble.declared().members[MY_ID]}
-    ensemble.replace(path, "\n".join(ensemble.server_lines(at_present_addresses(members))))
+    ensemble.replace(path, "\n".join(ensemble.server_lines(members)))
     ensemble.replace(DATA / "myid", f"{MY_ID}\n")
     ensemble.replace(RUNNING, f"{ensemble.SETTINGS.read_text()}dynamicConfigFile={path}\n")
     WAITING.unlink(missing_ok=True)

@@ -156,11 +156,6 @@ describe('a ZooKeeper ensemble on day two', () => {
     expect(await roundTrip(await ensemble.login())).toEqual({});
   });
 
-  it('moves two members to other addresses under traffic', async () => {
-    await underTraffic({ addresses: addressesOf(61, 52, 63) });
-    expect(await ensemble.ask(2, 'client', 'config')).toMatch(/1=172\.26\.41\.61:[^]*3=172\.26\.41\.63:/);
-  });
-
   it('takes another inner password in a stop of all members', async () => {
     await ensemble.renew('inner-password');
     expect(await ensemble.deployed()).toContain('inner-password changes');
