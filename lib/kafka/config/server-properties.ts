@@ -48,8 +48,8 @@ const WAYS: Ways = {
 const OF_CONTROLLERS = ['broker.session.timeout.ms', 'auto.leader.rebalance.enable', 'num.partitions'];
 
 /**
- * Lets a server leave a host that has gone silent. With Kafka's defaults a broker finds the next active controller
- * only after its session has run out, and is fenced although it works.
+ * Lets a server leave a host that has gone silent. With Kafka's defaults a broker finds the next active
+ * controller only after its session has run out, and is fenced although it works.
  */
 const SILENCE_TIMEOUTS: Properties = {
   'controller.quorum.fetch.timeout.ms': 1500,
@@ -129,11 +129,11 @@ export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConf
   const defaults = {
     'broker.heartbeat.interval.ms': 500,
     ...SILENCE_TIMEOUTS,
-    // A leader asks the controller before a replica counts as in sync again. It would wait 30 s for a silent one.
+    // A leader asks the controller before a replica counts as in sync again.
     'controller.socket.timeout.ms': 5000,
-    // Bounds fetches and transaction markers between brokers. A leader holds producers for a follower that is back.
+    // Producers wait for a follower that is back, whose fetch may still hang on a silent connection.
     'request.timeout.ms': 5000,
-    // A follower that hears of a new leader before that leader does is refused once, and pauses so long.
+    // A new leader refuses a follower that has heard of it first. The follower then pauses so long.
     'replica.fetch.backoff.ms': 200,
     // The cleaner takes 128 MiB of the heap by default, however small that is.
     'log.cleaner.dedupe.buffer.size': Math.min(128, Math.floor(heapMiB / 4)) * MIB,
