@@ -52,8 +52,10 @@ const SCENARIOS = [
     'rocketmq-2m-2s',
     'shovel',
     'single',
+    'valkey',
     'warren',
     'warren-moving-store',
+    'zookeeper',
   ].map((name) => `test/e2e/architectures/${name}.test.ts`),
 ];
 /** They hold times of the order of a second against bounds, which other tests on the same cores would use up. */

@@ -96,6 +96,11 @@ describe('the report of a run', () => {
     });
   });
 
+  it('shows no waits of consumers where all of them start after the faults', () => {
+    const row = outcomeAsRow({ ...OUTCOME, consumers: [] }, '2026-11-21');
+    expect(row[COLUMNS.indexOf('consumers waited at most')]).toBe('none ran during faults');
+  });
+
   it('tells a person each fault, each promise, and an example', () => {
     const text = outcomeAsText(OUTCOME);
     expect(text).toContain(

@@ -47,7 +47,7 @@ export async function check(props: CheckProps): Promise<Outcome> {
     seed,
     seconds: (performance.now() - started) / 1000,
     publishers: props.publishers.filter(({ pinnedTo }) => pinnedTo === undefined).map(({ group }) => group),
-    consumers: props.consumers.map(({ group }) => group),
+    consumers: props.consumers.filter(({ start }) => start !== 'after publishing').map(({ group }) => group),
     findings,
     judgements: judge(findings, withoutWaits(promised, left)),
   };

@@ -14,6 +14,15 @@ export function kill(name: string, target: Target, holdSeconds: Fault['holdSecon
   return onHosts(name, holdSeconds, (draw) => target(draw).then((host) => [host]), killHosts);
 }
 
+/** Kills several containers in one moment, e.g. all services of a host. */
+export function killTogether(
+  name: string,
+  choose: (draw: number) => Promise<readonly string[]>,
+  holdSeconds: Fault['holdSeconds'] = [1, 4],
+): Fault {
+  return onHosts(name, holdSeconds, choose, killHosts);
+}
+
 /** An orderly stop by SIGTERM. */
 export function stop(name: string, target: Target, holdSeconds: Fault['holdSeconds'] = [1, 4]): Fault {
   return onHosts(name, holdSeconds, (draw) => target(draw).then((host) => [host]), stopHosts);

@@ -8,7 +8,7 @@ export interface Outcome {
   readonly programs: readonly string[];
   readonly seed: number;
   readonly seconds: number;
-  /** Groups of publishers and of consumers that may connect to any host. */
+  /** Groups of publishers that may connect to any host, and of consumers that run during the faults. */
   readonly publishers: readonly string[];
   readonly consumers: readonly string[];
   readonly findings: Findings;
@@ -74,7 +74,9 @@ export function outcomeAsRow(outcome: Outcome, date: string): readonly string[] 
     String(findings.reordered),
     String(findings.acceptedWhileIsolated),
     longest(faults, ({ waits: each }) => greatest(publishers.map((group) => each.get(group)))),
-    longest(faults, ({ waits: each }) => greatest(consumers.map((group) => each.get(group)))),
+    consumers.length === 0
+      ? 'none ran during faults'
+      : longest(faults, ({ waits: each }) => greatest(consumers.map((group) => each.get(group)))),
     longest(faults, ({ endedAt = 0, healedAt = Infinity }) => healedAt - endedAt),
     broke.length === 0 ? 'kept' : `BROKEN: ${broke.join('; ')}`,
   ];

@@ -1,0 +1,171 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createSentinel, RedisClient } from '@redis/client';
+import {
+  ConsumerGroup,
+  IClientMaker,
+  IConsumer,
+  IPublisher,
+  Observer,
+  PublisherGroup,
+  Site,
+  within,
+} from '../checker/clients';
+import { formatId, parseId } from '../checker/message-id';
+
+/** The publishers of this group ask the sentinels for the primary. The endpoints of their site are the sentinels. */
+export const SENTINEL_CLIENTS = 'sentinel clients';
+export const WRITES_PER_SECOND = 50;
+
+/** After this time a client takes its server for gone. */
+const ANSWER_MILLISECONDS = 1000;
+/** A client with sentinels follows a fail-over by itself. It is replaced only after this time without a confirm. */
+const PATIENCE_MILLISECONDS = 5000;
+const WAIT_MILLISECONDS = 700;
+const RETRY_MILLISECONDS = 100;
+
+/** `createClient` would build the class of all commands anew for most connections. */
+const newClient = RedisClient.factory();
+
+/** When a write counts as confirmed: when the primary answers, or when `WAIT` says that a replica has it too. */
+export type Confirmation = 'primary' | 'replica';
+
+/** A client of the library, with or without sentinels. */
+interface Connection {
+  readonly connect: () => Promise<unknown>;
+  /** Sends commands in one pipeline. The library repeats a pipeline only as a whole. */
+  readonly send: (commands: readonly string[][]) => Promise<readonly unknown[]>;
+  readonly destroy: () => unknown;
+}
+
+/** Clients of a run of the checker. A message is an entry of a list, and a consumer reads the whole list once. */
+export class ValkeyClients implements IClientMaker {
+  public constructor(
+    private readonly primaryName: string,
+    private readonly confirmation: Confirmation,
+  ) {}
+
+  public publisher(run: string, number: number, group: PublisherGroup, observer: Observer): IPublisher {
+    const { site, routingKey, messagesPerSecond = WRITES_PER_SECOND } = group;
+    const state = { finishing: false, stopped: false, waiting: false, sequence: 0 };
+    const knowsSentinels = group.group === SENTINEL_CLIENTS;
+    const patience = knowsSentinels ? PATIENCE_MILLISECONDS : ANSWER_MILLISECONDS;
+    const write = async (connection: Connection): Promise<void> => {
+      await within(patience, connection.connect());
+      let deadline = performance.now() + patience;
+      while (!state.stopped && performance.now() < deadline) {
+        const id = { publisher: number, sequence: state.sequence };
+        state.waiting = true;
+        observer.sent(id);
+        const appending = this.append(connection, `${routingKey}:${run}`, formatId(run, id));
+        if (await within(deadline - performance.now(), appending)) {
+          observer.confirmed(id);
+          state.waiting = false;
+          state.sequence += 1;
+          await sleep(1000 / messagesPerSecond);
+          deadline = performance.now() + patience;
+          state.stopped ||= state.finishing;
+        } else if (knowsSentinels) await sleep(RETRY_MILLISECONDS);
+        else return;
+      }
+    };
+    return {
+      publish: async () => {
+        for (let attempt = 0; !state.stopped; attempt++) {
+          const connection = knowsSentinels ? viaSentinels(site, this.primaryName, attempt) : direct(site);
+          // What is wrong shows in the confirm that does not come.
+          await write(connection).catch(() => undefined);
+          drop(connection);
+          await sleep(RETRY_MILLISECONDS);
+        }
+      },
+      finish: () => (state.finishing = true),
+      get finished() {
+        return !state.waiting;
+      },
+      stop: () => (state.stopped = true),
+    };
+  }
+
+  public consumer(run: string, number: number, group: ConsumerGroup, observer: Observer): IConsumer {
+    return {
+      consume: async () => {
+        const entries = await ask(group.site, 'LRANGE', `${group.queue}:${run}`, '0', '-1');
+        for (const entry of entries as readonly string[]) {
+          const id = parseId(run, entry);
+          if (id !== undefined) observer.delivered(number, id, false);
+        }
+      },
+      stop: () => undefined,
+    };
+  }
+
+  /** Tells whether the write is confirmed. `WAIT` speaks of its own connection, so it goes with the write. */
+  private append(connection: Connection, key: string, entry: string): Promise<boolean> {
+    const wait = this.confirmation === 'replica' ? [['WAIT', '1', String(WAIT_MILLISECONDS)]] : [];
+    return connection.send([['RPUSH', key, entry], ...wait]).then(
+      ([, replicas]) => replicas !== 0,
+      () => false,
+    );
+  }
+}
+
+/** Sends one command to the first endpoint of a site, on a connection of its own. */
+export async function ask(site: Site, ...command: string[]): Promise<unknown> {
+  const connection = direct(site);
+  try {
+    await within(5 * ANSWER_MILLISECONDS, connection.connect());
+    const [answer] = await within(5 * ANSWER_MILLISECONDS, connection.send([command]));
+    return answer;
+  } finally {
+    drop(connection);
+  }
+}
+
+function direct({ endpoints: [endpoint = ''], username, password }: Site): Connection {
+  const socket = { ...nodeOf(endpoint), reconnectStrategy: false } as const;
+  const client = newClient({ socket, username, password }).on('error', () => undefined);
+  return {
+    connect: () => client.connect(),
+    send: (commands) => {
+      const pipeline = client.multi();
+      for (const command of commands) pipeline.addCommand(command);
+      return pipeline.execAsPipeline();
+    },
+    destroy: () => {
+      client.destroy();
+    },
+  };
+}
+
+/** Each attempt begins with another sentinel: one that is cut off with the old primary still names that. */
+function viaSentinels({ endpoints, username, password }: Site, name: string, attempt: number): Connection {
+  const first = attempt % endpoints.length;
+  const options = { username, password, socket: { connectTimeout: ANSWER_MILLISECONDS } };
+  const client = createSentinel({
+    name,
+    sentinelRootNodes: [...endpoints.slice(first), ...endpoints.slice(0, first)].map(nodeOf),
+    nodeClientOptions: options,
+    sentinelClientOptions: options,
+  }).on('error', () => undefined);
+  return {
+    connect: () => client.connect(),
+    send: (commands) => {
+      const pipeline = client.multi();
+      for (const command of commands) pipeline.addCommand(false, command);
+      return pipeline.execAsPipeline();
+    },
+    destroy: () => client.destroy(),
+  };
+}
+
+/** Waits for nothing, since the server may be frozen. A connection that has ended already refuses this. */
+function drop(connection: Connection): void {
+  Promise.resolve()
+    .then(connection.destroy)
+    .catch(() => undefined);
+}
+
+function nodeOf(endpoint: string): { host: string; port: number } {
+  const [host = '', port] = endpoint.split(':');
+  return { host, port: Number(port) };
+}
