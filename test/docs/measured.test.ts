@@ -21,7 +21,15 @@ describe('the measurements', () => {
   it('have a run of each architecture', () => {
     const names = runs.map(({ name }) => name);
     expect(names.sort()).toEqual(
-      [...ARCHITECTURE_NAMES, ...SITES_ARCHITECTURES, ...ROCKETMQ, 'kafka'].sort(),
+      [
+        ...ARCHITECTURE_NAMES,
+        ...SITES_ARCHITECTURES,
+        ...ROCKETMQ,
+        'kafka',
+        'valkey',
+        'valkey-wait',
+        'zookeeper',
+      ].sort(),
     );
   });
 
