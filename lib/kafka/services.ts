@@ -1,8 +1,7 @@
-import { CERTIFICATE_FORM } from '../core/model/certificate';
 import { defined } from '../core/model/options';
-import { ISecret, secretPlaceholder } from '../core/model/secret';
-import { PRIVATE_KEY_FORM, SecretForm } from '../core/model/secret-form';
-import { renewableName } from '../core/model/secret-name';
+import { pemFileOf } from '../core/model/pem-file';
+import { ISecret } from '../core/model/secret';
+import { SecretForm } from '../core/model/secret-form';
 import {
   ChangeEffect,
   FileSpec,
@@ -132,26 +131,13 @@ export function withDeclarations(
 }
 
 /** Gives a broker a certificate, which it checks and takes without a restart. */
-export function withCertificate(broker: ServiceSpec, { certificate, key }: KafkaTls): ServiceSpec {
-  const secretOf = (name: string, secret: ISecret, form: SecretForm) => ({
-    name: renewableName(name, secret),
-    secret,
-    form,
-  });
-  const parts = [
-    secretOf('tls-key', key, PRIVATE_KEY_FORM),
-    typeof certificate === 'string'
-      ? certificate
-      : secretOf('tls-certificate', certificate, CERTIFICATE_FORM),
-  ];
-  const text = parts.map(
-    (part) => `${typeof part === 'string' ? part : secretPlaceholder(part.name, 'raw')}\n`,
-  );
+export function withCertificate(broker: ServiceSpec, tls: KafkaTls): ServiceSpec {
+  const { text, secrets } = pemFileOf(tls);
   return {
     ...broker,
-    files: [...broker.files, { ...file('tls.pem', text.join(''), 'reload'), mode: '0600' }],
+    files: [...broker.files, { ...file('tls.pem', text, 'reload'), mode: '0600' }],
     scripts: [...broker.scripts, pythonScript('kafka-certificate')],
-    secrets: [...broker.secrets, ...parts.filter((part) => typeof part !== 'string')],
+    secrets: [...broker.secrets, ...secrets],
     operations: { ...broker.operations, reload: [`${SCRIPTS_DIRECTORY}/kafka-certificate`, 'reload'] },
   };
 }

@@ -1,10 +1,9 @@
-import { CERTIFICATE_FORM } from '../core/model/certificate';
 import { HostAlias } from '../core/model/host';
 import { defined } from '../core/model/options';
+import { pemFileOf } from '../core/model/pem-file';
 import { tcpPort } from '../core/model/ports';
-import { ISecret, NamedSecret, secretPlaceholder } from '../core/model/secret';
-import { PRIVATE_KEY_FORM, SecretForm } from '../core/model/secret-form';
-import { renewableName } from '../core/model/secret-name';
+import { ISecret } from '../core/model/secret';
+import { SecretForm } from '../core/model/secret-form';
 import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
 import { HOME, INNER_PASSWORD } from './config/common-lines';
@@ -120,25 +119,11 @@ function withHandOver(server: ServiceSpec, { downAfterMilliseconds }: Replicatio
 }
 
 function withCertificate(service: ServiceSpec, tls: ValkeyTls, onChange: ChangeEffect): ServiceSpec {
-  const secretOf = (name: string, secret: ISecret, form: SecretForm): NamedSecret => ({
-    name: renewableName(name, secret),
-    secret,
-    form,
-  });
-  const { certificate, key } = tls;
-  const parts = [
-    secretOf('tls-key', key, PRIVATE_KEY_FORM),
-    typeof certificate === 'string'
-      ? certificate
-      : secretOf('tls-certificate', certificate, CERTIFICATE_FORM),
-  ];
-  const text = parts.map(
-    (part) => `${typeof part === 'string' ? part : secretPlaceholder(part.name, 'raw')}\n`,
-  );
+  const { text, secrets } = pemFileOf(tls);
   return {
     ...service,
-    files: [...service.files, secretFile('tls.pem', text.join(''), onChange)],
-    secrets: [...service.secrets, ...parts.filter((part) => typeof part !== 'string')],
+    files: [...service.files, secretFile('tls.pem', text, onChange)],
+    secrets: [...service.secrets, ...secrets],
   };
 }
 

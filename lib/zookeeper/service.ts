@@ -1,9 +1,8 @@
-import { CERTIFICATE_FORM } from '../core/model/certificate';
 import { defined } from '../core/model/options';
+import { pemFileOf } from '../core/model/pem-file';
 import { tcpPort } from '../core/model/ports';
-import { ISecret, secretPlaceholder } from '../core/model/secret';
-import { PRIVATE_KEY_FORM, SecretForm } from '../core/model/secret-form';
-import { renewableName } from '../core/model/secret-name';
+import { ISecret } from '../core/model/secret';
+import { SecretForm } from '../core/model/secret-form';
 import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ROOT_CAUSE } from '../core/node/java-failure';
 import { nodeScript, pythonScript } from '../core/node/script';
@@ -112,26 +111,13 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
 }
 
 /** Gives a member a certificate, which it checks and takes without a restart. */
-function withCertificate(member: ServiceSpec, { certificate, key }: ZooKeeperTls): ServiceSpec {
-  const secretOf = (name: string, secret: ISecret, form: SecretForm) => ({
-    name: renewableName(name, secret),
-    secret,
-    form,
-  });
-  const parts = [
-    secretOf('tls-key', key, PRIVATE_KEY_FORM),
-    typeof certificate === 'string'
-      ? certificate
-      : secretOf('tls-certificate', certificate, CERTIFICATE_FORM),
-  ];
-  const text = parts.map(
-    (part) => `${typeof part === 'string' ? part : secretPlaceholder(part.name, 'raw')}\n`,
-  );
+function withCertificate(member: ServiceSpec, tls: ZooKeeperTls): ServiceSpec {
+  const { text, secrets } = pemFileOf(tls);
   return {
     ...member,
-    files: [...member.files, { ...file('tls.pem', text.join(''), 'reload'), mode: '0600' }],
+    files: [...member.files, { ...file('tls.pem', text, 'reload'), mode: '0600' }],
     scripts: [...member.scripts, pythonScript('zookeeper-certificate')],
-    secrets: [...member.secrets, ...parts.filter((part) => typeof part !== 'string')],
+    secrets: [...member.secrets, ...secrets],
     operations: { ...member.operations, check: [CERTIFICATE, 'check'], reload: [CERTIFICATE, 'install'] },
   };
 }
