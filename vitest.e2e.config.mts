@@ -28,6 +28,7 @@ const SCENARIOS = [
   'test/e2e/tls-machines.test.ts',
   'test/e2e/earlier-machines.test.ts',
   'test/e2e/services-docker.test.ts',
+  'test/e2e/valkey-clients.test.ts',
   'test/e2e/valkey-machines.test.ts',
   'test/e2e/zookeeper-machines.test.ts',
   'test/e2e/kafka/day-two.test.ts',
