@@ -134,13 +134,10 @@ describe('a deploy that cannot work fails with a sentence', () => {
     const prepared = prepare({ strangerHost: `${PREFIX}-rabbitmq-3`, readyTimeoutSeconds });
     let output = await failingDeploy({}, prepared);
     expect(output).toContain(`${PREFIX}-rabbitmq does not serve after ${readyTimeoutSeconds} s`);
+    const named = `${PREFIX}-rabbitmq-3 refuses this node: its Erlang cookie differs`;
     // A node has 9 s to start Erlang and ask another. On a starved machine it says that none answers.
-    for (
-      let again = 0;
-      again < 3 && !output.includes('cookie differs') && output.includes('within 9 s');
-      again += 1
-    )
+    for (let again = 0; again < 3 && !output.includes(named) && output.includes('within 9 s'); again += 1)
       output = await failingDeploy({}, prepared);
-    expect(output).toContain(`${PREFIX}-rabbitmq-3 refuses this node: its Erlang cookie differs`);
+    expect(output).toContain(named);
   });
 });
