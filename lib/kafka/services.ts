@@ -2,15 +2,9 @@ import { defined } from '../core/model/options';
 import { pemFileOf } from '../core/model/pem-file';
 import { ISecret } from '../core/model/secret';
 import { SecretForm } from '../core/model/secret-form';
-import {
-  ChangeEffect,
-  FileSpec,
-  PortSpec,
-  SCRIPTS_DIRECTORY,
-  ScriptSpec,
-  ServiceSpec,
-} from '../core/model/service';
+import { ChangeEffect, FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ROOT_CAUSE } from '../core/node/java-failure';
+import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { KafkaTls } from './cluster-props';
 import { LOG4J2_PROPERTIES } from './config/log4j2-properties';
@@ -88,7 +82,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     scripts: [
       ...['install-files', 'kafka-entrypoint'].map(nodeScript),
       ...['kafka-format', 'kafka-node', 'kafka-members'].map(pythonScript),
-      ...['kafka_protocol', 'kafka_cluster'].map(pythonModule),
+      ...['node_command', 'kafka_protocol', 'kafka_cluster'].map(pythonModule),
     ],
     secrets: [
       {
@@ -136,7 +130,7 @@ export function withCertificate(broker: ServiceSpec, tls: KafkaTls): ServiceSpec
   return {
     ...broker,
     files: [...broker.files, { ...file('tls.pem', text, 'reload'), mode: '0600' }],
-    scripts: [...broker.scripts, pythonScript('kafka-certificate')],
+    scripts: [...broker.scripts, pythonScript('kafka-certificate'), pythonModule('key_pair')],
     secrets: [...broker.secrets, ...secrets],
     operations: { ...broker.operations, reload: [`${SCRIPTS_DIRECTORY}/kafka-certificate`, 'reload'] },
   };
@@ -144,9 +138,4 @@ export function withCertificate(broker: ServiceSpec, tls: KafkaTls): ServiceSpec
 
 function file(name: string, text: string, onChange: ChangeEffect): FileSpec {
   return { path: `/etc/kafka/${name}`, text, mode: '0644', owner: 'root', onChange };
-}
-
-/** Python finds a module only under its full file name. */
-function pythonModule(name: string): ScriptSpec {
-  return { ...pythonScript(name), name: `${name}.py` };
 }

@@ -11,6 +11,7 @@ import {
 } from '../core/model/service';
 import { defined } from '../core/model/options';
 import { ROOT_CAUSE } from '../core/node/java-failure';
+import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { RocketMqVersion } from './version';
 
@@ -120,8 +121,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     scripts: [
       ...['install-files', 'rocketmq-entrypoint', 'rocketmq-health'].map(nodeScript),
       ...['rocketmq-node', 'rocketmq-prepare'].map(pythonScript),
-      // Python finds a module by this name.
-      { ...pythonScript('rocketmq_remoting'), name: 'rocketmq_remoting.py' },
+      pythonModule('rocketmq_remoting'),
       ...(server.scripts ?? []),
     ],
     secrets: [

@@ -5,6 +5,7 @@ import { ISecret } from '../core/model/secret';
 import { SecretForm } from '../core/model/secret-form';
 import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ROOT_CAUSE } from '../core/node/java-failure';
+import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
 import { LOGBACK_XML } from './config/logback-xml';
@@ -83,8 +84,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     scripts: [
       ...['install-files', 'zookeeper-entrypoint'].map(nodeScript),
       ...['zookeeper-prepare', 'zookeeper-node'].map(pythonScript),
-      // Python finds a module only under its full file name.
-      { ...pythonScript('zookeeper_ensemble'), name: 'zookeeper_ensemble.py' },
+      ...['node_command', 'zookeeper_ensemble'].map(pythonModule),
     ],
     secrets: [
       { name: INNER_PASSWORD, secret: servers.innerPassword, form: PASSWORD_FORM, onChange: 'full-stop' },
@@ -116,7 +116,7 @@ function withCertificate(member: ServiceSpec, tls: ZooKeeperTls): ServiceSpec {
   return {
     ...member,
     files: [...member.files, { ...file('tls.pem', text, 'reload'), mode: '0600' }],
-    scripts: [...member.scripts, pythonScript('zookeeper-certificate')],
+    scripts: [...member.scripts, pythonScript('zookeeper-certificate'), pythonModule('key_pair')],
     secrets: [...member.secrets, ...secrets],
     operations: { ...member.operations, check: [CERTIFICATE, 'check'], reload: [CERTIFICATE, 'install'] },
   };

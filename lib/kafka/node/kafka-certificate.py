@@ -8,16 +8,15 @@ import contextlib
 import ipaddress
 import json
 import os
-import re
 import shutil
 import socket
 import ssl
-import subprocess
-import time
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_protocol import Message, NoAnswer, Trouble
+from kafka_protocol import Message, NoAnswer
+from key_pair import Pair, openssl, read_pair
+from node_command import Trouble, main, until
 
 GIVEN = "/etc/kafka/tls.pem"
 SERVED = Path("/run/kafka/tls.pem")
@@ -25,35 +24,16 @@ SERVED = Path("/run/kafka/tls.pem")
 ACCEPTED = Path("/var/lib/kafka/tls.crt")
 
 
-def openssl(problem: str, text: str, *words: str) -> str:
-    done = subprocess.run(["openssl", *words], input=text, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise Trouble(problem)
-    return done.stdout
-
-
 def settings_in(folder: str) -> Message:
     settings: Message = json.loads(Path(f"{folder}/etc/kafka/cluster.json").read_text())["tls"]
     return settings
 
 
-def checked_pair(folder: str = "") -> tuple[str, list[str]]:
-    """Returns the key in the only form that Kafka reads, and the certificates."""
-    given = Path(folder + GIVEN).read_text(errors="replace")
-    chain = re.findall(r"(?s)-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", given) or [""]
-    unreadable = "tls.certificate cannot be read: give certificates as PEM"
-    told, *_ = [openssl(unreadable, each, "x509", "-noout", "-dates", "-pubkey") for each in chain]
-    unreadable = "tls.key cannot be read: give a private key as PEM, without a passphrase"
-    key = openssl(unreadable, given, "pkey", "-passin", "pass:")
-    if openssl(unreadable, key, "pkey", "-pubout") not in told:
-        raise Trouble("tls.key does not fit tls.certificate: give the key of the first certificate")
+def checked_pair(folder: str = "") -> Pair:
+    pair = read_pair(Path(folder + GIVEN), ACCEPTED, "Kafka")
     for name in settings_in(folder)["names"]:
-        assert_names(chain[0], name)
-    if not ACCEPTED.exists() or ACCEPTED.read_text() != chain[0]:
-        begin, end = re.findall(r"not\w+=(.*)", told)[:2]
-        if not ssl.cert_time_to_seconds(begin) <= time.time() <= ssl.cert_time_to_seconds(end):
-            raise Trouble(f"tls.certificate is valid from {begin} to {end}: give one that is valid now")
-    return key, chain
+        assert_names(pair.chain[0], name)
+    return pair
 
 
 def assert_names(certificate: str, name: str) -> None:
@@ -69,24 +49,16 @@ def assert_names(certificate: str, name: str) -> None:
 
 
 def install() -> str:
-    key, chain = checked_pair()
+    pair = checked_pair()
     draft = SERVED.with_suffix(".new")
     with open(os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as file:
-        file.write("\n".join([key, *chain, ""]))
+        file.write(pair.text())
     shutil.chown(draft, "kafka", "kafka")
     draft.replace(SERVED)
     # A broker must also start on a full disk.
     with contextlib.suppress(OSError):
-        ACCEPTED.write_text(chain[0])
-    return chain[0]
-
-
-def check(folder: str) -> None:
-    checked_pair(folder)
-
-
-def start() -> None:
-    install()
+        ACCEPTED.write_text(pair.chain[0])
+    return pair.chain[0]
 
 
 def reload() -> None:
@@ -94,8 +66,8 @@ def reload() -> None:
     # Kafka reads a key store again whenever its location is set, even to the same path.
     values = {f"listener.name.{name}.ssl.keystore.location": str(SERVED) for name in settings["listeners"]}
     change = cluster.config_change(cluster.BROKER, str(me.id), values)
-    cluster.until(60, lambda: me.connect().ask("IncrementalAlterConfigs", Resources=[change]))
-    cluster.until(60, lambda: assert_shows(me.address, settings["port"], wanted))
+    until(60, lambda: me.connect().ask("IncrementalAlterConfigs", Resources=[change]))
+    until(60, lambda: assert_shows(me.address, settings["port"], wanted))
 
 
 def assert_shows(address: str, port: int, wanted: bytes) -> None:
@@ -110,4 +82,4 @@ def assert_shows(address: str, port: int, wanted: bytes) -> None:
         raise Trouble(f"port {port} still shows the former certificate")
 
 
-cluster.main({"check": check, "start": start, "reload": reload})
+main({"check": checked_pair, "start": install, "reload": reload})

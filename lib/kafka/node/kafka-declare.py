@@ -10,7 +10,8 @@ from typing import NamedTuple
 
 import kafka_cluster as cluster
 from kafka_cluster import BROKER, TOPIC, Partition
-from kafka_protocol import Connection, Message, NoAnswer, Refusal, Trouble
+from kafka_protocol import Connection, Message, NoAnswer, Refusal
+from node_command import Trouble, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 RESOURCES = {"topic": 2, "group": 3, "cluster": 4, "transactionalId": 5}
@@ -238,10 +239,10 @@ def attempt() -> Trouble | None:
 
 
 def apply() -> None:
-    if trouble := cluster.until(120, attempt):
+    if trouble := until(120, attempt):
         raise trouble
-    offset = cluster.until(60, cluster.quorum).committed
-    cluster.until(60, lambda: assert_known_to_all(offset))
+    offset = until(60, cluster.quorum).committed
+    until(60, lambda: assert_known_to_all(offset))
 
 
-cluster.main({"apply": apply})
+main({"apply": apply})

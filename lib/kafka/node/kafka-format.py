@@ -24,8 +24,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, WAITING, Answer, Member
-from kafka_protocol import Connection, Message, Refusal, Trouble
+from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, WAITING, Member
+from kafka_protocol import Connection, Message, Refusal
+from node_command import Answer, Trouble, main
 
 DATA = Path("/var/lib/kafka/data")
 # A killed format leaves this folder, and no half of DATA.
@@ -190,4 +191,4 @@ def accept_loss() -> None:
     print("the broker starts with an empty disk")
 
 
-cluster.main({"start": start, "accept-loss": accept_loss})
+main({"start": start, "accept-loss": accept_loss})

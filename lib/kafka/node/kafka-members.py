@@ -7,8 +7,8 @@
 import subprocess
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, UNCHANGED, Verdict
-from kafka_protocol import Trouble
+from kafka_cluster import BROKERS, CONTROLLERS, DECLARED
+from node_command import UNCHANGED, Trouble, main, until
 
 STOP_SECONDS = 120
 
@@ -18,12 +18,12 @@ def leave(*hosts: str) -> None:
     if len(staying) == len(CONTROLLERS):
         return
     try:
-        quorum = cluster.until(30, cluster.quorum)
+        quorum = until(30, cluster.quorum)
     except Trouble as trouble:
-        raise Verdict(str(trouble), UNCHANGED) from None
+        raise Trouble(str(trouble), UNCHANGED) from None
     left, voters = len(staying & quorum.caught_up()), len(quorum.voters)
     if 2 * left <= voters:
-        raise Verdict(
+        raise Trouble(
             f"{left} of {voters} controllers would be left, which is no majority: keep the hosts", UNCHANGED
         )
     print(f"{left} of {voters} controllers stay")
@@ -46,14 +46,14 @@ def unregister_brokers() -> None:
 
 
 def forget() -> None:
-    cluster.until(STOP_SECONDS, cluster.remove_former_voters)
+    until(STOP_SECONDS, cluster.remove_former_voters)
     if cluster.myself() in BROKERS:
-        cluster.until(STOP_SECONDS, unregister_brokers)
+        until(STOP_SECONDS, unregister_brokers)
 
 
 def features() -> None:
     me, release = cluster.myself(), cluster.release()
-    used, known = cluster.until(60, lambda: cluster.metadata_levels(me.connect()))
+    used, known = until(60, lambda: cluster.metadata_levels(me.connect()))
     if used >= known:
         return
     series = ".".join(release.split(".")[:2])
@@ -82,4 +82,4 @@ def features() -> None:
     print(f"upgraded the features to {series}")
 
 
-cluster.main({"leave": leave, "forget": forget, "features": features})
+main({"leave": leave, "forget": forget, "features": features})

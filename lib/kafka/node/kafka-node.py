@@ -13,8 +13,9 @@ import subprocess
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_cluster import CONTROLLERS, NOT_YET, Member, Verdict
-from kafka_protocol import NoAnswer, Trouble
+from kafka_cluster import CONTROLLERS, Member
+from kafka_protocol import NoAnswer
+from node_command import NOT_YET, Trouble, main, until
 
 
 def ready(*words: str) -> None:
@@ -23,7 +24,7 @@ def ready(*words: str) -> None:
     parser.add_argument("--explain", action="store_true")
     parser.add_argument("--without", action="append", default=[])
     options = parser.parse_args(words)
-    cluster.until(options.wait, lambda: assert_serves(cluster.myself(), options.without))
+    until(options.wait, lambda: assert_serves(cluster.myself(), options.without))
 
 
 def assert_serves(me: Member, without: list[str]) -> None:
@@ -60,11 +61,11 @@ def may_stop() -> None:
 def assert_majority_without(me: Member) -> None:
     """Lets a controller stop if the others that caught up are a majority, or never could be."""
     # Controllers that have left in the same deploy would count against the majority for ever.
-    cluster.until(30, cluster.remove_former_voters)
+    until(30, cluster.remove_former_voters)
     quorum = cluster.quorum()
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
     if voters > 2 and 2 * others <= voters:
-        raise Verdict(f"only {others} other of {voters} controllers caught up, which is no majority", NOT_YET)
+        raise Trouble(f"only {others} other of {voters} controllers caught up, which is no majority", NOT_YET)
 
 
 def assert_in_sync_without(me: Member) -> None:
@@ -74,7 +75,7 @@ def assert_in_sync_without(me: Member) -> None:
     settings = cluster.configs(broker, cluster.TOPIC, {each.topic for each in own}, ["min.insync.replicas"])
     least = {topic: int(values[0]["Value"]) for topic, values in settings.items()}
     if needed := [each for each in own if len(each.in_sync) <= least[each.topic] < len(each.replicas)]:
-        raise Verdict(f"{cluster.some(needed)} would have too few replicas in sync", NOT_YET)
+        raise Trouble(f"{cluster.some(needed)} would have too few replicas in sync", NOT_YET)
 
 
 def leads() -> None:
@@ -120,7 +121,7 @@ def upgrade(version: str) -> None:
         raise Trouble(f"Kafka {version} cannot read the metadata of {running}: keep that version")
 
 
-cluster.main(
+main(
     {
         "ready": ready,
         "may-stop": may_stop,

@@ -8,9 +8,10 @@ import json
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKERS, UNCHANGED, Member, Partition, Verdict
+from kafka_cluster import BROKERS, Member, Partition
 from kafka_placement import Placement, planned
-from kafka_protocol import Connection, Message, Trouble
+from kafka_protocol import Connection, Message
+from node_command import UNCHANGED, Trouble, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 # Partitions that move at the same time. Their copying competes with clients.
@@ -77,7 +78,7 @@ def move_together(batch: Placement) -> None:
     for (topic, number), replicas in batch.items():
         topics.setdefault(topic, []).append({"PartitionIndex": number, "Replicas": replicas})
     request = [{"Name": name, "Partitions": partitions} for name, partitions in topics.items()]
-    cluster.until(
+    until(
         60,
         lambda: broker().ask("AlterPartitionReassignments", TimeoutMs=TIMEOUT_MILLISECONDS, Topics=request),
     )
@@ -89,12 +90,12 @@ def move_together(batch: Placement) -> None:
         if any(now.get(key, replicas) != replicas for key, replicas in batch.items()):
             raise Trouble(f"replicas of {cluster.some(topics)} are still moving")
 
-    cluster.until(MOVE_SECONDS, assert_moved)
+    until(MOVE_SECONDS, assert_moved)
 
 
 def place() -> None:
-    cluster.until(MOVE_SECONDS, assert_at_rest)
-    before, changes = cluster.until(30, lambda: plan(BROKERS, DECLARED["rebalance"]))
+    until(MOVE_SECONDS, assert_at_rest)
+    before, changes = until(30, lambda: plan(BROKERS, DECLARED["rebalance"]))
     if changes:
         cluster.await_admission()
         move(before, changes)
@@ -110,16 +111,16 @@ def hand_over(before: Placement, staying: set[int]) -> None:
 
 def leave(*hosts: str) -> None:
     staying = [each for each in BROKERS if each.host not in hosts]
-    cluster.until(MOVE_SECONDS, assert_at_rest)
+    until(MOVE_SECONDS, assert_at_rest)
     try:
         before, changes = plan(staying, rebalance=False)
     except Trouble as trouble:
-        raise Verdict(str(trouble), UNCHANGED) from None
+        raise Trouble(str(trouble), UNCHANGED) from None
     hand_over(before, {each.id for each in staying})
     # A topic that is made meanwhile may land on a leaving broker.
     while changes:
         move(before, changes)
-        before, changes = cluster.until(60, lambda: plan(staying, rebalance=False))
+        before, changes = until(60, lambda: plan(staying, rebalance=False))
     print(f"{hosts[0]} holds no replicas")
 
 
@@ -130,16 +131,16 @@ def assert_in_sync() -> None:
 
 def elect_preferred() -> None:
     passing = PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED
-    cluster.until(60, lambda: broker().ask("ElectLeaders", passing, TimeoutMs=TIMEOUT_MILLISECONDS))
+    until(60, lambda: broker().ask("ElectLeaders", passing, TimeoutMs=TIMEOUT_MILLISECONDS))
 
 
 def settle() -> None:
     try:
-        cluster.until(CATCH_UP_SECONDS, assert_in_sync)
+        until(CATCH_UP_SECONDS, assert_in_sync)
     except Trouble as trouble:
         print(trouble)
     cluster.await_admission()
     elect_preferred()
 
 
-cluster.main({"place": place, "leave": leave, "settle": settle})
+main({"place": place, "leave": leave, "settle": settle})

@@ -2,15 +2,13 @@
 
 import json
 import os
-import sys
 import time
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
-from kafka_protocol import Connection, Message, NoAnswer, Refusal, Trouble, archive
-
-Answer = TypeVar("Answer")
+from kafka_protocol import Connection, Message, NoAnswer, Refusal, archive
+from node_command import Answer, Trouble
 
 SECRETS = Path("/etc/brokers/secrets")
 PROPERTIES = Path("/etc/kafka/server.properties")
@@ -21,16 +19,6 @@ TOPIC, BROKER = 2, 4
 # A voter that fetched everything this recently can take part in an election.
 CAUGHT_UP_MILLISECONDS = 2000
 LEADER_NOT_AVAILABLE, SASL_AUTHENTICATION_FAILED, LISTENER_NOT_FOUND = 5, 58, 72
-# Exit codes that a roll-out reads.
-UNCHANGED, NOT_YET = 3, 75
-
-
-class Verdict(Trouble):
-    """A reason with the exit code that a roll-out expects for it."""
-
-    def __init__(self, text: str, exit_code: int) -> None:
-        super().__init__(text)
-        self.exit_code = exit_code
 
 
 class Member(NamedTuple):
@@ -191,28 +179,3 @@ def some(items: Iterable[object]) -> str:
     """Names the first few items."""
     names = [str(each) for each in items]
     return ", ".join(names[:3]) + (f" and {len(names) - 3} more" if names[3:] else "")
-
-
-def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
-    """Repeats an attempt while it has trouble, and raises the last trouble when the time is over."""
-    deadline = time.monotonic() + seconds
-    while True:
-        try:
-            return attempt()
-        except Trouble:
-            if time.monotonic() >= deadline:
-                raise
-        time.sleep(0.3)
-
-
-def main(actions: Mapping[str, Callable[..., None]]) -> None:
-    """Runs the action that the first argument names. Prints trouble as one sentence."""
-    name, *words = sys.argv[1:] or [""]
-    if name not in actions:
-        print(f"usage: {Path(sys.argv[0]).name} {'|'.join(actions)}", file=sys.stderr)
-        sys.exit(2)
-    try:
-        actions[name](*words)
-    except Trouble as trouble:
-        print(trouble, file=sys.stderr)
-        sys.exit(trouble.exit_code)

@@ -11,6 +11,8 @@ import zipfile
 from collections.abc import Iterator
 from typing import Any
 
+from node_command import NO_ANSWER, Trouble
+
 Message = dict[str, Any]
 
 # Versions that every supported series speaks, so that old and new servers answer during an upgrade.
@@ -51,16 +53,11 @@ CONNECT_SECONDS = 2
 ANSWER_SECONDS = 10
 
 
-class Trouble(Exception):
-    """A reason for people, as one sentence."""
-
-    exit_code = 1
-
-
 class NoAnswer(Trouble):
     """A server that cannot be reached, or cannot tell yet."""
 
-    exit_code = 69
+    def __init__(self, sentence: str) -> None:
+        super().__init__(sentence, NO_ANSWER)
 
 
 class Refusal(Trouble):

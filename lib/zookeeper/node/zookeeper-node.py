@@ -15,9 +15,9 @@ import subprocess
 from collections.abc import Callable
 
 import zookeeper_ensemble as ensemble
-from zookeeper_ensemble import MY_ID, WAITING, Members, Membership, Trouble
+from node_command import NOT_YET, UNCHANGED, Trouble, main, until
+from zookeeper_ensemble import MY_ID, WAITING, Members, Membership
 
-STAYS, NOT_YET = 3, 75
 # A change of the membership may cost an election, and fails while another is under way.
 CHANGE_SECONDS = 90
 
@@ -44,7 +44,7 @@ def ready(*words: str) -> None:
     parser.add_argument("--explain", action="store_true")
     # A member without a leader counts as broken, whoever is to blame. A deploy may then change it at once.
     parser.add_argument("--without", action="append")
-    ensemble.until(parser.parse_args(words).wait, own_state)
+    until(parser.parse_args(words).wait, own_state)
 
 
 def leads() -> None:
@@ -78,8 +78,8 @@ def may_stop() -> None:
 
 def joined() -> None:
     declared = ensemble.declared()
-    if ensemble.until(CHANGE_SECONDS, membership).voters != declared.members:
-        ensemble.until(CHANGE_SECONDS, lambda: change(lambda _: declared.members))
+    if until(CHANGE_SECONDS, membership).voters != declared.members:
+        until(CHANGE_SECONDS, lambda: change(lambda _: declared.members))
         print(f"the voters are {declared.names(declared.members)}")
 
 
@@ -97,10 +97,10 @@ def leave(*hosts: str) -> None:
             raise Trouble(f"no majority would be left while {names} cannot serve")
 
     try:
-        ensemble.until(15, assert_majority)
+        until(15, assert_majority)
     except Trouble as trouble:
-        raise Trouble(f"{trouble}: start the members that stay, and deploy again", STAYS) from None
-    ensemble.until(CHANGE_SECONDS, lambda: change(staying))
+        raise Trouble(f"{trouble}: start the members that stay, and deploy again", UNCHANGED) from None
+    until(CHANGE_SECONDS, lambda: change(staying))
     print(f"{hosts[0]} has no vote any more")
 
 
@@ -115,7 +115,7 @@ def change(wanted_of: Callable[[Members], Members]) -> None:
         told = subprocess.run(shell(*words), capture_output=True, text=True, timeout=60, check=False).stderr
     except subprocess.TimeoutExpired:
         told = ""
-    if ensemble.until(15, membership).voters != wanted:
+    if until(15, membership).voters != wanted:
         reasons = [line for line in told.splitlines() if line[:1].isalpha()] or ["no answer"]
         raise Trouble(f"the voters cannot be changed: {reasons[-1]}")
 
@@ -142,7 +142,7 @@ def accept_loss() -> None:
     ensemble.replace(ensemble.MAY_VOTE, "")
 
 
-ensemble.main(
+main(
     {
         "ready": ready,
         "may-stop": may_stop,

@@ -14,7 +14,8 @@ import time
 from pathlib import Path
 
 import zookeeper_ensemble as ensemble
-from zookeeper_ensemble import MAY_VOTE, MY_ID, RUNNING, WAITING, Members, Trouble
+from node_command import Trouble, main
+from zookeeper_ensemble import MAY_VOTE, MY_ID, RUNNING, WAITING, Members
 
 DATA = ensemble.HOME / "data"
 STORE = DATA / "version-2"
@@ -99,4 +100,4 @@ def start() -> None:
     WAITING.unlink(missing_ok=True)
 
 
-ensemble.main({"start": start})
+main({"start": start})

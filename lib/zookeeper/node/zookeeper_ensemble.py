@@ -1,15 +1,16 @@
-# What the scripts of a member know of their ensemble, and how they ask its servers.
+"""Knows the declared members of the ensemble, and asks its servers."""
+
 import json
 import os
 import re
 import socket
 import ssl
-import sys
-import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
+
+from node_command import Answer, Trouble
 
 HOME = Path("/var/lib/zookeeper")
 # The delivered settings, and the copy that the server runs with and rewrites.
@@ -22,17 +23,8 @@ WAITING = Path("/run/zookeeper/waiting")
 MY_ID = int(os.environ["SERVER_ID"])
 ANSWER_SECONDS = 3
 
-Answer = TypeVar("Answer")
 # Addresses by server id.
 Members = dict[int, str]
-
-
-class Trouble(Exception):
-    """Ends a command with one sentence."""
-
-    def __init__(self, sentence: str, exit_code: int = 1) -> None:
-        super().__init__(sentence)
-        self.exit_code = exit_code
 
 
 class Declared(NamedTuple):
@@ -139,28 +131,3 @@ def replace(path: Path, text: str, mode: int = 0o644) -> None:
     owner = path.parent.stat()
     os.chown(draft, owner.st_uid, owner.st_gid)
     draft.replace(path)
-
-
-def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
-    """Repeats an attempt while it has trouble, and raises the last trouble when the time is over."""
-    deadline = time.monotonic() + seconds
-    while True:
-        try:
-            return attempt()
-        except Trouble:
-            if time.monotonic() >= deadline:
-                raise
-        time.sleep(0.3)
-
-
-def main(actions: Mapping[str, Callable[..., object]]) -> None:
-    """Runs the action that the first argument names. Prints trouble as one sentence."""
-    name, *words = sys.argv[1:] or [""]
-    if name not in actions:
-        print(f"usage: {Path(sys.argv[0]).name} {'|'.join(actions)}", file=sys.stderr)
-        sys.exit(2)
-    try:
-        actions[name](*words)
-    except Trouble as trouble:
-        print(trouble, file=sys.stderr)
-        sys.exit(trouble.exit_code)

@@ -1,0 +1,45 @@
+"""Runs the actions of a node's command, and reports their trouble as a roll-out reads it."""
+
+import sys
+import time
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import TypeVar
+
+Answer = TypeVar("Answer")
+
+# Exit codes that a roll-out reads.
+UNCHANGED, NO_ANSWER, NOT_YET = 3, 69, 75
+
+
+class Trouble(Exception):
+    """Ends a command with one sentence."""
+
+    def __init__(self, sentence: str, exit_code: int = 1) -> None:
+        super().__init__(sentence)
+        self.exit_code = exit_code
+
+
+def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
+    """Repeats an attempt while it has trouble, and raises the last trouble when the time is over."""
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            return attempt()
+        except Trouble:
+            if time.monotonic() >= deadline:
+                raise
+        time.sleep(0.3)
+
+
+def main(actions: Mapping[str, Callable[..., object]]) -> None:
+    """Runs the action that the first argument names. Prints trouble as one sentence."""
+    name, *words = sys.argv[1:] or [""]
+    if name not in actions:
+        print(f"usage: {Path(sys.argv[0]).name} {'|'.join(actions)}", file=sys.stderr)
+        sys.exit(2)
+    try:
+        actions[name](*words)
+    except Trouble as trouble:
+        print(trouble, file=sys.stderr)
+        sys.exit(trouble.exit_code)
