@@ -31,7 +31,7 @@ export interface Delivery {
   readonly attempt: number;
 }
 
-/** Messages that one worker holds. */
+/** Holds the messages of one worker. */
 export interface Lease {
   readonly token: string;
   readonly deliveries: readonly Delivery[];

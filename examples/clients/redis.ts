@@ -1,10 +1,10 @@
-// What the clients of Valkey and Redis share: how to connect, and how to write through a fail-over.
+// Connects to Valkey or Redis, and writes through a fail-over.
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createClient, ErrorReply } from '@redis/client';
 import { setting } from './connection';
 
-/** What a write must survive. */
+/** Says what a write must survive. */
 export interface Durability {
   /** How many replicas must have a write before it counts. With 0, a fail-over can undo it. */
   readonly replicas: number;
@@ -23,7 +23,7 @@ export interface Script {
 export const PATIENCE_MILLISECONDS = 60_000;
 const WAIT_MILLISECONDS = 1000;
 const REPEAT_MILLISECONDS = 250;
-/** What a server answers while it starts, is no longer the primary, or has no replica. */
+/** Matches the answers of a server that starts, is no longer the primary, or has no replica. */
 const PASSING = /^(?:LOADING|READONLY|MASTERDOWN|NOREPLICAS|UNBLOCKED|ERR WAIT cannot be used)/;
 
 const createRedis = (host: string, port: number, password: string, username: string) =>

@@ -13,7 +13,7 @@ const WORDS = '4lw.commands.whitelist';
 /** The four-letter words that the node scripts send. */
 const NEEDED_WORDS = ['srvr', 'conf'];
 
-/** What the user may change. */
+/** Holds the settings that the user may change. */
 const DEFAULTS = {
   // Followers leave a silent leader after 1.5 s.
   tickTime: 250,

@@ -72,7 +72,7 @@ export class ValkeyClients implements IClientMaker {
       publish: async () => {
         for (let attempt = 0; !state.stopped; attempt++) {
           const connection = knowsSentinels ? viaSentinels(site, this.primaryName, attempt) : direct(site);
-          // What is wrong shows in the confirm that does not come.
+          // Leaves the failure to the confirm that does not come.
           await write(connection).catch(() => undefined);
           drop(connection);
           await sleep(RETRY_MILLISECONDS);

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../../scripts/command';
 import { ask, Login } from './replication';
 
-/** What became of the writes. */
+/** Counts what became of the writes. */
 export interface Written {
   readonly acknowledged: number;
   /** Acknowledged, and missing in the end. */

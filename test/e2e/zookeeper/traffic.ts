@@ -9,7 +9,7 @@ const WRITERS = 2;
 const WRITES_PER_SECOND = 10;
 const PATIENCE_SECONDS = 120;
 
-/** What became of steady traffic. */
+/** Counts what became of steady traffic. */
 export interface TrafficResult {
   readonly acknowledged: number;
   /** Acknowledged nodes that the ensemble lacks in the end. */
