@@ -9,7 +9,7 @@ import { nodeScript, pythonScript } from '../core/node/script';
 import { KafkaTls } from './cluster-props';
 import { LOG4J2_PROPERTIES } from './config/log4j2-properties';
 import { HOME, INNER_PASSWORD } from './config/server-properties';
-import { KafkaMember } from './members';
+import { KAFKA_PORTS, KafkaMember } from './members';
 import { KafkaSettings } from './settings';
 
 /** Names the software where images and machines are chosen. */
@@ -55,8 +55,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     environment: {
       NODE_ID: String(member.id),
       HEAP_MIB: String(heapMiBOf(memoryMiB[role])),
-      // A broker shuts down cleanly only with a controller's consent, also when all servers stop at once.
-      ...(role === 'controller' ? { STOP_DELAY_SECONDS: '5' } : {}),
+      ...(role === 'broker' ? { REPLICATION_PORT: String(KAFKA_PORTS.inner) } : {}),
       // A compiled module could outlive its source, which a deploy replaces.
       PYTHONDONTWRITEBYTECODE: '1',
     },

@@ -129,8 +129,12 @@ export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConf
   const defaults = {
     'broker.heartbeat.interval.ms': 500,
     ...SILENCE_TIMEOUTS,
+    // A broker asks controllers at random for the next active one, and must find it within a session.
+    // The pause outlasts a request, so that it does not ask the silent one twice in a row.
+    'controller.quorum.request.timeout.ms': 700,
+    'controller.quorum.retry.backoff.ms': 1000,
     // A leader asks the controller before a replica counts as in sync again.
-    'controller.socket.timeout.ms': 5000,
+    'controller.socket.timeout.ms': 1500,
     // Producers wait for a follower that is back, whose fetch may still hang on a silent connection.
     'request.timeout.ms': 5000,
     // A new leader refuses a follower that has heard of it first. The follower then pauses so long.

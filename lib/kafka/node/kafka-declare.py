@@ -30,8 +30,9 @@ ANY, DENY, ALLOW, LITERAL, PREFIXED = 1, 2, 3, 3, 4
 SCRAM_SHA_512, ITERATIONS = 2, 4096
 SET_ON_TOPIC = 1
 TOPIC_ALREADY_EXISTS, RESOURCE_NOT_FOUND = 36, 91
-# Errors of a controller that hands over: REQUEST_TIMED_OUT and NOT_CONTROLLER.
-PASSING = 7, 41
+# REQUEST_TIMED_OUT and NOT_CONTROLLER come from a controller that hands over.
+# INVALID_PARTITIONS comes from a slow one, which a broker has asked twice to add the same partitions.
+PASSING = 7, 41, 37
 TIMEOUT_MILLISECONDS = 60_000
 # A request may write 10,000 records, and a partition takes one.
 BATCH = 2000

@@ -1,7 +1,24 @@
 #!/bin/bash
 # Entry point of a Kafka container. Installs the files, formats an empty disk, and runs the server as the user kafka.
-# HEAP_MIB is the size of Java's heap. STOP_DELAY_SECONDS, if set, keeps the server running so long after a stop.
+# HEAP_MIB is the size of Java's heap. A broker has REPLICATION_PORT, and a controller has not.
 set -euo pipefail
+
+# A broker shuts down only with a controller's consent, and closes its ports when it has that.
+# Without a controller it would wait until the engine kills it, which ends in the same way.
+stop_broker() {
+  kill "$pid"
+  sleep 20
+  if grep -qs ":$(printf %04X "$REPLICATION_PORT") 0*:0000 0A " /proc/net/tcp /proc/net/tcp6; then
+    echo 'no controller has consented to the shutdown within 20 s: killing the broker'
+    kill -KILL "$pid"
+  fi
+}
+
+# Runs on for the brokers, which may stop at the same time.
+stop_controller() {
+  sleep 5
+  kill "$pid"
+}
 
 # Before the server runs, a stop has nothing to shut down.
 trap 'exit 0' TERM
@@ -21,9 +38,8 @@ cd "$home"
 server=(setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
   -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -XX:+ExitOnOutOfMemoryError
   -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
-[[ -v STOP_DELAY_SECONDS ]] || exec "${server[@]}"
 "${server[@]}" &
 pid=$!
-trap 'sleep "$STOP_DELAY_SECONDS"; kill "$pid"' TERM
+trap 'trap "" TERM; if [[ -v REPLICATION_PORT ]]; then stop_broker; else stop_controller; fi &' TERM
 # A stop ends the first wait. The second has the server's exit code.
 wait "$pid" || wait "$pid"

@@ -2,7 +2,8 @@
 # kafka-format ACTION
 # Formats an empty disk, but never one whose data the cluster still needs.
 #   start         waits until that is safe, and formats; leaves a formatted disk alone
-#   accept-loss   lets a waiting broker start empty, although no other broker has some of its partitions
+#   accept-loss   lets a waiting broker start empty, although no other broker has some of its partitions;
+#                 ends when these have a leader
 #
 # Controllers found a cluster only when all of them are empty:
 #   1. Each makes a random directory id, and tells it to whoever connects to the founding port.
@@ -26,7 +27,7 @@ from pathlib import Path
 import kafka_cluster as cluster
 from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, WAITING, Member
 from kafka_protocol import Connection, Message, Refusal
-from node_command import Answer, Trouble, main
+from node_command import Answer, Trouble, main, until
 
 DATA = Path("/var/lib/kafka/data")
 # A killed format leaves this folder, and no half of DATA.
@@ -34,6 +35,7 @@ DRAFT = DATA.with_name("formatting")
 FOUNDING = DATA.with_name("founding.json")
 LOSS_ACCEPTED = WAITING.with_name("loss-accepted")
 BROKER_ID_NOT_REGISTERED = 102
+START_SECONDS, ELECTION_SECONDS = 600, 120
 
 
 def uuid_of(seed: bytes) -> str:
@@ -188,7 +190,19 @@ def accept_loss() -> None:
     if not WAITING.exists() or cluster.myself() not in BROKERS:
         raise Trouble("only a broker that waits with an empty disk can accept a loss")
     LOSS_ACCEPTED.touch()
-    print("the broker starts with an empty disk")
+    print("the broker starts with an empty disk", flush=True)
+    until(START_SECONDS, cluster.myself().connect)
+    until(ELECTION_SECONDS, assert_led)
+    print("all its partitions have a leader")
+
+
+def assert_led() -> None:
+    """Asks for an election. Kafka holds none if the broker serves before it has told of its new disk."""
+    me = cluster.myself()
+    broker = me.connect()
+    if orphans := [each for each in cluster.partitions(broker) if me.id in each.replicas and each.leader < 0]:
+        cluster.elect(broker, orphans)
+        raise Trouble(f"no broker leads {cluster.some(orphans)}: start the other brokers with a replica")
 
 
 main({"start": start, "accept-loss": accept_loss})

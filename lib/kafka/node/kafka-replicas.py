@@ -18,7 +18,6 @@ DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 BATCH = 20
 MOVE_SECONDS = 24 * 3600
 CATCH_UP_SECONDS = 300
-PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED = 80, 84
 TIMEOUT_MILLISECONDS = 60_000
 
 
@@ -130,8 +129,7 @@ def assert_in_sync() -> None:
 
 
 def elect_preferred() -> None:
-    passing = PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED
-    until(60, lambda: broker().ask("ElectLeaders", passing, TimeoutMs=TIMEOUT_MILLISECONDS))
+    until(60, lambda: cluster.elect(broker()))
 
 
 def settle() -> None:

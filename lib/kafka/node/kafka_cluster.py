@@ -19,6 +19,7 @@ TOPIC, BROKER = 2, 4
 # A voter that fetched everything this recently can take part in an election.
 CAUGHT_UP_MILLISECONDS = 2000
 LEADER_NOT_AVAILABLE, SASL_AUTHENTICATION_FAILED, LISTENER_NOT_FOUND = 5, 58, 72
+PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED = 80, 84
 
 
 class Member(NamedTuple):
@@ -138,6 +139,13 @@ def partitions(broker: Connection) -> list[Partition]:
         for each in topic["Partitions"]
     ]
     return sorted(found)
+
+
+def elect(broker: Connection, only: list[Partition] | None = None) -> None:
+    """Asks for the preferred leaders. A partition without one keeps its leader, or gets any that may lead."""
+    chosen = [{"Topic": each.topic, "Partitions": [each.number]} for each in only or []]
+    passing = PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED
+    broker.ask("ElectLeaders", passing, TopicPartitions=chosen or None, TimeoutMs=60_000)
 
 
 def registered(broker: Connection) -> dict[int, Message]:

@@ -15,6 +15,8 @@ export const FAIL_OVER_SETTINGS: Readonly<Record<string, string>> = {
   'socket.connection.setup.timeout.max.ms': '1000',
   // A client asks for the new leader this often. By default its pauses grow to a second.
   'retry.backoff.max.ms': '100',
+  // After an outage a client knows only the first broker that came back, by default for 5 minutes.
+  'metadata.max.age.ms': '5000',
 };
 
 /** Limits how much of the clients' log an error quotes. */

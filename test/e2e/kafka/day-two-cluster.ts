@@ -1,4 +1,5 @@
 import { must, run } from '../../../scripts/command';
+import { TOOLS_IMAGE } from '../checker/network-cut';
 import { KafkaDayTwoSettings } from '../kafka-day-two-app';
 import { Deployment } from '../support/deployment';
 import { KafkaLogin } from './client-process';
@@ -45,6 +46,20 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
 /** Asks the server in `container`. Returns its answer, or its reason. */
 export async function askNode(container: string, action: string): Promise<string> {
   return (await run('docker', ['exec', container, '/opt/brokers/bin/kafka-node', action])).output.trim();
+}
+
+/**
+ * Keeps the broker of `host` from telling the controllers on which disk its partitions are, so that it serves first.
+ * Returns the way to end that.
+ */
+export async function holdBackDiskReport(host: string): Promise<() => Promise<string>> {
+  const tools = ['run', '--rm', `--network=container:${host}`, '--cap-add=NET_ADMIN', TOOLS_IMAGE];
+  // Matches the header of AssignReplicasToDirs: API key 73, version 0, and a small correlation id.
+  const rule = 'OUTPUT -p tcp --dport 9093 -m string --algo bm --hex-string |004900000000| -j DROP'.split(
+    ' ',
+  );
+  await must('docker', ...tools, 'iptables', '-w', '-I', ...rule);
+  return () => must('docker', ...tools, 'iptables', '-w', '-D', ...rule);
 }
 
 /** Kills the servers in `containers` and empties their disks. */

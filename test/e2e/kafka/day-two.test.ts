@@ -4,7 +4,7 @@ import { anotherBuild } from '../support/another-build';
 import { containers } from '../support/containers';
 import { provideImages, provideKafkaSeries } from '../support/test-images';
 import { KafkaAdmin, kafkaTool } from './administration';
-import { askNode, DayTwoCluster, loseDisks } from './day-two-cluster';
+import { askNode, DayTwoCluster, holdBackDiskReport, loseDisks } from './day-two-cluster';
 import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
 import { KafkaTraffic, roundTrip } from './traffic';
 
@@ -152,8 +152,11 @@ describe('an empty disk that should hold data', () => {
     await eventually('the wait', 300, async () => {
       return /no other broker leads single-\d: attach/.test(await askNode(broker, 'ready')) || undefined;
     });
-    await must('docker', 'exec', broker, '/opt/brokers/bin/kafka-format', 'accept-loss');
+    const release = await holdBackDiskReport(`${PREFIX}-kafka-3`);
+    const accepted = run('docker', ['exec', broker, '/opt/brokers/bin/kafka-format', 'accept-loss']);
     await eventually('the broker', 600, async () => (await askNode(broker, 'ready')) === '' || undefined);
+    await release();
+    expect((await accepted).output).toContain('all its partitions have a leader');
     expect(await roundTrip(await cluster.login('app'), 'single', { count: 30 })).toEqual({
       sent: 30,
       read: 30,
