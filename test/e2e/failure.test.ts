@@ -132,12 +132,8 @@ describe('a deploy that cannot work fails with a sentence', () => {
   it('when one node has another cookie, naming that node', async () => {
     const readyTimeoutSeconds = stretched(45);
     const prepared = prepare({ strangerHost: `${PREFIX}-rabbitmq-3`, readyTimeoutSeconds });
-    let output = await failingDeploy({}, prepared);
+    const output = await failingDeploy({}, prepared);
     expect(output).toContain(`${PREFIX}-rabbitmq does not serve after ${readyTimeoutSeconds} s`);
-    const named = `${PREFIX}-rabbitmq-3 refuses this node: its Erlang cookie differs`;
-    // A node has 9 s to start Erlang and ask another. On a starved machine it says that none answers.
-    for (let again = 0; again < 3 && !output.includes(named) && output.includes('within 9 s'); again += 1)
-      output = await failingDeploy({}, prepared);
-    expect(output).toContain(named);
+    expect(output).toContain(`${PREFIX}-rabbitmq-3 refuses this node: its Erlang cookie differs`);
   });
 });

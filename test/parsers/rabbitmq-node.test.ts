@@ -21,6 +21,8 @@ const STREAM = queue('stream', `members => ${ALL}, online => ${nodes(1, 2)}`);
 /** Members of a stream that has committed offset 5, by the offsets that they have. */
 const offsets = (...all: number[]): string =>
   `(status, _) -> [[{node, N}, {role, replica}, {offset, O}, {committed_offset, 5}] || {N, O} <- lists:zip(${ALL}, [${all.join()}])]`;
+/** Lets `erl_call` show the other nodes a cookie that they refuse. */
+const ANOTHER_COOKIE = '[[ $* == *@n-3* ]] || set -- "$@" -c another';
 const DOWN = '(is_running, _) -> false';
 
 describe('the modules', () => {
@@ -178,6 +180,7 @@ describe('ready', () => {
     [{ accepts: 'false' }, 'does not answer on port 4369'],
     [{}, 'runs, but not in the cluster of this node'],
     [{ tool: 'echo Erlang distribution failed; false' }, 'refuses this node: its Erlang cookie differs'],
+    [{ transport: ANOTHER_COOKIE }, 'refuses this node: its Erlang cookie differs'],
     [{ tool: 'false' }, 'does not answer: its broker is not running'],
   ])('explains missing nodes at %j', async (situation, why) => {
     const { output } = await act('ready --explain', [status(nodes(3))], situation);

@@ -51,16 +51,27 @@ forget() {
   $bin/rabbitmq-cli rabbitmqctl --quiet forget_cluster_node "rabbit@$1" >/dev/null
 }
 
+# Knows in milliseconds what takes the tool seconds. A node with another cookie hangs up instead of its last answer.
+refuses_cookie() {
+  local erl
+  # erl_call speaks no TLS.
+  [[ ! -e /etc/rabbitmq/tls/node.pem ]] && erl=$(readlink -f "$(command -v erl)") &&
+    [[ $(EI_TRACELEVEL=1 LIMIT=3 $bin/rabbitmq-cli "${erl%/bin/erl}"/lib/erl_interface-*/bin/erl_call \
+      -R -sname "rabbit@$1" -a 'erlang node' 2>&1) == *'RECV_CHALLENGE_ACK socket read failed'* ]]
+}
+
 # Asks from outside: the broker must not connect to a node of another cluster.
 why_missing() {
-  local told
+  local told foreign='refuses this node: its Erlang cookie differs'
   if ! $bin/rabbitmq-health "$1" 4369; then
     echo 'does not answer on port 4369'
+  elif refuses_cookie "$1"; then
+    echo "$foreign"
   elif told=$(LIMIT=9 $bin/rabbitmq-cli rabbitmq-diagnostics --node "rabbit@$1" check_running 2>&1); then
     echo 'runs, but not in the cluster of this node'
   else
     case $told in
-      *'Erlang distribution failed'*) echo 'refuses this node: its Erlang cookie differs' ;;
+      *'Erlang distribution failed'*) echo "$foreign" ;;
       *'no answer after'*) echo 'does not answer within 9 s' ;;
       *) echo 'does not answer: its broker is not running' ;;
     esac
