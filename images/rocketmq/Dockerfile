@@ -1,7 +1,7 @@
 # RocketMQ from Maven Central on a Java runtime of Debian: the folder lib beside this file has the archives that jars.sha256 names. It
 # holds the programs only: configuration and secrets are delivered to the container, whose entry point becomes the server itself, so
 # that a stop reaches it.
-ARG BASE=debian:forky-slim
+ARG BASE=debian:trixie-slim
 FROM ${BASE}
 ENV LANG=C.UTF-8
 # Kafka's image begins with the same lines, so the engine builds and keeps this layer once.

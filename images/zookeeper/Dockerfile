@@ -1,6 +1,6 @@
 # ZooKeeper from Maven Central on a Java runtime of Debian. The folder lib beside this file has the archives that
 # jars.sha256 names. The image holds programs only: entry point, configuration and secrets are delivered.
-ARG BASE=debian:forky-slim
+ARG BASE=debian:trixie-slim
 FROM ${BASE}
 ENV LANG=C.UTF-8
 # The images of Kafka and RocketMQ begin with the same lines, so the engine builds and keeps this layer once.

@@ -34,7 +34,7 @@ const MIRROR = (process.env.BROKERS_MAVEN_MIRROR || 'https://repo.maven.apache.o
   /\/$/,
   '',
 );
-const SUITE = 'forky';
+const SUITE = 'trixie';
 const AT_A_TIME = 8;
 
 /** Products whose image is built from Maven Central. */
