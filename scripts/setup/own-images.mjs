@@ -1,18 +1,19 @@
-// Images on Debian's stable release, which people's machines run, that are built here and nowhere else.
+// Images that are built here and nowhere else. They stand on Debian's stable release unless they name another.
 import { provideBase } from './base-image.mjs';
 import { build, idOf, inTurn, isBuiltFrom, pruneReplaced, sourceOf } from './docker-build.mjs';
 import { step } from './report.mjs';
 
-const SUITE = 'trixie';
+const STABLE = 'trixie';
 
 /**
  * Builds an image unless the engine has it as it is described now. `on` is an image that the engine has; without it this one is built on
- * Debian. `title` stands in the progress lines; `registry`: whether one may have the base.
+ * Debian's release `suite`. `title` stands in the progress lines; `registry`: whether one may have the base.
  */
-export async function provideOwnImage(title, { name, directory, target, on, expected }, { registry }) {
+export async function provideOwnImage(title, image, { registry }) {
+  const { name, directory, target, on, suite = STABLE, expected } = image;
   const source = sourceOf(directory, target, ...(on === undefined ? [] : [await idOf(on)]));
   if (await isBuiltFrom(name, source)) return step(title, () => `${name}, built before`);
-  const base = on ?? (await provideBase({ registry, suite: SUITE }));
+  const base = on ?? (await provideBase({ registry, suite }));
   const work = async () => {
     await build({ directory, target, base, source, name, log: name.replace(/[/:]/g, '-') });
     await pruneReplaced();

@@ -32,3 +32,15 @@ export async function provideSimulatorImages({ registry }) {
     () => provide(REGISTRY),
   );
 }
+
+/** Builds the machine with a current Docker, which Debian's testing release has. */
+export function provideCurrentEngine({ registry }) {
+  const image = {
+    name: 'cdktf-brokers-simulator/machine:forky-docker',
+    directory: join(IMAGES, 'machine'),
+    target: 'machine-docker',
+    suite: 'forky',
+    expected: '40 s',
+  };
+  return provideOwnImage('simulator images', image, { registry });
+}

@@ -10,6 +10,7 @@ const DISKS = '/usr/lib/simulator/disks';
 const IMAGES = {
   plain: 'cdktf-brokers-simulator/machine:trixie',
   docker: 'cdktf-brokers-simulator/machine:trixie-docker',
+  'current-docker': 'cdktf-brokers-simulator/machine:forky-docker',
 } as const;
 /** What the machine of the Docker engine must not get from here: modules, clock, hardware, limits. */
 const KEPT_BACK = ['SYS_MODULE', 'SYS_TIME', 'SYS_RAWIO', 'SYS_RESOURCE'];
@@ -22,7 +23,7 @@ export interface MachineProps {
   readonly address: string;
   /** What the cloud would hand to the instance, to the byte. */
   readonly userData: string | Buffer;
-  /** `docker` has the distribution's Docker in the image already. @default 'plain' */
+  /** `docker` has the Docker of Debian's stable release, and `current-docker` that of testing. @default 'plain' */
   readonly image?: keyof typeof IMAGES;
   /** Keeps the images in memory: several machines then pull at once in a third of the time. @default false */
   readonly ramDisk?: boolean;
