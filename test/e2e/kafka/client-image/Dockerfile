@@ -6,7 +6,7 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/log/apt /var/log/dpkg.log
 COPY *.java /opt/client/
 RUN java -cp /usr/share/java/eclipse-jdt-core-compiler-batch.jar org.eclipse.jdt.internal.compiler.batch.Main \
-    -21 -proc:none -cp "$(echo /opt/kafka/lib/*.jar | tr ' ' :)" /opt/client/*.java
+    -17 -proc:none -cp "$(echo /opt/kafka/lib/*.jar | tr ' ' :)" /opt/client/*.java
 USER kafka
 # The simple logger writes to standard error, and starts a second sooner than the whole of Log4j.
 ENTRYPOINT ["java", "-Xmx256m", "-Dlog4j2.loggerContextFactory=org.apache.logging.log4j.simple.SimpleLoggerContextFactory", \

@@ -6,7 +6,7 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/log/apt /var/log/dpkg.log
 COPY *.java logback.xml /opt/client/
 RUN java -cp /usr/share/java/eclipse-jdt-core-compiler-batch.jar org.eclipse.jdt.internal.compiler.batch.Main \
-    -21 -proc:none -cp "$(echo /opt/zookeeper/lib/*.jar | tr ' ' :)" /opt/client/*.java
+    -17 -proc:none -cp "$(echo /opt/zookeeper/lib/*.jar | tr ' ' :)" /opt/client/*.java
 USER zookeeper
 # In FIPS mode, which is the default, the client refuses DIGEST-MD5.
 ENTRYPOINT ["java", "-Xmx128m", "-Dzookeeper.fips-mode=false", "-cp", "/opt/client:/opt/zookeeper/lib/*", "Clients"]
