@@ -2,11 +2,6 @@ import { describeMachines } from './ecs/machines';
 import { EcsProd } from './ecs/prod';
 import { describeRepairs } from './ecs/repairs';
 import { describeTrouble } from './ecs/trouble';
-import { describeBoot } from '../../simulator/lib';
-import { BROKERS } from './support/prod-settings';
-
-/** `base64` of the cloud's limit is larger: this is what an instance gets after decoding. */
-const MOST_BYTES = 16 * 1024;
 
 let prod: EcsProd;
 
@@ -18,34 +13,12 @@ afterAll(async () => {
   await prod.remove();
 });
 
+// prod.test.ts looks closer at this first deploy.
 describe('an environment', () => {
-  it('is deployed when it serves, and has no changes after it', async () => {
-    const { environments, instances } = prod;
-    const started = performance.now();
-    const deployed = await environments.deploy('prod');
+  it('is deployed when it serves', async () => {
+    const deployed = await prod.environments.deploy('prod');
     expect(deployed.code, deployed.output).toBe(0);
-    console.log(`deploy to serving: ${((performance.now() - started) / 1000).toFixed(1)} s, three machines`);
-    await instances.ready(prod.hosts, 1);
-    expect((await environments.diff('prod')).output).toContain('No changes.');
-    const [name = ''] = BROKERS;
-    const report = await prod.machine(name).waitForCloudInit();
-    expect(report).toMatchObject({ status: 'done', complaints: [] });
-    console.log(`${name}\n${describeBoot(report)}\n${await instances.stages(name)}`);
-  });
-
-  it('hands each instance user data of less than 16 KiB', () => {
-    const sizes = prod.hosts.map((name) => ({
-      name,
-      bytes: prod.instances.instance(name).userData.length,
-    }));
-    console.log(sizes.map(({ name, bytes }) => `user data of ${name}: ${bytes} bytes`).join('\n'));
-    for (const { bytes } of sizes) expect(bytes).toBeLessThan(MOST_BYTES);
-  });
-
-  it('puts no secret into the synthesised stack', () => {
-    const synthesised = prod.environments.synthesised('prod');
-    expect(synthesised).toContain('prod-rabbitmq-1');
-    expect(synthesised).not.toContain(prod.outputs.administrator_password);
+    await prod.instances.ready(prod.hosts, 1);
   });
 });
 
@@ -53,7 +26,7 @@ describeMachines(() => prod);
 describeRepairs(() => prod);
 describeTrouble(() => prod);
 
-describe('an environment that is destroyed', () => {
+describe('an environment that is destroyed after all that', () => {
   it('leaves nothing', async () => {
     const destroyed = await prod.environments.destroy('prod');
     expect(destroyed.code, destroyed.output).toBe(0);

@@ -1,0 +1,63 @@
+import { describeBoot } from '../../simulator/lib';
+import { EcsProd } from './ecs/prod';
+import { BROKERS } from './support/prod-settings';
+import { connect, drain, publish } from './support/traffic';
+
+/** `base64` of the cloud's limit is larger: this is what an instance gets after decoding. */
+const MOST_BYTES = 16 * 1024;
+const MESSAGES = 100;
+
+let prod: EcsProd;
+
+beforeAll(async () => {
+  prod = await EcsProd.start('e2e-prod', '172.28.208.0/20');
+});
+
+afterAll(async () => {
+  await prod.remove();
+});
+
+// ecs.test.ts goes on from here, with faults and repairs.
+describe('an environment', () => {
+  it('is deployed when it serves, and has no changes after it', async () => {
+    const { environments, instances } = prod;
+    const started = performance.now();
+    const deployed = await environments.deploy('prod');
+    expect(deployed.code, deployed.output).toBe(0);
+    console.log(`deploy to serving: ${((performance.now() - started) / 1000).toFixed(1)} s, three machines`);
+    await instances.ready(prod.hosts, 1);
+    expect((await environments.diff('prod')).output).toContain('No changes.');
+    const [name = ''] = BROKERS;
+    const report = await prod.machine(name).waitForCloudInit();
+    expect(report).toMatchObject({ status: 'done', complaints: [] });
+    console.log(`${name}\n${describeBoot(report)}\n${await instances.stages(name)}`);
+  });
+
+  it('delivers what it confirmed, through its load balancer', async () => {
+    const connection = connect(prod.outputs);
+    expect((await publish(connection, 'orders', MESSAGES)).confirmed).toHaveLength(MESSAGES);
+    expect((await drain(connection, 'orders', MESSAGES)).size).toBe(MESSAGES);
+    await connection.close();
+  });
+
+  it('hands each instance user data of less than 16 KiB', () => {
+    const sizes = prod.hosts.map((name) => ({
+      name,
+      bytes: prod.instances.instance(name).userData.length,
+    }));
+    console.log(sizes.map(({ name, bytes }) => `user data of ${name}: ${bytes} bytes`).join('\n'));
+    for (const { bytes } of sizes) expect(bytes).toBeLessThan(MOST_BYTES);
+  });
+
+  it('puts no secret into the synthesised stack', () => {
+    const synthesised = prod.environments.synthesised('prod');
+    expect(synthesised).toContain('prod-rabbitmq-1');
+    expect(synthesised).not.toContain(prod.outputs.administrator_password);
+  });
+
+  it('leaves nothing when it is destroyed', async () => {
+    const destroyed = await prod.environments.destroy('prod');
+    expect(destroyed.code, destroyed.output).toBe(0);
+    expect(prod.provider.size()).toBe(0);
+  });
+});
