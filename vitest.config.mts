@@ -1,10 +1,11 @@
 import { defineConfig } from 'vitest/config';
+import { FOLDERS } from './scripts/suites/table.mjs';
 
 export default defineConfig({
   test: {
     include: ['test/**/*.test.ts', 'simulator/test/**/*.test.ts'],
     // Those that pack and install, start programs, or need an engine are in vitest.e2e.config.mts.
-    exclude: ['test/e2e/**', 'test/package/**', 'test/parsers/**', 'test/node/**', 'simulator/test/e2e/**'],
+    exclude: FOLDERS.map((folder) => `${folder}/**`),
     globals: true,
     setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
     pool: 'threads',

@@ -4,8 +4,10 @@ import { parseArgs } from 'node:util';
 /**
  * The options of this process, as `parseArgs` reads them. Ends the process after printing `help` where that is asked for
  * (0), and where something is wrong with them (2).
- * @param check throws an Error with one sentence when options do not go together
- * @param words the names of what may stand beside the options, in their order; they are among the values then
+ * @param {string} help
+ * @param {import('node:util').ParseArgsConfig['options']} options
+ * @param {(chosen: object) => void} check throws an Error with one sentence when options do not go together
+ * @param {string[]} words the names of what may stand beside the options, in their order; they are among the values then
  */
 export function readArguments(help, options, check = () => undefined, words = []) {
   try {

@@ -1,0 +1,50 @@
+// @ts-check
+// Closes a run with the slowest files, the failed ones, the time and the numbers.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { slowest, total } from '../setup/test-results.mjs';
+
+/** @import { Result } from './journal.mjs' */
+/** @typedef {{ results: readonly Result[], seconds: number }} Tally */
+
+/**
+ * Adds a run to those that `file` holds, and returns all as one. This gives CI's two commands one summary.
+ * @param {Tally} own
+ * @param {string | undefined} file
+ * @returns {Tally}
+ */
+export function tallied(own, file) {
+  if (!file) return own;
+  /** @type {Tally} */
+  const before = JSON.parse((existsSync(file) && readFileSync(file, 'utf8')) || '{"results":[],"seconds":0}');
+  // Each command compiles, which is one check.
+  const others = before.results.filter(({ name }) => !own.results.some((result) => result.name === name));
+  const all = { results: [...others, ...own.results], seconds: before.seconds + own.seconds };
+  writeFileSync(file, JSON.stringify(all));
+  return all;
+}
+
+/**
+ * @param {Tally} tally
+ * @returns {string[]} lines, the last of which is "N passed, N failed"
+ */
+export function summaryOf({ results, seconds }) {
+  const files = results.filter(({ name }) => name.endsWith('.test.ts'));
+  const kinds = [
+    ...results.filter((result) => !files.includes(result)),
+    ...(files.length > 0 ? [{ name: 'end-to-end', ...total(files) }] : []),
+  ];
+  const slow = slowest(results);
+  const failed = files.filter((file) => file.failed > 0).map(({ name }) => `  ${name}`);
+  const whole = Math.round(seconds);
+  return [
+    ...(slow.length > 0 ? ['', 'seconds  the slowest files', ...slow] : []),
+    ...(failed.length > 0 ? ['', 'failed files', ...failed] : []),
+    '',
+    ...kinds.map((kind) => `${kind.name.padEnd(14)}${numbers(kind)}`),
+    `${'total time'.padEnd(14)}${Math.floor(whole / 60)} min ${whole % 60} s`,
+    numbers(total(results)),
+  ];
+}
+
+/** @param {{ passed: number, failed: number }} counts */
+const numbers = ({ passed, failed }) => `${passed} passed, ${failed} failed`;

@@ -1,0 +1,236 @@
+// @ts-check
+// Says of each end-to-end file when it runs, how, and what can affect it. `npm test` and vitest.e2e.config.mts read this.
+
+/**
+ * `quick` runs in `npm test`, and `ci` after it in CI. `extended` and `scenario` run with `--changed` and `--all`.
+ * @typedef {'quick' | 'ci' | 'extended' | 'scenario'} Suite
+ */
+/**
+ * Names a stage of the set-up. `basic` has the demo's images. `images` adds those of the other products, of their
+ * clients and of the simulator. `everything` adds older series of RabbitMQ, and checkov.
+ * @typedef {'basic' | 'images' | 'everything'} Stage
+ */
+/**
+ * @typedef {object} Row
+ * @property {Suite} suite
+ * @property {'alone' | 'beside'} runs `alone` is for files that hold a time against a bound, or that fill the cores.
+ * @property {Stage} [needs] Defaults to `everything`.
+ * @property {readonly string[]} [affectedBy] Lists how the paths begin that concern these files. Defaults to all paths.
+ *   A path that no row lists, such as the core's, affects every file.
+ * @property {readonly string[]} files
+ */
+
+/** Lists the folders of the tests that pack and install, start programs, or need an engine. */
+export const FOLDERS = ['test/e2e', 'test/parsers', 'test/node', 'test/package', 'simulator/test/e2e'];
+
+/**
+ * Holds for a file that no row names: no other test disturbs it, it gets the users' images, and any change runs it.
+ * @type {Omit<Row, 'files'>}
+ */
+export const UNNAMED = { suite: 'scenario', runs: 'alone' };
+
+/** Lists how the paths begin that only CI's files read. The same holds for any page that no row lists. */
+export const WITHOUT_EFFECT = [
+  ...['.ci/', '.github/', '.editorconfig', '.gitignore', '.oxfmtrc.json', '.oxlintrc.json', 'LICENSE'],
+  ...['eslint.config.mjs', 'ruff.toml', 'tsconfig.scripts.json', 'vitest.config.mts'],
+  ...['docs/', 'lib/diagram/', 'test/golden/', 'test/seconds.json', 'test/progress-reporter.mts'],
+  ...['scripts/api.mjs', 'scripts/bench.mjs', 'scripts/diagram.mjs', 'scripts/lint-'],
+  ...['scripts/suites/', 'scripts/test.mjs'],
+];
+
+/** @param {string} name */
+const product = (name) => [`lib/${name}/`, `images/${name}/`, `stacks/${name}`];
+const RABBITMQ = [...product('rabbitmq'), 'stacks/architectures/', 'stacks/federation', 'stacks/shovel'];
+const ROCKETMQ = product('rocketmq');
+const KAFKA = product('kafka');
+const ZOOKEEPER = product('zookeeper');
+const VALKEY = product('valkey');
+const PRODUCTS = [...RABBITMQ, ...ROCKETMQ, ...KAFKA, ...ZOOKEEPER, ...VALKEY];
+const DOCKER = ['lib/docker/'];
+const ECS = ['lib/alicloud/', 'providers/', 'simulator/', 'stacks/prod', 'stacks/ecs-site'];
+
+/** @type {(folder: string) => (...names: string[]) => string[]} */
+const inFolder =
+  (folder) =>
+  (...names) =>
+    names.map((name) => `${folder}/${name}.test.ts`);
+const e2e = inFolder('test/e2e');
+const architectures = inFolder('test/e2e/architectures');
+const parsers = inFolder('test/parsers');
+const node = inFolder('test/node');
+const packaged = inFolder('test/package');
+
+/** @type {readonly Row[]} */
+export const TABLE = [
+  { suite: 'quick', runs: 'beside', needs: 'basic', files: parsers('proxy-files', 'rabbitmq') },
+  { suite: 'quick', runs: 'alone', needs: 'basic', files: e2e('one-cluster') },
+
+  {
+    suite: 'ci',
+    runs: 'beside',
+    needs: 'basic',
+    files: [
+      ...packaged('alicloud', 'api', 'package'),
+      ...e2e('installed'),
+      ...parsers('python-scripts', 'workflows'),
+    ],
+  },
+  {
+    suite: 'ci',
+    runs: 'beside',
+    needs: 'images',
+    files: [...e2e('current-engine', 'prod'), ...parsers('shell-scripts')],
+  },
+  { suite: 'ci', runs: 'alone', needs: 'images', files: e2e('contract') },
+
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [],
+    files: [
+      ...e2e('checker/fault'),
+      ...node('key-pair', 'script'),
+      ...parsers('proxy-certificates', 'proxy-names'),
+    ],
+  },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: DOCKER,
+    files: [...e2e('proxies', 'proxy-hosts'), ...parsers('docker-service')],
+  },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...RABBITMQ, ...DOCKER],
+    files: [
+      ...e2e('clients', 'existing', 'failure', 'ownership', 'plugins', 'publish', 'telemetry'),
+      ...parsers('broker-scripts', 'certificate-check', 'cluster-scripts', 'community-plugins'),
+      ...parsers('configuration-check', 'entry-point', 'install-files', 'leftovers', 'links'),
+      ...parsers('network-waits', 'proxy-protocol', 'rabbitmq-node', 'upgrade-check'),
+    ],
+  },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...RABBITMQ, ...DOCKER, 'scripts/demo'],
+    files: e2e('demo'),
+  },
+  { suite: 'extended', runs: 'beside', affectedBy: [...DOCKER, ...ECS], files: e2e('engine-restart') },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: ECS,
+    files: [
+      ...e2e('alicloud-provider', 'data-disk', 'services'),
+      ...parsers('docker-install'),
+      'simulator/test/e2e/load-balancers.test.ts',
+    ],
+  },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...RABBITMQ, ...ECS],
+    files: [
+      ...e2e('alicloud-changes', 'alicloud-existing', 'alicloud-front-ends', 'alicloud-peering'),
+      ...e2e('alicloud-protection', 'alicloud-refusals', 'first-boot', 'scan'),
+      ...parsers('machine-files'),
+    ],
+  },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...PRODUCTS, ...ECS],
+    files: [...e2e('alicloud-topology'), ...node('host/fetch-secrets')],
+  },
+  { suite: 'extended', runs: 'beside', affectedBy: ROCKETMQ, files: parsers('rocketmq-certificate') },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...ZOOKEEPER, ...DOCKER],
+    files: e2e('zookeeper/ensemble'),
+  },
+  { suite: 'extended', runs: 'beside', affectedBy: [...VALKEY, ...DOCKER], files: e2e('valkey/valkey') },
+  { suite: 'extended', runs: 'alone', affectedBy: [], files: parsers('proxy-scripts') },
+  {
+    suite: 'extended',
+    runs: 'alone',
+    affectedBy: [...RABBITMQ, ...DOCKER],
+    files: [
+      ...e2e('change', 'cluster', 'definitions', 'earlier-release', 'earlier-version', 'roll-out-traffic'),
+      ...architectures('quorum'),
+    ],
+  },
+  { suite: 'extended', runs: 'alone', affectedBy: [...ROCKETMQ, ...DOCKER], files: e2e('rocketmq/rocketmq') },
+  { suite: 'extended', runs: 'alone', affectedBy: [...KAFKA, ...DOCKER], files: e2e('kafka/kafka') },
+
+  { suite: 'scenario', runs: 'alone', affectedBy: DOCKER, files: e2e('services-docker') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...RABBITMQ, ...DOCKER],
+    files: [
+      ...e2e('roll-out', 'tls-cluster'),
+      ...architectures('federation', 'mirrored', 'ordinary', 'ram-nodes', 'shovel', 'single'),
+      ...architectures('warren', 'warren-moving-store'),
+    ],
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...RABBITMQ, ...DOCKER, 'docs/moving.md'],
+    files: e2e('move'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...RABBITMQ, ...ECS],
+    files: e2e('earlier-machines', 'ecs', 'fetched-secrets', 'half-way', 'machines', 'tls-machines'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...RABBITMQ, ...DOCKER, ...ECS],
+    files: e2e('many-users'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...RABBITMQ, ...ECS, 'docs/operations.md'],
+    files: e2e('operations'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...ROCKETMQ, ...DOCKER],
+    files: [
+      ...e2e('rocketmq/hosts', 'rocketmq/message-types', 'rocketmq/moved', 'rocketmq/one-host'),
+      ...architectures('rocketmq', 'rocketmq-2m-2s'),
+    ],
+  },
+  { suite: 'scenario', runs: 'alone', affectedBy: [...ROCKETMQ, ...ECS], files: e2e('rocketmq/machines') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...KAFKA, ...DOCKER],
+    files: [...e2e('kafka/day-two', 'kafka/day-two-tls'), ...architectures('kafka')],
+  },
+  { suite: 'scenario', runs: 'alone', affectedBy: [...KAFKA, ...ECS], files: e2e('kafka/machines') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...ZOOKEEPER, ...DOCKER],
+    files: [...e2e('zookeeper/day-two'), ...architectures('zookeeper')],
+  },
+  { suite: 'scenario', runs: 'alone', affectedBy: [...ZOOKEEPER, ...ECS], files: e2e('zookeeper-machines') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...VALKEY, ...DOCKER],
+    files: [
+      ...e2e('valkey-clients', 'valkey/day-two', 'valkey/restarts', 'valkey/series'),
+      ...architectures('valkey'),
+    ],
+  },
+  { suite: 'scenario', runs: 'alone', affectedBy: [...VALKEY, ...ECS], files: e2e('valkey-machines') },
+];

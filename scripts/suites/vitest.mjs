@@ -1,0 +1,87 @@
+// @ts-check
+// Runs vitest once, and counts its tests.
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+import { run } from '../setup/command.mjs';
+import { ROOT } from '../setup/paths.mjs';
+import { say, secondsSince } from '../setup/report.mjs';
+import { countResults } from '../setup/test-results.mjs';
+
+/** @import { TestFile } from './files.mjs' */
+/** @import { Result } from './journal.mjs' */
+/** @import { Environment } from './stages.mjs' */
+
+/** Limits a run, so that a test that hangs does not keep the others from running. */
+const LIMITS = { seconds: 900, timesUsual: 5, unmeasuredSeconds: 3600 };
+
+/** @returns {Promise<Result>} */
+export async function runUnitTests() {
+  say('\n== unit tests');
+  const times = scratchFile();
+  const reporters = ['--reporter=minimal', '--reporter=./test/progress-reporter.mts'];
+  const args = ['--config', 'vitest.config.mts', ...reporters];
+  const counts = await vitest('unit tests', args, { BROKERS_TEST_TIMES: times }, LIMITS.seconds);
+  return { name: 'unit', ...counts, seconds: JSON.parse(textOf(times) || '{}') };
+}
+
+/**
+ * Gives the file a process of its own, so that its result and its images are its own too.
+ * @param {TestFile} file
+ * @param {Environment} environment
+ * @returns {Promise<Result>}
+ */
+export async function runFile({ path, suite, frugal, seconds, measured }, environment) {
+  say(`\n== ${path}`);
+  const started = performance.now();
+  const args = [
+    '--config',
+    'vitest.e2e.config.mts',
+    `--reporter=${suite === 'quick' ? 'minimal' : 'verbose'}`,
+    path,
+  ];
+  const env = frugal ? environment : { ...environment, BROKERS_FRUGAL_IMAGE: undefined };
+  const limit = measured ? Math.max(LIMITS.seconds, LIMITS.timesUsual * seconds) : LIMITS.unmeasuredSeconds;
+  const counts = await vitest(path, args, env, limit);
+  return { name: path, ...counts, seconds: { [path]: (performance.now() - started) / 1000 } };
+}
+
+/**
+ * @param {string} title
+ * @param {readonly string[]} args
+ * @param {Environment} env
+ * @param {number} timeoutSeconds
+ * @returns {Promise<{ passed: number, failed: number }>}
+ */
+async function vitest(title, args, env, timeoutSeconds) {
+  const started = performance.now();
+  const report = scratchFile();
+  const { code, timedOut } = await run(
+    process.execPath,
+    [
+      join(ROOT, 'node_modules/vitest/vitest.mjs'),
+      'run',
+      '--reporter=json',
+      `--outputFile.json=${report}`,
+      ...args,
+    ],
+    {
+      // Others tell of their progress meanwhile.
+      onLine: (/** @type {string} */ line) => line.startsWith('JSON report written') || say(line),
+      env: { ...env, ...(process.stdout.isTTY ? { FORCE_COLOR: '1' } : {}) },
+      timeoutSeconds,
+    },
+  );
+  if (timedOut) say(`${title}: stopped, no end after ${timeoutSeconds} s`);
+  const { passed, failed, reasons } = countResults(textOf(report), code);
+  say(`${title}: ${passed} passed, ${failed} failed (${secondsSince(started)})`);
+  for (const reason of reasons) say(`  ${reason}`);
+  return { passed, failed };
+}
+
+/** Names a file in the run's temporary folder. */
+const scratchFile = () => join(mkdtempSync(join(tmpdir(), 'vitest-')), 'output.json');
+
+/** @param {string} file */
+const textOf = (file) => (existsSync(file) ? readFileSync(file, 'utf8') : '');
