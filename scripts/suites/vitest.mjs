@@ -60,7 +60,7 @@ async function vitest(title, args, env, timeoutSeconds) {
   const { code, timedOut } = await run(
     process.execPath,
     [
-      join(ROOT, 'node_modules/vitest/vitest.mjs'),
+      join(ROOT, 'scripts/suites/start-vitest.mjs'),
       'run',
       '--reporter=json',
       `--outputFile.json=${report}`,

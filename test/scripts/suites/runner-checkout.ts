@@ -7,9 +7,11 @@ import { ScratchRepository } from './scratch-repository';
 
 /** Notes the file and its image. Fails or hangs if `.setup/fails` or `.setup/hangs` names the file. */
 const VITEST = `
+import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 const name = process.argv.at(-1).endsWith('.test.ts') ? process.argv.at(-1) : 'unit';
 const does = (verb) => existsSync('.setup/' + verb) && readFileSync('.setup/' + verb, 'utf8') === name;
+if (does('hangs')) writeFileSync('.setup/worker', String(spawn('sleep', ['60'], { stdio: 'ignore' }).pid));
 appendFileSync('.setup/calls', name + ' ' + (process.env.BROKERS_FRUGAL_IMAGE ?? 'usual') + '\\n');
 if (does('hangs')) await new Promise((resolve) => setTimeout(resolve, 60_000));
 const test = { fullName: name, status: does('fails') ? 'failed' : 'passed', failureMessages: ['no'] };
@@ -67,6 +69,16 @@ export class RunnerCheckout extends ScratchRepository {
   public calls(): readonly string[] {
     const file = join(this.root, '.setup/calls');
     return existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : [];
+  }
+
+  /** Tells whether the process still runs that a hanging test started. One that has ended has no command line. */
+  public hasWorker(): boolean {
+    const pid = readFileSync(join(this.root, '.setup/worker'), 'utf8');
+    try {
+      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('sleep');
+    } catch {
+      return false;
+    }
   }
 
   /** Returns the files that vitest was started for since the last time. */

@@ -36,12 +36,13 @@ describe('npm test -- --all', () => {
     expect(checkout.takeStarted()).toEqual([]);
   });
 
-  it.each(['SIGINT', 'SIGKILL'] as const)('resumes after %s', async (signal) => {
+  it.each(['SIGINT', 'SIGKILL'] as const)('leaves no test running after %s, and resumes', async (signal) => {
     checkout.write({ '.setup/hangs': DAY_TWO });
     const run = checkout.start('--all');
     await expect.poll(() => checkout.calls().at(-1), { timeout: 120_000 }).toBe(`${DAY_TWO} usual`);
     run.kill(signal);
     expect(await once(run, 'exit')).toEqual(signal === 'SIGINT' ? [130, null] : [null, signal]);
+    await expect.poll(() => checkout.hasWorker(), { timeout: 20_000 }).toBe(false);
     checkout.takeStarted();
     checkout.remove('.setup/hangs');
     expect(checkout.test('--all').status).toBe(0);

@@ -1,0 +1,9 @@
+// @ts-check
+// Starts vitest as the leader of a process group, and passes SIGTERM on to that group.
+// The kernel tells only this process of a killed runner. Its workers would go on deploying, beside the run that resumes.
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ROOT } from '../setup/paths.mjs';
+
+process.once('SIGTERM', () => process.kill(-process.pid, 'SIGTERM'));
+await import(pathToFileURL(join(ROOT, 'node_modules/vitest/vitest.mjs')).href);
