@@ -64,7 +64,8 @@ describe('users and passwords', () => {
     deployment.change({ users: { alice: 2, bob: 1 }, administrator: 2 });
     await deployment.mustApply();
     for (const [name, traffic] of Object.entries(clients)) {
-      const { retried, reconnected } = await expectServed(`another password of ${name}`, traffic);
+      const { retried } = await expectServed(`another password of ${name}`, traffic);
+      const { reconnected } = traffic;
       expect({ name, retried, reconnected }).toEqual({ name, retried: 0, reconnected: 0 });
     }
     expect(await containers([...BROKERS, ...PROXIES])).toEqual(before);

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ProductMachines } from './support/product-machines';
 import { ZooKeeperLogin } from './zookeeper/client-process';
-import { roundTrip, ZooKeeperTraffic } from './zookeeper/traffic';
+import { roundTrip, zooKeeperClient } from './traffic/zookeeper';
+import { Traffic } from './traffic/traffic';
 
 let machines: ProductMachines;
 
@@ -37,7 +38,8 @@ describe('ZooKeeper on machines', () => {
 
   it("loses nothing when the power of the leader's machine is cut, which comes back by itself", async () => {
     const leader = await machines.leader('zookeeper');
-    const traffic = await ZooKeeperTraffic.start(app());
+    let readFrom = app().servers;
+    const traffic = await Traffic.start(zooKeeperClient(app(), () => readFrom));
     const cut = async (): Promise<void> => {
       await leader.powerOff();
       expect((await machines.leader('zookeeper')).name).not.toBe(leader.name);
@@ -47,10 +49,11 @@ describe('ZooKeeper on machines', () => {
     };
     const [changed] = await Promise.allSettled([cut()]);
     // The member that was away must have every write.
-    const written = await traffic.stop(changed.status === 'fulfilled' ? `${leader.address}:2181` : undefined);
+    if (changed.status === 'fulfilled') readFrom = `${leader.address}:2181`;
+    const written = await traffic.stop();
     if (changed.status === 'rejected') throw changed.reason;
     console.log(`a machine without power: ${JSON.stringify(written)}`);
-    expect(written.lost).toBe(0);
+    expect(written.lost).toEqual([]);
     expect((await machines.environments.plan('prod')).output).toContain('No changes.');
   });
 });

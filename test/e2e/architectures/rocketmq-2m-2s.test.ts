@@ -7,7 +7,9 @@ import { cutOff } from '../checker/network-cut';
 import { broken } from '../checker/report';
 import { clientsOf, cutPower, fillDisk, loseDisk } from '../rocketmq/checked';
 import { allServe, roleOf, sendTo, untilAllServe } from '../rocketmq/servers';
-import { expectNothingLost, RocketMqAccess, RocketMqTraffic } from '../rocketmq/traffic';
+import { expectNoLoss } from '../support/steady-traffic';
+import { loginOf, RocketMqAccess, rocketMqClient } from '../traffic/rocketmq';
+import { Traffic } from '../traffic/traffic';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 
@@ -60,7 +62,9 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
 
   it('takes messages without one of them, and hands out those of its master from the slave', async () => {
     let lost = (): void => undefined;
-    const traffic = await RocketMqTraffic.start(access, 'orders', new Promise<void>((done) => (lost = done)));
+    const traffic = await Traffic.start(
+      rocketMqClient(loginOf(access), 'orders', new Promise<void>((done) => (lost = done))),
+    );
     await traffic.goesOn();
     const stored = traffic.count;
     await traffic.goesOn();
@@ -69,7 +73,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     await traffic.delivers(stored);
     await traffic.goesOn();
     await must('docker', 'start', ...SECOND);
-    await expectNothingLost('a host with a master and a slave away', traffic);
+    await expectNoLoss('a host with a master and a slave away', traffic);
     await untilAllServe([broker(2, 'broker-a'), broker(1, 'broker-b')], 180);
   });
 
@@ -94,7 +98,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
   );
 
   it('confirms nothing that one broker alone has, once it is told so, while messages go through', async () => {
-    const traffic = await RocketMqTraffic.start(access, 'orders');
+    const traffic = await Traffic.start(rocketMqClient(loginOf(access), 'orders'));
     deployment.change({ replication: 'sync' });
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
@@ -107,7 +111,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     });
     await traffic.goesOn();
     await must('docker', 'start', broker(1, 'broker-b'));
-    await expectNothingLost('confirmed by two brokers', traffic);
+    await expectNoLoss('confirmed by two brokers', traffic);
   });
 
   it(
@@ -136,10 +140,8 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
 
   it('keeps a group that is not declared any more until its messages are consumed', async () => {
     let consume = (): void => undefined;
-    const traffic = await RocketMqTraffic.start(
-      access,
-      'orders',
-      new Promise<void>((done) => (consume = done)),
+    const traffic = await Traffic.start(
+      rocketMqClient(loginOf(access), 'orders', new Promise<void>((done) => (consume = done))),
     );
     await traffic.goesOn();
     deployment.change({ groups: 1 });
@@ -152,7 +154,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     consume();
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
-    await expectNothingLost('a group less', traffic);
+    await expectNoLoss('a group less', traffic);
     expect(await deployment.leftovers()).not.toContain(broker(1, 'broker-b'));
   });
 });

@@ -8,7 +8,7 @@ import type { RocketMqSettings } from '../rocketmq-app';
 import { clientsOf, fillDisk, loseDisk } from '../rocketmq/checked';
 import { expectSameLog } from '../rocketmq/log';
 import { allServe, whichever } from '../rocketmq/servers';
-import { RocketMqAccess } from '../rocketmq/traffic';
+import { RocketMqAccess } from '../traffic/rocketmq';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 

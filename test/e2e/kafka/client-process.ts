@@ -1,9 +1,7 @@
-import { ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import { createInterface } from 'node:readline';
-import { BRIEF_JAVA } from '../rocketmq/remoting-clients';
+import { JavaProcess, JavaProcessOptions } from '../support/java-process';
 
 /** Image of the clients, which set-up builds for tests. */
-export const CLIENT_IMAGE = 'cdktf-brokers-test/kafka-client:4.4';
+const CLIENT_IMAGE = 'cdktf-brokers-test/kafka-client:4.4';
 
 /** Lets a client leave a silent broker in seconds. By default it waits 30 s for an answer. */
 export const FAIL_OVER_SETTINGS: Readonly<Record<string, string>> = {
@@ -18,9 +16,6 @@ export const FAIL_OVER_SETTINGS: Readonly<Record<string, string>> = {
   // After an outage a client knows only the first broker that came back, by default for 5 minutes.
   'metadata.max.age.ms': '5000',
 };
-
-/** Limits how much of the clients' log an error quotes. */
-const LOG_CHARACTERS = 4000;
 
 /** Says who connects to a cluster, and from where. */
 export interface KafkaLogin {
@@ -79,95 +74,15 @@ export function settingsOf(login: KafkaLogin): Record<string, string> {
   };
 }
 
-/** Holds what a job of `Clients.java` told. */
-export interface JobResult {
-  readonly lines: readonly string[];
-  /** The client's exception with its causes. Absent when the job succeeded. */
-  readonly error?: string;
-}
-
-/** Options of a process of clients. */
-export interface ClientProcessOptions {
-  /** Hears each line of standard output. @default nobody */
-  readonly hear?: (line: string) => void;
-  /** Options of Java. @default those that save processor time */
-  readonly java?: string;
-}
-
-/** One Java process that runs `Clients.java`. It reads the password from standard input. */
-export class ClientProcess {
-  /** Resolves to the exit code. */
-  public readonly ended: Promise<number>;
-  /** The end of standard error. */
-  public log = '';
-  private readonly program: ChildProcessWithoutNullStreams;
-  /** Jobs without an answer, the oldest first. */
-  private readonly jobs: { readonly lines: string[]; readonly answer: (result: JobResult) => void }[] = [];
-
-  public constructor(login: KafkaLogin, { hear, java = BRIEF_JAVA }: ClientProcessOptions = {}) {
-    const options = [`--env=JAVA_TOOL_OPTIONS=${java}`, `--network=${login.network ?? 'host'}`];
-    for (const [name, address] of Object.entries(login.names ?? {}))
-      options.push(`--add-host=${name}:${address}`);
-    this.program = spawn('docker', ['run', '--rm', '--interactive', ...options, CLIENT_IMAGE]);
-    // A process that ends early closes the pipe. Its exit code tells why.
-    this.program.stdin.on('error', () => undefined);
-    this.program.stderr.setEncoding('utf8').on('data', (text: string) => {
-      this.log = (this.log + text).slice(-LOG_CHARACTERS);
-    });
-    createInterface({ input: this.program.stdout }).on('line', (line) => {
-      hear?.(line);
-      this.collect(line);
-    });
-    this.ended = new Promise((resolve, reject) => {
-      this.program.once('error', reject).once('close', (code) => {
-        resolve(code ?? 1);
-      });
-    });
+/** Runs Kafka's `Clients.java` with a login. */
+export class ClientProcess extends JavaProcess {
+  public constructor(login: KafkaLogin, options: Pick<JavaProcessOptions, 'hear' | 'java'> = {}) {
+    super(CLIENT_IMAGE, { ...options, network: login.network, names: login.names });
     this.logIn(login);
   }
 
   /** Sets the login of all clients that start later. */
   public logIn(login: KafkaLogin): void {
     for (const setting of Object.entries(settingsOf(login))) this.tell('set', ...setting);
-  }
-
-  public tell(...words: readonly (string | number)[]): void {
-    this.program.stdin.write(`${words.map((word) => encodeURIComponent(word)).join(' ')}\n`);
-  }
-
-  /** Runs a job. A process that ends meanwhile fails the job, unless its exit code is 0. */
-  public job(...words: readonly (string | number)[]): Promise<JobResult> {
-    const lines: string[] = [];
-    const answered = new Promise<JobResult>((answer) => this.jobs.push({ lines, answer }));
-    this.tell(...words);
-    const ended = this.ended.then((code) =>
-      code === 0 ? { lines } : { lines, error: `the clients ended with ${code}: ${this.log}` },
-    );
-    return Promise.race([answered, ended]);
-  }
-
-  /** Runs a job and returns its lines. @throws Error when it fails */
-  public async mustDo(...words: readonly (string | number)[]): Promise<readonly string[]> {
-    const { lines, error } = await this.job(...words);
-    if (error !== undefined) throw new Error([`${words.join(' ')} failed`, ...lines, error].join('\n'));
-    return lines;
-  }
-
-  /** Ends the process after its jobs. */
-  public async close(): Promise<void> {
-    this.program.stdin.end();
-    await this.ended;
-  }
-
-  private collect(line: string): void {
-    const [job] = this.jobs;
-    if (job === undefined) return;
-    const [, error] = /^failed (.*)/.exec(line) ?? [];
-    if (line !== 'done' && error === undefined) {
-      job.lines.push(line);
-      return;
-    }
-    this.jobs.shift();
-    job.answer(error === undefined ? { lines: job.lines } : { lines: job.lines, error });
   }
 }

@@ -13,7 +13,8 @@ import { KafkaAdmin } from './administration';
 import { KafkaLogin } from './client-process';
 import { DayTwoCluster } from './day-two-cluster';
 import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
-import { KafkaTraffic, roundTrip } from './traffic';
+import { kafkaClient, roundTrip } from '../traffic/kafka';
+import { Traffic } from '../traffic/traffic';
 
 const PREFIX = 'e2e-kafka-tls';
 const IMAGE = `${PREFIX}:${registryImages().kafka.split(':').at(-1)}`;
@@ -75,7 +76,7 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
 
   it('shows a renewed certificate on both listeners without a restart', async () => {
     const before = await containers([BROKER]);
-    const traffic = await KafkaTraffic.start(await login('app', 'forwarded'), 'orders');
+    const traffic = await Traffic.start(kafkaClient(await login('app', 'forwarded'), 'orders'));
     const renewed = issue('renewed', '127.0.0.1', ADDRESS, 'kafka.example.com');
     await cluster.deployed({ pair: renewed });
     const { fingerprint256 } = new X509Certificate(readFileSync(renewed.certificate));
@@ -85,7 +86,7 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
     ] as const)
       expect(await shownCertificate({ host, port, ca: authority })).toBe(fingerprint256);
     expect(await containers([BROKER])).toEqual(before);
-    expect(await traffic.stop()).toMatchObject({ lost: 0 });
+    expect(await traffic.stop()).toMatchObject({ lost: [] });
   });
 
   it('shrinks from five controllers to three, while those three restart for a setting', async () => {

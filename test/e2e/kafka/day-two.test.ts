@@ -6,7 +6,8 @@ import { provideImages, provideKafkaSeries } from '../support/test-images';
 import { KafkaAdmin, kafkaTool } from './administration';
 import { askNode, DayTwoCluster, holdBackDiskReport, loseDisks } from './day-two-cluster';
 import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
-import { KafkaTraffic, roundTrip } from './traffic';
+import { kafkaClient, roundTrip } from '../traffic/kafka';
+import { Traffic } from '../traffic/traffic';
 
 const PREFIX = 'e2e-kafka-days';
 const [OLD, NEW] = [`${PREFIX}:4.3`, `${PREFIX}:4.4`];
@@ -24,7 +25,7 @@ const cluster = new DayTwoCluster({
   topics,
 });
 let admin: KafkaAdmin;
-let traffic: KafkaTraffic;
+let traffic: Traffic;
 
 const replicasOn = async (broker: number): Promise<number> =>
   (await admin.state()).partitions.filter(({ replicas }) => replicas.includes(broker)).length;
@@ -41,10 +42,7 @@ beforeAll(async () => {
   await anotherBuild(await provideKafkaSeries('4.3'), OLD, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
   await cluster.deployed();
   admin = new KafkaAdmin(await cluster.login('administrator'));
-  traffic = await KafkaTraffic.start(await cluster.login('app'), 'orders', {
-    publishers: 1,
-    messagesPerSecond: 10,
-  });
+  traffic = await Traffic.start(kafkaClient(await cluster.login('app'), 'orders', 1));
 });
 
 afterAll(async () => {
@@ -139,7 +137,7 @@ describe('a Kafka cluster under traffic', () => {
   it('has lost nothing in all that', async () => {
     const { acknowledged, lost } = await traffic.stop();
     expect(acknowledged).toBeGreaterThan(100);
-    expect(lost).toBe(0);
+    expect(lost).toEqual([]);
   });
 });
 

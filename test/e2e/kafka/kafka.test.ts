@@ -12,7 +12,8 @@ import { kafkaTool } from './administration';
 import { CheckedKafka, UNTIL_FAIL_OVER } from './checked';
 import { administratorOf, appOf, KafkaAccess } from './client-process';
 import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
-import { KafkaTraffic, roundTrip } from './traffic';
+import { kafkaClient, roundTrip } from '../traffic/kafka';
+import { Traffic } from '../traffic/traffic';
 
 const PREFIX = 'e2e-stream';
 const IMAGE = `${PREFIX}:brief`;
@@ -104,7 +105,7 @@ describe('a Kafka cluster', () => {
       containers(kafka.brokers),
       containers(kafka.controllers),
     ]);
-    const traffic = await KafkaTraffic.start(appOf(outputs), 'orders');
+    const traffic = await Traffic.start(kafkaClient(appOf(outputs), 'orders'));
     deployment.change({
       users: { stranger: [], billing: ['invoices'] },
       brokerProperties: { ...FEW_PARTITIONS, 'num.replica.fetchers': 2 },
@@ -114,7 +115,7 @@ describe('a Kafka cluster', () => {
     const result = await traffic.stop();
     await deployed;
     console.log(`roll-out of a setting: ${JSON.stringify(result)}`);
-    expect(result).toMatchObject({ lost: 0, duplicates: 0 });
+    expect(result).toMatchObject({ lost: [], duplicates: 0 });
 
     expect(await containers(kafka.controllers)).toEqual(controllers);
     const restarts = (await containers(kafka.brokers)).filter(

@@ -9,7 +9,8 @@ import { prodSettings } from '../support/prod-settings';
 import { KafkaAdmin, kafkaTool } from './administration';
 import { administratorOf, appOf, KafkaAccess, KafkaLogin, serversOf } from './client-process';
 import { buildFrugalImage } from './frugal-servers';
-import { KafkaTraffic, roundTrip } from './traffic';
+import { kafkaClient, roundTrip } from '../traffic/kafka';
+import { Traffic } from '../traffic/traffic';
 
 const CIDR = '172.26.12.0/22';
 const IMAGE = 'e2e-kafka-ecs/kafka:4.4';
@@ -63,13 +64,13 @@ function balancerNames(): Record<string, string> {
 
 /** Runs `change` while clients publish through the front end, and expects all acknowledged messages back. */
 async function underTraffic(what: string, change: () => Promise<void>): Promise<void> {
-  const traffic = await KafkaTraffic.start(app(), 'orders');
+  const traffic = await Traffic.start(kafkaClient(app(), 'orders'));
   const [changed] = await Promise.allSettled([change()]);
   const [stopped] = await Promise.allSettled([traffic.stop()]);
   if (changed.status === 'rejected') throw changed.reason;
   if (stopped.status === 'rejected') throw stopped.reason;
   console.log(`${what}: ${JSON.stringify(stopped.value)}`);
-  expect(stopped.value).toMatchObject({ lost: 0, duplicates: 0 });
+  expect(stopped.value).toMatchObject({ lost: [], duplicates: 0 });
 }
 
 async function deployChanged(changes: object): Promise<void> {

@@ -4,7 +4,7 @@ import { Fault, Step } from '../checker/fault';
 import { Target } from '../checker/host-faults';
 import { TOOLS_IMAGE } from '../checker/network-cut';
 import { RemotingClients } from './remoting-clients';
-import { RocketMqAccess } from './traffic';
+import { loginOf, RocketMqAccess } from '../traffic/rocketmq';
 
 const IMAGE = 'cdktf-brokers/rocketmq:5.5';
 const TOPIC = 'orders';
@@ -26,7 +26,7 @@ export function clientsOf(
   };
   return {
     programs: ['RocketMQ 5.5.0'],
-    clients: new RemotingClients(),
+    clients: new RemotingClients({ ...loginOf(access), endpoint: access.remoting_endpoint }),
     publishers: [{ group: 'publishers', site, count: 4, routingKey: TOPIC }],
     consumers: [{ group: 'consumers', site, count: 2, queue: TOPIC }],
     // Two Java processes a host begin anew, on the cores that the clients work on.

@@ -1,7 +1,7 @@
 // Keeps idle servers of RocketMQ from taking the processor from other tests. The long scenarios run them unchanged.
 import { registryImages } from '../../../stacks/images';
 import { anotherBuild } from '../support/another-build';
-import { BRIEF_JAVA } from './remoting-clients';
+import { BRIEF_JAVA } from '../support/java-process';
 
 /** Has a broker flush its wheel of delayed messages less often. By default it compares the whole wheel with its file every second. */
 export const RARE_TIMER_FLUSH = 'timerFlushIntervalMs=20000';

@@ -9,7 +9,9 @@ import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { expectSameLog } from './log';
 import { roleOf } from './servers';
-import { expectNothingLost, RocketMqAccess, RocketMqTraffic } from './traffic';
+import { expectNoLoss } from '../support/steady-traffic';
+import { loginOf, RocketMqAccess, rocketMqClient } from '../traffic/rocketmq';
+import { Traffic } from '../traffic/traffic';
 
 /** A log of several files with a few hundred messages, where a file has 1 GiB otherwise. */
 const SMALL_FILES = `mappedFileSizeCommitLog=${64 * 1024}`;
@@ -81,13 +83,15 @@ describe.each([
   });
 
   it('loses nothing while messages go through', async () => {
-    const traffic = await RocketMqTraffic.start(await deployment.outputs<RocketMqAccess>(), 'orders');
+    const traffic = await Traffic.start(
+      rocketMqClient(loginOf(await deployment.outputs<RocketMqAccess>()), 'orders'),
+    );
     await traffic.goesOn();
     deployment.change(after);
     const { code, output } = await deployment.apply();
     console.log(agentLines(output).join('\n'));
     expect(code, output).toBe(0);
-    await expectNothingLost('a host less', traffic);
+    await expectNoLoss('a host less', traffic);
     const found = await rolesIn(deployment, prefix);
     expect(Object.keys(found).sort()).toEqual(Object.keys(roles).sort());
     for (const [broker, role] of Object.entries(roles)) expect(found[broker], broker).toMatch(role);
@@ -97,14 +101,16 @@ describe.each([
 
   it('replaces one container after the other for another image, while messages go through', async () => {
     await anotherBuild(registryImages().rocketmq, anotherImage);
-    const traffic = await RocketMqTraffic.start(await deployment.outputs<RocketMqAccess>(), 'orders');
+    const traffic = await Traffic.start(
+      rocketMqClient(loginOf(await deployment.outputs<RocketMqAccess>()), 'orders'),
+    );
     await traffic.goesOn();
     deployment.change({ images: { proxy: engineImages().proxy, rocketmq: anotherImage } });
     const { code, output } = await deployment.apply();
     const lines = agentLines(output);
     console.log(lines.join('\n'));
     expect(code, output).toBe(0);
-    await expectNothingLost('another image', traffic);
+    await expectNoLoss('another image', traffic);
     const replaced = lines.filter((line) => line.endsWith('replaced (image)'));
     const brokers = Object.keys(await rolesIn(deployment, prefix));
     expect(replaced.filter((line) => line.includes('broker-'))).toHaveLength(brokers.length);
@@ -114,10 +120,12 @@ describe.each([
 
   it('copies all messages to a broker whose disk is lost, one after the other', async () => {
     let lost = (): void => undefined;
-    const traffic = await RocketMqTraffic.start(
-      await deployment.outputs<RocketMqAccess>(),
-      'orders',
-      new Promise<void>((done) => (lost = done)),
+    const traffic = await Traffic.start(
+      rocketMqClient(
+        loginOf(await deployment.outputs<RocketMqAccess>()),
+        'orders',
+        new Promise<void>((done) => (lost = done)),
+      ),
     );
     // Some files of each log.
     await traffic.goesOn(600);
@@ -138,7 +146,7 @@ describe.each([
       await traffic.goesOn();
     }
     lost();
-    await expectNothingLost('the disks of both brokers of a group are lost, one after the other', traffic);
+    await expectNoLoss('the disks of both brokers of a group are lost, one after the other', traffic);
     await expectSameLogs(deployment);
     expect((await deployment.plan()).output).toContain('No changes.');
   });

@@ -6,7 +6,9 @@ import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../..
 import { agentLines } from '../support/agent-lines';
 import { Environments } from '../support/environments';
 import { prodSettings } from '../support/prod-settings';
-import { expectNothingLost, RocketMqAccess, RocketMqTraffic } from './traffic';
+import { expectNoLoss } from '../support/steady-traffic';
+import { loginOf, RocketMqAccess, rocketMqClient } from '../traffic/rocketmq';
+import { Traffic } from '../traffic/traffic';
 
 const CIDR = '172.30.144.0/20';
 const HOSTS = [1, 2, 3].map((number) => `prod-rocketmq-${number}`);
@@ -42,9 +44,9 @@ afterAll(async () => {
 });
 
 /** Clients that publish and consume through the load balancer; the consumer begins after `consumeAfter`. */
-function traffic(consumeAfter?: Promise<unknown>): Promise<RocketMqTraffic> {
+function traffic(consumeAfter?: Promise<unknown>): Promise<Traffic> {
   const access = environments.outputs('prod') as unknown as RocketMqAccess;
-  return RocketMqTraffic.start(access, 'orders', consumeAfter);
+  return Traffic.start(rocketMqClient(loginOf(access), 'orders', consumeAfter));
 }
 
 /** Takes the machine of `host` or its disk away under traffic that nobody has consumed yet, and deploys. */
@@ -56,7 +58,7 @@ async function lose(host: string, what: 'machine' | 'disk'): Promise<void> {
   const { code, output } = await environments.deploy('prod');
   expect(code, output).toBe(0);
   replaced();
-  await expectNothingLost(`the ${what} of ${host} is lost`, clients);
+  await expectNoLoss(`the ${what} of ${host} is lost`, clients);
   expect((await environments.plan('prod')).output).toContain('No changes.');
 }
 
@@ -86,7 +88,7 @@ describe('RocketMQ on machines', () => {
     await clients.goesOn();
     expect(await masters()).toEqual([expect.not.stringContaining(master)]);
     await cloud.instances.machine(master).boot();
-    await expectNothingLost('the machine of a master without power', clients);
+    await expectNoLoss('the machine of a master without power', clients);
     await eventually('all hosts serve', 300, async () =>
       (await environments.status('prod')).code === 0 ? true : undefined,
     );
@@ -113,7 +115,7 @@ describe('RocketMQ on machines', () => {
     });
     await machine.must('rm /var/lib/brokers/data/full');
     await clients.goesOn();
-    await expectNothingLost('a disk that is nearly full', clients);
+    await expectNoLoss('a disk that is nearly full', clients);
   });
 
   it('gets a group of brokers and a topic more, while the others go on', async () => {
@@ -127,7 +129,7 @@ describe('RocketMQ on machines', () => {
     const { code, output } = await environments.apply('prod');
     expect(code, output).toBe(0);
     console.log(agentLines(output).join('\n'));
-    await expectNothingLost('a group more', clients);
+    await expectNoLoss('a group more', clients);
     expect(await since()).toBe(before);
     expect(new Set(await masters()).size).toBe(2);
   });
@@ -137,7 +139,7 @@ describe('RocketMQ on machines', () => {
     environments.write('prod', { ...settings, groups: 1, topics: ['orders', 'returns'] });
     const { code, output } = await environments.apply('prod');
     expect(code, output).toBe(0);
-    await expectNothingLost('a group less', clients);
+    await expectNoLoss('a group less', clients);
     expect(await masters()).toHaveLength(1);
     for (const host of HOSTS)
       expect(await cloud.instances.machine(host).must('docker ps --format={{.Names}}')).not.toContain(
@@ -161,7 +163,7 @@ describe('RocketMQ with fixed masters on two machines', () => {
     await cloud.instances.machine(second).powerOff();
     await clients.goesOn();
     await cloud.instances.machine(second).boot();
-    await expectNothingLost('a machine with a fixed master without power', clients);
+    await expectNoLoss('a machine with a fixed master without power', clients);
     expect(await masters()).toEqual([first, second]);
   });
 

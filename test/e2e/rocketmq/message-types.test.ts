@@ -12,7 +12,7 @@ import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { expectSameLog } from './log';
 import { ask, roleOf, sendTo, untilAllServe, whichever } from './servers';
-import { loginOf, SILENT } from './traffic';
+import { loginOf, SILENT } from '../traffic/rocketmq';
 
 type Transaction = ReturnType<Producer['beginTransaction']>;
 

@@ -11,7 +11,7 @@ import { takeAway } from '../support/take-away';
 import { buildFrugalImage, RARE_TIMER_FLUSH } from './frugal-servers';
 import { remotingJob } from './remoting-clients';
 import { request } from './servers';
-import { SILENT } from './traffic';
+import { SILENT } from '../traffic/rocketmq';
 
 // One host takes over the clients, the broker.conf and the certificate of another installation.
 const PREFIX = 'e2e-rocket';

@@ -7,7 +7,7 @@ import type { RocketMqSettings } from '../rocketmq-app';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { sendTo } from './servers';
-import { loginOf, RocketMqAccess, SILENT } from './traffic';
+import { loginOf, RocketMqAccess, SILENT } from '../traffic/rocketmq';
 
 // What a single broker shows: that starts in half a minute.
 const PREFIX = 'e2e-mq4';

@@ -18,7 +18,9 @@ import { buildFrugalImage, RARE_TIMER_FLUSH } from './frugal-servers';
 import { expectSameLog } from './log';
 import { remotingJob } from './remoting-clients';
 import { allServe, request, roleOf, sendTo, storedIn, untilAllServe, usersOf, whichever } from './servers';
-import { expectNothingLost, loginOf, RocketMqAccess, RocketMqTraffic, SILENT } from './traffic';
+import { expectNoLoss } from '../support/steady-traffic';
+import { loginOf, RocketMqAccess, rocketMqClient, SILENT } from '../traffic/rocketmq';
+import { Traffic } from '../traffic/traffic';
 
 const PREFIX = 'e2e-mq';
 const IMAGE = `${PREFIX}:brief`;
@@ -90,7 +92,7 @@ describe('a RocketMQ cluster with controllers', () => {
 
   it('lets nobody in with a wrong password', async () => {
     const stranger = { ...outputs, app_password: 'wrong' };
-    await expect(RocketMqTraffic.start(stranger, 'orders')).rejects.toThrow();
+    await expect(Traffic.start(rocketMqClient(loginOf(stranger), 'orders'))).rejects.toThrow();
   });
 
   it('lets a user do no more than is allowed', async () => {
@@ -160,7 +162,7 @@ describe('a RocketMQ cluster with controllers', () => {
   });
 
   it('gets a changed setting, a topic more and another password of its servers, host by host, while messages go through', async () => {
-    const traffic = await RocketMqTraffic.start(outputs, 'orders');
+    const traffic = await Traffic.start(rocketMqClient(loginOf(outputs), 'orders'));
     const [former] = await usersOf(BROKER, 'inner-');
     await deployment.renew('inner-password');
     deployment.change({
@@ -170,13 +172,13 @@ describe('a RocketMQ cluster with controllers', () => {
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
     console.log(agentLines(output).join('\n'));
-    await expectNothingLost('a changed setting of two brokers', traffic);
+    await expectNoLoss('a changed setting of two brokers', traffic);
     const inner = await Promise.all(BROKERS.map((broker) => usersOf(broker, 'inner-')));
     expect(new Set(inner.flat()).size, inner.join()).toBe(1);
     expect(inner.flat()).not.toContain(former);
-    const other = await RocketMqTraffic.start(outputs, 'returns');
+    const other = await Traffic.start(rocketMqClient(loginOf(outputs), 'returns'));
     await other.goesOn();
-    await expectNothingLost('a topic more', other);
+    await expectNoLoss('a topic more', other);
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
@@ -194,16 +196,16 @@ describe('a RocketMQ cluster with controllers', () => {
         (await letsIn({ ...loginOf(outputs), endpoint })) ? true : undefined,
       );
     }
-    const traffic = await RocketMqTraffic.start(outputs, 'orders');
+    const traffic = await Traffic.start(rocketMqClient(loginOf(outputs), 'orders'));
     await traffic.goesOn();
-    await expectNothingLost('a changed password', traffic);
+    await expectNoLoss('a changed password', traffic);
   });
 
   it('gets a group of brokers more, which knows the users from the start, and restarts none of the others', async () => {
     const started = (): Promise<string> =>
       must('docker', 'inspect', '--format={{.State.StartedAt}}', ...OTHERS);
     const before = await started();
-    const traffic = await RocketMqTraffic.start(outputs, 'orders');
+    const traffic = await Traffic.start(rocketMqClient(loginOf(outputs), 'orders'));
     deployment.change({ groups: 2 });
     const first = eventually('a new broker answers', 600, () =>
       usersOf(`${PREFIX}-rocketmq-2-broker-b`, outputs.app_name),
@@ -212,7 +214,7 @@ describe('a RocketMQ cluster with controllers', () => {
     expect(code, output).toBe(0);
     expect(await first).toEqual([outputs.app_name]);
     console.log(agentLines(output).join('\n'));
-    await expectNothingLost('a group more', traffic);
+    await expectNoLoss('a group more', traffic);
     expect(await started()).toBe(before);
     const brokers = [...BROKERS, ...[2, 3].map((host) => `${PREFIX}-rocketmq-${host}-broker-b`)];
     const roles = await Promise.all(brokers.map(roleOf));

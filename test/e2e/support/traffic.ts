@@ -1,7 +1,9 @@
 import { Connection } from 'rabbitmq-client';
 import { onTestFailed } from 'vitest';
 import { stretched } from '../../../scripts/patience';
-import { Outputs } from './deployment';
+import { Access, open } from '../traffic/rabbitmq';
+
+export { type Access, open };
 
 /** How many unconfirmed messages a publisher keeps under way. */
 const WINDOW = 100;
@@ -14,27 +16,6 @@ export interface Published {
   readonly outages: ReadonlyMap<string, number>;
   /** Attempts that failed and were made again. */
   readonly retried: number;
-}
-
-/** Where a test connects, and as whom. */
-export type Access = Pick<Outputs, 'amqp_endpoint' | 'administrator_name' | 'administrator_password'>;
-
-/**
- * Connects through the floating address, or to the first that answers of several addresses. Errors show in what fails, so the
- * event itself is of no interest. Whoever opens it closes it.
- */
-export function open(outputs: Access): Connection {
-  const connection = new Connection({
-    hosts: outputs.amqp_endpoint.split(','),
-    username: outputs.administrator_name,
-    password: outputs.administrator_password,
-    connectionTimeout: stretched(500),
-    retryLow: 50,
-    retryHigh: 200,
-    acquireTimeout: stretched(30_000),
-  });
-  connection.on('error', () => undefined);
-  return connection;
 }
 
 /**

@@ -10,7 +10,8 @@ import { containers } from '../support/containers';
 import { provideImages } from '../support/test-images';
 import { shownCertificate } from '../support/tls-client';
 import { ask, imagesWith, Replication } from './replication';
-import { Traffic } from './traffic';
+import { valkeyClient } from '../traffic/valkey';
+import { Traffic } from '../traffic/traffic';
 
 // A busy machine must not cause a fail-over, which may lose writes.
 const valkey = new Replication({
@@ -45,11 +46,11 @@ beforeAll(async () => {
 });
 
 beforeEach(async () => {
-  traffic = await Traffic.start(await valkey.login('app'));
+  traffic = await Traffic.start(valkeyClient(await valkey.login('app')));
 });
 
 afterEach(async () => {
-  expect(await traffic.stop()).toMatchObject({ lost: 0 });
+  expect(await traffic.stop()).toMatchObject({ lost: [] });
 });
 
 afterAll(() => valkey.remove());

@@ -2,7 +2,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
 import { provideImages } from '../support/test-images';
 import { ask, Replication } from './replication';
-import { Traffic } from './traffic';
+import { valkeyClient } from '../traffic/valkey';
+import { Traffic } from '../traffic/traffic';
 
 // A busy machine must not cause a fail-over. The checker measures the default.
 const valkey = new Replication({
@@ -26,11 +27,11 @@ function says(host: number, reason: string): Promise<string> {
 
 /** Kills one replica, and writes on until its disk is seconds behind. */
 async function leaveOneBehind(): Promise<Traffic> {
-  const traffic = await Traffic.start(await valkey.login('app'));
+  const traffic = await Traffic.start(valkeyClient(await valkey.login('app')));
   await docker('kill', stale);
   const since = Date.now();
   await eventually('2 s more of writes', 30, () => Promise.resolve(Date.now() > since + 2000 || undefined));
-  await traffic.flows();
+  await traffic.goesOn(2);
   return traffic;
 }
 
@@ -49,9 +50,9 @@ afterAll(() => valkey.remove());
 
 describe('a ValkeyReplication', () => {
   it('takes clients off a frozen primary, which later starts as a replica at once', async () => {
-    const traffic = await Traffic.start(await valkey.login('app'));
+    const traffic = await Traffic.start(valkeyClient(await valkey.login('app')));
     await docker('pause', primary);
-    await traffic.flows();
+    await traffic.goesOn(2);
     await traffic.stop();
     await docker('kill', primary);
     await docker('start', primary);
@@ -72,7 +73,7 @@ describe('a ValkeyReplication', () => {
     });
     await docker('start', primary);
     expect((await valkey.whole()).primary).toBe(primary);
-    expect(await traffic.stop()).toMatchObject({ lost: 0 });
+    expect(await traffic.stop()).toMatchObject({ lost: [] });
   });
 
   it("takes the newest other disk when the primary's is lost as well", async () => {

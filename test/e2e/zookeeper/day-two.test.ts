@@ -10,7 +10,8 @@ import { shownCertificate } from '../support/tls-client';
 import { ZooKeeperLogin } from './client-process';
 import { buildFrugalImage, DeployedEnsemble, PATIENT } from './deployed-ensemble';
 import { EnsembleSettings } from './ensemble-app';
-import { roundTrip, ZooKeeperTraffic } from './traffic';
+import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
+import { Traffic } from '../traffic/traffic';
 
 const PREFIX = 'e2e-zoo-day';
 const IMAGES = [`${PREFIX}:first`, `${PREFIX}:second`] as const;
@@ -45,13 +46,14 @@ async function underTraffic(
   settings: Partial<EnsembleSettings>,
   client: Partial<ZooKeeperLogin> = {},
 ): Promise<string> {
-  const traffic = await ZooKeeperTraffic.start({ ...(await ensemble.login()), ...client });
+  const kept = async (): Promise<string> => (await ensemble.login()).servers;
+  const traffic = await Traffic.start(zooKeeperClient({ ...(await ensemble.login()), ...client }, kept));
   const deployed = ensemble.deployed(settings);
   await Promise.allSettled([deployed]);
-  const result = await traffic.stop((await ensemble.login()).servers);
+  const result = await traffic.stop();
   console.log(`${Object.keys(settings).join(', ')}: ${JSON.stringify(result)}`);
   const output = await deployed;
-  expect(result.lost).toBe(0);
+  expect(result.lost).toEqual([]);
   return output;
 }
 

@@ -3,7 +3,7 @@ import { eventually, must, run } from '../../../scripts/command';
 import { containers } from '../support/containers';
 import { takeAway } from '../support/take-away';
 import { buildFrugalImage, DeployedEnsemble, PATIENT } from './deployed-ensemble';
-import { roundTrip } from './traffic';
+import { roundTrip } from '../traffic/zookeeper';
 
 const PREFIX = 'e2e-zoo';
 const IMAGE = `${PREFIX}:brief`;

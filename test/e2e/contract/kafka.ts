@@ -1,0 +1,41 @@
+import { KafkaCluster } from '../../../lib';
+import { kafkaTool } from '../kafka/administration';
+import { KafkaLogin } from '../kafka/client-process';
+import { buildFrugalImage, FEW_PARTITIONS } from '../kafka/frugal-servers';
+import { kafkaClient, roundTrip } from '../traffic/kafka';
+import { Login, Row } from './row';
+
+function loginOf({ endpoint, ...user }: Login): KafkaLogin {
+  return { servers: endpoint, ...user };
+}
+
+export const ROW: Row = {
+  images: (kafka) => buildFrugalImage(kafka).then(() => ({ kafka })),
+  declare: (stack, { common, users, value }) => {
+    const product = new KafkaCluster(stack, 'kafka', {
+      ...common,
+      dedicatedControllers: { hosts: 1 },
+      memoryMiB: { broker: 512, controller: 256 },
+      // A busy machine must not fence a broker.
+      controllerProperties: { 'broker.session.timeout.ms': 9000 },
+      brokerProperties: { ...FEW_PARTITIONS, 'num.replica.fetchers': value },
+    });
+    const orders = product.addTopic('orders');
+    for (const [name, password] of users) {
+      const user = product.addUser(name, { password });
+      orders.grantProduce(user);
+      orders.grantConsume(user, { groups: [name] });
+    }
+    return { product, endpoint: product.bootstrapServers.join(',') };
+  },
+  servers: ['1-broker', '2-broker', '3-broker'],
+  values: [1, 2],
+  valuesOf: async ({ administrator }) => {
+    const all = ['--describe', '--all', '--entity-type=brokers'];
+    const settings = await kafkaTool(loginOf(administrator), 'ConfigCommand', ...all);
+    return [...settings.matchAll(/^ *num\.replica\.fetchers=(\d+) /gm)].map(([, value]) => Number(value));
+  },
+  client: (login) => kafkaClient(loginOf(login), 'orders'),
+  refusalOf: async (login) => (await roundTrip(loginOf(login), 'orders')).error,
+  wrongPassword: /SaslAuthenticationException/,
+};

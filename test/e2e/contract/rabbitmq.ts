@@ -1,0 +1,49 @@
+import { once } from 'node:events';
+import { HaproxyListener, HaproxyPair, RabbitMqCluster, RabbitMqVersion } from '../../../lib';
+import { must } from '../../../scripts/command';
+import { engineImages } from '../../../scripts/engine-images';
+import { frugalImages } from '../support/test-images';
+import { Access, open, rabbitMqClient } from '../traffic/rabbitmq';
+import { Login, reasonOf, Row } from './row';
+
+const SHOW_SETTING = ['/opt/brokers/bin/rabbitmq-eval', 'application:get_env(rabbit, channel_max, 0).'];
+
+function accessOf({ endpoint, user, password }: Login): Access {
+  return { amqp_endpoint: endpoint, administrator_name: user, administrator_password: password };
+}
+
+export const ROW: Row = {
+  images: () => {
+    const { rabbitmq, proxy } = frugalImages();
+    return Promise.resolve({ rabbitmq, proxy });
+  },
+  declare: (stack, { common, users, value }) => {
+    const product = new RabbitMqCluster(stack, 'rabbitmq', {
+      ...common,
+      version: RabbitMqVersion.of(engineImages().rabbitmqVersion),
+      memoryMiB: 1024,
+      extraLines: [`channel_max = ${value}`],
+    });
+    product.addQueue('orders');
+    const permissions = [{ write: '.*', read: '^orders$' }];
+    for (const [name, password] of users) product.addUser(name, { password, permissions });
+    const pair = new HaproxyPair(stack, 'proxy', {
+      ...common,
+      name: `${common.name}-proxy`,
+      listeners: [HaproxyListener.amqp(product)],
+    });
+    return { product, endpoint: pair.endpoint('amqp') };
+  },
+  servers: ['1', '2', '3'],
+  values: [512, 1024],
+  valuesOf: ({ servers }) =>
+    Promise.all(servers.map(async (server) => Number(await must('docker', 'exec', server, ...SHOW_SETTING)))),
+  client: (login) => rabbitMqClient(accessOf(login), 'orders'),
+  refusalOf: (login) => {
+    const connection = open(accessOf(login), 30_000);
+    return reasonOf(once(connection, 'connection')).finally(() => {
+      connection.unsafeDestroy();
+    });
+  },
+  wrongPassword: /ACCESS_REFUSED/,
+};

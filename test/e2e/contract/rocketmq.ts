@@ -1,0 +1,49 @@
+import { RocketMqCluster } from '../../../lib';
+import { buildFrugalImage, RARE_TIMER_FLUSH } from '../rocketmq/frugal-servers';
+import { remotingJob } from '../rocketmq/remoting-clients';
+import { request } from '../rocketmq/servers';
+import { rocketMqClient } from '../traffic/rocketmq';
+import { Row } from './row';
+
+const GET_BROKER_CONFIG = 26;
+
+export const ROW: Row = {
+  images: (rocketmq) => buildFrugalImage(rocketmq).then(() => ({ rocketmq })),
+  declare: (stack, { common, users, value }) => {
+    const product = new RocketMqCluster(stack, 'rocketmq', {
+      ...common,
+      // One group takes the messages while the broker of the other restarts.
+      hosts: 2,
+      groups: 2,
+      copies: 1,
+      replication: 'async',
+      extraLines: [RARE_TIMER_FLUSH],
+      brokerProperties: { maxTransferCountOnMessageInMemory: value },
+    });
+    product.addTopic('orders');
+    product.addConsumerGroup('orders');
+    for (const [name, password] of users) {
+      product.addUser(name, { password });
+      product.addAcl(name, { topics: ['*'], consumerGroups: ['*'], actions: ['Pub', 'Sub', 'Get'] });
+    }
+    // The client takes one proxy alone.
+    return { product, endpoint: product.endpoints[0] ?? '' };
+  },
+  servers: ['1-broker-a', '2-broker-b'],
+  values: [33, 44],
+  valuesOf: ({ servers }) =>
+    Promise.all(
+      servers.map(async (server) => {
+        const [, settings] = await request(server, GET_BROKER_CONFIG, {});
+        return Number(/^maxTransferCountOnMessageInMemory=(\d+)/m.exec(settings)?.[1]);
+      }),
+    ),
+  client: (login) => rocketMqClient(login, 'orders'),
+  // The client of gRPC does not say why it is refused.
+  refusalOf: async (login) => {
+    const endpoint = login.endpoint.replace(/:\d+$/, ':8080');
+    const [told] = await remotingJob({ ...login, endpoint }, 'send orders');
+    return told === 'SEND_OK' ? undefined : told;
+  },
+  wrongPassword: /signature/i,
+};

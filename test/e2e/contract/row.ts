@@ -1,0 +1,64 @@
+import { TerraformStack } from 'cdktf';
+import { ImageNames } from '../../../lib/core/images';
+import { ISecret } from '../../../lib/core/model/secret';
+import { DockerPlatform } from '../../../lib/docker/docker-platform';
+import { ITrafficClient } from '../traffic/traffic';
+
+/** Holds what the contract gives to a product. */
+export interface Wanted {
+  /** Goes into the product's props. */
+  readonly common: {
+    readonly platform: DockerPlatform;
+    readonly name: string;
+    readonly readyTimeoutSeconds: number;
+  };
+  /** Passwords by name. Each user may write and read `orders`. */
+  readonly users: readonly (readonly [string, ISecret])[];
+  /** Value of the row's setting. */
+  readonly value: number;
+}
+
+/** Says where a client connects, and as whom. */
+export interface Login {
+  readonly endpoint: string;
+  readonly user: string;
+  readonly password: string;
+}
+
+/** Describes a deployed product. */
+export interface Deployed {
+  readonly administrator: Login;
+  /** Containers of the row's `servers`. */
+  readonly servers: readonly string[];
+}
+
+/** Tells the contract test all that is special about one product. */
+export interface Row {
+  /** Makes the images of a deployment. One that is built for it must be called `name`. */
+  readonly images: (name: string) => Promise<ImageNames>;
+  /** Declares the product, as small as still rolls. */
+  readonly declare: (
+    stack: TerraformStack,
+    wanted: Wanted,
+  ) => {
+    readonly endpoint: string;
+    readonly product: { readonly administratorName: string; readonly administratorPassword: ISecret };
+  };
+  /** Containers that a change of the setting restarts, each without the product's name before it. */
+  readonly servers: readonly string[];
+  /** Values of the setting before and after the change. */
+  readonly values: readonly [number, number];
+  /** Asks each running server for its value of the setting. */
+  readonly valuesOf: (deployed: Deployed) => Promise<readonly number[]>;
+  /** Makes a real client for `orders`. */
+  readonly client: (login: Login) => ITrafficClient;
+  /** Logs in with a real client. Resolves to the reason of a refusal. */
+  readonly refusalOf: (login: Login) => Promise<string | undefined>;
+  /** Matches the reason for a wrong password. */
+  readonly wrongPassword: RegExp;
+}
+
+/** Resolves to the text of a rejection, and otherwise to nothing. */
+export function reasonOf(attempt: Promise<unknown>): Promise<string | undefined> {
+  return attempt.then(() => undefined, String);
+}

@@ -1,0 +1,13 @@
+import type { PRODUCTS } from '../../../stacks/products';
+import type { Row } from './row';
+
+export type Product = keyof typeof PRODUCTS;
+
+/** Loads a row only when asked, so that a synthesis does not load the clients of all products. */
+export const ROWS: Readonly<Record<Product, () => Promise<{ readonly ROW: Row }>>> = {
+  valkey: () => import('./valkey.js'),
+  zookeeper: () => import('./zookeeper.js'),
+  rabbitmq: () => import('./rabbitmq.js'),
+  kafka: () => import('./kafka.js'),
+  rocketmq: () => import('./rocketmq.js'),
+};

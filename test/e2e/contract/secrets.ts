@@ -1,0 +1,64 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { must, run } from '../../../scripts/command';
+
+const LOOK_MILLISECONDS = 500;
+
+/** Describes what is read of Terraform's files. */
+interface Generated {
+  readonly triggers_replace?: unknown;
+}
+interface StateResource {
+  readonly name: string;
+  readonly instances: readonly { readonly attributes: { readonly triggers_replace?: { value: string } } }[];
+}
+
+/** Lists the values of all secrets that the stack `local` in `directory` has generated, the servers' own too. */
+export function generatedSecrets(directory: string): string[] {
+  const read = (path: string): unknown => JSON.parse(readFileSync(join(directory, path), 'utf8'));
+  const { resource } = read('cdktf.out/stacks/local/cdk.tf.json') as {
+    resource: { terraform_data: Readonly<Record<string, Generated>> };
+  };
+  const { resources } = read('terraform.local.tfstate') as { resources: readonly StateResource[] };
+  return resources
+    .filter(({ name }) =>
+      JSON.stringify(resource.terraform_data[name]?.triggers_replace ?? '').includes('uuid()'),
+    )
+    .map(({ instances }) => instances[0]?.attributes.triggers_replace?.value ?? '');
+}
+
+/** Reads all that a synthesis has written into `directory`. */
+export function synthesisedText(directory: string): string {
+  return readdirSync(join(directory, 'cdktf.out'), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile() && !entry.parentPath.includes('/.terraform'))
+    .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8'))
+    .join('\n');
+}
+
+/** Reads both streams of the logs of `containers`. */
+export async function logsOf(containers: readonly string[]): Promise<string> {
+  const logs = await Promise.all(containers.map((name) => run('docker', ['logs', name])));
+  return logs.map(({ output }) => output).join('\n');
+}
+
+/** Collects the command lines of this machine's processes, which include those in containers. */
+export class CommandLines {
+  private readonly seen = new Set<string>();
+
+  public get text(): string {
+    return [...this.seen].join('\n');
+  }
+
+  /** Looks twice a second while `work` runs, and once after it. */
+  public async during(work: Promise<void>): Promise<void> {
+    const timer = setInterval(() => void this.look(), LOOK_MILLISECONDS);
+    await work.finally(() => {
+      clearInterval(timer);
+    });
+    await this.look();
+  }
+
+  private async look(): Promise<void> {
+    for (const line of (await must('ps', '-eww', '-o', 'args')).split('\n')) this.seen.add(line);
+  }
+}

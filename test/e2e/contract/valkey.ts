@@ -1,0 +1,44 @@
+import { HaproxyPair, ValkeyReplication } from '../../../lib';
+import { registryImages } from '../../../stacks/images';
+import { addressOf } from '../checker/network-cut';
+import { valkeyClient } from '../traffic/valkey';
+import { ask, imagesWith, Login as ValkeyLogin } from '../valkey/replication';
+import { Login, reasonOf, Row } from './row';
+
+function loginOf({ endpoint, user, password }: Login): ValkeyLogin {
+  const [host = '', port] = endpoint.split(':');
+  return { host, port: Number(port), username: user, password };
+}
+
+export const ROW: Row = {
+  images: () => Promise.resolve(imagesWith(registryImages().valkey)),
+  declare: (stack, { common, users, value }) => {
+    const product = new ValkeyReplication(stack, 'valkey', {
+      ...common,
+      memoryMiB: 128,
+      // A busy machine must not cause a fail-over.
+      downAfterMilliseconds: 5000,
+      settings: { maxclients: value },
+    });
+    for (const [name, password] of users) product.addUser(name, { password, keys: ['orders:*'] });
+    const pair = new HaproxyPair(stack, 'proxy', {
+      ...common,
+      name: `${common.name}-proxy`,
+      listeners: [product.primaryListener()],
+    });
+    return { product, endpoint: pair.endpoint('primary') };
+  },
+  servers: ['1-server', '2-server', '3-server'],
+  values: [400, 500],
+  valuesOf: ({ administrator, servers }) =>
+    Promise.all(
+      servers.map(async (server) => {
+        const host = await addressOf(server.replace(/-server$/, ''));
+        const answer = await ask({ ...loginOf(administrator), host }, 'CONFIG', 'GET', 'maxclients');
+        return Number((answer as readonly string[])[1]);
+      }),
+    ),
+  client: (login) => valkeyClient(loginOf(login)),
+  refusalOf: (login) => reasonOf(ask(loginOf(login), 'PING')),
+  wrongPassword: /WRONGPASS/,
+};

@@ -1,0 +1,32 @@
+import { App, TerraformOutput, TerraformStack } from 'cdktf';
+import { IImageSource } from '../../../lib/core/images';
+import { DockerPlatform } from '../../../lib/docker/docker-platform';
+
+/** Says where a stack of a test runs. */
+export interface Place {
+  /** Prefix of all host names, so that tests never meet each other's containers. */
+  readonly prefix: string;
+  readonly subnet: string;
+}
+
+/** Makes the stack `local` with a Docker platform. */
+export function dockerStack(
+  app: App,
+  { prefix, subnet }: Place,
+  images: IImageSource,
+  network = 'network',
+): { readonly stack: TerraformStack; readonly platform: DockerPlatform } {
+  const stack = new TerraformStack(app, 'local');
+  const platform = new DockerPlatform(stack, 'docker', {
+    subnet,
+    images,
+    networkName: `${prefix}-${network}`,
+  });
+  return { stack, platform };
+}
+
+/** Adds outputs that no command prints. Tests read them from the state. */
+export function addOutputs(stack: TerraformStack, outputs: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(outputs))
+    new TerraformOutput(stack, name, { value, sensitive: true, staticId: true });
+}

@@ -1,0 +1,55 @@
+import { defined } from '../../../lib/core/model/options';
+import { ClientProcess, KafkaLogin } from '../kafka/client-process';
+import { passOnKafka } from '../kafka/kafka-clients';
+import { JavaClient } from './java-client';
+
+const MESSAGES_PER_SECOND = 10;
+
+/** Lets publisher N keep to partition N. The user must be allowed to write and read the topic. */
+export function kafkaClient(login: KafkaLogin, topic: string, publishers = 3): JavaClient {
+  return new JavaClient(publishers, {
+    open: (observer) =>
+      new ClientProcess(login, {
+        hear: (line) => {
+          passOnKafka(line, observer);
+        },
+      }),
+    publish: (run, number) => ['publish', number, run, topic, MESSAGES_PER_SECOND],
+    read: (run) => ['read', 0, run, topic],
+  });
+}
+
+/** Tells what came of messages that were sent and read back. */
+export interface RoundTrip {
+  readonly sent: number;
+  readonly read: number;
+  /** The client's exception, e.g. `TopicAuthorizationException: …` or `SaslAuthenticationException: …`. */
+  readonly error?: string;
+}
+
+/** Sets how many messages make a round trip, and who reads them. */
+export interface RoundTripOptions {
+  /** @default 6 */
+  readonly count?: number;
+  /** Consumer group in which the reader commits its offsets. @default none */
+  readonly group?: string;
+}
+
+/** Sends messages to all partitions in turn, and reads them back. */
+export async function roundTrip(
+  login: KafkaLogin,
+  topic: string,
+  { count = 6, group }: RoundTripOptions = {},
+): Promise<RoundTrip> {
+  const clients = new ClientProcess(login);
+  const { lines, error } = await clients.job(
+    'exchange',
+    topic,
+    count,
+    ...(group === undefined ? [] : [group]),
+  );
+  await clients.close();
+  const told = (what: string): number =>
+    Number(lines.find((line) => line.startsWith(what))?.split(' ')[1] ?? 0);
+  return { sent: told('sent'), read: told('read'), ...defined({ error }) };
+}

@@ -1,0 +1,77 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { Observer } from '../checker/clients';
+import { formatId, parseId } from '../checker/message-id';
+import { ITrafficClient } from './traffic';
+
+/** Each message costs the servers some milliseconds of a processor that the change needs. */
+const PERIOD_MILLISECONDS = 50;
+const LOGGED_FAILURES = 10;
+
+/** Stands for a client library that reconnects by itself. */
+export interface Session {
+  /** Resolves with the acknowledgement. */
+  readonly send: (id: string) => Promise<unknown>;
+  /** Lists the messages that the servers hold. @default the session consumes all along */
+  readonly readBack?: () => Promise<readonly string[]>;
+  /** Never waits for servers that are gone. */
+  readonly close: () => Promise<unknown>;
+}
+
+/** Sends one message after the other through a library in this process. */
+export class NodeClient implements ITrafficClient {
+  public readonly publishers = 1;
+  private readonly failures: string[] = [];
+  private state: 'sending' | 'finishing' | 'closed' = 'sending';
+  private session: Session | undefined;
+  private take: (id: string | undefined) => void = () => undefined;
+
+  /** @param open connects, and gives each message that it consumes to `take` */
+  public constructor(private readonly open: (take: (id: string | undefined) => void) => Promise<Session>) {}
+
+  public get log(): string {
+    return this.failures.slice(-LOGGED_FAILURES).join('; ');
+  }
+
+  public async start(run: string, observer: Observer): Promise<void> {
+    this.take = (text) => {
+      const id = parseId(run, text);
+      if (id !== undefined) observer.delivered(0, id, false);
+    };
+    this.session = await this.open(this.take);
+    void this.publish(this.session, run, observer);
+  }
+
+  public finish(): void {
+    this.state = 'finishing';
+  }
+
+  public async readBack(): Promise<boolean> {
+    const held = await this.session?.readBack?.();
+    for (const id of held ?? []) this.take(id);
+    return held !== undefined;
+  }
+
+  public async close(): Promise<void> {
+    if (this.state === 'closed') return;
+    this.state = 'closed';
+    await this.session?.close();
+  }
+
+  private async publish({ send }: Session, run: string, observer: Observer): Promise<void> {
+    let failed = false;
+    for (let sequence = 0; this.state === 'sending' || (failed && this.state === 'finishing');) {
+      const id = { publisher: 0, sequence };
+      observer.sent(id);
+      try {
+        await send(formatId(run, id));
+        observer.confirmed(id);
+        sequence += 1;
+        failed = false;
+      } catch (error) {
+        this.failures.push(`message ${sequence}: ${String(error)}`);
+        failed = true;
+      }
+      await pause(PERIOD_MILLISECONDS);
+    }
+  }
+}

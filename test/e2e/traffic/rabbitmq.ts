@@ -1,0 +1,54 @@
+import { Connection } from 'rabbitmq-client';
+import { stretched } from '../../../scripts/patience';
+import { within } from '../checker/clients';
+import type { Outputs } from '../support/deployment';
+import { NodeClient } from './node-client';
+
+/** Says where a test connects, and as whom. */
+export type Access = Pick<Outputs, 'amqp_endpoint' | 'administrator_name' | 'administrator_password'>;
+
+/**
+ * Connects through the floating address, or to the first that answers of several addresses. Errors show in what fails, so the
+ * event itself is of no interest. Whoever opens it closes it.
+ */
+export function open(outputs: Access, connectMilliseconds = 500): Connection {
+  const connection = new Connection({
+    hosts: outputs.amqp_endpoint.split(','),
+    username: outputs.administrator_name,
+    password: outputs.administrator_password,
+    connectionTimeout: stretched(connectMilliseconds),
+    retryLow: 50,
+    retryHigh: 200,
+    acquireTimeout: stretched(30_000),
+  });
+  connection.on('error', () => undefined);
+  return connection;
+}
+
+/**
+ * Publishes with confirms and consumes, each on a connection of its own.
+ * @param connected hears of each connection that is made
+ */
+export function rabbitMqClient(access: Access, queue: string, connected = (): void => undefined): NodeClient {
+  return new NodeClient((take) => {
+    const [publishing, consuming] = [open(access), open(access)];
+    for (const connection of [publishing, consuming]) connection.on('connection', connected);
+    const publisher = publishing.createPublisher({ confirm: true, maxAttempts: 1 });
+    const options = { queue, queueOptions: { passive: true, durable: true }, qos: { prefetchCount: 100 } };
+    const consumer = consuming.createConsumer(options, ({ messageId }) => {
+      take(messageId);
+    });
+    consumer.on('error', () => undefined);
+    return Promise.resolve({
+      send: (messageId) => publisher.send({ routingKey: queue, durable: true, messageId }, messageId),
+      close: async () => {
+        // An orderly end leaves no message unacknowledged in the queue.
+        const orderly = Promise.all([consumer.close(), publisher.close()]).then(() =>
+          Promise.all([publishing.close(), consuming.close()]),
+        );
+        await within(stretched(5000), orderly).catch(() => undefined);
+        for (const connection of [publishing, consuming]) connection.unsafeDestroy();
+      },
+    });
+  });
+}

@@ -1,0 +1,161 @@
+import { randomUUID } from 'node:crypto';
+import { eventually } from '../../../scripts/command';
+import { Observer } from '../checker/clients';
+import { formatId, MessageId } from '../checker/message-id';
+
+const PATIENCE_SECONDS = 120;
+/**
+ * From 4.3 on a quorum queue keeps what a consumer had that is cut off for a minute before others get it; see
+ * "consumer_disconnected_timeout" in its documentation.
+ */
+const DELIVERY_SECONDS = 90;
+/** A retry that takes longer has not cured a failure. */
+const CURE_MILLISECONDS = 5000;
+
+/** Sends numbered messages to one product, each until it is acknowledged, and receives them. */
+export interface ITrafficClient {
+  readonly publishers: number;
+  /** What went wrong at last, for the message of a failure. */
+  readonly log: string;
+  /** Connects and begins. Rejects when the servers refuse. */
+  start(run: string, observer: Observer): Promise<void>;
+  /** Sends nothing new. */
+  finish(): void;
+  /** Delivers all that the servers hold, and returns true. A client that consumes all along returns false. */
+  readBack(): Promise<boolean>;
+  close(): Promise<void>;
+}
+
+/** Tells what clients saw of a change. */
+export interface TrafficReport {
+  readonly acknowledged: number;
+  /** Acknowledged, and never delivered. */
+  readonly lost: readonly string[];
+  /** Further deliveries of messages. */
+  readonly duplicates: number;
+  /** Messages that needed more than one try. */
+  readonly retried: number;
+  /** Messages that one retry within 5 s did not bring through. */
+  readonly uncured: readonly string[];
+  /** From the first try of a message to its acknowledgement. */
+  readonly longestWaitSeconds: number;
+}
+
+/** Holds the history of a message. Times are milliseconds since 1970. */
+interface Entry {
+  readonly key: string;
+  readonly publisher: number;
+  readonly tries: number[];
+  acknowledgedAt?: number;
+  deliveries: number;
+}
+
+/** Keeps the ledger of messages that flow while a test changes servers. They flow from its making until `stop`. */
+export class Traffic {
+  /** Resolves once each publisher has an acknowledgement. @throws Error with the client's log */
+  public static async start(client: ITrafficClient): Promise<Traffic> {
+    const traffic = new Traffic(client);
+    await traffic.goesOn(1).catch(async (error: unknown) => {
+      await client.close();
+      throw error;
+    });
+    return traffic;
+  }
+
+  private readonly run = randomUUID().slice(0, 8);
+  private readonly entries = new Map<string, Entry>();
+  /** Acknowledged messages, in that order. */
+  private readonly acknowledged: Entry[] = [];
+  private readonly started: Promise<void>;
+
+  public constructor(private readonly client: ITrafficClient) {
+    this.started = client.start(this.run, {
+      sent: (id) => this.entryOf(id).tries.push(Date.now()),
+      confirmed: (id) => {
+        this.acknowledged.push(Object.assign(this.entryOf(id), { acknowledgedAt: Date.now() }));
+      },
+      delivered: (_, id) => (this.entryOf(id).deliveries += 1),
+    });
+  }
+
+  /** Tells what went wrong at last. */
+  public get log(): string {
+    return this.client.log;
+  }
+
+  /** Counts the acknowledgements so far. */
+  public get count(): number {
+    return this.acknowledged.length;
+  }
+
+  /** Counts the acknowledgements between two times, in milliseconds since 1970. */
+  public countBetween(from: number, to: number): number {
+    return this.acknowledged.filter(({ acknowledgedAt: at = 0 }) => at > from && at < to).length;
+  }
+
+  /** Waits for so many more acknowledgements, and for one to each publisher. */
+  public async goesOn(messages = 20): Promise<void> {
+    const before = this.count;
+    await this.started;
+    await this.until('more is acknowledged', PATIENCE_SECONDS, () => {
+      const fresh = this.acknowledged.slice(before);
+      const publishers = new Set(fresh.map(({ publisher }) => publisher));
+      return fresh.length >= messages && publishers.size === this.client.publishers;
+    });
+  }
+
+  /** Waits until the first `count` acknowledged messages have been delivered. */
+  public delivers(count: number): Promise<void> {
+    return this.until(`${count} messages are delivered`, DELIVERY_SECONDS, () =>
+      this.acknowledged.slice(0, count).every(({ deliveries }) => deliveries > 0),
+    );
+  }
+
+  /** Waits until the servers acknowledge again, receives what is left, and ends the client. */
+  public async stop(): Promise<TrafficReport> {
+    try {
+      // One acknowledgement may have been under way.
+      await this.goesOn(2);
+      this.client.finish();
+      await this.until('the last acknowledgements', PATIENCE_SECONDS, () => this.count === this.entries.size);
+      // A client in another process may send one more, which the reading can miss.
+      const { count } = this;
+      // What does not come shows in the report.
+      if (!(await this.client.readBack())) await this.delivers(count).catch(() => undefined);
+      return reportOf(this.acknowledged.slice(0, count));
+    } finally {
+      await this.client.close();
+    }
+  }
+
+  private entryOf(id: MessageId): Entry {
+    const key = formatId(this.run, id);
+    const entry = this.entries.get(key) ?? { key, publisher: id.publisher, tries: [], deliveries: 0 };
+    this.entries.set(key, entry);
+    return entry;
+  }
+
+  private async until(what: string, seconds: number, holds: () => boolean): Promise<void> {
+    await eventually(what, seconds, () =>
+      holds() ? Promise.resolve(true) : Promise.reject(new Error(this.log)),
+    );
+  }
+}
+
+function reportOf(acknowledged: readonly Entry[]): TrafficReport {
+  const all = acknowledged.map(({ key, tries, acknowledgedAt = 0, deliveries }) => ({
+    key,
+    deliveries,
+    waits: tries.map((tried) => acknowledgedAt - tried),
+  }));
+  return {
+    acknowledged: all.length,
+    lost: all.filter(({ deliveries }) => deliveries === 0).map(({ key }) => key),
+    duplicates: all.reduce((sum, { deliveries }) => sum + Math.max(deliveries - 1, 0), 0),
+    retried: all.filter(({ waits }) => waits.length > 1).length,
+    uncured: all
+      .filter(({ waits: [, retry = 0, ...more] }) => more.length > 0 || retry > CURE_MILLISECONDS)
+      .map(({ key, waits }) => `${key}: ${waits.length} tries in ${waits[0]} ms`),
+    longestWaitSeconds: all.reduce((most, { waits: [first = 0] }) => Math.max(most, first), 0) / 1000,
+  };
+}
