@@ -1,5 +1,14 @@
 import tseslint from 'typescript-eslint';
 
+const STRETCHED = "CallExpression[callee.name='stretched']";
+/** Places where a value is a bound: the argument of a matcher, a promise of the checker, or a side of a comparison. */
+const PROMISES = [
+  'CallExpression[callee.property.name=/^to[A-Z]/] > .arguments',
+  'CallExpression[callee.name=/^expect(NoLoss|Served)$/] > .arguments',
+  'Property[key.name=/^at(Most|Least)$/] > .value',
+  'BinaryExpression[operator=/^[<>]/] > *',
+].join(', ');
+
 // One rule, which .oxlintrc.json cannot express; all others are there.
 export default [
   { ignores: ['*', '!test/', '!simulator/'] },
@@ -32,6 +41,8 @@ export default [
             'it asserts nothing: add what is expected',
           "CatchClause CallExpression[callee.name='expect']":
             'it does not run when nothing is thrown: use toThrow, rejects or refusalOf',
+          [`:matches(${PROMISES}):matches(${STRETCHED}), :matches(${PROMISES}) ${STRETCHED}`]:
+            'load must not relax a promise: stretched is for time-outs only',
         }).map(([selector, message]) => ({ selector, message })),
       ],
     },

@@ -94,7 +94,7 @@ describe('another build of the images, and another memory limit', () => {
     expectOneAfterTheOther(lines, standbyFirst(proxies, await logs), /proxy-\d: replaced \(image\)$/);
     console.log(`${reached.attempts} connections, ${reached.failed} failed`);
     expect(reached.attempts).toBeGreaterThan(500);
-    expect(reached.failedWithin).toBeLessThan(stretched(1000));
+    expect(reached.failedWithin).toBeLessThan(1000);
   });
 });
 

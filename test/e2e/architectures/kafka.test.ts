@@ -3,7 +3,7 @@ import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
 import { kill, killAll, pause, stop } from '../checker/host-faults';
 import { broken } from '../checker/report';
 import type { KafkaSettings } from '../kafka-app';
-import { CheckedKafka, holdDisk, loseDisk, UNTIL_FAIL_OVER, whenCalm } from '../kafka/checked';
+import { CheckedKafka, holdDisk, loseDisk, PLAIN_WAITS, UNTIL_FAIL_OVER, whenCalm } from '../kafka/checked';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 
@@ -63,13 +63,7 @@ describe('Kafka under the checker', () => {
           duplicated: { atMost: 0 },
           reordered: { atMost: 0 },
           unhealed: { atMost: 0 },
-          // The controllers miss a broker after 2.5 s. A client leaves a silent one after 3 s.
-          waits: {
-            'kill leader': { publishers: { atMost: 4 } },
-            'cut leader off': { publishers: { atMost: 5 } },
-            // The session begins anew after an election, which a split vote may repeat.
-            'cut leader and active controller off': { publishers: { atMost: 8 } },
-          },
+          waits: { ...PLAIN_WAITS, 'cut leader off': { publishers: { atMost: 5 } } },
         },
       });
       expect([...broken(outcome), ...clients.transactions.broken]).toEqual([]);

@@ -73,7 +73,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     await traffic.delivers(stored);
     await traffic.goesOn();
     await must('docker', 'start', ...SECOND);
-    await expectNoLoss('a host with a master and a slave away', traffic);
+    await expectNoLoss('a host with a master and a slave away', traffic, 10);
     await untilAllServe([broker(2, 'broker-a'), broker(1, 'broker-b')], 180);
   });
 

@@ -57,10 +57,7 @@ describe('one group of RocketMQ under the checker', () => {
           lost: { atMost: 0 },
           unhealed: { atMost: 0 },
           // The controllers miss a broker after 10 s, and clients ask for its successor.
-          waits: {
-            'kill master': { publishers: { atMost: 30 } },
-            'stop master': { publishers: { atMost: 30 } },
-          },
+          waits: { 'stop master': { publishers: { atMost: 30 } } },
         },
       });
       expect(broken(outcome)).toEqual([]);

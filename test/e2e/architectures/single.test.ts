@@ -70,6 +70,7 @@ describe('a single broker', () => {
       `single, replaced: publishers waited ${seconds(waited)}, ${lost.length} of ${publishing.confirmed.size} confirmed messages lost`,
     );
     expect(waited).toBeGreaterThan(1000);
+    expect(waited).toBeLessThan(90_000);
     expect(lost).toEqual([]);
     expect(await id()).not.toBe(before);
   });

@@ -8,7 +8,7 @@ import { broken } from '../checker/report';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { CheckedValkey, PAIR_CLIENTS, PUBLISHERS, serverOn, servicesOf } from '../valkey/checked';
-import { SENTINEL_CLIENTS, WRITES_PER_SECOND } from '../valkey/checked-clients';
+import { WRITES_PER_SECOND } from '../valkey/checked-clients';
 
 const PREFIX = 'e2e-check-val';
 /** Longer than any bound, so that the old primary's return keeps none. */
@@ -16,7 +16,7 @@ const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [9, 11];
 const CUT = 'cut primary off';
 /** A primary takes writes until its replicas have been silent for so long, at most. */
 const SECONDS_ALONE = 4;
-const IN_TIME = { [PAIR_CLIENTS]: { atMost: 6 }, [SENTINEL_CLIENTS]: { atMost: 8 } };
+const IN_TIME = { [PAIR_CLIENTS]: { atMost: 6 } };
 const ALWAYS: Promises = {
   reordered: { atMost: 0 },
   unhealed: { atMost: 0 },

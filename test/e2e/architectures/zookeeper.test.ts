@@ -13,10 +13,10 @@ const PREFIX = 'e2e-check-zoo';
 /** Longer than any bound, so that the old leader's return keeps none. */
 const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [9, 10];
 /**
- * The probe shows when the ensemble serves again. A session may need 4 s more: the library tries the lost server
+ * The probe shows when the ensemble serves again. `WAIT_BOUNDS` gives a session 4 s more: the library tries the lost server
  * for a third of the session timeout, and pauses for up to 1 s before each try and for 1 s after each round.
  */
-const IN_TIME = { [PROBES]: { atMost: 4 }, sessions: { atMost: 8 } };
+const IN_TIME = { [PROBES]: { atMost: 4 } };
 
 const deployment = new Deployment({ prefix: PREFIX, subnet: '172.26.64.0/24' }, 'zookeeper-app');
 

@@ -5,10 +5,11 @@ import { Findings } from './findings';
 import { judge, Promises } from './promises';
 import { Outcome, outcomeAsJson, outcomeAsText } from './report';
 import { run, RunProps } from './run';
+import { boundedWaits } from './wait-bounds';
 
 /** An architecture under the checker. */
 export interface CheckProps extends Omit<RunProps, 'seconds' | 'seed' | 'say'> {
-  /** As its page is called. */
+  /** As its page is called. Its row of `WAIT_BOUNDS` counts besides `promises`. */
   readonly architecture: string;
   /** Programs that run, with versions, e.g. `RabbitMQ 4.3.6`. */
   readonly programs: readonly string[];
@@ -41,15 +42,16 @@ export async function check(props: CheckProps): Promise<Outcome> {
   const started = performance.now();
   const findings = await run({ ...props, faults, seconds, seed, say: console.log });
   const promised = typeof promises === 'function' ? promises(findings) : promises;
+  const publishers = props.publishers.filter(({ pinnedTo }) => pinnedTo === undefined).map(({ group }) => group);
   const outcome: Outcome = {
     architecture,
     programs,
     seed,
     seconds: (performance.now() - started) / 1000,
-    publishers: props.publishers.filter(({ pinnedTo }) => pinnedTo === undefined).map(({ group }) => group),
+    publishers,
     consumers: props.consumers.filter(({ start }) => start !== 'after publishing').map(({ group }) => group),
     findings,
-    judgements: judge(findings, withoutWaits(promised, left)),
+    judgements: [withoutWaits(promised, left), boundedWaits(architecture, publishers, findings)].flatMap((each) => judge(findings, each)),
   };
   console.log(outcomeAsText(outcome));
   if (JSON_FILE !== undefined) writeFileSync(JSON_FILE, outcomeAsJson(outcome));

@@ -21,6 +21,13 @@ const CALM_SHARE = 0.4;
 /** Longer than the controllers need to miss a broker, and than a client waits for an answer. */
 export const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [7, 9];
 
+/** Bounds the waits of plain publishers. The controllers miss a broker after 2.5 s, and a client leaves a silent one after 3 s. */
+export const PLAIN_WAITS = {
+  'kill leader': { publishers: { atMost: 4 } },
+  // The session begins anew after an election, which a split vote may repeat.
+  'cut leader and active controller off': { publishers: { atMost: 8 } },
+};
+
 /**
  * Begins `fault` once the cores have room, or after a minute. Servers that have just started keep them busy with
  * compiling, and all hosts share them.

@@ -9,7 +9,7 @@ import { containers } from '../support/containers';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { kafkaTool } from './administration';
-import { CheckedKafka, UNTIL_FAIL_OVER } from './checked';
+import { CheckedKafka, PLAIN_WAITS, UNTIL_FAIL_OVER, whenCalm } from './checked';
 import { administratorOf, appOf, KafkaAccess } from './client-process';
 import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
 import { kafkaClient, roundTrip } from '../traffic/kafka';
@@ -80,20 +80,20 @@ describe('a Kafka cluster', () => {
     expect(error).toContain('TopicAuthorizationException');
   });
 
-  // Other tests share the cores, so only `npm run check` holds waits against bounds.
   it('loses nothing acknowledged and keeps transactions whole when a leader dies or a host is cut off', async () => {
     const outcome = await check({
       ...kafka.workload(10),
       architecture: 'kafka',
       faults: [
-        kill('kill leader', kafka.leader, UNTIL_FAIL_OVER),
-        kafka.cutOff('cut leader and active controller off', 'active'),
+        whenCalm(kill('kill leader', kafka.leader, UNTIL_FAIL_OVER)),
+        whenCalm(kafka.cutOff('cut leader and active controller off', 'active')),
       ],
       promises: {
         lost: { atMost: 0 },
         duplicated: { atMost: 0 },
         reordered: { atMost: 0 },
         unhealed: { atMost: 0 },
+        waits: PLAIN_WAITS,
       },
     });
     expect([...broken(outcome), ...kafka.clients.transactions.broken]).toEqual([]);

@@ -91,7 +91,7 @@ describe.each([
     const { code, output } = await deployment.apply();
     console.log(agentLines(output).join('\n'));
     expect(code, output).toBe(0);
-    await expectNoLoss('a host less', traffic);
+    await expectNoLoss('a host less', traffic, 100);
     const found = await rolesIn(deployment, prefix);
     expect(Object.keys(found).sort()).toEqual(Object.keys(roles).sort());
     for (const [broker, role] of Object.entries(roles)) expect(found[broker], broker).toMatch(role);
@@ -110,7 +110,7 @@ describe.each([
     const lines = agentLines(output);
     console.log(lines.join('\n'));
     expect(code, output).toBe(0);
-    await expectNoLoss('another image', traffic);
+    await expectNoLoss('another image', traffic, 45);
     const replaced = lines.filter((line) => line.endsWith('replaced (image)'));
     const brokers = Object.keys(await rolesIn(deployment, prefix));
     expect(replaced.filter((line) => line.includes('broker-'))).toHaveLength(brokers.length);

@@ -88,7 +88,7 @@ describe('RocketMQ on machines', () => {
     await clients.goesOn();
     expect(await masters()).toEqual([expect.not.stringContaining(master)]);
     await cloud.instances.machine(master).boot();
-    await expectNoLoss('the machine of a master without power', clients);
+    await expectNoLoss('the machine of a master without power', clients, 45);
     await eventually('all hosts serve', 300, async () =>
       (await environments.status('prod')).code === 0 ? true : undefined,
     );
@@ -129,7 +129,7 @@ describe('RocketMQ on machines', () => {
     const { code, output } = await environments.apply('prod');
     expect(code, output).toBe(0);
     console.log(agentLines(output).join('\n'));
-    await expectNoLoss('a group more', clients);
+    await expectNoLoss('a group more', clients, 10);
     expect(await since()).toBe(before);
     expect(new Set(await masters()).size).toBe(2);
   });
@@ -139,7 +139,7 @@ describe('RocketMQ on machines', () => {
     environments.write('prod', { ...settings, groups: 1, topics: ['orders', 'returns'] });
     const { code, output } = await environments.apply('prod');
     expect(code, output).toBe(0);
-    await expectNoLoss('a group less', clients);
+    await expectNoLoss('a group less', clients, 10);
     expect(await masters()).toHaveLength(1);
     for (const host of HOSTS)
       expect(await cloud.instances.machine(host).must('docker ps --format={{.Names}}')).not.toContain(

@@ -130,7 +130,6 @@ describe('a RocketMQ cluster with controllers', () => {
         lost: { atMost: 0 },
         unhealed: { atMost: 0 },
         waits: {
-          'kill master': { publishers: { atMost: stretched(30) } },
           // Longer than publishers wait where nothing happens: the disk was full.
           'fill disk of the master': { publishers: { atLeast: 5 } },
         },
@@ -172,7 +171,7 @@ describe('a RocketMQ cluster with controllers', () => {
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
     console.log(agentLines(output).join('\n'));
-    await expectNoLoss('a changed setting of two brokers', traffic);
+    await expectNoLoss('a changed setting of two brokers', traffic, 15);
     const inner = await Promise.all(BROKERS.map((broker) => usersOf(broker, 'inner-')));
     expect(new Set(inner.flat()).size, inner.join()).toBe(1);
     expect(inner.flat()).not.toContain(former);
@@ -214,7 +213,7 @@ describe('a RocketMQ cluster with controllers', () => {
     expect(code, output).toBe(0);
     expect(await first).toEqual([outputs.app_name]);
     console.log(agentLines(output).join('\n'));
-    await expectNoLoss('a group more', traffic);
+    await expectNoLoss('a group more', traffic, 10);
     expect(await started()).toBe(before);
     const brokers = [...BROKERS, ...[2, 3].map((host) => `${PREFIX}-rocketmq-${host}-broker-b`)];
     const roles = await Promise.all(brokers.map(roleOf));

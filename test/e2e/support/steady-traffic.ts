@@ -23,8 +23,11 @@ export class SteadyTraffic extends Traffic {
   }
 }
 
-/** Ends `traffic`, prints what it saw of `change`, and expects that nothing acknowledged is lost. */
-export async function expectNoLoss(change: string, traffic: Traffic): Promise<TrafficReport> {
+/**
+ * Ends `traffic`, prints what it saw of `change`, and expects that nothing acknowledged is lost.
+ * @param mostSeconds bounds the longest wait, where the figures state one
+ */
+export async function expectNoLoss(change: string, traffic: Traffic, mostSeconds = Infinity): Promise<TrafficReport> {
   // A quick change ends before so many are sent.
   await traffic.goesOn(LEAST_ACKNOWLEDGED - traffic.count);
   const report = await traffic.stop();
@@ -34,6 +37,7 @@ export async function expectNoLoss(change: string, traffic: Traffic): Promise<Tr
       `the longest wait ${longestWaitSeconds.toFixed(2)} s`,
   );
   expect(lost).toEqual([]);
+  expect(longestWaitSeconds).toBeLessThanOrEqual(mostSeconds);
   return report;
 }
 

@@ -1,0 +1,69 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { rowsOf } from '../../bench/figures-page';
+import { ROOT } from '../docs/repository';
+import { boundedWaits, boundOf, WAIT_BOUNDS } from '../e2e/checker/wait-bounds';
+
+const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
+const FIGURES = read('docs/figures.md');
+/** Waits of publishers by architecture, each like `1.2 s kill leader`. */
+const MEASURED = new Map(
+  rowsOf(read('docs/contributing/measurements.md'), 'architecture').map((row) => [
+    row['architecture'] ?? '',
+    (row['publishers waited at most'] ?? '').split(', '),
+  ]),
+);
+
+/** Tells whether the bound of a wait such as `1.2 s kill leader` allows it, and not much more. */
+function isHeld(architecture: string, wait: string): boolean {
+  const seconds = Number.parseFloat(wait);
+  const bound = boundOf(architecture, wait.replace(/^\S+ s /, ''));
+  return seconds <= bound && bound <= Math.max(3 * seconds, seconds + 6);
+}
+
+describe('the bounds of waits', () => {
+  it('hold the longest wait of each architecture in the figures', () => {
+    const rows = rowsOf(FIGURES, 'Architecture');
+    const loose = rows.filter(
+      (row) => !isHeld(row['Architecture'] ?? '', (row['Longest publisher wait'] ?? '').replace(/[()]/g, '')),
+    );
+    expect(loose).toEqual([]);
+    expect(rows.map((row) => row['Architecture'])).toEqual(Object.keys(WAIT_BOUNDS));
+  });
+
+  it('hold each wait in the tables of single faults', () => {
+    const cells = rowsOf(FIGURES, 'Fault').flatMap((row) =>
+      [...MEASURED].flatMap(([architecture, waits]) => {
+        const stated = row[`\`${architecture}\``];
+        if (stated === undefined) return [];
+        const held = waits.some((wait) => wait.startsWith(`${stated} `) && isHeld(architecture, wait));
+        return [{ architecture, fault: row['Fault'], held }];
+      }),
+    );
+    expect(cells.length).toBeGreaterThan(20);
+    expect(cells.filter(({ held }) => !held)).toEqual([]);
+  });
+
+  it("hold README's second for a killed leader", () => {
+    expect(read('README.md').replace(/\s+/g, ' ')).toContain('leader is killed, publishers wait about a second');
+    expect(boundOf('quorum', 'kill leader')).toBeLessThanOrEqual(2);
+  });
+
+  it('name only faults that were measured', () => {
+    const unknown = Object.entries(WAIT_BOUNDS).flatMap(([architecture, { faults = {} }]) =>
+      Object.keys(faults).filter((fault) => !MEASURED.get(architecture)?.some((wait) => wait.endsWith(` s ${fault}`))),
+    );
+    expect(unknown).toEqual([]);
+  });
+
+  it('become promises to the publishers that waited', () => {
+    const waits = new Map(Object.entries({ publishers: 1, consumers: 1 }));
+    const faults = ['kill leader', 'kill all'].map((fault) => ({ fault, target: '', isolated: [], beganAt: 0, waits }));
+    expect(boundedWaits('quorum', ['publishers', 'idle'], { faults }).waits).toEqual({
+      'kill leader': { publishers: { atMost: 2 } },
+      'kill all': { publishers: { atMost: 30 } },
+    });
+    expect(() => boundedWaits('new', [], { faults })).toThrow('new has no row in WAIT_BOUNDS');
+  });
+});
