@@ -8,7 +8,9 @@ import { ROWS } from '../e2e/contract/rows';
 const SHARED = ['alicloud', 'certificates', 'command', 'core', 'diagram', 'docker', 'proxy', 'rollout'];
 
 it('every product of the library has a row in the contract test', () => {
-  const folders = readdirSync(join(ROOT, 'lib'), { withFileTypes: true }).filter((each) => each.isDirectory());
+  const folders = readdirSync(join(ROOT, 'lib'), { withFileTypes: true }).filter((each) =>
+    each.isDirectory(),
+  );
   const products = folders.map(({ name }) => name).filter((name) => !SHARED.includes(name));
   expect(Object.keys(ROWS).sort()).toEqual(products.sort());
 });

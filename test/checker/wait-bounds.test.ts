@@ -46,20 +46,30 @@ describe('the bounds of waits', () => {
   });
 
   it("hold README's second for a killed leader", () => {
-    expect(read('README.md').replace(/\s+/g, ' ')).toContain('leader is killed, publishers wait about a second');
+    expect(read('README.md').replace(/\s+/g, ' ')).toContain(
+      'leader is killed, publishers wait about a second',
+    );
     expect(boundOf('quorum', 'kill leader')).toBeLessThanOrEqual(2);
   });
 
   it('name only faults that were measured', () => {
     const unknown = Object.entries(WAIT_BOUNDS).flatMap(([architecture, { faults = {} }]) =>
-      Object.keys(faults).filter((fault) => !MEASURED.get(architecture)?.some((wait) => wait.endsWith(` s ${fault}`))),
+      Object.keys(faults).filter(
+        (fault) => !MEASURED.get(architecture)?.some((wait) => wait.endsWith(` s ${fault}`)),
+      ),
     );
     expect(unknown).toEqual([]);
   });
 
   it('become promises to the publishers that waited', () => {
     const waits = new Map(Object.entries({ publishers: 1, consumers: 1 }));
-    const faults = ['kill leader', 'kill all'].map((fault) => ({ fault, target: '', isolated: [], beganAt: 0, waits }));
+    const faults = ['kill leader', 'kill all'].map((fault) => ({
+      fault,
+      target: '',
+      isolated: [],
+      beganAt: 0,
+      waits,
+    }));
     expect(boundedWaits('quorum', ['publishers', 'idle'], { faults }).waits).toEqual({
       'kill leader': { publishers: { atMost: 2 } },
       'kill all': { publishers: { atMost: 30 } },

@@ -3,7 +3,7 @@ import { must, run } from '../../scripts/command';
 import { Login, Row } from './contract/row';
 import { Product, ROWS } from './contract/rows';
 import { CommandLines, generatedSecrets, logsOf, synthesisedText } from './contract/secrets';
-import type { ContractOutputs, ContractSettings } from './contract/stack';
+import type { ContractOutputs, ContractSettings } from './apps/contract';
 import { containers } from './support/containers';
 import { Deployment } from './support/deployment';
 import { expectNoLoss } from './support/steady-traffic';
@@ -35,7 +35,7 @@ describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
     row = (await ROWS[product]()).ROW;
     servers = row.servers.map((server) => `${prefix}-it-${server}`);
     const settings = { prefix, subnet: SUBNET, product, users: ['app'], value: row.values[0] };
-    deployment = new Deployment<ContractSettings>(settings, 'contract/app');
+    deployment = new Deployment<ContractSettings>(settings, 'contract');
     deployment.change({ images: await row.images(image) });
     await commandLines.during(deployment.mustApply());
   });
@@ -49,8 +49,9 @@ describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
   it('serves a round trip when its deploy ends', () => expectRoundTrip('app'));
 
   it('refuses a wrong password', async () => {
-    const login = { ...(await loginOf('app')), password: 'wrong' };
-    expect(await row.refusalOf(login)).toMatch(row.wrongPassword);
+    const login = await loginOf('app');
+    expect(await row.refusalOf({ ...login, password: 'wrong' })).toMatch(row.wrongPassword);
+    expect(await row.refusalOf(login)).toBe(undefined);
   });
 
   it('rolls a changed setting and a user more under traffic, and loses nothing', async () => {
@@ -87,12 +88,14 @@ describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
     const names = (
       await must('docker', 'ps', '--all', `--filter=name=^${prefix}-`, '--format={{.Names}}')
     ).split('\n');
+    const tops = await Promise.all(servers.map((server) => must('docker', 'top', server)));
     // Each sign proves that the right text was read.
     const places = [
       { place: 'transcript', text: deployment.transcript, sign: 'Apply complete!' },
       { place: 'cdktf.out', text: synthesisedText(deployment.directory), sign: prefix },
-      { place: 'logs', text: await logsOf(names), sign: prefix },
+      { place: 'logs', text: await logsOf(names), sign: ':' },
       { place: 'docker inspect', text: await must('docker', 'inspect', ...names), sign: '"Env"' },
+      { place: 'docker top', text: tops.join('\n'), sign: 'PID' },
       { place: 'process list', text: commandLines.text, sign: deployment.directory },
     ];
     for (const { place, text, sign } of places) {

@@ -12,7 +12,7 @@ import { Deployment, Outputs } from './support/deployment';
 import { ask, statusFor } from './support/management';
 
 const SETTINGS = { prefix: 'e2e-definitions', subnet: '172.27.10.0/24' };
-const deployment = new Deployment<typeof SETTINGS>(SETTINGS, 'definitions-app');
+const deployment = new Deployment<typeof SETTINGS>(SETTINGS, 'definitions');
 const connections: Connection[] = [];
 /** When the service got each order, by its text. */
 const attempts: Record<string, number[]> = { good: [], bad: [] };

@@ -8,7 +8,7 @@ import { ManagementRequest } from '../../lib/rabbitmq/agent/request';
 import { IO } from '../../lib/rollout/agent/console';
 import { eventually, must, run } from '../../scripts/command';
 import { ADMINISTRATOR, Broker } from '../parsers/rabbitmq-broker';
-import type { ExistingSettings } from './existing-app';
+import type { ExistingSettings } from './apps/existing';
 import { Deployment } from './support/deployment';
 import { frugalImages } from './support/test-images';
 
@@ -44,7 +44,7 @@ const NOTHING = {
 describe('a broker that something else runs', () => {
   const deployment = new Deployment<ExistingSettings>(
     { prefix: 'e2e-existing-stack', nodes: [GONE, ADDRESS], authority: '', vhost: VHOST, queue: QUEUE },
-    'existing-app',
+    'existing',
   );
   const administrator = { name: ADMINISTRATOR.name, password: MANAGEMENT_PASSWORD };
   let broker: Broker;

@@ -5,7 +5,7 @@ import { eventually, must, run } from '../../scripts/command';
 import { ROOT } from '../../scripts/load';
 import { stretched } from '../../scripts/patience';
 import { Broker } from '../parsers/rabbitmq-broker';
-import type { MoveSettings } from './move-app';
+import type { MoveSettings } from './apps/move';
 import { containers } from './support/containers';
 import { Deployment } from './support/deployment';
 import { startOldCluster } from './support/old-cluster';
@@ -119,7 +119,7 @@ async function removeOldCluster(): Promise<void> {
 }
 
 describe('the move of a cluster from 3.13 to 4.3', () => {
-  const deployment = new Deployment<MoveSettings>({ prefix: PREFIX, subnet: '172.27.22.0/24' }, 'move-app');
+  const deployment = new Deployment<MoveSettings>({ prefix: PREFIX, subnet: '172.27.22.0/24' }, 'move');
   let old: Broker[];
   let endpoint: string;
   let started: unknown;

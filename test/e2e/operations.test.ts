@@ -53,7 +53,7 @@ it.each(OPERATIONS)(
       for (const known of ['getent hosts', 'docker exec rabbitmq getent hosts'])
         expect(await prod.machine(FIRST).must(`${known} ${last}`)).toContain(last);
     });
-    await expectServed(tasks.join(' and '), traffic);
+    await expectServed(tasks.join(' and '), traffic, tasks.includes('Change machines') ? 5 : Infinity);
     const are = await prod.uptimes();
     expect(startedAnew(were, are, 'container')).toEqual(containers);
     expect(startedAnew(were, are, 'machine')).toEqual(machines);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { must } from '../../scripts/command';
-import { PluginSettings } from './plugins-app';
+import { PluginSettings } from './apps/plugins';
 import { TinyPlugin } from './plugins/tiny-plugin';
 import { evaluate } from './support/broker';
 import { containers } from './support/containers';
@@ -15,7 +15,7 @@ const HOSTS = [1, 2, 3].map((number) => `${prefix}-mq-${number}`);
 const TYPES = ['x-consistent-hash', 'x-tiny'] as const;
 const deployment = new Deployment<PluginSettings>(
   { prefix, subnet: '172.27.30.0/24', image, plugins: [], files: [], types: [] },
-  'plugins-app',
+  'plugins',
 );
 let tiny: TinyPlugin;
 

@@ -32,7 +32,7 @@ const issue = (name: string): Pair => authority.issue(name, `DNS:${PROXY_NAME}`)
 const [first, second] = [issue('first'), issue('second')];
 const deployment = new Deployment<ProxiesSettings>(
   { prefix: PREFIX, image: engineImages().proxy, certificate: '', clientAuthority: ca, serverAuthority: ca },
-  'proxies-app',
+  'proxies',
 );
 
 /** Answers each question with `name`. */

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { stretched } from '../../scripts/patience';
-import type { ProxyHostsSettings } from './proxy-hosts-app';
+import type { ProxyHostsSettings } from './apps/proxy-hosts';
 import { Deployment } from './support/deployment';
 
 const PREFIX = 'e2e-proxy-hosts';
@@ -21,7 +21,7 @@ const deployment = new Deployment<ProxyHostsSettings>(
     hosts: 1,
     floatingAddress: FLOATING,
   },
-  'proxy-hosts-app',
+  'proxy-hosts',
 );
 /** Answers with the address of the proxy that asks. */
 const server = createServer((socket) => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stackStatus } from '../../lib/rollout/status/stack-status';
 import { eventually, must, run } from '../../scripts/command';
-import type { PublishSettings } from './publish-app';
+import type { PublishSettings } from './apps/publish';
 import { evaluate } from './support/broker';
 import { containers } from './support/containers';
 import { Deployment } from './support/deployment';
@@ -18,7 +18,7 @@ const BROKER = `${PREFIX}-mq-1`;
 const PROXIES = [`${PREFIX}-front-1`, `${PREFIX}-front-2`];
 const deployment = new Deployment<PublishSettings>(
   { prefix: PREFIX, subnet: '172.27.50.0/24', images: frugalImages(), ofFront: {}, ofCluster: {} },
-  'publish-app',
+  'publish',
 );
 const ports = { amqp: 0, management: 0, direct: 0 };
 const local = (port: number): string => `127.0.0.1:${port}`;

@@ -5,13 +5,13 @@ import { must } from '../../scripts/command';
 import { Deployment } from './support/deployment';
 import { NEIGHBOUR, PAGE_PORT } from './support/two-services';
 import { takeAway } from './support/take-away';
-import type { ServicesSettings } from './services-app';
+import type { ServicesSettings } from './apps/services';
 
 const PREFIX = 'e2e-sv';
 const HOSTS = [`${PREFIX}-two-1`, `${PREFIX}-two-2`] as const;
 const deployment = new Deployment<ServicesSettings>(
   { prefix: PREFIX, greeting: 'hello', group: 'two' },
-  'services-app',
+  'services',
 );
 let addresses: readonly string[];
 

@@ -16,7 +16,7 @@ import { evaluate } from './support/broker';
 import { containers } from './support/containers';
 import { Deployment } from './support/deployment';
 import { shownCertificate } from './support/tls-client';
-import { TelemetrySettings } from './telemetry-app';
+import { TelemetrySettings } from './apps/telemetry';
 import { copyFile } from 'node:fs/promises';
 
 const PREFIX = 'e2e-telemetry';
@@ -25,7 +25,7 @@ const serverName = 'mq.example.com';
 const ODD_SECRET = String.raw`q"uo\te ü€ ' $(x) %{y} #`;
 const deployment = new Deployment<TelemetrySettings>(
   { prefix: PREFIX, subnet: '172.27.1.0/24', serverName, note: 'first ${line}' },
-  'telemetry-app',
+  'telemetry',
 );
 const folder = join(deployment.directory, 'certificates');
 const read = (path: string): string => readFileSync(path, 'utf8');

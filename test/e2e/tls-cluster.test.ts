@@ -9,7 +9,7 @@ import { containers } from './support/containers';
 import { Deployment } from './support/deployment';
 import { brokersOf } from './support/local-cluster';
 import { expectOneAfterTheOther, linesOfHosts } from './support/rolled-hosts';
-import { TlsClusterSettings } from './tls-cluster-app';
+import { TlsClusterSettings } from './apps/tls-cluster';
 
 const PREFIX = 'e2e-tls';
 const BROKERS = brokersOf(PREFIX);
@@ -18,7 +18,7 @@ const ADDRESSES = [11, 12, 13].map((number) => `172.27.2.${number}`);
 const ODD_SECRET = String.raw`q"uo\te $ \${x} %{y} # `;
 const deployment = new Deployment<TlsClusterSettings>(
   { prefix: PREFIX, subnet: '172.27.2.0/24', tls: false },
-  'tls-cluster-app',
+  'tls-cluster',
 );
 let authority: string;
 let sent = 0;

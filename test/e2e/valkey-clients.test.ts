@@ -5,7 +5,7 @@ import { primaryLost } from './clients/primary-lost';
 import { RedisLogin } from './clients/redis-clients';
 import { Deployment } from './support/deployment';
 import { provideImages } from './support/test-images';
-import type { ValkeySettings } from './valkey-app';
+import type { ValkeySettings } from './apps/products';
 
 // Clients under test say on the error stream what went wrong: here it has to.
 vi.spyOn(console, 'error').mockImplementation(() => undefined);
@@ -14,7 +14,7 @@ const PREFIX = 'e2e-recipes';
 const HOSTS = [1, 2, 3].map((number) => `${PREFIX}-valkey-${number}`);
 const deployment = new Deployment<ValkeySettings>(
   { prefix: PREFIX, subnet: '172.26.68.0/24', downAfterMilliseconds: 5000 },
-  'valkey-app',
+  'valkey',
 );
 let outputs: Record<'primary_address' | `${'app' | 'administrator'}_${'name' | 'password'}`, string>;
 

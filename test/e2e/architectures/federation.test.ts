@@ -21,7 +21,7 @@ const LINKS_OF_A_SITE = 2 + 2 + 1;
 const LOCAL_WAIT_SECONDS = 5;
 const deployment = new Deployment<SitesSettings>(
   { prefix: PREFIX, subnet: '172.30.51.0/24', kind: 'federation' },
-  'sites-app',
+  'sites',
 );
 let north: RunningSite;
 let south: RunningSite;

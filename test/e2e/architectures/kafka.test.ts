@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
 import { kill, killAll, pause, stop } from '../checker/host-faults';
 import { broken } from '../checker/report';
-import type { KafkaSettings } from '../kafka-app';
+import type { KafkaSettings } from '../apps/products';
 import { CheckedKafka, holdDisk, loseDisk, PLAIN_WAITS, UNTIL_FAIL_OVER, whenCalm } from '../kafka/checked';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
@@ -19,7 +19,7 @@ const deployment = new Deployment<KafkaSettings>(
     smallVolume: `${NAME}-${SMALL}-broker-data`,
     readyTimeoutSeconds: 900,
   },
-  'kafka-app',
+  'kafka',
 );
 let kafka: CheckedKafka;
 let releaseDisk: () => Promise<unknown>;

@@ -32,7 +32,7 @@ const UNANSWERED_MILLISECONDS = 3000;
 
 const deployment = new Deployment<MigrationSettings>(
   { prefix: PREFIX, subnet: '172.30.72.0/24', phase: 'before' },
-  'migration-app',
+  'migration',
 );
 let outputs: MigrationOutputs;
 let cluster: LocalCluster;

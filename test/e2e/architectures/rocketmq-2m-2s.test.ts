@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
-import type { RocketMqSettings } from '../rocketmq-app';
+import type { RocketMqSettings } from '../apps/products';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
 import { kill, killAll, pause, stop, Target } from '../checker/host-faults';
 import { cutOff } from '../checker/network-cut';
@@ -23,7 +23,7 @@ const SECOND = SERVERS.map((service) => `${PREFIX}-rocketmq-2-${service}`);
 const MESSAGES_OF_A_DISK = 20;
 const deployment = new Deployment<RocketMqSettings>(
   { prefix: PREFIX, subnet: '172.30.93.0/24', hosts: 2, replication: 'async', readyTimeoutSeconds: 600 },
-  'rocketmq-app',
+  'rocketmq',
 );
 let access: RocketMqAccess;
 
@@ -111,7 +111,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     });
     await traffic.goesOn();
     await must('docker', 'start', broker(1, 'broker-b'));
-    await expectNoLoss('confirmed by two brokers', traffic);
+    await expectNoLoss('confirmed by two brokers', traffic, 45);
   });
 
   it(

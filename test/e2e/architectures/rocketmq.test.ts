@@ -4,7 +4,7 @@ import { begin, end } from '../checker/fault';
 import { kill, killAll, pause, stop, Target } from '../checker/host-faults';
 import { cutOff } from '../checker/network-cut';
 import { broken } from '../checker/report';
-import type { RocketMqSettings } from '../rocketmq-app';
+import type { RocketMqSettings } from '../apps/products';
 import { clientsOf, fillDisk, loseDisk } from '../rocketmq/checked';
 import { expectSameLog } from '../rocketmq/log';
 import { allServe, whichever } from '../rocketmq/servers';
@@ -21,7 +21,7 @@ const SERVERS = [...NAME_SERVERS, ...HOSTS.map((host) => `${host}-proxy`), ...BR
 
 const deployment = new Deployment<RocketMqSettings>(
   { prefix: PREFIX, subnet: '172.30.97.0/24', groups: 1, readyTimeoutSeconds: 600 },
-  'rocketmq-app',
+  'rocketmq',
 );
 let access: RocketMqAccess;
 

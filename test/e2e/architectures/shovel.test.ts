@@ -36,7 +36,7 @@ const deployment = new Deployment<SitesSettings>(
     // A shovel has somewhere else to go on.
     nodes: { near: 3 },
   },
-  'sites-app',
+  'sites',
 );
 let near: RunningSite;
 let far: RunningSite;

@@ -29,7 +29,7 @@ const ALWAYS: Promises = {
   },
 };
 
-const deployment = new Deployment({ prefix: PREFIX, subnet: '172.26.65.0/24' }, 'valkey-app');
+const deployment = new Deployment({ prefix: PREFIX, subnet: '172.26.65.0/24' }, 'valkey');
 let valkey: CheckedValkey;
 
 function faults(): Fault[] {

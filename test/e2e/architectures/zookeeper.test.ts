@@ -18,7 +18,7 @@ const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [9, 10];
  */
 const IN_TIME = { [PROBES]: { atMost: 4 } };
 
-const deployment = new Deployment({ prefix: PREFIX, subnet: '172.26.64.0/24' }, 'zookeeper-app');
+const deployment = new Deployment({ prefix: PREFIX, subnet: '172.26.64.0/24' }, 'zookeeper');
 
 beforeAll(() => deployment.mustApply());
 

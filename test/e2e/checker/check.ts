@@ -42,7 +42,9 @@ export async function check(props: CheckProps): Promise<Outcome> {
   const started = performance.now();
   const findings = await run({ ...props, faults, seconds, seed, say: console.log });
   const promised = typeof promises === 'function' ? promises(findings) : promises;
-  const publishers = props.publishers.filter(({ pinnedTo }) => pinnedTo === undefined).map(({ group }) => group);
+  const publishers = props.publishers
+    .filter(({ pinnedTo }) => pinnedTo === undefined)
+    .map(({ group }) => group);
   const outcome: Outcome = {
     architecture,
     programs,
@@ -51,7 +53,9 @@ export async function check(props: CheckProps): Promise<Outcome> {
     publishers,
     consumers: props.consumers.filter(({ start }) => start !== 'after publishing').map(({ group }) => group),
     findings,
-    judgements: [withoutWaits(promised, left), boundedWaits(architecture, publishers, findings)].flatMap((each) => judge(findings, each)),
+    judgements: [withoutWaits(promised, left), boundedWaits(architecture, publishers, findings)].flatMap(
+      (each) => judge(findings, each),
+    ),
   };
   console.log(outcomeAsText(outcome));
   if (JSON_FILE !== undefined) writeFileSync(JSON_FILE, outcomeAsJson(outcome));

@@ -54,7 +54,13 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   },
   zookeeper: {
     any: 25,
-    faults: { 'kill leader': 8, 'stop leader': 8, 'pause leader': 8, 'cut leader off': 8, 'kill follower': 6 },
+    faults: {
+      'kill leader': 8,
+      'stop leader': 8,
+      'pause leader': 8,
+      'cut leader off': 8,
+      'kill follower': 6,
+    },
   },
   valkey: VALKEY,
   'valkey-wait': VALKEY,
@@ -77,7 +83,8 @@ export function boundedWaits(
   for (const { fault, waits: waited } of faults) {
     const atMost = boundOf(architecture, fault);
     // A wait is charged to the fault in which it ends.
-    for (const group of publishers.filter((each) => waited.has(each))) (waits[fault] ??= {})[group] = { atMost };
+    for (const group of publishers.filter((each) => waited.has(each)))
+      (waits[fault] ??= {})[group] = { atMost };
   }
   return { waits };
 }

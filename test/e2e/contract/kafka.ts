@@ -28,7 +28,7 @@ export const ROW: Row = {
     }
     return { product, endpoint: product.bootstrapServers.join(',') };
   },
-  servers: ['1-broker', '2-broker', '3-broker'],
+  servers: ['1', '2', '3'],
   values: [1, 2],
   valuesOf: async ({ administrator }) => {
     const all = ['--describe', '--all', '--entity-type=brokers'];

@@ -1,9 +1,8 @@
 import { RocketMqCluster } from '../../../lib';
 import { buildFrugalImage, RARE_TIMER_FLUSH } from '../rocketmq/frugal-servers';
-import { remotingJob } from '../rocketmq/remoting-clients';
 import { request } from '../rocketmq/servers';
-import { rocketMqClient } from '../traffic/rocketmq';
-import { Row } from './row';
+import { logIn, rocketMqClient } from '../traffic/rocketmq';
+import { reasonOf, Row } from './row';
 
 const GET_BROKER_CONFIG = 26;
 
@@ -39,11 +38,7 @@ export const ROW: Row = {
       }),
     ),
   client: (login) => rocketMqClient(login, 'orders'),
-  // The client of gRPC does not say why it is refused.
-  refusalOf: async (login) => {
-    const endpoint = login.endpoint.replace(/:\d+$/, ':8080');
-    const [told] = await remotingJob({ ...login, endpoint }, 'send orders');
-    return told === 'SEND_OK' ? undefined : told;
-  },
-  wrongPassword: /signature/i,
+  refusalOf: (login) => reasonOf(logIn(login)),
+  // The client does not say why a proxy refuses it.
+  wrongPassword: /Failed to fetch topic routes/,
 };

@@ -38,6 +38,8 @@ export function synthesisedText(directory: string): string {
 /** Reads both streams of the logs of `containers`. */
 export async function logsOf(containers: readonly string[]): Promise<string> {
   const logs = await Promise.all(containers.map((name) => run('docker', ['logs', name])));
+  const failed = logs.find(({ code }) => code !== 0);
+  if (failed !== undefined) throw new Error(failed.output);
   return logs.map(({ output }) => output).join('\n');
 }
 

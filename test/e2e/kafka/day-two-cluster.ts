@@ -1,10 +1,10 @@
 import { must, run } from '../../../scripts/command';
 import { TOOLS_IMAGE } from '../checker/network-cut';
-import { KafkaDayTwoSettings } from '../kafka-day-two-app';
+import { KafkaDayTwoSettings } from '../apps/kafka-day-two';
 import { Deployment } from '../support/deployment';
 import { KafkaLogin } from './client-process';
 
-/** Outputs of `kafka-day-two-app.ts`. */
+/** Outputs of `test/e2e/apps/kafka-day-two.ts`. */
 interface Outputs {
   readonly bootstrap_servers: string;
   readonly forwarded_servers: string;
@@ -12,10 +12,10 @@ interface Outputs {
   readonly administrator_password: string;
 }
 
-/** A deployment of `kafka-day-two-app.ts`. */
+/** A deployment of `test/e2e/apps/kafka-day-two.ts`. */
 export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
   public constructor(settings: KafkaDayTwoSettings) {
-    super(settings, 'kafka-day-two-app');
+    super(settings, 'kafka-day-two');
   }
 
   /** Deploys with `settings` changed, and returns what was printed. @throws Error when the deploy fails */

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { must, run } from '../../../scripts/command';
+import { must } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { check } from '../checker/check';
 import { kill } from '../checker/host-faults';
 import { broken } from '../checker/report';
-import type { KafkaSettings } from '../kafka-app';
+import type { KafkaSettings } from '../apps/products';
 import { containers } from '../support/containers';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
@@ -25,17 +25,15 @@ const deployment = new Deployment<KafkaSettings>(
     brokerProperties: FEW_PARTITIONS,
     readyTimeoutSeconds: 900,
   },
-  'kafka-app',
+  'kafka',
 );
 let outputs: KafkaAccess & { readonly stranger_password: string; readonly billing_password: string };
 let kafka: CheckedKafka;
-/** Command lines of all processes, as they were seen during deploys. */
-const commandLines = new Set<string>();
 
 beforeAll(async () => {
   await buildFrugalImage(IMAGE);
   deployment.change({ images: { kafka: IMAGE, proxy: engineImages().proxy } });
-  await deployWatched();
+  await deploy();
   kafka = new CheckedKafka(`${PREFIX}-kafka`, outputs);
   return () => kafka.admin.close();
 });
@@ -45,21 +43,9 @@ afterAll(async () => {
   await must('docker', 'rmi', IMAGE);
 });
 
-async function deployWatched(): Promise<void> {
-  const look = async (): Promise<void> => {
-    const { stdout } = await run('ps', ['-eww', '-o', 'args']);
-    for (const line of stdout.split('\n')) commandLines.add(line);
-  };
-  const timer = setInterval(() => void look(), 1000);
-  await deployment.mustApply().finally(() => {
-    clearInterval(timer);
-  });
+async function deploy(): Promise<void> {
+  await deployment.mustApply();
   outputs = await deployment.outputs();
-}
-
-async function logsOf(servers: readonly string[]): Promise<string[]> {
-  const logs = await Promise.all(servers.map((name) => run('docker', ['logs', name])));
-  return logs.map(({ output }) => output);
 }
 
 describe('a Kafka cluster', () => {
@@ -72,10 +58,9 @@ describe('a Kafka cluster', () => {
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
-  it('refuses a wrong password, and a user without rights', async () => {
-    const login = { ...appOf(outputs), password: outputs.stranger_password };
-    expect((await roundTrip(login, 'orders')).error).toContain('SaslAuthenticationException');
-    const { sent, error } = await roundTrip({ ...login, user: 'stranger' }, 'orders');
+  it('refuses a user without rights', async () => {
+    const login = { ...appOf(outputs), user: 'stranger', password: outputs.stranger_password };
+    const { sent, error } = await roundTrip(login, 'orders');
     expect(sent).toBe(0);
     expect(error).toContain('TopicAuthorizationException');
   });
@@ -110,7 +95,7 @@ describe('a Kafka cluster', () => {
       users: { stranger: [], billing: ['invoices'] },
       brokerProperties: { ...FEW_PARTITIONS, 'num.replica.fetchers': 2 },
     });
-    const deployed = deployWatched();
+    const deployed = deploy();
     await Promise.allSettled([deployed]);
     const result = await traffic.stop();
     await deployed;
@@ -127,23 +112,6 @@ describe('a Kafka cluster', () => {
     expect(settings.match(/^ *num\.replica\.fetchers=2 /gm)).toHaveLength(3);
     const billing = { ...appOf(outputs), user: 'billing', password: outputs.billing_password };
     expect(await roundTrip(billing, 'invoices', { group: 'billing' })).toEqual({ sent: 6, read: 6 });
-  });
-
-  it('shows no secret in a diff, a log or the process list', async () => {
-    const [broker = ''] = kafka.brokers;
-    const properties = await must('docker', 'exec', broker, 'cat', '/etc/kafka/server.properties');
-    const [, inner = ''] = /password="([^"]+)"/.exec(properties) ?? [];
-    const { administrator_password, app_password, stranger_password, billing_password } = outputs;
-    const secrets = [inner, administrator_password, app_password, stranger_password, billing_password];
-    const logs = await logsOf([...kafka.brokers, ...kafka.controllers]);
-    const seen = [deployment.transcript, ...logs, ...commandLines].join('\n');
-    for (const sign of [
-      'Apply complete!',
-      'Kafka Server started',
-      'kafka.Kafka /etc/kafka/server.properties',
-    ])
-      expect(seen.includes(sign), sign).toBe(true);
-    expect(secrets.map((secret) => seen.includes(secret))).toEqual(secrets.map(() => false));
   });
 
   it('shuts down cleanly when all servers stop at once', async () => {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { must, run } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { registryImages } from '../../../stacks/images';
-import type { RocketMqSettings } from '../rocketmq-app';
+import type { RocketMqSettings } from '../apps/products';
 import { agentLines } from '../support/agent-lines';
 import { anotherBuild } from '../support/another-build';
 import { Deployment } from '../support/deployment';
@@ -68,7 +68,7 @@ describe.each([
 ] as const)('a host less with $what', ({ prefix, subnet, before, after, roles }) => {
   const deployment = new Deployment<RocketMqSettings>(
     { prefix, subnet, readyTimeoutSeconds: 600, extraLines: [SMALL_FILES], ...before },
-    'rocketmq-app',
+    'rocketmq',
   );
 
   beforeAll(async () => {

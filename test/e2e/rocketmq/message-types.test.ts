@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { consume, consumerOptionsOf, optionsOf, send } from '../../../examples/rocketmq/clients';
 import { eventually, must } from '../../../scripts/command';
 import { registryImages } from '../../../stacks/images';
-import type { RocketMqSettings } from '../rocketmq-app';
+import type { RocketMqSettings } from '../apps/products';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { expectSameLog } from './log';
@@ -27,7 +27,7 @@ const DELIVERY_SECONDS = 150;
 
 const deployment = new Deployment<RocketMqSettings>(
   { prefix: PREFIX, subnet: '172.30.94.0/24', groups: 1, types: TYPES, readyTimeoutSeconds: 600 },
-  'rocketmq-app',
+  'rocketmq',
 );
 /** Texts of what was delivered of a topic, in this order, and when. */
 const delivered = new Map<string, { readonly text: string; readonly at: number }[]>();

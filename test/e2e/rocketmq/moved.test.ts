@@ -5,7 +5,7 @@ import { connect, TLSSocket } from 'node:tls';
 import { BaseClientOptions, Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
-import type { MovedRocketMqSettings } from '../rocketmq-moved-app';
+import type { MovedRocketMqSettings } from '../apps/rocketmq-moved';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { buildFrugalImage, RARE_TIMER_FLUSH } from './frugal-servers';
@@ -42,7 +42,7 @@ const deployment = new Deployment<MovedRocketMqSettings>(
     brokerProperties: { maxMessageSize: 1_048_576, enablePropertyFilter: true, regionId: String.raw`a\b` },
     proxyProperties: { maxMessageSize: 2048 },
   },
-  'rocketmq-moved-app',
+  'rocketmq-moved',
 );
 const pathOf = (file: string): string => join(deployment.directory, file);
 

@@ -3,7 +3,7 @@ import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { consumerOptionsOf, optionsOf } from '../../../examples/rocketmq/clients';
 import { eventually, run } from '../../../scripts/command';
-import type { RocketMqSettings } from '../rocketmq-app';
+import type { RocketMqSettings } from '../apps/products';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
 import { sendTo } from './servers';
@@ -24,7 +24,7 @@ const deployment = new Deployment<RocketMqSettings>(
     extraProxyLines: ['maxDelayTimeMills=259200000'],
     readyTimeoutSeconds: 600,
   },
-  'rocketmq-app',
+  'rocketmq',
 );
 let outputs: RocketMqAccess;
 

@@ -9,7 +9,7 @@ import { begin, end } from '../checker/fault';
 import { kill } from '../checker/host-faults';
 import { cutOff } from '../checker/network-cut';
 import { broken } from '../checker/report';
-import type { RocketMqSettings } from '../rocketmq-app';
+import type { RocketMqSettings } from '../apps/products';
 import { agentLines } from '../support/agent-lines';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
@@ -19,7 +19,7 @@ import { expectSameLog } from './log';
 import { remotingJob } from './remoting-clients';
 import { allServe, request, roleOf, sendTo, storedIn, untilAllServe, usersOf, whichever } from './servers';
 import { expectNoLoss } from '../support/steady-traffic';
-import { loginOf, RocketMqAccess, rocketMqClient, SILENT } from '../traffic/rocketmq';
+import { logIn, loginOf, RocketMqAccess, rocketMqClient, SILENT } from '../traffic/rocketmq';
 import { Traffic } from '../traffic/traffic';
 
 const PREFIX = 'e2e-mq';
@@ -45,7 +45,7 @@ const deployment = new Deployment<RocketMqSettings>(
     readyTimeoutSeconds: 600,
     extraLines: [RARE_TIMER_FLUSH],
   },
-  'rocketmq-app',
+  'rocketmq',
 );
 let outputs: RocketMqAccess & {
   readonly name_servers: string;
@@ -66,15 +66,11 @@ afterAll(async () => {
 });
 
 /** Whether a producer can connect. The client does not say why it cannot. */
-async function letsIn(login: Login): Promise<boolean> {
-  const producer = new Producer({ ...optionsOf(login, 'orders'), logger: SILENT, maxAttempts: 1 });
-  try {
-    await producer.startup();
-  } catch {
-    return false;
-  }
-  await producer.shutdown();
-  return true;
+function letsIn(login: Login): Promise<boolean> {
+  return logIn(login).then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Codes of the answers of a broker to three messages. */
@@ -88,11 +84,6 @@ describe('a RocketMQ cluster with controllers', () => {
     const roles = await Promise.all(BROKERS.map(roleOf));
     expect([...roles].sort()).toEqual(['master of broker-a', 'slave of broker-a']);
     expect((await deployment.plan()).output).toContain('No changes.');
-  });
-
-  it('lets nobody in with a wrong password', async () => {
-    const stranger = { ...outputs, app_password: 'wrong' };
-    await expect(Traffic.start(rocketMqClient(loginOf(stranger), 'orders'))).rejects.toThrow();
   });
 
   it('lets a user do no more than is allowed', async () => {

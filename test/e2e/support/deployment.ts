@@ -17,7 +17,7 @@ const KINDS = [
   { list: ['volume', 'ls', '--format', '{{.Name}}'], remove: ['volume', 'rm'] },
 ] as const;
 
-/** What a test varies of the local stack; see `test/e2e/app.ts`. */
+/** What a test varies of the local stack; see `test/e2e/apps/local.ts`. */
 export interface Settings {
   /** Prefix of all host names, so that tests never meet the demo's containers. */
   readonly prefix: string;
@@ -67,25 +67,26 @@ export class Deployment<S extends CommonSettings = Settings> {
   private readonly stack = join(this.directory, 'cdktf.out/stacks/local');
   /** Everything that `cdktf` and Terraform printed in this deployment. */
   public transcript = '';
-  private app = '';
+  /** File and arguments of the app. */
+  private app: readonly string[] = [];
 
-  /** @param app name of the app, a file of `test/e2e` */
+  /** @param stack a product with a bundled stack, or a file of `test/e2e/apps` */
   public constructor(
     private settings: NoInfer<S>,
-    app = 'app',
+    stack = 'local',
   ) {
-    this.use(join(ROOT, 'dist/test/e2e', `${app}.js`));
+    this.use(join(ROOT, 'dist/test/e2e/app.js'), stack);
     this.change({});
   }
 
   /** The next command runs the app in this file. */
-  public use(file: string): void {
-    this.app = file;
+  public use(file: string, ...words: readonly string[]): void {
+    this.app = [file, ...words];
     writeFileSync(
       join(this.directory, 'cdktf.json'),
       JSON.stringify({
         language: 'typescript',
-        app: `node ${file}`,
+        app: `node ${this.app.join(' ')}`,
         projectId: 'e2e',
         sendCrashReports: 'false',
       }),
@@ -221,7 +222,7 @@ export class Deployment<S extends CommonSettings = Settings> {
 
   /** Synthesises the stack for Terraform. @returns what the command said that failed */
   private async prepare(): Promise<CommandResult | undefined> {
-    const synthesised = await this.run(process.execPath, this.app);
+    const synthesised = await this.run(process.execPath, ...this.app);
     if (synthesised.code !== 0) return synthesised;
     if (existsSync(join(this.stack, '.terraform'))) return undefined;
     const initialised = await this.run('terraform', `-chdir=${this.stack}`, 'init', ...PLAIN);

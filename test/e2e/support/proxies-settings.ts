@@ -1,4 +1,4 @@
-/** Holds the settings that the test of proxies varies; see `test/e2e/proxies-app.ts`. */
+/** Holds the settings that the test of proxies varies; see `test/e2e/apps/proxies.ts`. */
 export interface ProxiesSettings {
   readonly prefix: string;
   readonly image: string;

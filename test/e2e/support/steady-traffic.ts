@@ -27,7 +27,11 @@ export class SteadyTraffic extends Traffic {
  * Ends `traffic`, prints what it saw of `change`, and expects that nothing acknowledged is lost.
  * @param mostSeconds bounds the longest wait, where the figures state one
  */
-export async function expectNoLoss(change: string, traffic: Traffic, mostSeconds = Infinity): Promise<TrafficReport> {
+export async function expectNoLoss(
+  change: string,
+  traffic: Traffic,
+  mostSeconds = Infinity,
+): Promise<TrafficReport> {
   // A quick change ends before so many are sent.
   await traffic.goesOn(LEAST_ACKNOWLEDGED - traffic.count);
   const report = await traffic.stop();
@@ -42,8 +46,12 @@ export async function expectNoLoss(change: string, traffic: Traffic, mostSeconds
 }
 
 /** Expects that clients go on through `change`: nothing is lost, and one retry within 5 s cures whatever failed. */
-export async function expectServed(change: string, traffic: Traffic): Promise<TrafficReport> {
-  const report = await expectNoLoss(change, traffic);
+export async function expectServed(
+  change: string,
+  traffic: Traffic,
+  mostSeconds = Infinity,
+): Promise<TrafficReport> {
+  const report = await expectNoLoss(change, traffic, mostSeconds);
   expect(report.uncured, traffic.log).toEqual([]);
   return report;
 }

@@ -21,6 +21,13 @@ export function loginOf({ grpc_endpoint, app_name, app_password }: RocketMqAcces
   return { endpoint: grpc_endpoint, user: app_name, password: app_password };
 }
 
+/** Connects a producer of `orders`, and ends it. Rejects when a proxy refuses it. */
+export async function logIn(login: Login): Promise<void> {
+  const producer = new Producer({ ...optionsOf(login, 'orders'), logger: SILENT, maxAttempts: 1 });
+  await producer.startup();
+  await producer.shutdown();
+}
+
 /**
  * Publishes and consumes through the proxies. The topic has a consumer group of its name.
  * @param consumeAfter the consumer begins once this is fulfilled

@@ -4,9 +4,9 @@ import { stretched } from '../../../scripts/patience';
 import { registryImages } from '../../../stacks/images';
 import { Deployment } from '../support/deployment';
 import { frugalImages } from '../support/test-images';
-import { ValkeyAppSettings } from '../valkey-day-two-app';
+import { ValkeyAppSettings } from '../apps/valkey-day-two';
 
-/** Outputs of `valkey-day-two-app.ts`. */
+/** Outputs of `test/e2e/apps/valkey-day-two.ts`. */
 interface Outputs {
   readonly floating_address: string;
   readonly addresses: string;
@@ -49,13 +49,13 @@ export async function ask({ host, port, ca, ...user }: Login, ...command: string
   }
 }
 
-/** A deployment of `valkey-day-two-app.ts`. Hosts are given by their numbers. */
+/** A deployment of `test/e2e/apps/valkey-day-two.ts`. Hosts are given by their numbers. */
 export class Replication extends Deployment<ValkeyAppSettings> {
   /** Name of the group, and of its primary. */
   public readonly name: string;
 
   public constructor(settings: Omit<ValkeyAppSettings, 'images'>) {
-    super({ images: imagesWith(registryImages().valkey), ...settings }, 'valkey-day-two-app');
+    super({ images: imagesWith(registryImages().valkey), ...settings }, 'valkey-day-two');
     this.name = `${settings.prefix}-valkey`;
   }
 

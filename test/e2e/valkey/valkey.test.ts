@@ -1,6 +1,6 @@
 import { createSentinel } from '@redis/client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { must, run } from '../../../scripts/command';
+import { must } from '../../../scripts/command';
 import { provideImages } from '../support/test-images';
 import { ask, Replication } from './replication';
 
@@ -49,18 +49,6 @@ describe('a ValkeyReplication behind a pair', () => {
     await expect(ask({ ...app, port: 26_379 }, 'SENTINEL', 'FAILOVER', valkey.name)).rejects.toThrow(
       'NOPERM',
     );
-  });
-
-  it('has an empty second diff, and no secret in a diff, a log or the process list', async () => {
-    expect((await valkey.plan()).output).toContain('No changes.');
-    const files = ['inner-password', 'user-probe', 'user-app', 'user-administrator'];
-    const read = ['exec', '--workdir=/etc/brokers/secrets', `${valkey.name}-1-server`, 'awk', '1', ...files];
-    const secrets = (await must('docker', ...read)).split('\n');
-    const names = [...valkey.containers(HOSTS), 'e2e-vk-ci-proxy-1'];
-    const logs = await Promise.all(names.map(async (name) => (await run('docker', ['logs', name])).output));
-    const inspected = await must('docker', 'inspect', ...names);
-    const seen = [valkey.transcript, ...logs, inspected, await must('ps', '-eww', '-o', 'args')].join('\n');
-    expect(secrets.map((secret) => seen.includes(secret))).toEqual(files.map(() => false));
   });
 
   it('keeps the writes of a script when all servers are killed', async () => {

@@ -9,7 +9,7 @@ import { containers } from '../support/containers';
 import { shownCertificate } from '../support/tls-client';
 import { ZooKeeperLogin } from './client-process';
 import { buildFrugalImage, DeployedEnsemble, PATIENT } from './deployed-ensemble';
-import { EnsembleSettings } from './ensemble-app';
+import { EnsembleSettings } from '../apps/ensemble';
 import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
 import { Traffic } from '../traffic/traffic';
 

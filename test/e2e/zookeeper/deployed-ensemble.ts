@@ -2,7 +2,7 @@ import { eventually, must, run } from '../../../scripts/command';
 import { anotherBuild } from '../support/another-build';
 import { Deployment } from '../support/deployment';
 import { ZooKeeperLogin } from './client-process';
-import type { EnsembleSettings } from './ensemble-app';
+import type { EnsembleSettings } from '../apps/ensemble';
 
 const IMAGE = 'cdktf-brokers/zookeeper:3.9';
 const NODE = '/opt/brokers/bin/zookeeper-node';
@@ -14,12 +14,12 @@ export function buildFrugalImage(name: string): Promise<void> {
   return anotherBuild(IMAGE, name, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
 }
 
-/** A deployment of `ensemble-app.ts`. Its methods name members by their server ids. */
+/** A deployment of `test/e2e/apps/ensemble.ts`. Its methods name members by their server ids. */
 export class DeployedEnsemble extends Deployment<EnsembleSettings> {
   private readonly prefix: string;
 
   public constructor(settings: EnsembleSettings) {
-    super(settings, 'zookeeper/ensemble-app');
+    super(settings, 'ensemble');
     this.prefix = settings.prefix;
   }
 

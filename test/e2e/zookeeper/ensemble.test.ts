@@ -3,7 +3,6 @@ import { eventually, must, run } from '../../../scripts/command';
 import { containers } from '../support/containers';
 import { takeAway } from '../support/take-away';
 import { buildFrugalImage, DeployedEnsemble, PATIENT } from './deployed-ensemble';
-import { roundTrip } from '../traffic/zookeeper';
 
 const PREFIX = 'e2e-zoo';
 const IMAGE = `${PREFIX}:brief`;
@@ -13,20 +12,10 @@ const ensemble = new DeployedEnsemble({
   image: IMAGE,
   properties: PATIENT,
 });
-/** Command lines of all processes, as they were seen during the deploy. */
-const commandLines = new Set<string>();
 
 beforeAll(async () => {
   await buildFrugalImage(IMAGE);
-  const look = async (): Promise<void> => {
-    const { stdout } = await run('ps', ['-eww', '-o', 'args']);
-    for (const line of stdout.split('\n')) commandLines.add(line);
-  };
-  const timer = setInterval(() => void look(), 1000);
-  await ensemble.deployed().finally(() => {
-    clearInterval(timer);
-  });
-  await look();
+  await ensemble.deployed();
 });
 
 afterAll(async () => {
@@ -35,14 +24,11 @@ afterAll(async () => {
 });
 
 describe('a ZooKeeper ensemble', () => {
-  it('serves when its deploy ends, and has nothing left to change', async () => {
+  it('is ready on each member when its deploy ends', async () => {
     expect(await Promise.all([1, 2, 3].map((id) => ensemble.ask(id, 'ready')))).toEqual(['', '', '']);
-    expect(await roundTrip(await ensemble.login())).toEqual({});
-    expect((await ensemble.plan()).output).toContain('No changes.');
   });
 
-  it('refuses a wrong password, and a client without a SASL login', async () => {
-    expect((await roundTrip({ ...(await ensemble.login()), password: 'wrong' })).error).toMatch(/Auth/);
+  it('refuses a client without a SASL login', async () => {
     const told = await ensemble.anonymously(1, 'addauth digest any:thing', 'create /anonymous');
     expect(told).toContain('Session closed because client failed to authenticate');
   });
@@ -74,19 +60,5 @@ describe('a ZooKeeper ensemble', () => {
     await must('docker', 'start', ...ensemble.names(1));
     await ensemble.leaderOf(1, 2, 3);
     expect(await ensemble.ask(2, 'client', 'get', '/kept')).toContain('acknowledged');
-  });
-
-  it('shows no secret in a diff, a log or the process list', async () => {
-    const logins = await must('docker', 'exec', ...ensemble.names(1), 'cat', '/etc/zookeeper/jaas.conf');
-    const secrets = [...new Set(logins.match(/[0-9a-f]{64}/g))];
-    const logs = await Promise.all(ensemble.names(1, 2, 3).map((name) => run('docker', ['logs', name])));
-    const seen = [ensemble.transcript, ...logs.map(({ output }) => output), ...commandLines].join('\n');
-    for (const sign of [
-      'Apply complete!',
-      'authenticated client',
-      'QuorumPeerMain /var/lib/zookeeper/zoo.cfg',
-    ])
-      expect(seen.includes(sign), sign).toBe(true);
-    expect(secrets.map((secret) => seen.includes(secret))).toEqual([false, false, false]);
   });
 });

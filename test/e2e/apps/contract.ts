@@ -1,7 +1,7 @@
 import { App } from 'cdktf';
 import { ImageNames, Images, Secret } from '../../../lib';
-import { addOutputs, dockerStack, Place } from '../support/test-stack';
-import { Product, ROWS } from './rows';
+import { addOutputs, dockerStack, Place } from './stack';
+import { Product, ROWS } from '../contract/rows';
 
 /** Holds what the contract test varies. */
 export interface ContractSettings extends Place {

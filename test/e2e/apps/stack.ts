@@ -1,5 +1,6 @@
-import { App, TerraformOutput, TerraformStack } from 'cdktf';
+import { App, Fn, TerraformOutput, TerraformStack } from 'cdktf';
 import { IImageSource } from '../../../lib/core/images';
+import { Secret } from '../../../lib/core/secret';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 
 /** Says where a stack of a test runs. */
@@ -29,4 +30,12 @@ export function dockerStack(
 export function addOutputs(stack: TerraformStack, outputs: Readonly<Record<string, unknown>>): void {
   for (const [name, value] of Object.entries(outputs))
     new TerraformOutput(stack, name, { value, sensitive: true, staticId: true });
+}
+
+/** Has Terraform read a certificate and its key, so that only the nodes can check them. */
+export function unreadPair(paths: { readonly certificate: string; readonly key: string }): {
+  certificate: Secret;
+  key: Secret;
+} {
+  return { certificate: Secret.of(Fn.file(paths.certificate)), key: Secret.of(Fn.file(paths.key)) };
 }

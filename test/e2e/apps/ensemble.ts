@@ -1,0 +1,41 @@
+import { App, Fn } from 'cdktf';
+import { Images, Secret, ZooKeeperEnsemble, ZooKeeperEnsembleProps } from '../../../lib';
+import { defined } from '../../../lib/core/model/options';
+import { addOutputs, dockerStack, Place, unreadPair } from './stack';
+
+/** Settings of an ensemble that a test changes from deploy to deploy. */
+export interface EnsembleSettings
+  extends Place, Pick<ZooKeeperEnsembleProps, 'hosts' | 'addresses' | 'properties' | 'anonymousClients'> {
+  readonly image: string;
+  /** Users besides `app`. Each has the output `NAME_password`. */
+  readonly users?: readonly string[];
+  /** Password of a further user, `guest`. */
+  readonly guestPassword?: string | undefined;
+  /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
+  readonly pair?: { readonly certificate: string; readonly key: string } | undefined;
+  readonly allowPlaintext?: boolean;
+}
+
+export function declare(app: App, all: EnsembleSettings): void {
+  const { prefix, subnet, image, users = [], guestPassword, pair, allowPlaintext, ...settings } = all;
+  const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine({ zookeeper: image }));
+  const tls = pair && { ...unreadPair(pair), ...defined({ allowPlaintext }) };
+  const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', {
+    platform,
+    name: `${prefix}-zookeeper`,
+    readyTimeoutSeconds: 300,
+    memoryMiB: 256,
+    ...defined({ tls }),
+    ...settings,
+  });
+  if (guestPassword !== undefined) {
+    const password = Secret.of(Fn.base64decode(Buffer.from(guestPassword).toString('base64')));
+    ensemble.addUser('guest', { password });
+  }
+  for (const name of ['app', ...users])
+    addOutputs(stack, { [`${name}_password`]: ensemble.addUser(name).password.value });
+  addOutputs(stack, {
+    connect_string: ensemble.connectString,
+    administrator_password: ensemble.administratorPassword.value,
+  });
+}

@@ -1,0 +1,89 @@
+import { App } from 'cdktf';
+import {
+  Images,
+  KafkaCluster,
+  KafkaClusterProps,
+  KafkaQuota,
+  KafkaTopicOptions,
+  KafkaVersion,
+} from '../../../lib';
+import { defined } from '../../../lib/core/model/options';
+import { addOutputs, dockerStack, Place, unreadPair } from './stack';
+
+/** Settings of a cluster that a scenario changes from deploy to deploy. */
+export interface KafkaDayTwoSettings
+  extends
+    Place,
+    Pick<
+      KafkaClusterProps,
+      | 'hosts'
+      | 'addresses'
+      | 'dedicatedControllers'
+      | 'rebalance'
+      | 'brokerProperties'
+      | 'controllerProperties'
+      | 'defaultQuota'
+    > {
+  readonly images: Readonly<Record<string, string>>;
+  readonly version?: string;
+  readonly metadataVersion?: string;
+  /** The user `app` may use them all. */
+  readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
+  /** Quota of a further user, `guest`, who exists only with it. */
+  readonly guest?: KafkaQuota | undefined;
+  /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
+  readonly pair?: { readonly certificate: string; readonly key: string };
+  /** Broker N is published on the loopback address, N ports above this one. */
+  readonly publishedAbove?: number;
+}
+
+export function declare(app: App, all: KafkaDayTwoSettings): void {
+  const {
+    prefix,
+    subnet,
+    images,
+    version,
+    metadataVersion,
+    topics,
+    guest,
+    pair,
+    publishedAbove,
+    ...settings
+  } = all;
+  const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine(images));
+  const versionOf = (text: string | undefined) => (text === undefined ? undefined : KafkaVersion.of(text));
+  const cluster = new KafkaCluster(stack, 'kafka', {
+    platform,
+    name: `${prefix}-kafka`,
+    readyTimeoutSeconds: 900,
+    memoryMiB: { broker: 512, controller: 256 },
+    // A busy machine must neither fence brokers nor depose controllers.
+    controllerProperties: { 'broker.session.timeout.ms': 9000, 'controller.quorum.fetch.timeout.ms': 4000 },
+    ...defined({
+      version: versionOf(version),
+      metadataVersion: versionOf(metadataVersion),
+      tls: pair && unreadPair(pair),
+    }),
+    ...settings,
+  });
+  const user = cluster.addUser('app');
+  for (const [name, options] of Object.entries(topics)) {
+    const topic = cluster.addTopic(name, options);
+    topic.grantProduce(user, { transactionalIds: ['app-*'] });
+    topic.grantConsume(user, { groups: ['*'] });
+  }
+  if (guest !== undefined)
+    cluster.addAcl(cluster.addUser('guest', { quota: guest }), { topics: ['*'], operations: ['Describe'] });
+  if (publishedAbove !== undefined) {
+    const ports = cluster.brokers.map(
+      ({ id, portName }) => [portName, `127.0.0.1:${publishedAbove + id}`] as const,
+    );
+    platform.publish(cluster, Object.fromEntries(ports));
+  }
+  addOutputs(stack, {
+    bootstrap_servers: cluster.bootstrapServers.join(','),
+    forwarded_servers: cluster.forwardedServers.join(','),
+    app_password: user.password.value,
+    administrator_password: cluster.administratorPassword.value,
+  });
+}

@@ -1,0 +1,93 @@
+import { Volume } from '@cdktf/provider-docker/lib/volume';
+import { App, Fn } from 'cdktf';
+import { readFileSync } from 'node:fs';
+import { ImageNames, Images, RocketMqTopicType, Secret } from '../../../lib';
+import { defined } from '../../../lib/core/model/options';
+import { localImages } from '../../../stacks/images';
+import { KafkaStack, KafkaStackProps } from '../../../stacks/kafka';
+import { ProductStackProps } from '../../../stacks/product-stack';
+import { RocketMqStack, RocketMqStackProps } from '../../../stacks/rocketmq';
+import { ValkeyStack, ValkeyStackProps } from '../../../stacks/valkey';
+import { ZooKeeperStack, ZooKeeperStackProps } from '../../../stacks/zookeeper';
+import { addOutputs, Place } from './stack';
+
+interface Common extends Place {
+  /** On this engine. @default those that set-up has made */
+  readonly images?: ImageNames;
+}
+
+/** Holds the props of a bundled stack that JSON can carry. */
+type SettingsOf<Props> = Omit<Props, 'images' | 'tls' | 'version'> & Common;
+
+export type ValkeySettings = SettingsOf<ValkeyStackProps>;
+
+export type KafkaSettings = SettingsOf<KafkaStackProps> & {
+  /** More users, with the topics that each may produce to and consume from. @default none */
+  readonly users?: Readonly<Record<string, readonly string[]>>;
+  /** A volume that is a small file system in memory, so that a test can fill it. @default none */
+  readonly smallVolume?: string;
+};
+
+export type RocketMqSettings = SettingsOf<RocketMqStackProps> & {
+  /** Types of more topics, each of which is called like its type and has a consumer group of its name. @default none */
+  readonly types?: readonly RocketMqTopicType[];
+  /** Folder with `tls.crt` and `tls.key` for the proxies. @default none */
+  readonly certificate?: string;
+};
+
+/** Declares the bundled stack of each product but RabbitMQ, whose stack is `local`. */
+export const PRODUCT_STACKS = {
+  kafka,
+  rocketmq,
+  valkey: (app: App, settings: ValkeySettings): void => {
+    new ValkeyStack(app, 'local', propsOf(settings));
+  },
+  zookeeper: (app: App, settings: SettingsOf<ZooKeeperStackProps>): void => {
+    new ZooKeeperStack(app, 'local', propsOf(settings));
+  },
+};
+
+function propsOf<Settings extends Common>(settings: Settings): Omit<Settings, 'images'> & ProductStackProps {
+  const { prefix, images } = settings;
+  return {
+    ...settings,
+    prefix: `${prefix}-`,
+    images: images === undefined ? localImages() : Images.onEngine(images),
+  };
+}
+
+function kafka(app: App, { users = {}, smallVolume, ...settings }: KafkaSettings): void {
+  const stack = new KafkaStack(app, 'local', propsOf(settings));
+  for (const [name, topics] of Object.entries(users)) {
+    const user = stack.cluster.addUser(name);
+    for (const topic of topics.map((each) => stack.cluster.addTopic(each))) {
+      topic.grantProduce(user);
+      topic.grantConsume(user, { groups: [name] });
+    }
+    addOutputs(stack, { [`${name}_password`]: user.password.value });
+  }
+  for (const volume of stack.node.findAll()) {
+    if (volume instanceof Volume && volume.node.id === smallVolume)
+      volume.driverOpts = { type: 'tmpfs', device: 'tmpfs', o: 'size=128m' };
+  }
+}
+
+function rocketmq(app: App, { types = [], certificate: folder, ...settings }: RocketMqSettings): void {
+  const tls =
+    folder === undefined
+      ? undefined
+      : {
+          certificate: readFileSync(`${folder}/tls.crt`, 'utf8'),
+          key: Secret.of(Fn.file(`${folder}/tls.key`)),
+        };
+  const stack = new RocketMqStack(app, 'local', { ...propsOf(settings), ...defined({ tls }) });
+  for (const type of types) {
+    stack.cluster.addTopic(type, { type });
+    stack.cluster.addConsumerGroup(type, { ordered: type === 'FIFO' });
+  }
+  // May receive, and not send.
+  const password = Secret.generate(stack, 'reader-password');
+  stack.cluster.addUser('reader', { password });
+  stack.cluster.addAcl('reader', { topics: ['*'], consumerGroups: ['*'], actions: ['Sub', 'Get'] });
+  addOutputs(stack, { reader_password: password.value });
+}

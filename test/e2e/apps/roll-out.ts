@@ -1,0 +1,61 @@
+import { App } from 'cdktf';
+import { HaproxyListener, HaproxyPair, Images, RabbitMqCluster, RabbitMqVersion, Secret } from '../../../lib';
+import { TerraformData } from '../../../lib/core/terraform/terraform-data';
+import { RollOutSettings } from '../support/roll-out-deployment';
+import { addDevices } from '../support/devices';
+import { editUserLines } from './edited-services';
+import { addOutputs, dockerStack } from './stack';
+
+export function declare(app: App, settings: RollOutSettings): void {
+  const { prefix, subnet, images, version, uncheckedLines } = settings;
+  if (uncheckedLines !== undefined) editUserLines((text) => `${text}${uncheckedLines.join('\n')}\n`);
+  const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine(images), 'brokers');
+  /** Another generation is another secret: one that has been rotated. */
+  const password = (name: string, generation: number): Secret =>
+    Secret.generate(stack, `${name}-${generation}`);
+  const administrator = password('administrator', settings.administrator);
+  const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
+    platform,
+    name: `${prefix}-rabbitmq`,
+    version: RabbitMqVersion.of(version),
+    hosts: settings.nodes,
+    memoryMiB: settings.memoryMiB,
+    administrator: { password: administrator },
+    erlangCookie: password('cookie', settings.cookie),
+    readyTimeoutSeconds: settings.readyTimeoutSeconds,
+    ...(settings.diskFreeLimitMiB === undefined
+      ? {}
+      : { diskFreeLimit: { absoluteMiB: settings.diskFreeLimitMiB } }),
+    ...(settings.lines === undefined ? {} : { extraLines: settings.lines }),
+  });
+  // One for each broker to lead.
+  for (const queue of ['orders', 'returns', 'stock']) cluster.addQueue(queue);
+  const passwords = Object.entries(settings.users).map(([name, generation]) => {
+    const secret = password(name, generation);
+    cluster.addUser(name, {
+      password: secret,
+      permissions: [{ vhost: '/', configure: '', write: '.*', read: '.*' }],
+    });
+    return [name, secret.value] as const;
+  });
+  addOutputs(stack, {
+    amqp_endpoint: settings.proxies
+      ? new HaproxyPair(stack, 'proxy', {
+          platform,
+          name: `${prefix}-proxy`,
+          listeners: [HaproxyListener.amqp(cluster)],
+        }).endpoint('amqp')
+      : cluster.endpoints.join(','),
+    management_urls: cluster.managementUrls,
+    administrator_name: cluster.administratorName,
+    administrator_password: administrator.value,
+    user_passwords: Object.fromEntries(passwords),
+  });
+  if (settings.beside !== undefined) {
+    new TerraformData(stack, 'beside', {
+      triggersReplace: settings.beside,
+      provisioners: [{ type: 'local-exec', command: 'sleep 1' }],
+    });
+  }
+  addDevices(stack);
+}

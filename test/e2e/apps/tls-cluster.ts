@@ -1,0 +1,44 @@
+import { App, Fn } from 'cdktf';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { Images, RabbitMqCluster, Secret } from '../../../lib';
+import { frugalImages } from '../support/test-images';
+import { addOutputs, dockerStack, Place } from './stack';
+
+/** Holds the settings that a test varies. */
+export interface TlsClusterSettings extends Place {
+  /** Whether clients have TLS only. */
+  readonly tls: boolean;
+  /** Folder of the certificates between nodes. @default the traffic is plain */
+  readonly betweenNodes?: string | undefined;
+  /** Plain port on each node's own address. @default 5672 on all addresses */
+  readonly port?: number | undefined;
+}
+
+export function declare(app: App, { prefix, subnet, tls, betweenNodes, port }: TlsClusterSettings): void {
+  const { stack, platform } = dockerStack(
+    app,
+    { prefix, subnet },
+    Images.onEngine({ rabbitmq: frugalImages().rabbitmq }),
+  );
+  const pairIn = (folder: string): { certificate: Secret; key: Secret; authority: string } => ({
+    // Hidden from the synth, so that the nodes check it.
+    certificate: Secret.of(Fn.file(resolve(folder, 'servers/mq/certificate.pem'))),
+    key: Secret.fromFile(`${folder}/servers/mq/key.pem`),
+    authority: readFileSync(`${folder}/authority/certificate.pem`, 'utf8'),
+  });
+  const between = betweenNodes === undefined ? {} : { betweenNodes: pairIn(betweenNodes) };
+  const cluster = new RabbitMqCluster(stack, 'mq', {
+    platform,
+    name: `${prefix}-rabbitmq`,
+    readyTimeoutSeconds: 600,
+    ...(tls ? { tls: { ...pairIn('clients'), plain: false, ...between } } : {}),
+    settings: {
+      'listeners.tcp.default': port === undefined ? undefined : (node) => `${node.address}:${port}`,
+      'cluster_tags.secret': Secret.fromFile('odd-secret'),
+    },
+  });
+  cluster.addQueue('orders');
+  cluster.addQueue('events', { type: 'stream' });
+  addOutputs(stack, { password: cluster.administratorPassword.value, endpoints: cluster.endpoints });
+}

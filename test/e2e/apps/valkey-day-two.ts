@@ -1,0 +1,49 @@
+import { App } from 'cdktf';
+import {
+  HaproxyPair,
+  Images,
+  ValkeyReplication,
+  ValkeyReplicationProps,
+  ValkeyUserOptions,
+} from '../../../lib';
+import { defined } from '../../../lib/core/model/options';
+import { addOutputs, dockerStack, Place, unreadPair } from './stack';
+
+/** Settings of a replication that a test changes from deploy to deploy. */
+export interface ValkeyAppSettings
+  extends Place, Pick<ValkeyReplicationProps, 'hosts' | 'settings' | 'downAfterMilliseconds'> {
+  readonly images: Readonly<Record<string, string>>;
+  /** Rights of a further user, `guest`, who exists only with them. */
+  readonly guest?: ValkeyUserOptions | undefined;
+  /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
+  readonly pair?: { readonly certificate: string; readonly key: string } | undefined;
+}
+
+export function declare(app: App, all: ValkeyAppSettings): void {
+  const { prefix, subnet, images, guest, pair, ...settings } = all;
+  const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine(images));
+  const valkey = new ValkeyReplication(stack, 'valkey', {
+    platform,
+    name: `${prefix}-valkey`,
+    memoryMiB: 128,
+    ...defined({
+      tls: pair && unreadPair(pair),
+    }),
+    ...settings,
+  });
+  const proxy = new HaproxyPair(stack, 'proxy', {
+    platform,
+    name: `${prefix}-proxy`,
+    listeners: [
+      valkey.primaryListener({ targetPort: 6379 }),
+      ...(pair === undefined ? [] : [valkey.primaryListener({ name: 'tls' })]),
+    ],
+  });
+  addOutputs(stack, {
+    floating_address: proxy.floatingAddress,
+    addresses: valkey.nodes.map(({ address }) => address).join(','),
+    app_password: valkey.addUser('app', { keys: ['orders:*'], channels: ['events:*'] }).password.value,
+    guest_password: guest === undefined ? '' : valkey.addUser('guest', guest).password.value,
+    administrator_password: valkey.administratorPassword.value,
+  });
+}
