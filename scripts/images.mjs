@@ -5,7 +5,7 @@ import { provideEngine } from './setup/engine.mjs';
 import { OLDER_SERIES } from './setup/build-image.mjs';
 import { provideImages, provideSeries } from './setup/images.mjs';
 import { exclusively } from './setup/lock.mjs';
-import { PRODUCTS, provideProductImage } from './setup/product-images.mjs';
+import { PRODUCTS, VALKEY_SERIES, provideProductImage } from './setup/product-images.mjs';
 import { runMain, say, step } from './setup/report.mjs';
 import { checkSystem } from './setup/system.mjs';
 
@@ -23,6 +23,8 @@ registry answers, on Debian otherwise.
   --kafka            as well as the image of Kafka, which is always built here, from Maven Central
   --zookeeper        as well as the image of ZooKeeper, which is always built here, from Maven Central
   --valkey           as well as the image of Valkey, which is always built here, from Debian's packages
+  --valkey-series 9.1
+                     as well as the image of Valkey of that release series, ${VALKEY_SERIES.join(' or ')}
   --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their names;
                      log in to it before (\`docker login\`), and out after it: Docker keeps the password
   --help             print this
@@ -30,14 +32,17 @@ registry answers, on Debian otherwise.
 BROKERS_RABBITMQ_IMAGE and BROKERS_PROXY_IMAGE name images to use instead, for instance pushed ones.
 Exit code: 0 done, 1 failed, 2 wrong usage, 130 interrupted.`;
 
-async function provide({ build, pull, push, series, ...products }) {
+async function provide({ build, pull, push, series, 'valkey-series': valkeySeries, ...products }) {
   await checkSystem({ linux: true });
   await provideEngine();
   const images = await provideImages(build ? 'build' : pull ? 'pull' : undefined);
   const names = { rabbitmq: images.rabbitmq, proxy: images.proxy };
   if (series !== undefined) names[`rabbitmq ${series}`] = await provideSeries(series, images);
+  const registry = images.source === 'registry';
   for (const product of PRODUCTS.filter((name) => products[name]))
-    names[product] = await provideProductImage(product, { registry: images.source === 'registry' });
+    names[product] = await provideProductImage(product, { registry });
+  if (valkeySeries !== undefined)
+    names[`valkey ${valkeySeries}`] = await provideProductImage('valkey', { registry, series: valkeySeries });
   if (push !== undefined) {
     for (const image of Object.values(names)) await pushImage(image, push);
   }
@@ -67,9 +72,12 @@ const chosen = readArguments(
     rocketmq: { type: 'boolean' },
     series: { type: 'string' },
     valkey: { type: 'boolean' },
+    'valkey-series': { type: 'string' },
     zookeeper: { type: 'boolean' },
   },
-  ({ build, pull, series }) => {
+  ({ build, pull, series, 'valkey-series': valkeySeries }) => {
+    if (valkeySeries !== undefined && !VALKEY_SERIES.includes(valkeySeries))
+      throw new Error(`There is no image of Valkey ${valkeySeries}: use ${VALKEY_SERIES.join(', ')}.`);
     if (build && pull) throw new Error('Use --build or --pull, not both.');
     if (series !== undefined && !OLDER_SERIES.includes(series))
       throw new Error(`There is no image of the series ${series}: use ${OLDER_SERIES.join(', ')}.`);

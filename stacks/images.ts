@@ -15,6 +15,8 @@ const ALWAYS_BUILT = {
 };
 /** Names that `npm run images -- --series` gives to what it builds. */
 const BUILT_SERIES = { '3.10': 'cdktf-brokers/rabbitmq:3.10', '4.0': 'cdktf-brokers/rabbitmq:4.0' };
+/** Names that `npm run images -- --valkey-series` gives. */
+const VALKEY_SERIES = { '8.1': ALWAYS_BUILT.valkey, '9.1': 'cdktf-brokers/valkey:9.1' };
 
 /** Describes images/registry.json. */
 interface RegistryNames {
@@ -73,13 +75,14 @@ export function pushedImages(series = ''): Readonly<Record<keyof SeriesImages, s
 
 /** The images that set-up found or built on this machine; without set-up, those of the registry. */
 export function localImages(): IImageSource {
-  if (!existsSync(join(ROOT, '.setup', 'images.json'))) return Images.fromRegistry(registryImages());
+  if (!existsSync(join(ROOT, '.setup', 'images.json')))
+    return Images.fromRegistry({ ...registryImages(), valkey: VALKEY_SERIES });
   const { source, ...names } = read('.setup/images.json') as NamedImages & {
     readonly source: 'registry' | 'built';
   };
   return source === 'built'
-    ? Images.onEngine(bySeries(names, BUILT_SERIES))
-    : Images.fromRegistry(bySeries(names, registryImages().rabbitmq));
+    ? Images.onEngine({ ...bySeries(names, BUILT_SERIES), valkey: VALKEY_SERIES })
+    : Images.fromRegistry({ ...bySeries(names, registryImages().rabbitmq), valkey: VALKEY_SERIES });
 }
 
 function bySeries(

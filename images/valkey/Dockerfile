@@ -1,5 +1,6 @@
 # Valkey from Debian's own packages. Its user has the same number as in the official image.
 # The image holds programs only: entry point, configuration and secrets are delivered.
+# Debian trixie has Valkey 8.1, and forky has 9.1.
 ARG BASE=debian:trixie-slim
 FROM ${BASE}
 ENV LANG=C.UTF-8

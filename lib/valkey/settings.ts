@@ -10,7 +10,7 @@ import { newerSeriesWarning } from '../core/model/series';
 import { Directive, givenDirectives } from './config/directives';
 import { OPTIONS } from './options.generated';
 import { ValkeyReplicationProps, ValkeyTls } from './replication-props';
-import { KNOWN_SERIES, ValkeyVersion } from './version';
+import { NEWEST_SERIES, ValkeyVersion } from './version';
 
 /** Option names of `ValkeyReplicationProps`, to refuse misspelt ones. */
 export const VALKEY_REPLICATION_PROPS: OptionNames<ValkeyReplicationProps> = {
@@ -57,7 +57,7 @@ export function settingsOf(subject: ErrorSubject, props: ValkeyReplicationProps)
 /** Lists what may go wrong with `settings`, although they can be deployed. */
 export function warningsOf({ version, tls }: ReplicationSettings): readonly string[] {
   return [
-    version.isKnown ? undefined : newerSeriesWarning(version.toString(), KNOWN_SERIES),
+    version.isKnown ? undefined : newerSeriesWarning(version.toString(), NEWEST_SERIES),
     tls === undefined ? undefined : dateWarningOf('tls.certificate', tls.certificate),
   ].filter((warning) => warning !== undefined);
 }

@@ -5,8 +5,10 @@ import { MAVEN_PRODUCTS, provideMavenImage } from './maven-images.mjs';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
 
-/** Debian's stable release has this series. stacks/images.ts knows the name too. */
-const VALKEY = { name: 'cdktf-brokers/valkey:8.1', directory: join(ROOT, 'images/valkey'), expected: '10 s' };
+/** Releases of Debian by the series of Valkey that they have. stacks/images.ts knows the series too. */
+const VALKEY_SUITES = { 8.1: 'trixie', 9.1: 'forky' };
+/** Series of Valkey that can be built. Stacks run the first unless told otherwise. */
+export const VALKEY_SERIES = Object.keys(VALKEY_SUITES);
 
 /** Products by the name of their folder in images/. */
 export const PRODUCTS = [...MAVEN_PRODUCTS, 'valkey'];
@@ -24,10 +26,17 @@ export function productsOf(words, environments) {
 /**
  * Builds the image of `product` unless the engine has it as it is described now. Resolves to its name.
  * @param {string} product one of `PRODUCTS`
- * @param {{ registry: boolean }} options `registry`: whether one may have the base
+ * @param {{ registry: boolean, series?: string }} options `registry`: whether one may have the base
  */
 export async function provideProductImage(product, options) {
   if (MAVEN_PRODUCTS.includes(product)) return provideMavenImage(product, options);
-  await provideOwnImage('images', VALKEY, options);
-  return VALKEY.name;
+  const { series = VALKEY_SERIES[0] } = options;
+  const name = `cdktf-brokers/valkey:${series}`;
+  const directory = join(ROOT, 'images/valkey');
+  await provideOwnImage(
+    'images',
+    { name, directory, suite: VALKEY_SUITES[series], expected: '10 s' },
+    options,
+  );
+  return name;
 }

@@ -53,11 +53,18 @@ describe('a ValkeyReplication', () => {
   });
 
   it('warns of a series that it does not know', () => {
-    const { valkey } = made({ version: ValkeyVersion.of('9.0.1') });
+    const { valkey } = made({ version: ValkeyVersion.of('9.2.1') });
     expect(valkey.node.metadata.map(({ data }): unknown => data)).toEqual([
-      expect.stringContaining('version 9.0.1 is newer'),
+      expect.stringContaining('version 9.2.1 is newer'),
     ]);
   });
+
+  it.each([ValkeyVersion.V8_1, ValkeyVersion.of('9.0.3'), ValkeyVersion.V9_1])(
+    'takes %s without a warning',
+    (version) => {
+      expect(made({ version }).valkey.node.metadata).toEqual([]);
+    },
+  );
 
   it('gives a pair a listener that keeps the floating address during a fail-over', () => {
     expect(made().valkey.primaryListener({ port: 7000 }).config()).toMatchObject({

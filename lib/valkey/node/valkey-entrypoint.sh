@@ -80,7 +80,7 @@ await_sync() {
     if ((SECONDS < 10)); then sleep 0.2; else sleep 1; fi
     info=$(ask 127.0.0.1 "$SERVER" info replication persistence) || continue
     if [[ $(field role "$info") == master || $(field master_link_status "$info") == up ]]; then
-      [[ $info == *aof_rewrite_in_progress:0*aof_rewrite_scheduled:0* ]] || continue
+      [[ $(field aof_rewrite_in_progress "$info") == 0 && $(field aof_rewrite_scheduled "$info") == 0 ]] || continue
       touch "$JOINED" && sync "$HOME_FOLDER"
       ask 127.0.0.1 "$SERVER" config set replica-priority "$IN_SYNC" >/dev/null && return
     elif [[ -n $written && -z $offered && $(field loading "$info") == 0 ]] && ((SECONDS >= PRIMARY_SECONDS)); then

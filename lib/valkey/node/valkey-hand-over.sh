@@ -22,10 +22,10 @@ await() {
 # A sentinel reads the priorities of replicas only every 10 s.
 priorities_known() {
   local seen address priority
-  seen=$(view "$ADDRESS" replicas ip flags slave-priority) || return
+  seen=$(view "$ADDRESS" replicas ip trouble slave-priority) || return
   for address in $replicas; do
     priority=$(field slave_priority "$(ask "$address" "$SERVER" info replication)")
-    [[ $priority != 0 ]] && grep -qxF "$address slave $priority" <<<"$seen" && continue
+    [[ $priority != 0 ]] && grep -qxF "$address none $priority" <<<"$seen" && continue
     sleep 0.5
     return 1
   done
@@ -52,7 +52,7 @@ promoted() {
 }
 
 agreed() {
-  [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$ADDRESS" master flags) == master ]] &&
+  [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$ADDRESS" master trouble) == none ]] &&
     followers "$(ask "$successor" "$SERVER" info replication)" | grep -v "^$former " >/dev/null
 }
 

@@ -40,16 +40,17 @@ server_ready() {
 }
 
 sentinel_ready() {
-  local info primary flags seen address
+  local info primary trouble replicas sentinels address
   info=$(own info sentinel) || fail 'the sentinel does not answer'
   [[ $(field sentinel_tilt "$info") == 0 ]] || fail 'was stalled, and acts again 30 s later (TILT)'
-  read -r primary flags < <(view 127.0.0.1 master ip flags) || fail "does not watch $PRIMARY_NAME"
-  ! counts "$primary" || [[ $flags == master ]] || fail "sees the primary $(name_of "$primary") as $flags"
-  seen=$(view 127.0.0.1 replicas ip flags && view 127.0.0.1 sentinels ip flags) || fail 'the sentinel does not answer'
+  read -r primary trouble < <(view 127.0.0.1 master ip trouble) || fail "does not watch $PRIMARY_NAME"
+  ! counts "$primary" || [[ $trouble == none ]] || fail "sees the primary $(name_of "$primary") as $trouble"
+  replicas=$(view 127.0.0.1 replicas ip trouble) || fail 'the sentinel does not answer'
+  sentinels=$(view 127.0.0.1 sentinels ip trouble) || fail 'the sentinel does not answer'
   for address in $(others); do
     counts "$address" || continue
-    grep -qxF "$address sentinel" <<<"$seen" || fail "does not reach the sentinel of $(name_of "$address")"
-    [[ $address == "$primary" ]] || grep -qxF "$address slave" <<<"$seen" ||
+    grep -qxF "$address none" <<<"$sentinels" || fail "does not reach the sentinel of $(name_of "$address")"
+    [[ $address == "$primary" ]] || grep -qxF "$address none" <<<"$replicas" ||
       fail "does not reach the replica $(name_of "$address")"
   done
 }
