@@ -1,8 +1,10 @@
 import { ScriptSpec } from '../core/model/service';
 import { installedText, nodeScript, sourceOf } from '../core/node/script';
 
+/** A running container gets its scripts in this order, so `proxy-get` precedes the check that runs it. */
 const WITH_FLOATING_ADDRESS = [
   'install-files',
+  'proxy-get',
   'proxy-check',
   'proxy-describe',
   'proxy-entrypoint',
@@ -14,6 +16,7 @@ const WITH_FLOATING_ADDRESS = [
 ];
 const WITHOUT_FLOATING_ADDRESS = [
   'install-files',
+  'proxy-get',
   'proxy-check',
   'proxy-plain-describe',
   'proxy-plain-entrypoint',

@@ -1,4 +1,4 @@
 #!/bin/sh
 # Exits 0 while HAProxy answers on health port $1 and every essential listener has a living server.
 # Keepalived runs this script every second. The engine runs it for the container's health.
-exec timeout 1 wget -q -O /dev/null "http://127.0.0.1:$1/alive"
+exec /opt/brokers/bin/proxy-get 1 127.0.0.1 "$1" alive >/dev/null

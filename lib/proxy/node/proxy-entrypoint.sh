@@ -5,7 +5,6 @@ set -eu
 
 runtime=/run/brokers
 secrets=$runtime/haproxy/secrets.cfg
-health="http://127.0.0.1:$HEALTH_PORT"
 
 # Before HAProxy runs, a stop has nothing to end.
 # The engine sends the image's stop signal, which is SIGUSR1 in HAProxy's own image.
@@ -30,7 +29,7 @@ await_end() {
 }
 
 answers() {
-  timeout 1 wget -q -O /dev/null "$1" 2>/dev/null
+  /opt/brokers/bin/proxy-get 1 "$1" "$HEALTH_PORT" "$2" >/dev/null
 }
 
 # Runs Keepalived and signals this script when it ends. A POSIX shell can wait for only one child at a time.
@@ -71,7 +70,7 @@ stop() {
       sleep 0.1
     done
     # The answer takes a second if the first packet was lost while the address moved.
-    answers "http://$FLOATING_ADDRESS:$HEALTH_PORT/alive" || answers "http://$FLOATING_ADDRESS:$HEALTH_PORT/alive" ||
+    answers "$FLOATING_ADDRESS" alive || answers "$FLOATING_ADDRESS" alive ||
       say 'the other proxy does not answer on the floating address'
   else
     hand_over
@@ -112,7 +111,7 @@ trap stop TERM INT USR1
 trap "fail 'keepalived ended'" USR2
 
 tries=100
-until answers "$health/listeners"; do
+until answers 127.0.0.1 listeners; do
   is_alive "$haproxy" || fail 'haproxy does not start: its log above says why'
   [ "$tries" -gt 0 ] || fail 'haproxy does not listen after 10 s'
   tries=$((tries - 1))

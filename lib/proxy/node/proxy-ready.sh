@@ -9,13 +9,13 @@ fail() {
 }
 
 fetch() {
-  timeout 2 wget -q -O - "$1" 2>/dev/null
+  /opt/brokers/bin/proxy-get 2 "$1" "$HEALTH_PORT" "$2"
 }
 
-state=$(fetch "http://127.0.0.1:$HEALTH_PORT/listeners") || fail 'haproxy does not answer'
+state=$(fetch 127.0.0.1 listeners) || fail 'haproxy does not answer'
 if [ "$state" != ok ]; then
   # Reads the last answers of the listener's servers from HAProxy's statistics.
-  answers=$(fetch "http://127.0.0.1:$HEALTH_PORT/servers;csv" | awk -F , -v listener="$(echo "$state" | cut -d ' ' -f 2)" '
+  answers=$(fetch 127.0.0.1 'servers;csv' | awk -F , -v listener="$(echo "$state" | cut -d ' ' -f 2)" '
     /^#/ { sub(/^# /, ""); for (i = 1; i <= NF; i++) column[$i] = i; next }
     $1 == listener && $2 !~ /^(FRONT|BACK)END$/ {
       status = $column["check_status"]
@@ -28,6 +28,6 @@ if [ "$state" != ok ]; then
 fi
 # begin keepalived
 kill -0 "$(cat /run/brokers/keepalived.pid 2>/dev/null)" 2>/dev/null || fail 'keepalived does not run'
-fetch "http://$FLOATING_ADDRESS:$HEALTH_PORT/alive" >/dev/null ||
+fetch "$FLOATING_ADDRESS" alive >/dev/null ||
   fail "the floating address $FLOATING_ADDRESS does not answer: neither proxy of the pair serves it"
 # end keepalived

@@ -9,7 +9,6 @@ below=''
 
 runtime=/run/brokers
 secrets=$runtime/haproxy/secrets.cfg
-worker_url="http://127.0.0.1:$HEALTH_PORT/worker"
 
 fail() {
   printf '%s\n' "$*" >&2
@@ -17,7 +16,7 @@ fail() {
 }
 
 worker() {
-  timeout 1 wget -q -O - "$worker_url" 2>/dev/null || true
+  "${0%/*}/proxy-get" 1 127.0.0.1 "$HEALTH_PORT" worker || true
 }
 
 # Waits for a worker that is not $1.
