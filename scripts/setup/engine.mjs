@@ -1,6 +1,6 @@
 // A Docker engine that answers.
 import { spawn } from 'node:child_process';
-import { existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { installPackages } from './apt.mjs';
@@ -50,7 +50,7 @@ async function host() {
   return { address, shown: address.replace(/\/\/[^/]*@/, '//') };
 }
 
-// Terraform's provider knows no Docker contexts, but it does know DOCKER_HOST.
+// Stacks of earlier releases, which tests deploy, know no Docker contexts.
 async function environment() {
   const { address } = await host();
   return address === DEFAULT_HOST ? {} : { DOCKER_HOST: address };
@@ -66,7 +66,7 @@ async function bringUp(problem) {
       `The Docker engine at ${shown} does not answer: start it, or ${source} (${problem}).`,
     );
   }
-  if (/permission denied/i.test(problem)) {
+  if (isForbidden(new URL(DEFAULT_HOST).pathname)) {
     throw new SetupError(
       'This user may not use the Docker engine: add it to the group docker (`sudo usermod -aG docker $USER`, then log in again), or run this as root.',
     );
@@ -80,6 +80,15 @@ async function bringUp(problem) {
   }
   if ((await ask()).version !== undefined) return; // the package has started it
   await step('Docker engine: starting', () => (hasSystemd() ? startService() : startDaemon()), '5 s');
+}
+
+function isForbidden(socket) {
+  try {
+    accessSync(socket, constants.W_OK);
+    return false;
+  } catch (error) {
+    return error.code === 'EACCES';
+  }
 }
 
 async function installEngine(reason) {

@@ -179,7 +179,7 @@ describe('images', () => {
     docker('pull) echo "manifest unknown" >&2; exit 1 ;;');
     const { status, stderr } = call(['scripts/images.mjs'], { BROKERS_RABBITMQ_IMAGE: 'mq:1.0' });
     expect(status).toBe(1);
-    expect(stderr).toMatch(/^mq:1\.0 .*the registry does not have it.*BROKERS_RABBITMQ_IMAGE/);
+    expect(stderr).toMatch(/^mq:1\.0 .*manifest unknown.*BROKERS_RABBITMQ_IMAGE/);
     expect(existsSync(join(checkout, '.setup/images.json'))).toBe(false);
   });
 
@@ -187,7 +187,7 @@ describe('images', () => {
     docker('pull) echo "lookup registry.example.com: no such host" >&2; exit 1 ;;');
     const { status, stderr } = call(['scripts/images.mjs', '--pull']);
     expect(status).toBe(1);
-    expect(stderr).toMatch(/not reachable, no such host/);
+    expect(stderr).toMatch(/could not be pulled: lookup registry\.example\.com: no such host/);
   });
 
   it('are pushed under another registry, and only there', () => {

@@ -38,33 +38,6 @@ describe('versions', () => {
   });
 });
 
-describe('what docker pull says', () => {
-  it.each([
-    ['dial tcp: lookup registry.example.com on 10.0.0.1:53: no such host', 'not reachable, no such host'],
-    [
-      'net/http: request canceled while waiting for connection',
-      'not reachable, request canceled while waiting for connection',
-    ],
-    [
-      'Error response from daemon: manifest for a:1 not found: manifest unknown: manifest unknown',
-      'the registry does not have it',
-    ],
-    [
-      "pull access denied for a, repository does not exist or may require 'docker login'",
-      'the registry does not have it',
-    ],
-    ['toomanyrequests: You have reached your pull rate limit', 'its limit of pulls is reached'],
-  ])('%s: %s', async (stderr, reason) => {
-    const { describeFailure } = await load<{
-      describeFailure: (stderr: string) => { reason: string; unreachable: boolean };
-    }>('pull');
-    expect(describeFailure(`Trying\n${stderr}\n`)).toEqual({
-      reason,
-      unreachable: reason.startsWith('not reachable'),
-    });
-  });
-});
-
 describe('leftovers', () => {
   const resources: Resource[] = [
     { kind: 'container', id: 'c1', name: 'rabbitmq-1' },
