@@ -8,6 +8,8 @@ export default defineConfig({
     exclude: FOLDERS.map((folder) => `${folder}/**`),
     globals: true,
     setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
+    // A synth reads the Docker context of whoever runs it.
+    env: { DOCKER_CONFIG: 'no-such-folder', DOCKER_CONTEXT: '' },
     pool: 'threads',
     maxWorkers: 2,
     // Loading cdktf once a worker instead of once a file halves the time; what a test changes of its process it puts back.

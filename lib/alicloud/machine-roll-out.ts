@@ -1,6 +1,7 @@
 import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/host';
+import { needsOf } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { nodeScript } from '../core/node/script';
 import { dependsOn } from '../core/terraform/dependencies';
@@ -171,6 +172,11 @@ export class MachineRollOut extends Construct {
       instance: instanceTraits,
       services: ServicePlace.allOn(host).map((place) => ({
         ...declaredService(request, host, place.service, place.settings(props.imageOf(place.service))),
+        image: {
+          name: props.imageOf(place.service),
+          kind: place.service.software.kind,
+          needs: needsOf(place.service),
+        },
         ...defined({ folder: place.folder }),
       })),
       files: [

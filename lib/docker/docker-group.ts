@@ -5,7 +5,8 @@ import { Construct } from 'constructs';
 import { Connections } from '../core/connections/connections';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/host';
-import { ServiceSpec, SoftwareSpec } from '../core/model/service';
+import { needsOf } from '../core/model/image-needs';
+import { ServiceSpec } from '../core/model/service';
 import { describeReference } from '../core/model/secret-reference';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
 import { fetchedSecrets } from '../core/node/secret-references';
@@ -15,6 +16,7 @@ import { ForgottenResource } from '../core/terraform/forgotten-resource';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { containerName, containerNames, starterName, unfinishedName } from './agent/container-name';
 import { EngineContainers } from './engine-containers';
+import { EngineImages } from './engine-images';
 import { SecretConditions, secretsDigest } from '../rollout/delivery/secrets';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { RequestFile } from '../rollout/delivery/request-file';
@@ -47,8 +49,7 @@ export interface DockerGroupProps extends AgentPlatform {
   readonly provider: TerraformProvider;
   readonly engineContainers: EngineContainers;
   readonly agent: AgentProgram;
-  /** Id of the image for a software, a token. */
-  readonly imageId: (software: SoftwareSpec) => string;
+  readonly images: EngineImages;
 }
 
 /**
@@ -109,7 +110,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   }
 
   private declare(spec: GroupSpec): AgentGroup {
-    const { networkName: network, labels, engine } = this.props;
+    const { networkName: network, labels, engine, context } = this.props;
     const group = declaredGroup(this.request, spec, (host) => ({
       name: host.name,
       address: host.address,
@@ -117,7 +118,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
         declaredService(this.request, host, service, this.settingsOf(host, service)),
       ),
     }));
-    return { ...group, network, labels, ...defined({ engine }), unpack: nodeScript('unpack').text };
+    return { ...group, network, labels, ...defined({ engine, context }), unpack: nodeScript('unpack').text };
   }
 
   private settingsOf(host: HostSpec, service: ServiceSpec): ContainerSettings {
@@ -125,7 +126,11 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       ({ name, mountPath, shared = false }) =>
         [shared ? name : `${containerName(host, service)}-${name}`, mountPath] as const,
     );
-    return containerSettings(service, this.props.imageId(service.software), Object.fromEntries(volumes));
+    return containerSettings(
+      service,
+      this.props.images.idFor(service.software, needsOf(service)),
+      Object.fromEntries(volumes),
+    );
   }
 
   /**

@@ -1,4 +1,3 @@
-import { Image } from '@cdktf/provider-docker/lib/image';
 import { Network } from '@cdktf/provider-docker/lib/network';
 import { DockerProvider } from '@cdktf/provider-docker/lib/provider';
 import { ITerraformDependable, Lazy, TerraformProvider, TerraformStack } from 'cdktf';
@@ -6,13 +5,7 @@ import { Construct } from 'constructs';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
-import {
-  FLOATING_INTERFACE,
-  SingleContainerGroup,
-  withRole,
-  withServices,
-} from '../core/model/single-container';
-import { SoftwareSpec } from '../core/model/service';
+import { FLOATING_INTERFACE, SingleContainerGroup, withServices } from '../core/model/single-container';
 import { assertServices } from '../core/model/services';
 import { having } from '../core/model/option-kinds';
 import { assertOptions, defined, OptionNames } from '../core/model/options';
@@ -32,6 +25,8 @@ import { Preflight } from './agent/preflight';
 import { AgentGroups, AgentPlatform } from './agent/request';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { EngineContainers } from './engine-containers';
+import { EngineImages } from './engine-images';
+import { shareEngine } from './one-engine';
 import { PlacedGroups } from './placed-groups';
 import { PortForwarders } from './port-forwarders';
 import { advertise, IPublishable, publicationsOf, PublishedPorts } from './publications';
@@ -59,7 +54,7 @@ export interface DockerPlatformProps {
   readonly networkName?: string;
   /**
    * Address of the engine as in `DOCKER_HOST`, e.g. `ssh://user@host`.
-   * @default the environment's `DOCKER_HOST`, or the local socket
+   * @default the engine of `provider`, or else the one that the `docker` command talks to
    */
   readonly engine?: string;
   /**
@@ -97,8 +92,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private readonly containerRemoval: TerraformData;
   private readonly agent: AgentProgram;
   private readonly engineContainers: EngineContainers;
-  /** Ids of images by name. */
-  private readonly images = new Map<string, string>();
+  private readonly images: EngineImages;
   private readonly containerNames = new Set<string>();
   private readonly hostNames: string[] = [];
   // Private to JavaScript, so that subclasses may have members of the same names.
@@ -124,13 +118,17 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.assertNames();
     // The stack alone does not tell two deployments of it on one engine apart; their networks do.
     const labels = { [STACK_LABEL]: stack.node.id, [NETWORK_LABEL]: this.networkName };
-    this.identity = { ...defined({ engine: props.engine }), labels };
+    this.identity = { ...shareEngine(this, this.provider, props.engine), labels };
     this.beginning = this.createBeginning();
     this.preflight = this.createPreflight();
     this.network = this.createNetwork();
     this.declaredGroups = this.createDeclaredGroups();
     this.containerRemoval = this.createContainerRemoval();
-    this.engineContainers = new EngineContainers(this, 'containers', this.provider, this.preflight);
+    this.engineContainers = new EngineContainers(this, 'containers', this.provider, this.beginning);
+    this.images = new EngineImages(this, props.images, {
+      provider: this.provider,
+      dependsOn: [this.preflight],
+    });
     this.node.addValidation({
       validate: () => {
         this.advertisedAddresses.assertHosts(this, this.hostNames);
@@ -185,7 +183,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       provider: this.provider,
       engineContainers: this.engineContainers,
       agent: this.agent,
-      imageId: (software) => this.imageIdFor(software),
+      images: this.images,
       ...this.identity,
     });
     this.#groups.add(group, shape);
@@ -226,7 +224,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       removals: [this.declaredGroups, this.containerRemoval],
       engineContainers: this.engineContainers,
       agent: this.agent,
-      imageId: (software) => this.imageIdFor(software),
+      images: this.images,
     });
   }
 
@@ -294,21 +292,29 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     });
   }
 
+  /** Runs again while a container is absent, since its image may be gone too and need the user's login. */
   private createPreflight(): TerraformData {
     const request = (): Preflight => ({
-      ...defined({ engine: this.props.engine }),
+      ...this.identity,
       network: this.networkName,
       subnet: this.props.subnet,
-      images: this.props.images.local ? [...this.images.keys()] : [],
+      images: this.images.needed,
+      pulls: !this.props.images.local,
       hosts: [...this.containerNames],
-      labels: this.identity.labels,
+    });
+    const triggers = (): object => ({
+      ...request(),
+      images: this.images.needed.map(
+        ({ name, needs }) => `${name}: ${terraformText(Object.keys(needs).join(', '))}`,
+      ),
+      containers: this.engineContainers.triggerWhileAbsent([...this.containerNames]),
     });
     return new TerraformData(this, 'preflight-checks', {
-      triggersReplace: Lazy.anyValue({ produce: request }),
+      triggersReplace: Lazy.anyValue({ produce: triggers }),
       dependsOn: [this.beginning],
       provisioners: [
         this.agent.onCreate('preflight', {
-          BROKERS_PREFLIGHT: Lazy.stringValue({ produce: () => JSON.stringify(request()) }),
+          BROKERS_PREFLIGHT: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(request())) }),
         }),
       ],
     });
@@ -374,20 +380,5 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private get groupNames(): readonly string[] {
     const { names } = this.#groups;
     return this.#forwarders === undefined ? names : [...names, this.#forwarders.group];
-  }
-
-  private imageIdFor(software: SoftwareSpec): string {
-    const name = this.props.images.nameFor(this, withRole(software));
-    assertIdentifiers(this, { image: name });
-    const known = this.images.get(name);
-    if (known !== undefined) return known;
-    const { imageId } = new Image(this, `image-${software.kind}-${software.version}`, {
-      name,
-      keepLocally: true,
-      provider: this.provider,
-      dependsOn: [this.preflight],
-    });
-    this.images.set(name, imageId);
-    return imageId;
   }
 }

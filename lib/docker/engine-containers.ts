@@ -6,18 +6,18 @@ import { Construct } from 'constructs';
  * It came with provider 4.1, and the bindings are older.
  */
 export class EngineContainers extends TerraformDataSource {
-  /** @param preflight runs first and explains engine problems, since cdktf shows no error of a plan */
+  /** @param beginning runs first and explains engine problems, since cdktf shows no error of a plan */
   public constructor(
     scope: Construct,
     id: string,
     provider: TerraformProvider,
-    preflight: ITerraformDependable,
+    beginning: ITerraformDependable,
   ) {
     super(scope, id, {
       terraformResourceType: 'docker_containers',
       terraformGeneratorMetadata: { providerName: 'docker' },
       provider,
-      dependsOn: [preflight],
+      dependsOn: [beginning],
     });
   }
 
@@ -27,11 +27,30 @@ export class EngineContainers extends TerraformDataSource {
    * @param unfinished name of a container that exists, running or not, while work remains
    */
   public triggerWhileMissing(containers: readonly string[], unfinished: string): string {
-    const found = `data.${this.terraformResourceType}.${this.friendlyUniqueId}.containers`;
-    const done = `!contains(flatten(${found}[*].names), "/${unfinished}")`;
-    const atWork = `flatten([for each in ${found} : each.names if contains(["running", "restarting", "paused"], each.state)])`;
-    const all = `alltrue([for name in ${JSON.stringify(containers)} : contains(${atWork}, "/\${name}")])`;
-    // `timestamp()` is unknown during a plan.
-    return `\${${all} && ${done} ? "there" : (timestamp() == "" ? "" : "there")}`;
+    const done = `!contains(${this.names}, "/${unfinished}")`;
+    const atWork = `flatten([for each in ${this.found} : each.names if contains(["running", "restarting", "paused"], each.state)])`;
+    return unknownUnless(`${allAmong(containers, atWork)} && ${done}`);
   }
+
+  /** Returns such a trigger that is unknown only while one of `containers` does not exist. */
+  public triggerWhileAbsent(containers: readonly string[]): string {
+    return unknownUnless(allAmong(containers, this.names));
+  }
+
+  private get found(): string {
+    return `data.${this.terraformResourceType}.${this.friendlyUniqueId}.containers`;
+  }
+
+  private get names(): string {
+    return `flatten(${this.found}[*].names)`;
+  }
+}
+
+function allAmong(containers: readonly string[], names: string): string {
+  return `alltrue([for name in ${JSON.stringify(containers)} : contains(${names}, "/\${name}")])`;
+}
+
+function unknownUnless(condition: string): string {
+  // `timestamp()` is unknown during a plan.
+  return `\${${condition} ? "there" : (timestamp() == "" ? "" : "there")}`;
 }

@@ -1,6 +1,7 @@
 import { Network } from '@cdktf/provider-docker/lib/network';
 import { Lazy } from 'cdktf';
 import { Construct } from 'constructs';
+import { programs } from '../core/model/image-needs';
 import { SoftwareSpec } from '../core/model/service';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
@@ -9,6 +10,7 @@ import { forwarderName, keeperName, unfinishedName } from './agent/container-nam
 import { AgentForwarder, AgentPlatform, AgentPorts, AgentPortsGroup } from './agent/request';
 import { OWN_STATE } from './docker-group';
 import { EngineContainers } from './engine-containers';
+import { EngineImages } from './engine-images';
 import { renderForwarder } from './forwarder-config';
 import { machinePortText } from './machine-port';
 import { isFront, proxyProtocolProblems, Publication, titleOf } from './publications';
@@ -38,8 +40,7 @@ export interface PortForwardersProps {
   readonly removals: readonly TerraformData[];
   readonly engineContainers: EngineContainers;
   readonly agent: AgentProgram;
-  /** Id of the image for a software, a token. */
-  readonly imageId: (software: SoftwareSpec) => string;
+  readonly images: EngineImages;
 }
 
 /**
@@ -82,7 +83,7 @@ export class PortForwarders extends Construct {
       at: machinePortText(at),
       port: at.port,
       innerPort: target.port,
-      image: this.props.imageId(own?.kind === HAPROXY.kind ? own : HAPROXY),
+      image: this.props.images.idFor(own?.kind === HAPROXY.kind ? own : HAPROXY, programs('haproxy', 'grep')),
       config: renderForwarder(target),
     });
     if (!this.publishing.dependsOn?.includes(ready.address)) this.publishing.addDependency(ready);

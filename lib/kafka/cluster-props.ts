@@ -86,7 +86,7 @@ export interface KafkaClusterProps extends HostGroupProps {
   readonly memoryMiB?: KafkaMemory;
   /**
    * Limit of open files for each server, at least 1024. Kafka recommends 100,000 or more.
-   * @default the engine's own
+   * @default the hard limit, up to 1,048,576
    */
   readonly openFiles?: number;
   /**

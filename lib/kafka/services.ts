@@ -1,3 +1,4 @@
+import { javaServer, programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { pemFileOf } from '../core/model/pem-file';
 import { ISecret } from '../core/model/secret';
@@ -51,6 +52,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
       version: version.line,
       versionIsChecked: false,
     },
+    imageNeeds: { ...javaServer(KAFKA_KIND), ...(settings.tls && programs('openssl')) },
     command: [`${SCRIPTS_DIRECTORY}/kafka-entrypoint`],
     environment: {
       NODE_ID: String(member.id),

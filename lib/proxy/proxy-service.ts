@@ -8,6 +8,7 @@ import {
   ServiceSecret,
   ServiceSpec,
 } from '../core/model/service';
+import { programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { DEFAULT_HAPROXY_VERSION, FORMER_HAPROXY_VERSION } from './haproxy-version';
 import { certificateFiles, certificateSecrets, endsTls } from './listener-certificates';
@@ -59,6 +60,14 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       version: version ?? DEFAULT_HAPROXY_VERSION,
       versionIsChecked: false,
       ...(version === undefined ? { formerVersion: FORMER_HAPROXY_VERSION } : {}),
+    },
+    imageNeeds: {
+      ...programs('haproxy', 'od', 'timeout'),
+      ...programs(...(floats ? ['keepalived', 'ip'] : []), ...(hasTls ? ['perl'] : [])),
+      'the user haproxy': 'id haproxy',
+      ...(floats && proxy.joins
+        ? programs('wget')
+        : { 'wget or bash': 'command -v wget || command -v bash' }),
     },
     command: [`${SCRIPTS_DIRECTORY}/${floats ? 'proxy-entrypoint' : 'proxy-plain-entrypoint'}`],
     environment: { ...defined({ FLOATING_ADDRESS: floatingAddress }), HEALTH_PORT: healthPort },

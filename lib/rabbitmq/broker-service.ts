@@ -2,6 +2,7 @@ import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } fro
 import { brokerScripts, nodeCommand } from './node-scripts';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
 import { RabbitMqVersion } from './version';
+import { programs, serverOf } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { BOOT_FAILURES } from './boot-failures';
 import { nodeScript } from '../core/node/script';
@@ -38,6 +39,15 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       version: version.line,
       versionIsChecked: true,
     },
+    imageNeeds: {
+      ...serverOf('rabbitmq'),
+      ...programs(
+        'rabbitmq-server',
+        'rabbitmqctl',
+        'timeout',
+        ...(broker.hasCertificates === true ? ['openssl'] : []),
+      ),
+    },
     command: [`${SCRIPTS_DIRECTORY}/rabbitmq-entrypoint`],
     // The version belongs to the container. During an upgrade, each container is held to its own version.
     environment: {
@@ -73,6 +83,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
         ...unchosenAnswers(broker, version.line).map(argumentOf),
         ...upgradeAnswers(version.toString()).map(argumentOf),
       ],
+      restartCause: [`${SCRIPTS_DIRECTORY}/rabbitmq-restart-cause`],
       reload: nodeCommand('reload'),
       describe: nodeCommand('describe'),
       // Somewhat more than the limits within the commands. An import of many queues takes long.

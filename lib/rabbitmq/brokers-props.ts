@@ -62,7 +62,7 @@ export interface RabbitMqBrokersOptions extends HostGroupProps, NodeSettings {
   readonly memoryMiB?: number;
   /**
    * Limit of open files, from 1024. RabbitMQ advises at least 50,000 in production.
-   * @default the engine's own
+   * @default the hard limit, up to 1,048,576
    */
   readonly openFiles?: number;
   /** How long a deploy waits for all brokers, 1 to 86,400. @default 180 */

@@ -20,7 +20,17 @@ const ACTIONS = {
   leave: ['rabbitmq_leave', 'rabbitmq-members', 'rabbitmq-streams'],
 } as const;
 
-const SHELL_SCRIPTS = ['check', 'cli', 'declared', 'entrypoint', 'eval', 'health', 'redact', 'release'];
+const SHELL_SCRIPTS = [
+  'check',
+  'cli',
+  'declared',
+  'entrypoint',
+  'eval',
+  'health',
+  'redact',
+  'release',
+  'restart-cause',
+];
 
 /** Returns the command that runs an action of `rabbitmq-node` in a container of any release. */
 export function nodeCommand(action: keyof typeof ACTIONS | 'check' | 'upgrade-check'): Command {

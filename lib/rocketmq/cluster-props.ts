@@ -131,7 +131,7 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   readonly metrics?: boolean;
   /**
    * Limit of open files for each server, at least 1024. RocketMQ recommends 655,350 in production.
-   * @default the engine's own
+   * @default the hard limit, up to 1,048,576
    */
   readonly openFiles?: number;
   /**

@@ -9,6 +9,7 @@ import {
   ServiceSecret,
   ServiceSpec,
 } from '../core/model/service';
+import { javaServer, programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { ROOT_CAUSE } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
@@ -91,6 +92,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       version: version.line,
       versionIsChecked: false,
     },
+    imageNeeds: { ...javaServer(ROCKETMQ_KIND), ...(role === 'proxy' ? programs('openssl') : {}) },
     command: [`${SCRIPTS_DIRECTORY}/rocketmq-entrypoint`, ...words],
     environment: {
       ROLE: role,

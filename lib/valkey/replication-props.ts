@@ -54,7 +54,7 @@ export interface ValkeyReplicationProps extends HostGroupProps {
    * @default 1500
    */
   readonly downAfterMilliseconds?: number;
-  /** Limit of open files for each server and sentinel, at least 1024. @default the engine's own */
+  /** Limit of open files for each container, at least 1024. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
   /**
    * Directives of every server, e.g. `{ 'maxmemory-policy': 'allkeys-lru' }`. They replace the library's

@@ -1,4 +1,5 @@
 import { HostAlias } from '../core/model/host';
+import { programs, serverOf } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { pemFileOf } from '../core/model/pem-file';
 import { tcpPort } from '../core/model/ports';
@@ -22,6 +23,14 @@ const SENTINEL_MIB = 32;
 const INNER_PASSWORD_FORM: SecretForm = {
   pattern: '[A-Za-z0-9._~+/=-]+',
   rule: 'must consist of letters, digits and ._~+/=-',
+};
+
+const IMAGE_NEEDS = {
+  ...serverOf('valkey', 'redis'),
+  ...programs('timeout'),
+  'valkey-server or redis-server': 'command -v valkey-server || command -v redis-server',
+  'valkey-cli or redis-cli': 'command -v valkey-cli || command -v redis-cli',
+  'find of GNU findutils': "find / -maxdepth 0 -printf ''",
 };
 
 /** Holds what all services of a replication have in common. */
@@ -57,6 +66,7 @@ export function valkeyService(
       version: version.line,
       versionIsChecked: false,
     },
+    imageNeeds: IMAGE_NEEDS,
     command: [`${SCRIPTS_DIRECTORY}/valkey-entrypoint`],
     environment: { ROLE: role, ADDRESS: host.address, PRIMARY_NAME: group.primaryName },
     // The entry point hands files to the server's user and then becomes it.

@@ -48,7 +48,7 @@ export interface ZooKeeperEnsembleProps extends HostGroupProps {
   readonly tls?: ZooKeeperTls;
   /** Memory of a member in MiB, at least 256. Java's heap takes half, and holds all znodes. @default 1024 */
   readonly memoryMiB?: number;
-  /** Limit of open files for each member, at least 1024. @default the engine's own */
+  /** Limit of open files for each member, at least 1024. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
   /**
    * Properties of every member, e.g. `{ maxSessionTimeout: 180_000 }`.

@@ -1,3 +1,4 @@
+import { javaServer, programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { pemFileOf } from '../core/model/pem-file';
 import { tcpPort } from '../core/model/ports';
@@ -54,6 +55,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
       version: version.line,
       versionIsChecked: false,
     },
+    imageNeeds: { ...javaServer(ZOOKEEPER_KIND), ...(tls && programs('openssl')) },
     command: [`${SCRIPTS_DIRECTORY}/zookeeper-entrypoint`],
     environment: {
       SERVER_ID: String(id),

@@ -63,9 +63,25 @@ describe('the containers of a group', () => {
   });
 
   it('are gone also when somebody else has removed them meanwhile', async () => {
-    const gone = { code: 1, stderr: 'Error: No such container: app-1\n' };
-    const engine = new FakeEngine((line) => (line.startsWith('ps ') ? listed : gone));
+    const engine = new FakeEngine((line) => {
+      if (!line.startsWith('ps ')) return { code: 1, stderr: 'some words' };
+      return line.includes('--filter=label') ? listed : undefined;
+    });
     await expect(removeHosts(engine, GROUP)).resolves.toBeUndefined();
+  });
+
+  it.each([
+    ['stop', 'running', 'the container cannot be stopped: some words'],
+    ['stop', 'exited', undefined],
+    ['rm', 'exited', 'the container cannot be removed: some words'],
+    ['rm', 'removing', undefined],
+  ])('are judged by their state when %s fails and they are %s', async (command, state, message) => {
+    const engine = new FakeEngine((line) => {
+      if (line.startsWith(`${command} `)) return { code: 1, stderr: 'some words' };
+      return line.startsWith('ps ') ? listed : { stdout: state };
+    });
+    const failure = await removeHosts(engine, GROUP).catch((error: unknown) => (error as Error).message);
+    expect(failure).toBe(message);
   });
 
   it('go with a group that is not declared any more, and no others', async () => {
@@ -103,10 +119,10 @@ describe('the containers of a group', () => {
     expect(engine.with('start')).toEqual(['start app-2']);
   });
 
-  const refusing = (reason: string): FakeEngine =>
+  const refusing = (reason: string, holder: string): FakeEngine =>
     new FakeEngine((line) => {
       if (line.startsWith('inspect')) return { code: 1, stderr: 'No such container' };
-      if (line.startsWith('network')) return { stdout: 'app-2 172.29.0.12/24\nother 172.29.0.11/24\n' };
+      if (line.startsWith('network')) return { stdout: `app-2 172.29.0.12/24\n${holder} 172.29.0.11/24\n` };
       return line === 'start app-1'
         ? {
             code: 1,
@@ -116,13 +132,13 @@ describe('the containers of a group', () => {
     });
 
   it('name what the engine itself says when one does not start', async () => {
-    await expect(createMissing(refusing('no such device'), GROUP)).rejects.toThrow(
+    await expect(createMissing(refusing('no such device', 'app-1'), GROUP)).rejects.toThrow(
       /^app-1: the container does not start: no such device$/,
     );
   });
 
   it('name who has the address of one', async () => {
-    await expect(createMissing(refusing('Address already in use'), GROUP)).rejects.toThrow(
+    await expect(createMissing(refusing('some words', 'other'), GROUP)).rejects.toThrow(
       /^app-1: address 172\.29\.0\.11 is taken: container other has it in network net; remove that one$/,
     );
   });

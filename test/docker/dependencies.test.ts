@@ -140,6 +140,7 @@ describe('the resources of a group', () => {
     );
     const environment = onlyEnd('container-removal', 'remove-platform');
     expect(JSON.parse(environment['BROKERS_PLATFORM'] ?? '')).toEqual({
+      context: 'default',
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
     });
   });
@@ -152,6 +153,7 @@ describe('the resources of a group', () => {
       expect([...outliving(resources, addressOf(resources, `${name}_containers`))]).toContain(groups);
     const environment = onlyEnd('declared-groups', 'remove-others');
     expect(JSON.parse(environment['BROKERS_GROUPS'] ?? '')).toEqual({
+      context: 'default',
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
       groups: ['one', 'two'],
     });

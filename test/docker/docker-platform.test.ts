@@ -43,6 +43,7 @@ describe('DockerPlatform', () => {
       '--log-driver=json-file',
       '--log-opt=max-size=10m',
       '--log-opt=max-file=3',
+      '--user=0',
       '--stop-timeout=30',
       '--cap-drop=ALL',
       '--cap-add=CHOWN',
@@ -74,7 +75,7 @@ describe('DockerPlatform', () => {
     const resources = resourcesOf(s);
     expect(one(resources, 'terraform_data', 'preflight-checks')['triggers_replace']).toMatchObject({
       hosts: ['app-1', 'app-2'],
-      images: [IMAGES.rabbitmq],
+      images: [`${IMAGES.rabbitmq}: awk, cmp, find, flock, grep, sed, sha256sum, xargs`],
       labels: { 'cdktf-brokers.stack': 'stack', 'cdktf-brokers.network': 'stack-docker' },
     });
     const preflight = Object.keys(resources['terraform_data'] ?? {}).find((id) =>

@@ -4,7 +4,6 @@ import { IServiceControl } from '../../lib/rollout/rules/control';
 import { DeclaredHost } from '../../lib/rollout/agent/request';
 import { AGENT_GROUP, AGENT_SETTINGS, FakeEngine } from './fake-engine';
 
-const NOT_THERE = { code: 1, stderr: 'Error: No such container: app-1\n' };
 const NO_ANSWER = { code: 1, stderr: 'Cannot connect to the Docker daemon. Is it running?\n' };
 
 function serviceOn(engine: Engine, ...hosts: readonly DeclaredHost[]): IServiceControl {
@@ -28,8 +27,19 @@ describe('a service whose engine does not answer', () => {
     await expect(service.inspect()).rejects.toThrow(
       'the Docker engine does not answer: Cannot connect to the Docker daemon. Is it running?',
     );
-    const absent = serviceOn(new FakeEngine(() => NOT_THERE));
-    expect(await absent.inspect()).toMatchObject({ presence: 'absent' });
+  });
+
+  it.each([
+    ['app-10\napp-1-a\n', { presence: 'absent' }],
+    ['app-10\napp-1\n', { message: 'the Docker engine does not answer: some words' }],
+  ])('is absent only if the list %j lacks it, whatever the engine says', async (stdout, outcome) => {
+    const engine = new FakeEngine((line) =>
+      line.startsWith('ps ') ? { stdout } : { code: 1, stderr: 'some words' },
+    );
+    const found: unknown = await serviceOn(engine)
+      .inspect()
+      .catch((error: unknown) => error);
+    expect(found).toMatchObject(outcome);
   });
 
   it('is waited for, as one that does not serve', async () => {
@@ -91,7 +101,7 @@ describe('a host', () => {
   const inspecting = (container: string, answer: string): FakeEngine =>
     running((line) => {
       if (!line.startsWith('inspect') || line.includes('ExitCode')) return undefined;
-      return line.endsWith(` ${container}`) ? { stdout: answer } : NOT_THERE;
+      return line.endsWith(` ${container}`) ? { stdout: answer } : { code: 1 };
     });
 
   it('does not move to another address, which others would not know', async () => {

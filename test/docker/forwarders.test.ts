@@ -51,28 +51,40 @@ describe('a forwarder', () => {
   });
 
   it.each([
-    ['Bind for 0.0.0.0:5672 failed: port is already allocated', 'the port is taken by container other;'],
     [
-      'listen tcp4 10.0.0.5:5672: bind: cannot assign requested address',
-      "the engine's machine has no such address",
+      true,
+      'other 0.0.0.0:5672->80/tcp',
+      'the port is taken by container other; stop that, or publish another port (some words)',
     ],
-    ['no space left on device', 'no space left on device'],
-  ])('is removed and explained after "%s"', async (words, reason) => {
-    const stderr = `docker: Error response from daemon: ${words}\n\nRun 'docker run --help' for more information\n`;
-    const engine = engineWith({
-      run: { code: 125, stderr },
-      'ps --format': { stdout: 'broker 5672/tcp\nother 0.0.0.0:5672->80/tcp\n' },
-    });
-    await expect(publish(engine, PORTS)).rejects.toThrow(
-      `amqp of front cannot be published on 5672: ${reason}`,
-    );
-    expect(engine.with('rm')).toEqual([`rm --force --volumes ${AMQP.name}`]);
-  });
+    [
+      true,
+      'other 5672/tcp',
+      "check that the engine's machine has this address, and that no program listens on the port (some words)",
+    ],
+    [false, 'other 0.0.0.0:5672->80/tcp', 'some words'],
+  ])(
+    'is removed and explained when the engine refuses it (made: %s, beside %s)',
+    async (made, other, reason) => {
+      const stderr =
+        "docker: Error response from daemon: some words\n\nRun 'docker run --help' for more information\n";
+      const engine: FakeEngine = new FakeEngine((line) => {
+        if (line.startsWith('run ')) return { code: 125, stderr };
+        if (line.startsWith('ps --format')) return { stdout: `broker 5672/tcp\n${other}\n` };
+        return made && engine.with('run').length > 0 && line.startsWith('ps ')
+          ? { stdout: AMQP.name }
+          : undefined;
+      });
+      await expect(publish(engine, PORTS)).rejects.toHaveProperty(
+        'message',
+        `amqp of front cannot be published on 5672: ${reason}`,
+      );
+      expect(engine.with('rm')).toEqual([`rm --force --volumes ${AMQP.name}`]);
+    },
+  );
 
   it("leaves somebody else's container of its name alone", async () => {
-    const stderr = `Conflict. The container name "/${AMQP.name}" is already in use by container "4f".\n`;
-    const engine = engineWith({ run: { code: 125, stderr } });
-    await expect(publish(engine, PORTS)).rejects.toThrow('is already in use');
+    const engine = engineWith({ 'ps --all --filter=name': { stdout: `${AMQP.name}\n` } });
+    await expect(publish(engine, PORTS)).rejects.toThrow(`container ${AMQP.name} is in the way`);
     expect(engine.with('rm')).toEqual([]);
   });
 

@@ -26,9 +26,9 @@ describe('the mark of a roll-out', () => {
   });
 
   it('may be there from one that was killed', async () => {
-    const refusing = (stderr: string): FakeEngine =>
-      new FakeEngine((line) => (line.startsWith('create') ? { code: 1, stderr } : undefined));
-    const there = refusing(`Conflict. The container name "/${MARK}" is already in use by container "4f".\n`);
+    const refusing = (stderr: string, stdout = ''): FakeEngine =>
+      new FakeEngine((line) => (line.startsWith('create') ? { code: 1, stderr } : { stdout }));
+    const there = refusing('some words\n', `${MARK}\n`);
     const told: boolean[] = [];
     const noting = (resumed: boolean): Promise<void> => Promise.resolve(void told.push(resumed));
     await markedUntilDone(there, AGENT_GROUP, noting);

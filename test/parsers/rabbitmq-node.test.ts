@@ -206,6 +206,15 @@ describe('ready', () => {
     expect(await act('ready --without n-2 --wait 1', [], closed)).toMatchObject({ code: 1, output });
   });
 
+  it('tells that the node has lost its memory monitor', async () => {
+    const lose = '(is_running, _) -> catch unregister(vm_memory_monitor), true';
+    const { output } = await act('ready', [lose]);
+    const regain =
+      '(is_running, _) -> catch register(vm_memory_monitor, spawn(timer, sleep, [infinity])), true';
+    expect(await act('ready', [regain])).toMatchObject(FINE);
+    expect(output).toBe('has lost its memory monitor, as after running out of open files: restart it');
+  });
+
   it('tells only of alarms that count', async () => {
     expect((await act('ready --without n-1', [alarms(1, 3)])).output).toMatch(/blocked: rabbit@n-3: [^;]+$/);
   });

@@ -1,4 +1,4 @@
-import { AgentError, CommandResult, Engine } from '../../rollout/agent/engine';
+import { AgentError, CLIENT_ASIDE, CommandResult, Engine } from '../../rollout/agent/engine';
 import { failedStartIn, reasonIn } from '../../rollout/agent/reason';
 import { Machine } from './machine';
 import { FailurePattern } from '../../core/model/service';
@@ -8,8 +8,10 @@ import { shellWord } from '../../core/node/container-options';
 const MOST_LINES = 500;
 /** How long the reason of a failure still counts after the service has restarted. */
 const RECENT_SECONDS = 60;
-/** Lines that explain no failure: engine warnings, and clean-up commands that found nothing. */
-const ASIDE = /^WARNING: |^tail: |No such container|^(?:Run|See) 'docker /;
+/** Lines of the unit's clean-up commands that found nothing. They are only left out of a reason. */
+const UNIT_ASIDE = /^tail: |No such container/;
+/** Exit codes by which `docker run` says that the container has not started. */
+const REFUSALS = [125, 126, 127];
 /** How long a busy engine may take to refuse a container. The unit is active meanwhile. */
 const REFUSAL_SECONDS = 10;
 /** States of a unit whose container runs, or is about to. */
@@ -56,10 +58,7 @@ export class MachineEngine extends Engine {
     const state = new Map(stdout.split('\n').map((line) => line.split('=', 2) as [string, string]));
     const restarts = state.get('NRestarts') ?? '0';
     if (AT_WORK.includes(state.get('ActiveState') ?? '')) {
-      const reason =
-        restarts === '0'
-          ? undefined
-          : (failedStartIn(log, failures) ?? refusal(log, Number(state.get('UpSeconds'))));
+      const reason = restarts === '0' ? undefined : (failedStartIn(log, failures) ?? refusal(log, state));
       return reason === undefined ? undefined : `${unit} ends again and again: ${reason}`;
     }
     const words = reasonIn(log, failures) ?? lastWords(log);
@@ -82,15 +81,16 @@ export class MachineEngine extends Engine {
 }
 
 /** Finds the engine's last refusal of the container, if the current start may still be refused too. */
-function refusal(log: string, upSeconds: number): string | undefined {
-  if (upSeconds > REFUSAL_SECONDS) return undefined;
-  const refusals = log.split('\n').filter((line) => line.startsWith('docker: Error'));
-  return refusals.at(-1);
+function refusal(log: string, state: ReadonlyMap<string, string>): string | undefined {
+  if (!REFUSALS.includes(Number(state.get('LastStatus')))) return undefined;
+  return Number(state.get('UpSeconds')) > REFUSAL_SECONDS ? undefined : lastWords(log);
 }
 
 /** Returns the last lines of a log, without repeats and without noise from the unit's other commands. */
 function lastWords(log: string): string {
-  const lines = log.split('\n').filter((line) => line !== '' && !ASIDE.test(line));
+  const lines = log
+    .split('\n')
+    .filter((line) => line !== '' && !CLIENT_ASIDE.test(line) && !UNIT_ASIDE.test(line));
   return [...new Set(lines.slice(-3))].join(' | ');
 }
 
@@ -117,6 +117,9 @@ function stateOf(container: string): string {
     // The journal refuses an end before the beginning.
     `  [ "$seconds" -lt ${RECENT_SECONDS} ] || exit 0`,
     `  set -- --since=-${RECENT_SECONDS}s --until="-$seconds"s`,
+    // A new start resets the unit's exit code. The journal keeps that of the last failed run.
+    `  journalctl UNIT=${unit} COMMAND=ExecStart --boot --since=-${RECENT_SECONDS}s --lines=1 --output=export |`,
+    '    sed -n "s/^EXIT_STATUS=/LastStatus=/p"',
     'fi',
     // The identifier filters out systemd's own messages, which would drown the reason.
     `journalctl --unit=${unit} --identifier=${container} --boot --output=cat --no-pager --lines=${MOST_LINES} "$@" >&2`,

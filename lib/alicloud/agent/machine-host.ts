@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto';
 import { archiveOf, Copy } from '../../rollout/agent/copies';
+import { NeededImage } from '../../core/model/image-needs';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
+import { assertUsable, hasImage } from '../../rollout/agent/image-check';
 import { Turns } from '../../rollout/agent/turns';
 import { HOST_DIRECTORY, UPDATES } from '../../core/node/machine-folders';
 import { Instance } from './instance';
 import { Machine } from './machine';
+import { MachineEngine } from './machine-engine';
 import { MachineAgentHost } from './request';
 import { movedData, unitChanges } from './unit-changes';
 import { ContainerSettings, shellWord } from '../../core/node/container-options';
@@ -38,6 +41,8 @@ export class MachineHost {
   private pending: readonly string[] = [];
   /** Names of the services that run. */
   private readonly running = new Set<string>();
+  /** Checks of images, which services share, by their request as JSON. */
+  private readonly imageChecks = new Map<string, Promise<void>>();
   /** Services are made in turns: they share the machine. */
   private readonly turns = new Turns();
 
@@ -70,6 +75,20 @@ export class MachineHost {
   public prepare(): Promise<void> {
     this.prepared ??= this.prepareNow();
     return this.prepared;
+  }
+
+  /**
+   * Checks an image once, if the machine has it.
+   * @throws AgentError naming all that the image lacks
+   */
+  public checkImage(image: NeededImage): Promise<void> {
+    const engine = new MachineEngine(this.machine);
+    const key = JSON.stringify(image);
+    const check =
+      this.imageChecks.get(key) ??
+      hasImage(engine, image.name).then((has) => (has ? assertUsable(engine, image) : undefined));
+    this.imageChecks.set(key, check);
+    return check;
   }
 
   /** Notes whether a service runs, as a roll-out finds it. */

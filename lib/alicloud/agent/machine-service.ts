@@ -25,6 +25,8 @@ export class MachineService extends ContainerService {
     const { settings } = await this.host.compare();
     const differing = settings.get(this.name) ?? [];
     this.imageDiffers = differing.includes('image');
+    // A first boot has pulled the image unchecked. An image that changes is checked before anything stops.
+    if (!this.imageDiffers) await this.host.checkImage(this.service.image);
     const state: ServiceState = differing.includes(NEW_UNIT)
       ? { presence: 'absent', settings: [], current: false, fullStop: [] }
       : await this.inspectRunning(differing);
@@ -35,6 +37,7 @@ export class MachineService extends ContainerService {
   public override async check(): Promise<string> {
     const told = await super.check();
     await this.host.prepare();
+    if (this.imageDiffers) await this.host.checkImage(this.service.image);
     return told;
   }
 

@@ -1,3 +1,4 @@
+import { NeededImage } from '../../core/model/image-needs';
 import { Copy } from '../../rollout/agent/copies';
 import { DeclaredGroup, DeclaredHost, DeclaredService } from '../../rollout/agent/request';
 import { ProviderIdentity } from './credentials';
@@ -5,6 +6,7 @@ import { DeclaredInstance } from './instance';
 
 /** One service of a host. */
 export interface MachineAgentService extends DeclaredService {
+  readonly image: NeededImage;
   /** Name of the service's folder on the machine, where the host has several services. */
   readonly folder?: string;
 }

@@ -9,7 +9,7 @@ const LABEL = new RegExp(String.raw` --label "${SETTINGS_LABEL}=((?:\\.|[^"\\])*
 
 /**
  * Names the changes that need a new container: its differing settings, or else `unit`.
- * A new label and another order of starts need none.
+ * A new label, another order of starts, and naming root, as which every container runs, need none.
  */
 export function unitChanges(before: string, after: string, settings: ContainerSettings): readonly string[] {
   if (before === '') return [NEW_UNIT, 'image'];
@@ -22,7 +22,10 @@ export function unitChanges(before: string, after: string, settings: ContainerSe
 }
 
 function effective(unit: string): string {
-  return unit.replace(/^After=.*\n/m, '').replace(LABEL, '');
+  return unit
+    .replace(/^After=.*\n/m, '')
+    .replace(LABEL, '')
+    .replace(' --user 0 ', ' ');
 }
 
 /** Finds a folder with data of the unit `before` that `settings` replace by another folder. */

@@ -28,11 +28,14 @@ log_in() {
   timeout 60 docker login --username "$REGISTRY_USER" --password-stdin "$REGISTRY" <"$password" >/dev/null
 }
 
-# Pulls an image. Exits when a retry cannot help: a full disk, an unknown image, or denied access.
+# Pulls an image. `docker pull` has one exit code for all failures, so the state of the registry decides.
+# A registry that is up gets three tries: it refuses the name or the login, or the disk is full.
 pull_image() {
-  said=$(timeout 1800 docker pull --quiet "$1" 2>&1 >/dev/null) && return
-  echo "$said" >&2
-  case $said in *'no space left'* | *'manifest unknown'* | *denied*) exit 1 ;; esac
+  timeout 1800 docker pull --quiet "$1" >/dev/null && return
+  case $1 in *[.:]*/*) ;; *) return 1 ;; esac
+  for scheme in https http; do
+    curl -ksm 5 -o /dev/null -w '%{http_code}\n' "$scheme://${1%%/*}/v2/"
+  done | grep -qx '200\|401' && left=$((left < 3 ? left : 3))
   return 1
 }
 

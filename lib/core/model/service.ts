@@ -1,3 +1,4 @@
+import { ImageNeeds } from './image-needs';
 import { NamedSecret } from './secret';
 
 /** A program with its arguments, as an absolute path and words; no shell reads them. */
@@ -122,6 +123,11 @@ export interface ServiceOperations {
    * @default any version may follow
    */
   readonly upgrade?: Command;
+  /**
+   * Prints in a few words why the running software needs a restart that no changed file causes.
+   * Prints nothing when it needs none. @default only changes cause a restart
+   */
+  readonly restartCause?: Command;
   /** Makes the running software read its changed files. @default it reads them by itself */
   readonly reload?: Command;
   /**
@@ -167,6 +173,8 @@ export interface ServiceSpec {
    */
   readonly name: string;
   readonly software: SoftwareSpec;
+  /** A deploy refuses an image that lacks one of these. @default only the programs that install files */
+  readonly imageNeeds?: ImageNeeds;
   /** Replaces the image's entry point. */
   readonly command: Command;
   readonly environment: Readonly<Record<string, string>>;
@@ -180,7 +188,7 @@ export interface ServiceSpec {
   readonly memoryMiB?: number;
   /** Memory that it needs, where it has no hard limit. @default not known */
   readonly reservedMemoryMiB?: number;
-  /** Soft and hard limit of open files; the engine's own when absent. */
+  /** Soft and hard limit of open files. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
   readonly files: readonly FileSpec[];
   readonly scripts: readonly ScriptSpec[];

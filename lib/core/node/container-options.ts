@@ -32,6 +32,8 @@ export function containerOptions(settings: ContainerSettings): readonly Containe
   const { healthCheck, memoryMiB, openFiles } = settings;
   const memory = memoryMiB === undefined ? [] : [`${memoryMiB}m`];
   const options = {
+    // The entry point installs files, and gives up root itself. An image may name another user.
+    user: ['0'],
     'stop-timeout': [String(settings.stopTimeoutSeconds)],
     'cap-drop': ['ALL'],
     'cap-add': settings.capabilities,

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Unpacks the bundles of a new container or machine, then executes its arguments.
+# Unpacks the bundles of a new container or machine, then executes its arguments with enough open files.
 # Deletes each bundle, so that a later start keeps newer deliveries.
 set -eu
 
@@ -12,4 +12,8 @@ for bundle in /opt/brokers/bundle /opt/brokers/host/bundle; do
   sed -n 's#^@@file \(/opt/brokers/[bhs][^/]*/\)#\1#p' "$bundle" | xargs chmod 0755
   rm "$bundle"
 done
+# Raises the soft limit of open files, which is 1024 on current engines. The ceiling is the kernel's usual one.
+# A declared limit stays, since it is both soft and hard.
+# shellcheck disable=SC3045 # dash and BusyBox have these options
+[ "$(ulimit -Sn)" = "$(ulimit -Hn)" ] || ulimit -Sn 1048576 2>/dev/null || ulimit -Sn "$(ulimit -Hn)"
 exec "$@"

@@ -1,6 +1,6 @@
 import { UNPACK_PATH } from '../../core/node/bundle';
 import { Copy, copyInto } from '../../rollout/agent/copies';
-import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
+import { AgentError, Engine, engineReason } from '../../rollout/agent/engine';
 import { GROUP_LABEL, HOST_LABEL } from './labels';
 import { AgentGroup } from './request';
 import { DeclaredHost } from '../../rollout/agent/request';
@@ -67,6 +67,8 @@ export async function createContainer(
 export function helperOptions(name: string, labels: Readonly<Record<string, string>>): readonly string[] {
   return [
     ...['run', '--detach', '--init', '--restart=unless-stopped', '--pull=never', '--cap-drop=ALL'],
+    // HAProxy's own image has a signal that waits for all clients.
+    '--stop-signal=SIGTERM',
     ...[`--name=${name}`, '--no-healthcheck', ...LOG_OPTIONS],
     ...Object.entries(labels).map(([label, value]) => `--label=${label}=${value}`),
   ];
@@ -97,19 +99,23 @@ export async function createNetworkHolder(
 async function atItsAddress<T>(
   engine: Engine,
   { network }: AgentGroup,
-  { address }: DeclaredHost,
+  { name, address }: DeclaredHost,
   start: () => Promise<T>,
 ): Promise<T> {
   try {
     return await start();
   } catch (error) {
-    if (!(error instanceof AgentError) || !/address already in use/i.test(error.message)) throw error;
+    if (!(error instanceof AgentError)) throw error;
     const format = '{{range .Containers}}{{.Name}} {{.IPv4Address}}{{"\\n"}}{{end}}';
     const { stdout } = await engine.run(['network', 'inspect', '--format', format, network]);
-    const [holder] = stdout.split('\n').filter((line) => line.includes(` ${address}/`));
-    if (holder === undefined) throw error;
+    const [holder] =
+      stdout
+        .split('\n')
+        .find((line) => line.includes(` ${address}/`))
+        ?.split(' ') ?? [];
+    if (holder === undefined || holder === name) throw error;
     throw new AgentError(
-      `address ${address} is taken: container ${holder.split(' ')[0] ?? ''} has it in network ${network}; remove that one`,
+      `address ${address} is taken: container ${holder} has it in network ${network}; remove that one`,
     );
   }
 }
@@ -123,8 +129,9 @@ export async function removeContainer(
   await stopContainer(engine, name, stopTimeoutSeconds);
   // The holder of a host's address has anonymous volumes from its image.
   const { code, stderr } = await engine.run(['rm', '--force', '--volumes', name]);
-  if (code !== 0 && !/No such container|already in progress/.test(stderr))
-    throw new AgentError(`the container cannot be removed: ${lastLine(stderr)}`);
+  // Somebody else may have removed it, or be removing it.
+  if (code !== 0 && !(await isGoneOr(engine, name, ['removing'])))
+    throw new AgentError(`the container cannot be removed: ${engineReason(stderr)}`);
 }
 
 /** Stops a container gracefully, if it exists. */
@@ -134,6 +141,12 @@ export async function stopContainer(engine: Engine, name: string, stopTimeoutSec
     undefined,
     stopTimeoutSeconds + STOP_MARGIN_SECONDS,
   );
-  if (code !== 0 && !/No such container/.test(stderr))
-    throw new AgentError(`the container cannot be stopped: ${lastLine(stderr)}`);
+  if (code !== 0 && !(await isGoneOr(engine, name, ['created', 'exited', 'removing', 'dead'])))
+    throw new AgentError(`the container cannot be stopped: ${engineReason(stderr)}`);
+}
+
+/** Whether a container is missing, or has one of `states`. */
+async function isGoneOr(engine: Engine, name: string, states: readonly string[]): Promise<boolean> {
+  const state = await engine.inspect(name, '{{.State.Status}}');
+  return state === undefined || states.includes(state);
 }

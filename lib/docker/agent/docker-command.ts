@@ -1,11 +1,15 @@
 import { spawn } from 'node:child_process';
 import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from '../../rollout/agent/engine';
+import { EngineName } from './request';
 
 /** The `docker` command of this machine against one engine. */
 export class DockerCommand extends Engine {
-  /** @param address as in `DOCKER_HOST`; the environment's when absent */
-  public constructor(private readonly address?: string) {
+  private readonly options: readonly string[];
+
+  public constructor({ engine, context }: EngineName = {}) {
     super();
+    if (context !== undefined) this.options = ['--context', context];
+    else this.options = engine === undefined ? [] : ['--host', engine];
   }
 
   public override run(
@@ -13,9 +17,8 @@ export class DockerCommand extends Engine {
     input?: string | Buffer,
     limitSeconds = LIMIT_SECONDS,
   ): Promise<CommandResult> {
-    const global = this.address === undefined ? [] : ['--host', this.address];
     return new Promise((resolve, reject) => {
-      const child = spawn('docker', [...global, ...args], { stdio: ['pipe', 'pipe', 'pipe'] });
+      const child = spawn('docker', [...this.options, ...args], { stdio: ['pipe', 'pipe', 'pipe'] });
       const output = { stdout: '', stderr: '' };
       let late = false;
       const limit = setTimeout(() => {

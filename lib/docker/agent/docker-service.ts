@@ -24,7 +24,9 @@ export class DockerService extends ContainerService {
     /** A host's services are made in turns, since they share the holder of its address. */
     private readonly turns: Turns,
   ) {
-    super(engine, containerName(host, service), service);
+    super(engine, containerName(host, service), service, [
+      { to: UNPACK_PATH, text: group.unpack, mode: 0o755 },
+    ]);
     this.network = new HostNetwork(engine, group, host);
   }
 
@@ -76,9 +78,10 @@ export class DockerService extends ContainerService {
   }
 
   private firstFiles(): readonly Copy[] {
-    const bundle = bundleOf([...this.scripts, ...this.delivered].map(({ to, text }) => ({ path: to, text })));
+    const bundled = [...this.scripts, ...this.delivered].filter(({ to }) => to !== UNPACK_PATH);
+    const bundle = bundleOf(bundled.map(({ to, text }) => ({ path: to, text })));
     return [
-      { to: UNPACK_PATH, text: this.group.unpack, mode: 0o755 },
+      ...this.scripts.filter(({ to }) => to === UNPACK_PATH),
       { to: BUNDLE_PATH, text: bundle, mode: 0o644 },
       ...this.secrets,
     ];

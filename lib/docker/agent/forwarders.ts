@@ -23,7 +23,8 @@ const RUN_HAPROXY = 'printf %s "$CONFIG" >/tmp/haproxy.cfg && exec haproxy -db -
 const KEEP_FORWARDERS = String.raw`
 while (1) {
   for my $id (watched('exited')) {
-    ask('POST', "$id/start") unless ask('GET', "$id/json") =~ /"ExitCode":143,"Error":""/;
+    my $state = ask('GET', "$id/json");
+    ask('POST', "$id/start") if has_error($state) || $state !~ /"ExitCode":143\b/;
   }
   sleep 1;
 }`;
@@ -68,7 +69,6 @@ export async function publish(engine: Engine, ports: AgentPorts): Promise<void> 
       console.log(`${each.name}: is not declared any more, its port is closed`);
     }
     await provideWatcher(engine, {
-      ...ports,
       name: keeperName(name),
       image,
       labels: labelsOf(ports),
@@ -151,36 +151,35 @@ async function create(
 ): Promise<void> {
   const { name, at, port, innerPort, image, config } = forwarder;
   const labels = { ...labelsOf(ports), [FORWARDER_LABEL]: digestOf(forwarder), [PORT_LABEL]: String(port) };
+  const failure = `${forwarder.title} cannot be published on ${at}`;
+  // A former forwarder of this name is gone by now.
+  if (await engine.has(name)) throw new AgentError(`${failure}: container ${name} is in the way; remove it`);
   const { code, stderr } = await engine.run([
     ...helperOptions(name, labels),
     ...[`--network=${ports.network}`, `--ip=${address}`, `--publish=${at}:${innerPort}/tcp`],
     ...[`--user=${NOBODY}`, '--security-opt=no-new-privileges', '--read-only', '--tmpfs=/tmp:mode=1777'],
     '--sysctl=net.ipv4.ip_unprivileged_port_start=0',
-    // HAProxy's own image has a signal that waits for all clients.
-    '--stop-signal=SIGTERM',
     ...[`--env=CONFIG=${config}`, '--entrypoint=sh', image, '-c', RUN_HAPROXY],
   ]);
   if (code === 0) return awaitListening(engine, forwarder);
-  // A container of that name which was there before belongs to somebody else.
-  if (!/is already in use by container/.test(stderr)) await removeContainer(engine, name, 0);
-  throw new AgentError(
-    `${forwarder.title} cannot be published on ${at}: ${await refusal(engine, port, stderr)}`,
-  );
+  const reason = await refusal(engine, forwarder, engineReason(stderr));
+  await removeContainer(engine, name, 0);
+  throw new AgentError(`${failure}: ${reason}`);
 }
 
-/** Explains why the engine has not started a forwarder. */
-async function refusal(engine: Engine, port: number, stderr: string): Promise<string> {
-  if (/cannot assign requested address|can't assign requested address/i.test(stderr))
-    return "the engine's machine has no such address; name one that it has, or the port alone";
-  if (!/port is already allocated|(bind|tcp).*address already in use/i.test(stderr))
-    return engineReason(stderr.replace(/^docker: |^(Run|See) 'docker run --help'.*/gm, ''));
+/** Explains why the engine has not started a forwarder. `words` are the engine's. */
+async function refusal(engine: Engine, { name, port }: AgentForwarder, words: string): Promise<string> {
+  // The engine opens the port only after it has made the container.
+  if (!(await engine.has(name))) return words;
   const { stdout } = await engine.run(['ps', '--format', '{{.Names}} {{.Ports}}']);
-  const [container] = stdout.split('\n').filter((line) => line.includes(`:${port}->`));
-  const holder =
-    container === undefined
-      ? "a program of the engine's machine"
-      : `container ${container.split(' ')[0] ?? ''}`;
-  return `the port is taken by ${holder}; stop that, or publish another port`;
+  const [holder] =
+    stdout
+      .split('\n')
+      .find((line) => line.includes(`:${port}->`))
+      ?.split(' ') ?? [];
+  return holder === undefined
+    ? `check that the engine's machine has this address, and that no program listens on the port (${words})`
+    : `the port is taken by container ${holder}; stop that, or publish another port (${words})`;
 }
 
 async function awaitListening(engine: Engine, { name, title, at, innerPort }: AgentForwarder): Promise<void> {

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { createNetworkHolder, removeContainer, valueOf } from './container';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { AgentGroup } from './request';
@@ -78,7 +79,8 @@ export class HostNetwork {
   }
 
   private assertKept(addresses: readonly string[]): void {
-    const own = addresses.filter((address) => address !== '');
+    // Some releases of the `docker` command print words in the place of a missing address.
+    const own = addresses.filter((address) => isIP(address) !== 0);
     if (own.length === 0 || own.includes(this.host.address)) return;
     throw new AgentError(
       `keeps its address ${own.join(', ')}, declared is ${this.host.address}: pass the addresses that the hosts of ` +

@@ -12,3 +12,5 @@ export const HOST_LABEL = 'cdktf-brokers.host';
 export const FORWARDER_LABEL = 'cdktf-brokers.forwarder';
 /** Names the port of the machine that such a container holds. */
 export const PORT_LABEL = 'cdktf-brokers.port';
+/** Marks a container that starts others, with a digest of its script. */
+export const WATCHER_LABEL = 'cdktf-brokers.watcher';

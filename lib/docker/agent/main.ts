@@ -23,24 +23,21 @@ import { AgentGroup, AgentGroups, AgentPlatform, AgentPorts, AgentPortsGroup } f
 const STATE = process.env['BROKERS_STATE'] ?? '';
 
 /** Runs `work`, which stops or removes things, unless another state has taken the deployment over. */
-async function ending(
-  { engine: address, labels }: AgentPlatform,
-  work: (engine: Engine) => Promise<void>,
-): Promise<void> {
-  const engine = new DockerCommand(address);
-  if (await isOwn(engine, labels, STATE)) await work(engine);
+async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise<void>): Promise<void> {
+  const engine = new DockerCommand(platform);
+  if (await isOwn(engine, platform.labels, STATE)) await work(engine);
   else console.log('another state has made what is on this engine: it is left alone');
 }
 
 async function main(action: string | undefined): Promise<void> {
   if (action === 'begin') {
     const request = JSON.parse(variable(process.env, 'BROKERS_BEGINNING')) as Beginning;
-    await begin(new DockerCommand(request.engine), request, process.env['BROKERS_TAKE_OVER']);
+    await begin(new DockerCommand(request), request, process.env['BROKERS_TAKE_OVER']);
     return;
   }
   if (action === 'preflight') {
     const request = JSON.parse(variable(process.env, 'BROKERS_PREFLIGHT')) as Preflight;
-    await preflight(new DockerCommand(request.engine), request);
+    await preflight(new DockerCommand(request), request);
     return;
   }
   if (action === 'remove-others') {
@@ -55,12 +52,12 @@ async function main(action: string | undefined): Promise<void> {
   }
   if (action === 'publish') {
     const request = JSON.parse(variable(process.env, 'BROKERS_PORTS')) as AgentPorts;
-    await publish(new DockerCommand(request.engine), request);
+    await publish(new DockerCommand(request), request);
     return;
   }
   if (action === 'publish-status') {
     const request = JSON.parse(variable(process.env, 'BROKERS_PORTS')) as AgentPorts;
-    const hosts = await portStatuses(new DockerCommand(request.engine), request);
+    const hosts = await portStatuses(new DockerCommand(request), request);
     console.log(JSON.stringify({ name: 'published ports', hosts }));
     return;
   }
@@ -70,7 +67,7 @@ async function main(action: string | undefined): Promise<void> {
     return;
   }
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
-  const engine = new DockerCommand(group.engine);
+  const engine = new DockerCommand(group);
   switch (action) {
     case 'first-start':
       await startFirst(

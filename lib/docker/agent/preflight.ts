@@ -1,18 +1,23 @@
 import { BlockList } from 'node:net';
+import { NeededImage } from '../../core/model/image-needs';
 import { AgentError, Engine } from '../../rollout/agent/engine';
+import { assertUsable, hasImage } from '../../rollout/agent/image-check';
+import { sideBySide } from '../../rollout/rules/targets';
 import { STACK_LABEL } from './labels';
+import { AgentPlatform } from './request';
+
+/** An image of hundreds of MB may come over a slow line. */
+const PULL_SECONDS = 7200;
 
 /** Contents of `BROKERS_PREFLIGHT`. */
-export interface Preflight {
-  readonly engine?: string;
+export interface Preflight extends AgentPlatform {
   readonly network: string;
   readonly subnet: string;
-  /** Images that must be on the engine already. */
-  readonly images: readonly string[];
+  readonly images: readonly NeededImage[];
+  /** Whether a missing image is pulled. */
+  readonly pulls: boolean;
   /** Names of the containers that are to be made, or are there already. */
   readonly hosts: readonly string[];
-  /** Labels of all that belongs to this deployment. */
-  readonly labels: Readonly<Record<string, string>>;
 }
 
 interface NetworkDescription {
@@ -21,23 +26,40 @@ interface NetworkDescription {
 }
 
 /**
- * Checks before any change that the engine answers and has the images, and that subnet and names are free.
- * @throws AgentError naming the missing image, or the network or container that is in the way
+ * Checks before any change that the engine answers, that subnet and names are free, and that the images work.
+ * Pulls missing images with the `docker` command, since the provider knows none of the user's logins.
+ * @throws AgentError naming the network or container that is in the way
+ * @throws RollOutError naming each image that is missing or cannot work
  */
 export async function preflight(engine: Engine, request: Preflight): Promise<void> {
-  const { network, subnet, images } = request;
-  const ids = await engine.require(['network', 'ls', '--quiet'], 'the Docker engine does not answer');
-  const [described, containers, ...found] = await Promise.all([
-    engine.run(['network', 'inspect', ...ids.split('\n').filter((id) => id !== '')]),
-    engine.run(['ps', '--all', '--format', containerFormat(request)]),
-    ...images.map((image) => engine.run(['image', 'inspect', '--format', '{{.Id}}', image])),
-  ]);
-  const missing = images.find((_, index) => found[index]?.code !== 0);
-  if (missing !== undefined) {
+  await assertRoom(engine, request);
+  await sideBySide(request.images, async (image) => {
+    if (!(await hasImage(engine, image.name))) await pull(engine, image.name, request.pulls);
+    await assertUsable(engine, image);
+  });
+}
+
+async function pull(engine: Engine, image: string, allowed: boolean): Promise<void> {
+  if (!allowed) {
     throw new AgentError(
-      `image ${missing} is not on the engine: build or load it there, or name one of a registry`,
+      `image ${image} is not on the engine: build or load it there, or name one of a registry`,
     );
   }
+  console.log(`pulling ${image}`);
+  await engine.require(
+    ['pull', '--quiet', image],
+    `image ${image} cannot be pulled; check its name, and run \`docker login\` for a private registry`,
+    { limitSeconds: PULL_SECONDS },
+  );
+}
+
+async function assertRoom(engine: Engine, request: Preflight): Promise<void> {
+  const { network, subnet } = request;
+  const ids = await engine.require(['network', 'ls', '--quiet'], 'the Docker engine does not answer');
+  const [described, containers] = await Promise.all([
+    engine.run(['network', 'inspect', ...ids.split('\n').filter((id) => id !== '')]),
+    engine.run(['ps', '--all', '--format', containerFormat(request)]),
+  ]);
   assertFreeNames(request, containers.stdout);
   // `network inspect` fails if a network has just gone, but still prints the others.
   for (const other of JSON.parse(described.stdout || '[]') as NetworkDescription[]) {

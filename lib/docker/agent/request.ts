@@ -1,9 +1,15 @@
 import { DeclaredGroup } from '../../rollout/agent/request';
 
-/** Contents of `BROKERS_PLATFORM`. */
-export interface AgentPlatform {
+/** Names an engine to the `docker` command. With neither member, the command chooses. */
+export interface EngineName {
   /** Address of the engine as in `DOCKER_HOST`. */
   readonly engine?: string;
+  /** A Docker context, which has an address and may have certificates. */
+  readonly context?: string;
+}
+
+/** Contents of `BROKERS_PLATFORM`. */
+export interface AgentPlatform extends EngineName {
   /** Labels of everything that belongs to the platform. */
   readonly labels: Readonly<Record<string, string>>;
 }

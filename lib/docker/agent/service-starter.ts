@@ -7,11 +7,12 @@ import { AgentGroup } from './request';
 /**
  * Restarts services after an engine restart. Before release 29, the engine starts all containers at once.
  * It leaves a container down if the holder of its network does not run yet.
+ * A failed start leaves an error in the container's state, and `docker stop` leaves none.
  */
 const START_SERVICES = String.raw`
 for (1 .. 120) {
   for my $id (watched('created', 'exited')) {
-    ask('POST', "$id/start") if ask('GET', "$id/json") =~ /"Error":"[^"]*cannot join network of a non running/;
+    ask('POST', "$id/start") if has_error(ask('GET', "$id/json"));
   }
   sleep 1;
 }
@@ -24,7 +25,6 @@ sleep 86400 while 1;`;
 export async function provideStarter(engine: Engine, group: AgentGroup): Promise<void> {
   if (group.hosts.every(({ services }) => services.length === 1)) return;
   await provideWatcher(engine, {
-    ...group,
     name: starterName(group.name),
     image: group.hosts[0]?.services[0]?.settings.image ?? '',
     labels: { ...group.labels, [GROUP_LABEL]: group.name },

@@ -30,7 +30,7 @@ export async function marked(
     ...labels.map(([label, value]) => `--label=${label}=${value}`),
     group.image,
   ]);
-  const resumed = /is already in use/.test(made.stderr);
+  const resumed = made.code !== 0 && (await engine.has(name));
   if (made.code !== 0 && !resumed)
     throw new AgentError(`the roll-out cannot be noted on the engine: ${engineReason(made.stderr)}`);
   await work(resumed);

@@ -3,7 +3,7 @@
 %% 1. The node sees every declared node, and no other.
 %% 2. Every node has its declared type, disc or RAM.
 %% 3. No node is in maintenance, cut off, or under an alarm.
-%% 4. The node runs the declared version.
+%% 4. The node watches its memory, and runs the declared version.
 %% 5. Its members of streams run.
 -module(rabbitmq_ready).
 -export([ready/2]).
@@ -27,6 +27,7 @@ ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
     || {partitions, Partitions} <- Status, {Node, Others} <- Partitions,
        not lists:member(Node, Ignored), Others -- Ignored =/= []],
   check_alarms(Ignored),
+  check_memory_monitor(),
   check_version(Version),
   %% Streams come last: their members know of each other only in a whole cluster.
   check_streams(Ignored).
@@ -61,6 +62,12 @@ alarm(Resource, Node) -> io_lib:format("~s: ~0tp", [Node, Resource]).
 alarm(Node, Text, Module, Amount, Limit) ->
   MiB = fun(Function) -> try rpc:call(Node, Module, Function, [], 5000) bsr 20 catch _:_ -> unknown end end,
   io_lib:format("~s: ~w MiB of ~s, the limit is ~w MiB", [Node, MiB(Amount), Text, MiB(Limit)]).
+
+%% The monitor ends for good when the node runs out of open files. The node then raises no memory alarm.
+-spec check_memory_monitor() -> true.
+check_memory_monitor() ->
+  is_pid(whereis(vm_memory_monitor)) orelse not rabbit:is_running() orelse
+    fail(1, "has lost its memory monitor, as after running out of open files: restart it", []).
 
 %% Holds the node to the version of its own container, since an upgrade replaces one container at a time.
 %% A container of an earlier release of this library declares no version.

@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import { defined } from '../../core/model/options';
 import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { Effect, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
+import { Difference, differenceIn, digestOfText, FAILED_LINES, sumOf } from './checksums';
 import { Copy, copyInto } from './copies';
 import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from './engine';
 import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
@@ -36,16 +36,8 @@ const STARTED = '/run/brokers/started';
 /** Waits 2 s for `STARTED` inside the container, which is cheaper than polling through the engine. */
 const AWAIT_STARTED = `for i in $(seq 40); do [ ! -e ${STARTED} ] || break; sleep 0.05; done; [ -e ${STARTED} ] || exit 1`;
 
-/** Prints `x` for each sum that fails and `.` for the others. Thousands of paths would not fit an answer. */
-const FAILED_LINES = `sed -e 's/.*: OK$/./' -e t -e 's/.*/x/' | tr -d '\\n'`;
 /** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
 const COMPARE = `rm -rf ${STAGED} ${RENDERED}; [ ! -e ${UNAPPLIED} ] || echo unapplied; sha256sum -c - 2>/dev/null | ${FAILED_LINES}`;
-
-/** The differing paths in a container, and whether an earlier delivery is still unapplied. */
-interface Difference {
-  readonly paths: ReadonlySet<string>;
-  readonly unapplied: boolean;
-}
 
 /** The status of a service, for people. */
 export interface ServiceStatus {
@@ -75,18 +67,23 @@ export abstract class ContainerService implements IServiceControl {
   /** Whether the image changes. The running software cannot check files for another image. */
   protected imageDiffers = false;
 
+  /** @param ofPlatform scripts that the platform adds to those of the service */
   protected constructor(
     protected readonly engine: Engine,
     protected readonly container: string,
     protected readonly declared: DeclaredService,
+    ofPlatform: readonly Copy[] = [],
   ) {
     this.name = declared.name;
     this.delivered = declared.files.map(({ deliveredTo: to, text }) => ({ to, text, mode: 0o644 }));
-    this.scripts = declared.scripts.map(({ name, text }) => ({
-      to: `${SCRIPTS_DIRECTORY}/${name}`,
-      text,
-      mode: 0o755,
-    }));
+    this.scripts = [
+      ...declared.scripts.map(({ name, text }) => ({
+        to: `${SCRIPTS_DIRECTORY}/${name}`,
+        text,
+        mode: 0o755,
+      })),
+      ...ofPlatform,
+    ];
     this.secrets = declared.secrets.map((secret) => ({
       ...secret,
       to: `${SECRETS_DIRECTORY}/${secret.name}`,
@@ -270,15 +267,24 @@ export abstract class ContainerService implements IServiceControl {
     const found = await this.differingOnceStarted();
     if (found === undefined) return { presence: 'down', settings, current: false, fullStop: [] };
     const differing = await this.putQuietly(found);
+    const due = await this.noteRestartCause();
     const fullStop = this.secrets
       .filter(({ onChange, to }) => onChange === 'full-stop' && differing.paths.has(to))
       .map(({ name }) => name);
     return {
       presence: 'running',
       settings,
-      current: differing.paths.size === 0 && !differing.unapplied,
+      current: differing.paths.size === 0 && !differing.unapplied && !due,
       fullStop,
     };
+  }
+
+  /** Notes a restart that the software asks for, and returns whether it does. */
+  private async noteRestartCause(): Promise<boolean> {
+    const { restartCause } = this.declared.operations;
+    const cause = restartCause === undefined ? '' : ((await this.told(restartCause)) ?? '');
+    if (cause !== '') await this.note(`restart ${cause}\n`);
+    return cause !== '';
   }
 
   /**
@@ -362,22 +368,6 @@ export abstract class ContainerService implements IServiceControl {
   private sums(): string {
     return this.copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join('');
   }
-}
-
-/** Reads the answer of `COMPARE` to the sums of `copies`. */
-function differenceIn(printed: string, copies: readonly Copy[]): Difference {
-  const lines = printed.split('\n');
-  const failed = copies.filter((_, index) => lines.at(-1)?.[index] === 'x');
-  return { paths: new Set(failed.map(({ to }) => to)), unapplied: lines.includes('unapplied') };
-}
-
-/** Returns the `sha256sum` line of a file with `text`. */
-function sumOf(path: string, text: string): string {
-  return `${digestOfText(text)}  ${path}`;
-}
-
-function digestOfText(text: string): string {
-  return createHash('sha256').update(text).digest('hex');
 }
 
 /** Parses a line of `install-files`, e.g. `reload /etc/app.conf`. */

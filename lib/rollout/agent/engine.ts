@@ -6,6 +6,8 @@ import { FailurePattern } from '../../core/model/service';
 const MOST_LINES = 500;
 /** How long the reason of a failure still counts after the container has restarted. */
 const RECENT_SECONDS = 60;
+/** Most lines of a failed command that make its reason. */
+const MOST_REASON_LINES = 3;
 
 /** Result of a finished `docker` command. */
 export interface CommandResult {
@@ -72,10 +74,28 @@ export abstract class Engine {
    * @throws AgentError when the engine does not answer, since the container may still exist
    */
   public async inspect(container: string, format: string): Promise<string | undefined> {
-    const found = await this.run(['inspect', '--type=container', '--format', format, container]);
+    const inspection = ['inspect', '--type=container', '--format', format, container];
+    const found = await this.run(inspection);
     if (found.code === 0) return found.stdout.trimEnd();
-    if (/no such (container|object)/i.test(found.stderr)) return undefined;
-    throw new AgentError(`the Docker engine does not answer: ${lastLine(found.stderr)}`);
+    // The exit code is the same for a missing container and a silent engine. The list tells them apart.
+    if (!(await this.has(container))) return undefined;
+    // The container may have been made between the two questions.
+    const again = await this.run(inspection);
+    if (again.code === 0) return again.stdout.trimEnd();
+    // It may also have been on its way out.
+    if (!(await this.has(container))) return undefined;
+    throw new AgentError(`the Docker engine does not answer: ${engineReason(again.stderr)}`);
+  }
+
+  /**
+   * Whether the engine has a container of this name, running or not.
+   * @throws AgentError when the engine does not answer
+   */
+  public async has(container: string): Promise<boolean> {
+    const listing = ['ps', '--all', `--filter=name=${container}`, '--format', '{{.Names}}'];
+    return (await this.require(listing, 'the Docker engine does not answer'))
+      .split(/[\n,]/)
+      .includes(container);
   }
 
   /**
@@ -110,10 +130,17 @@ export function lastLine(text: string): string {
   return text.trim().split('\n').at(-1)?.trim() ?? '';
 }
 
-/** Returns the engine's own last line. The client may add a line that only says that it failed. */
+/** Lines of the `docker` command that explain nothing. Another wording is only shown as well. */
+export const CLIENT_ASIDE = /^WARNING: |^(Error: )?failed to start containers: |^(Run|See) 'docker /;
+
+/** Returns why a `docker` command has failed, on one line. It is for people: no decision may rest on it. */
 export function engineReason(stderr: string): string {
-  const lines = stderr.split('\n').filter((line) => !/^(Error: )?failed to start containers: /.test(line));
-  return lastLine(lines.join('\n')).replace(/^Error response from daemon: /, '');
+  return stderr
+    .split('\n')
+    .map((line) => line.trim().replace(/^(docker: )?(Error response from daemon: )?/, ''))
+    .filter((line) => line !== '' && !CLIENT_ASIDE.test(line))
+    .slice(-MOST_REASON_LINES)
+    .join(' | ');
 }
 
 /** Resolves after `milliseconds`. */

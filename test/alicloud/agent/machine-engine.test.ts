@@ -28,7 +28,14 @@ const whyDown = (state: object, ...log: readonly string[]): Promise<string | und
 
 describe('a service whose container the engine refuses', () => {
   it('is down also while the engine looks at the next one', async () => {
-    const state = { ActiveState: 'active', SubState: 'running', NRestarts: 12, ExecMainStatus: 0 };
+    const state = {
+      ActiveState: 'active',
+      SubState: 'running',
+      NRestarts: 12,
+      ExecMainStatus: 0,
+      LastStatus: 125,
+    };
+    expect(await whyDown({ ...state, LastStatus: 137, UpSeconds: 2 }, REFUSED)).toBeUndefined();
     expect(await whyDown({ ...state, UpSeconds: 2 }, REFUSED)).toBe(
       `app.service ends again and again: ${REFUSED}`,
     );

@@ -58,6 +58,7 @@ const GROUP: MachineAgentGroup = {
     ...{ instanceId: '', diskSerial: '', instance: { type: '' }, files: [], userData: '' },
     services: host.services.map((service) => ({
       ...service,
+      image: { name: 'app:1', kind: 'app', needs: {} },
       operations: { ...service.operations, beforeStop: ['drain'] },
     })),
   })),

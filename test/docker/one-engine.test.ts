@@ -1,0 +1,124 @@
+import { DockerProvider, DockerProviderConfig } from '@cdktf/provider-docker/lib/provider';
+import { createHash } from 'node:crypto';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Images } from '../../lib/core/images';
+import { DockerPlatform, DockerPlatformProps } from '../../lib/docker/docker-platform';
+import { refusalOf } from '../refusal';
+import { synthWithRequests } from '../rollout/requests';
+import { agentRequests } from './agent-view';
+import { group, host, IMAGES, Resources, stack } from './fixture';
+
+const ROOTLESS = 'unix:///run/user/1000/docker.sock';
+const REMOTE = 'tcp://engine.example.com:2376';
+let home: string;
+
+const idOf = (name: string): string => createHash('sha256').update(name).digest('hex');
+
+/** Writes Docker's configuration with two contexts, of which `remote` has certificates. */
+function configure(folder: string, currentContext?: string): void {
+  for (const [name, Host] of Object.entries({ rootless: ROOTLESS, remote: REMOTE })) {
+    const meta = join(folder, 'contexts/meta', idOf(name));
+    mkdirSync(meta, { recursive: true });
+    writeFileSync(join(meta, 'meta.json'), JSON.stringify({ Name: name, Endpoints: { docker: { Host } } }));
+  }
+  mkdirSync(join(folder, 'contexts/tls', idOf('remote'), 'docker'), { recursive: true });
+  writeFileSync(join(folder, 'config.json'), JSON.stringify({ currentContext }));
+}
+
+/** Synthesises a platform, and returns where its provider and its agent go. */
+function engines(props: Pick<DockerPlatformProps, 'engine'> = {}, own?: DockerProviderConfig): object {
+  const of = stack();
+  const given = own === undefined ? {} : { provider: new DockerProvider(of, 'own', own) };
+  new DockerPlatform(of, 'docker', {
+    subnet: '172.29.0.0/24',
+    images: Images.onEngine(IMAGES),
+    ...props,
+    ...given,
+  }).place(() => group(host('app-1')));
+  const { provider, resource } = JSON.parse(synthWithRequests(of)) as {
+    provider: { docker: object[] };
+    resource: Resources;
+  };
+  const [{ engine, context } = {}] = agentRequests(resource);
+  return { provider: provider.docker, agent: { engine, context } };
+}
+
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'home-'));
+  for (const name of ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_CONFIG']) vi.stubEnv(name, undefined);
+  vi.stubEnv('HOME', home);
+});
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(home, { recursive: true });
+});
+
+describe('provider and agent', () => {
+  const USUAL = { provider: [{}], agent: { context: 'default' } };
+  const OF_ROOTLESS = { provider: [{ host: ROOTLESS }], agent: { context: 'rootless' } };
+
+  it.each([undefined, '', 'default'])('take the usual engine with the context %j', (name) => {
+    expect(engines()).toEqual(USUAL);
+    configure(join(home, '.docker'), name);
+    expect(engines()).toEqual(USUAL);
+  });
+
+  it('follow the current context, also with a provider that names no engine', () => {
+    configure(join(home, '.docker'), 'rootless');
+    expect(engines()).toEqual(OF_ROOTLESS);
+    expect(engines({}, {})).toEqual(OF_ROOTLESS);
+  });
+
+  it('take the certificates of a context, from the folder that DOCKER_CONFIG names', () => {
+    configure(join(home, 'other'), 'remote');
+    vi.stubEnv('DOCKER_CONFIG', join(home, 'other'));
+    expect(engines()).toEqual({
+      provider: [{ host: REMOTE, cert_path: join(home, 'other/contexts/tls', idOf('remote'), 'docker') }],
+      agent: { context: 'remote' },
+    });
+  });
+
+  it('put DOCKER_CONTEXT above the current context, and DOCKER_HOST above both', () => {
+    configure(join(home, '.docker'), 'remote');
+    vi.stubEnv('DOCKER_CONTEXT', 'rootless');
+    expect(engines()).toEqual(OF_ROOTLESS);
+    vi.stubEnv('DOCKER_HOST', ROOTLESS);
+    expect(engines()).toEqual(USUAL);
+  });
+
+  it('put the engine that the program names above the current context', () => {
+    configure(join(home, '.docker'), 'rootless');
+    const named = { provider: [{ host: REMOTE }], agent: { engine: REMOTE } };
+    expect(engines({ engine: REMOTE })).toEqual(named);
+    expect(engines({ engine: REMOTE }, {})).toEqual(named);
+    expect(engines({}, { host: REMOTE })).toEqual(named);
+    expect(engines({}, { context: 'remote' })).toEqual({
+      provider: [{ context: 'remote' }],
+      agent: { context: 'remote' },
+    });
+  });
+
+  it('refuse a context that does not exist', () => {
+    configure(join(home, '.docker'), 'gone');
+    expect(refusalOf(() => engines())).toContain('the Docker context must exist, got "gone"');
+  });
+
+  it.each([
+    ['rootless', { DOCKER_HOST: REMOTE }, {}],
+    ['rootless', {}, { engine: REMOTE }],
+    ['default', {}, {}],
+  ])(
+    'refuse DOCKER_CONTEXT=%s where only the provider would follow it (%j, %j)',
+    (name, variables, props) => {
+      configure(join(home, '.docker'));
+      for (const [variable, value] of Object.entries({ ...variables, DOCKER_CONTEXT: name }))
+        vi.stubEnv(variable, value);
+      expect(refusalOf(() => engines(props))).toMatch(
+        new RegExp(`DOCKER_CONTEXT must .* got "${name}".*unset it`),
+      );
+    },
+  );
+});
