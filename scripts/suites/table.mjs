@@ -104,7 +104,7 @@ export const TABLE = [
     runs: 'beside',
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
-      ...e2e('clients', 'existing', 'failure', 'ownership', 'plugins', 'publish', 'telemetry'),
+      ...e2e('clients', 'existing', 'failure', 'open-files', 'ownership', 'plugins', 'publish', 'telemetry'),
       ...parsers('broker-scripts', 'certificate-check', 'cluster-scripts', 'community-plugins'),
       ...parsers('configuration-check', 'entry-point', 'install-files', 'leftovers', 'links'),
       ...parsers('network-waits', 'proxy-protocol', 'rabbitmq-node', 'upgrade-check'),
@@ -117,6 +117,7 @@ export const TABLE = [
     files: e2e('demo'),
   },
   { suite: 'extended', runs: 'beside', affectedBy: [...DOCKER, ...ECS], files: e2e('engine-restart') },
+  { suite: 'extended', runs: 'beside', affectedBy: [...PRODUCTS, ...DOCKER], files: e2e('images') },
   {
     suite: 'extended',
     runs: 'beside',

@@ -67,6 +67,8 @@ export class Deployment<S extends CommonSettings = Settings> {
   private readonly stack = join(this.directory, 'cdktf.out/stacks/local');
   /** Everything that `cdktf` and Terraform printed in this deployment. */
   public transcript = '';
+  /** More variables for `cdktf` and Terraform. */
+  public environment: NodeJS.ProcessEnv = {};
   /** File and arguments of the app. */
   private app: readonly string[] = [];
 
@@ -240,6 +242,7 @@ export class Deployment<S extends CommonSettings = Settings> {
       cwd: this.directory,
       env: {
         ...process.env,
+        ...this.environment,
         CHECKPOINT_DISABLE: '1',
         CI: '1',
         // Terraform's cache of providers does not bear two at a time, and a new folder has nothing of it.

@@ -1,0 +1,60 @@
+import { connect, Socket } from 'node:net';
+import { eventually, must, run } from '../../scripts/command';
+import { containers } from './support/containers';
+import { Deployment } from './support/deployment';
+import { frugalImages } from './support/test-images';
+
+const PREFIX = 'e2e-files';
+const BROKER = `${PREFIX}-rabbitmq-1`;
+const deployment = new Deployment({
+  prefix: PREFIX,
+  subnet: '172.30.77.0/24',
+  nodes: 1,
+  frontEnd: 'none',
+  rabbitmqImage: frugalImages().rabbitmq,
+});
+
+/** Runs `prlimit` on the broker's process. */
+const prlimit = (options: string): Promise<string> =>
+  must(
+    'docker',
+    ...['exec', '--user=rabbitmq', BROKER, 'sh', '-c'],
+    `prlimit --pid "$(grep -l '^beam' /proc/[0-9]*/comm | cut -d / -f 3)" ${options}`,
+  );
+const limits = async (): Promise<string[]> =>
+  (await prlimit('--nofile --raw --noheadings --output=SOFT,HARD')).split(' ');
+
+beforeAll(() => deployment.mustApply());
+
+afterAll(() => deployment.remove());
+
+describe('a broker that an earlier release has started with 1,024 open files', () => {
+  it('does not count as ready once it has run out of them', async () => {
+    await prlimit('--nofile=1024:');
+    const [host = '', port] = (await deployment.outputs()).amqp_endpoint.split(':');
+    const sockets: Socket[] = Array.from({ length: 1200 }, () =>
+      connect(Number(port), host).on('error', () => undefined),
+    );
+    // The broker ends a silent connection after 10 s.
+    await new Promise((resolve) => setTimeout(resolve, 9000));
+    for (const socket of sockets) socket.destroy();
+    const reason = await eventually('the broker gives a reason', 30, async () => {
+      const { output } = await run('docker', ['exec', BROKER, '/opt/brokers/bin/rabbitmq-ready']);
+      return output.includes('memory monitor') ? output : undefined;
+    });
+    expect(reason).toContain('has lost its memory monitor, as after running out of open files: restart it');
+  });
+
+  it('restarts with the next roll-out, and only with that one', async () => {
+    deployment.change({ queues: ['one'] });
+    const { code, output } = await deployment.apply();
+    expect(output).toContain(`${BROKER}: restarting (only 1024 open files)`);
+    expect(code).toBe(0);
+    const [soft, hard] = await limits();
+    expect(Number(soft)).toBeGreaterThanOrEqual(Math.min(Number(hard), 1_048_576));
+    const before = await containers([BROKER]);
+    deployment.change({ queues: ['one', 'two'] });
+    await deployment.mustApply();
+    expect(await containers([BROKER])).toEqual(before);
+  });
+});
