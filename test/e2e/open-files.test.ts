@@ -1,4 +1,4 @@
-import { connect, Socket } from 'node:net';
+import { Connection } from 'rabbitmq-client';
 import { eventually, must, run } from '../../scripts/command';
 import { containers } from './support/containers';
 import { Deployment } from './support/deployment';
@@ -31,16 +31,27 @@ afterAll(() => deployment.remove());
 describe('a broker that an earlier release has started with 1,024 open files', () => {
   it('does not count as ready once it has run out of them', async () => {
     await prlimit('--nofile=1024:');
-    const [host = '', port] = (await deployment.outputs()).amqp_endpoint.split(':');
-    const sockets: Socket[] = Array.from({ length: 1200 }, () =>
-      connect(Number(port), host).on('error', () => undefined),
+    const outputs = await deployment.outputs();
+    const url = `amqp://${outputs.administrator_name}:${outputs.administrator_password}@${outputs.amqp_endpoint}`;
+    const connections = Array.from({ length: 1100 }, () =>
+      new Connection({ url, connectionTimeout: 300_000 }).on('error', () => undefined),
     );
-    // The broker ends a silent connection after 10 s.
-    await new Promise((resolve) => setTimeout(resolve, 9000));
-    for (const socket of sockets) socket.destroy();
-    const reason = await eventually('the broker gives a reason', 30, async () => {
+    const monitorEnded = /vm_memory_monitor_sup.*\n.*start_error/;
+    await eventually(
+      'the memory monitor cannot start again',
+      90,
+      async () => {
+        const { output } = await run('docker', ['logs', BROKER]);
+        return monitorEnded.test(output) || undefined;
+      },
+      2000,
+    ).finally(() => {
+      for (const connection of connections) connection.unsafeDestroy();
+    });
+    const reason = await eventually('the broker answers again', 30, async () => {
       const { output } = await run('docker', ['exec', BROKER, '/opt/brokers/bin/rabbitmq-ready']);
-      return output.includes('memory monitor') ? output : undefined;
+      if (!output.includes('memory monitor')) throw new Error(output);
+      return output;
     });
     expect(reason).toContain('has lost its memory monitor, as after running out of open files: restart it');
   });
