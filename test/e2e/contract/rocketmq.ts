@@ -1,5 +1,5 @@
 import { RocketMqCluster } from '../../../lib';
-import { buildFrugalImage, RARE_TIMER_FLUSH } from '../rocketmq/frugal-servers';
+import { buildFrugalImage } from '../rocketmq/frugal-servers';
 import { request } from '../rocketmq/servers';
 import { logIn, rocketMqClient } from '../traffic/rocketmq';
 import { reasonOf, Row } from './row';
@@ -16,8 +16,13 @@ export const ROW: Row = {
       groups: 2,
       copies: 1,
       replication: 'async',
-      extraLines: [RARE_TIMER_FLUSH],
-      brokerProperties: { maxTransferCountOnMessageInMemory: value },
+      brokerProperties: {
+        maxTransferCountOnMessageInMemory: value,
+        // A flush costs processor time, and a broker that stops waits for the next one.
+        timerFlushIntervalMs: 3000,
+        // A name server that has missed a broker's start learns of it sooner.
+        registerNameServerPeriod: 10_000,
+      },
     });
     product.addTopic('orders');
     product.addConsumerGroup('orders');
