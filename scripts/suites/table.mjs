@@ -142,7 +142,7 @@ export const TABLE = [
     suite: 'extended',
     runs: 'beside',
     affectedBy: [...PRODUCTS, ...ECS],
-    files: [...e2e('alicloud-topology'), ...node('host/fetch-secrets')],
+    files: [...e2e('alicloud-topology'), ...node('host/fetch-secrets', 'host/pull-image')],
   },
   { suite: 'extended', runs: 'beside', affectedBy: ROCKETMQ, files: parsers('rocketmq-certificate') },
   {

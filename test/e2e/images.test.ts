@@ -11,6 +11,7 @@ import { Deployment } from './support/deployment';
 
 const PREFIX = 'e2e-images';
 const SUBNET = '172.30.79.0/24';
+const PORT = 28_479;
 const REGISTRY = 'e2e-login-registry';
 const deployment = new Deployment({ prefix: PREFIX, subnet: SUBNET });
 const config = mkdtempSync(join(tmpdir(), 'brokers-docker-config-'));
@@ -21,7 +22,9 @@ const HAPROXY = `${PREFIX}/haproxy:3.2`;
 /** Has the `setpriv` of Alpine. */
 const ALPINE = `${PREFIX}/rabbitmq:4.3-alpine`;
 const EMPTY = `${PREFIX}/empty:1`;
+const NO_PERL = `${PREFIX}/no-perl:3.2`;
 const STAND_INS = {
+  [NO_PERL]: 'RUN rm /usr/bin/perl',
   [HAPROXY]: 'RUN rm /usr/bin/wget /usr/sbin/keepalived\nSTOPSIGNAL SIGUSR1\nUSER haproxy',
   [EMPTY]: 'RUN rm /bin/sh',
 };
@@ -95,6 +98,17 @@ describe('an image that cannot work', () => {
     expect(code).toBe(1);
     expect(await deployment.leftovers()).toEqual([]);
   });
+});
+
+it('an image without Perl publishes a port, and the deploy warns that nothing keeps it open', async () => {
+  declare(
+    { proxy: NO_PERL },
+    `platform.publish(${proxies('floatingAddress: false,')}, { web: '127.0.0.1:${PORT}' })`,
+  );
+  expect((await deployment.apply()).output).toContain('stays closed after its container is killed');
+  expect((await fetch(`http://127.0.0.1:${PORT}/alive`)).status).toBe(200);
+  expect((await deployment.plan()).output).toContain('No changes.');
+  expect((await deployment.applyDestroy()).code).toBe(0);
 });
 
 describe('an image like the official haproxy, in a registry with a login', () => {

@@ -59,7 +59,7 @@ describe('a broker that an earlier release has started with 1,024 open files', (
   it('restarts with the next roll-out, and only with that one', async () => {
     deployment.change({ queues: ['one'] });
     const { code, output } = await deployment.apply();
-    expect(output).toContain(`${BROKER}: restarting (only 1024 open files)`);
+    expect(output).toContain(`${BROKER}: restarting (the limit of 1024 open files)`);
     expect(code).toBe(0);
     const [soft, hard] = await limits();
     expect(Number(soft)).toBeGreaterThanOrEqual(Math.min(Number(hard), 1_048_576));

@@ -6,6 +6,6 @@ set -euo pipefail
 for process in /proc/[0-9]*; do
   grep -qsazx boot "$process/cmdline" || continue
   [[ $(cat "$process/comm" 2>/dev/null) == beam* ]] || continue
-  awk '/^Max open files/ && $4 < $5 && $4 < 1048576 { print "only", $4, "open files" }' "$process/limits"
+  awk '/^Max open files/ && $4 < $5 && $4 < 1048576 { print "the limit of", $4, "open files" }' "$process/limits"
   exit
 done

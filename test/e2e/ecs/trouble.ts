@@ -34,6 +34,15 @@ export function describeTrouble(prod: () => EcsProd): void {
       expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual([]);
     });
 
+    it('names the program that a new image lacks, before anything stops', async () => {
+      const release = 'rabbitmq:4.3.9';
+      await publishRelease(prod(), release, 'RUN rm /usr/bin/setpriv');
+      const before = await prod().uptimes();
+      const said = await prod().failingDeploy({ images: { ...named().images, rabbitmq: release } });
+      expect(said).toContain(`${release} cannot be used for rabbitmq: it lacks setpriv of util-linux.`);
+      expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual([]);
+    });
+
     it('names the broker whose packets are dropped; the next one starts its machine, which somebody has stopped meanwhile', async () => {
       const before = await prod().uptimes();
       const others = [FIRST, SECOND].map((name) => prod().instances.instance(name).address);

@@ -1,0 +1,61 @@
+import { EngineWatcher, provideWatcher } from '../../lib/docker/agent/engine-watcher';
+import { FakeEngine } from './fake-engine';
+
+const WATCHER: EngineWatcher = {
+  name: 'app.starter',
+  image: 'sha256:1',
+  labels: {},
+  script: 'sleep;',
+  watchedLabel: 'watched',
+  warning: 'nobody watches',
+};
+const OF_CLIENT = '/home/user/.colima/docker.sock';
+const USUAL = '/var/run/docker.sock';
+
+/** Returns an engine on which Perl reaches only the socket `working`, and whose watcher is `found`. */
+function engineWith(working: string | undefined, found = ''): FakeEngine {
+  const engine: FakeEngine = new FakeEngine((line) => {
+    if (line.startsWith('context ')) return { stdout: `unix://${OF_CLIENT}\n` };
+    if (line.startsWith('exec ')) return { code: mounted(engine).at(-1) === working ? 0 : 1 };
+    return line.startsWith('inspect ') ? { stdout: found } : undefined;
+  });
+  return engine;
+}
+
+const mounted = (engine: FakeEngine): string[] =>
+  engine.with('run').map((line) => /source=([^,]+)/.exec(line)?.[1] ?? 'nothing');
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+describe('a watcher', () => {
+  it.each([
+    [OF_CLIENT, [OF_CLIENT], []],
+    [USUAL, [OF_CLIENT, USUAL], []],
+    [undefined, [OF_CLIENT, USUAL, 'nothing'], [[WATCHER.warning]]],
+  ])(
+    'keeps the socket at which it reaches the engine, %s, or else warns',
+    async (working, tried, warnings) => {
+      const log = vi.spyOn(console, 'log').mockReturnValue();
+      const engine = engineWith(working);
+      await provideWatcher(engine, WATCHER);
+      expect(mounted(engine)).toEqual(tried);
+      expect(log.mock.calls).toEqual(warnings);
+    },
+  );
+
+  it('is replaced only when its script changes', async () => {
+    const first = engineWith(OF_CLIENT);
+    await provideWatcher(first, WATCHER);
+    const [, digest = ''] = /watcher=(\w+)/.exec(first.with('run').join()) ?? [];
+    for (const [script, tried] of [
+      [WATCHER.script, []],
+      ['sleep 1;', [OF_CLIENT]],
+    ] as const) {
+      const engine = engineWith(OF_CLIENT, `true ${digest}`);
+      await provideWatcher(engine, { ...WATCHER, script });
+      expect(mounted(engine)).toEqual(tried);
+    }
+  });
+});
