@@ -10,6 +10,7 @@ const SCRIPTS = [
   'install-files',
   'proxy-check',
   'proxy-entrypoint',
+  'proxy-get',
   'proxy-interface',
   'proxy-leads',
   'proxy-ready',
