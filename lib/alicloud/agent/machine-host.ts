@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { archiveOf, Copy } from '../../rollout/agent/copies';
 import { NeededImage } from '../../core/model/image-needs';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
-import { assertUsable, hasImage } from '../../rollout/agent/image-check';
+import { assertUsable } from '../../rollout/agent/image-check';
 import { Turns } from '../../rollout/agent/turns';
 import { HOST_DIRECTORY, UPDATES } from '../../core/node/machine-folders';
 import { Instance } from './instance';
@@ -82,11 +82,8 @@ export class MachineHost {
    * @throws AgentError naming all that the image lacks
    */
   public checkImage(image: NeededImage): Promise<void> {
-    const engine = new MachineEngine(this.machine);
     const key = JSON.stringify(image);
-    const check =
-      this.imageChecks.get(key) ??
-      hasImage(engine, image.name).then((has) => (has ? assertUsable(engine, image) : undefined));
+    const check = this.imageChecks.get(key) ?? assertUsable(new MachineEngine(this.machine), image);
     this.imageChecks.set(key, check);
     return check;
   }

@@ -1,7 +1,7 @@
 import { BlockList } from 'node:net';
 import { NeededImage } from '../../core/model/image-needs';
 import { AgentError, Engine } from '../../rollout/agent/engine';
-import { assertUsable, hasImage } from '../../rollout/agent/image-check';
+import { assertUsable } from '../../rollout/agent/image-check';
 import { sideBySide } from '../../rollout/rules/targets';
 import { STACK_LABEL } from './labels';
 import { AgentPlatform } from './request';
@@ -34,7 +34,8 @@ interface NetworkDescription {
 export async function preflight(engine: Engine, request: Preflight): Promise<void> {
   await assertRoom(engine, request);
   await sideBySide(request.images, async (image) => {
-    if (!(await hasImage(engine, image.name))) await pull(engine, image.name, request.pulls);
+    const found = await engine.run(['image', 'inspect', '--format', '{{.Id}}', image.name]);
+    if (found.code !== 0) await pull(engine, image.name, request.pulls);
     await assertUsable(engine, image);
   });
 }

@@ -1,17 +1,15 @@
 import { NeededImage } from '../../core/model/image-needs';
 import { shellWord } from '../../core/node/container-options';
-import { AgentError, Engine, engineReason } from './engine';
+import { AgentError, Engine, engineReason, TIMED_OUT } from './engine';
 
 /** Exit codes of `docker run` for an entry point that cannot be executed, or is missing. */
 const NO_ENTRY_POINT = [126, 127];
-
-/** Whether the engine has the image `name`. */
-export async function hasImage(engine: Engine, name: string): Promise<boolean> {
-  return (await engine.run(['image', 'inspect', '--format', '{{.Id}}', name])).code === 0;
-}
+/** Exit codes that tell nothing about an image: the engine has refused, or not answered. */
+const OF_ENGINE = [125, TIMED_OUT];
 
 /**
- * Runs an image that the engine has, without a network, and looks for all that it needs.
+ * Runs an image without a network, and looks for all that it needs.
+ * Passes when the engine lacks the image or starts nothing, since the deploy may be the one that repairs it.
  * @throws AgentError naming all that the image lacks, or why it does not run
  */
 export async function assertUsable(engine: Engine, { name, kind, needs }: NeededImage): Promise<void> {
@@ -22,6 +20,7 @@ export async function assertUsable(engine: Engine, { name, kind, needs }: Needed
     ...['run', '--rm', '--network=none', '--pull=never', '--user=0', '--no-healthcheck'],
     ...['--entrypoint=/bin/sh', name, '-c', script],
   ]);
+  if (OF_ENGINE.includes(code)) return;
   if (code !== 0 && !NO_ENTRY_POINT.includes(code))
     throw new AgentError(`image ${name} does not run on this engine: ${engineReason(stderr)}`);
   const lacking = code === 0 ? stdout.split('\n').filter((line) => line !== '') : ['/bin/sh'];

@@ -42,6 +42,12 @@ describe('a unit of an earlier release, which has no label,', () => {
     expect(changes(earlier, {})).toEqual([]);
   });
 
+  it('keeps its container when it comes to name root as its user', () => {
+    const unit = renderContainerUnit(FULL);
+    expect(unit).toContain(' --user 0 ');
+    expect(unitChanges(unit.replace(' --user 0', ''), unit, FULL.settings)).toEqual([]);
+  });
+
   it('tells a new image from other changes', () => {
     expect(changes(earlier, { memoryMiB: 512 })).toEqual(['unit']);
     expect(changes(earlier, { image: FULL.settings.image.slice(0, -2) })).toEqual(['image']);
