@@ -9,7 +9,7 @@ const WATCHER: EngineWatcher = {
   watchedLabel: 'watched',
   warning: 'nobody watches',
 };
-const OF_CLIENT = '/home/user/.colima/docker.sock';
+const OF_CLIENT = '/run/colima/docker.sock';
 const USUAL = '/var/run/docker.sock';
 
 /** Returns an engine on which Perl reaches only the socket `working`, and whose watcher is `found`. */

@@ -9,7 +9,7 @@ import { ask, imagesWith, Replication } from './replication';
 // A busy machine must not cause a fail-over, which may lose writes.
 const valkey = new Replication({
   prefix: 'e2e-vk-series',
-  subnet: '172.26.49.0/24',
+  subnet: '172.30.75.0/24',
   downAfterMilliseconds: 5000,
 });
 const HOSTS = [1, 2, 3];
