@@ -1,4 +1,4 @@
-import { Connection } from 'rabbitmq-client';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, must, run } from '../../scripts/command';
 import { containers } from './support/containers';
 import { Deployment } from './support/deployment';
@@ -30,28 +30,13 @@ afterAll(() => deployment.remove());
 
 describe('a broker that an earlier release has started with 1,024 open files', () => {
   it('does not count as ready once it has run out of them', async () => {
-    await prlimit('--nofile=1024:');
-    const outputs = await deployment.outputs();
-    const url = `amqp://${outputs.administrator_name}:${outputs.administrator_password}@${outputs.amqp_endpoint}`;
-    const connections = Array.from({ length: 1100 }, () =>
-      new Connection({ url, connectionTimeout: 300_000 }).on('error', () => undefined),
-    );
-    const monitorEnded = /vm_memory_monitor_sup.*\n.*start_error/;
-    await eventually(
-      'the memory monitor cannot start again',
-      90,
-      async () => {
-        const { output } = await run('docker', ['logs', BROKER]);
-        return monitorEnded.test(output) || undefined;
-      },
-      2000,
-    ).finally(() => {
-      for (const connection of connections) connection.unsafeDestroy();
-    });
-    const reason = await eventually('the broker answers again', 30, async () => {
+    const reason = await eventually('the memory monitor ends', 60, async () => {
+      // Leaves no file free. Clients that use them up would free one now and then.
+      await prlimit('--nofile=3:');
+      await sleep(5000);
+      await prlimit('--nofile=1024:');
       const { output } = await run('docker', ['exec', BROKER, '/opt/brokers/bin/rabbitmq-ready']);
-      if (!output.includes('memory monitor')) throw new Error(output);
-      return output;
+      return output === '' ? undefined : output;
     });
     expect(reason).toContain('has lost its memory monitor, as after running out of open files: restart it');
   });
