@@ -9,7 +9,7 @@ export const DEFAULT_CONTEXT = 'default';
 
 /** An engine that a context names. */
 export interface DockerContext {
-  /** As in `DOCKER_HOST`. */
+  /** Address in the form of `DOCKER_HOST`. */
   readonly address: string;
   /** Folder with `ca.pem`, `cert.pem` and `key.pem`, if the engine needs them. */
   readonly certificates?: string;

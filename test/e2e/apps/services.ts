@@ -3,7 +3,7 @@ import { Images } from '../../../lib';
 import { TWO_IMAGES, TwoServices } from '../support/two-services';
 import { addOutputs, dockerStack } from './stack';
 
-/** What a test varies of it. */
+/** Holds the settings that a test varies. */
 export interface ServicesSettings {
   readonly prefix: string;
   readonly greeting: string;

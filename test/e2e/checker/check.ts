@@ -9,7 +9,7 @@ import { boundedWaits } from './wait-bounds';
 
 /** An architecture under the checker. */
 export interface CheckProps extends Omit<RunProps, 'seconds' | 'seed' | 'say'> {
-  /** As its page is called. Its row of `WAIT_BOUNDS` counts besides `promises`. */
+  /** Names it as its page does. Its row of `WAIT_BOUNDS` counts besides `promises`. */
   readonly architecture: string;
   /** Programs that run, with versions, e.g. `RabbitMQ 4.3.6`. */
   readonly programs: readonly string[];

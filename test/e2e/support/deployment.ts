@@ -17,7 +17,7 @@ const KINDS = [
   { list: ['volume', 'ls', '--format', '{{.Name}}'], remove: ['volume', 'rm'] },
 ] as const;
 
-/** What a test varies of the local stack; see `test/e2e/apps/local.ts`. */
+/** Holds what a test varies of the local stack; see `test/e2e/apps/local.ts`. */
 export interface Settings {
   /** Prefix of all host names, so that tests never meet the demo's containers. */
   readonly prefix: string;

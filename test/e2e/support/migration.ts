@@ -3,7 +3,7 @@ import { Outputs } from './deployment';
 /** The quorum queue that takes over from `orders`. */
 export const SUCCESSOR = 'orders.2';
 
-/** What a test varies of the clusters of `test/e2e/apps/migration.ts`. */
+/** Holds what a test varies of the clusters of `test/e2e/apps/migration.ts`. */
 export interface MigrationSettings {
   /** Prefix of all host names. */
   readonly prefix: string;

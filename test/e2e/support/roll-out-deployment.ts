@@ -1,7 +1,7 @@
 import { Deployment, Outputs } from './deployment';
 import { engineImages } from '../../../scripts/engine-images';
 
-/** What a test varies of the stack in `test/e2e/apps/roll-out.ts`. */
+/** Holds what a test varies of the stack in `test/e2e/apps/roll-out.ts`. */
 export interface RollOutSettings {
   /** Prefix of all host names. */
   readonly prefix: string;

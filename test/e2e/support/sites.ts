@@ -6,7 +6,7 @@ import { must } from '../../../scripts/command';
 import { ask, NodeDescription, tell } from './management';
 import { Access } from './traffic';
 
-/** What a test varies of the stacks with several sites; see `test/e2e/apps/sites.ts`. */
+/** Holds what a test varies of the stacks with several sites; see `test/e2e/apps/sites.ts`. */
 export interface SitesSettings {
   readonly prefix: string;
   readonly subnet: string;
