@@ -1,6 +1,7 @@
 import { assertExtraLines } from './extra-lines';
 import { ErrorSubject, ValidationError } from '../model/errors';
 import { kindOf } from '../model/option-kinds';
+import { Refusals } from '../model/refusals';
 import { assertNoPlaceholder } from '../model/secret';
 import { describeValue } from '../model/unresolved';
 
@@ -16,8 +17,8 @@ export interface GivenProperty {
   readonly source: string;
 }
 
-const NAME = /^[\w.]+$/;
-const LINE = /^(?<name>[\w.]+) *[=:] *(?<value>.*)$/s;
+const NAME = /^[\w.][\w.-]*$/;
+const LINE = /^(?<name>[\w.][\w.-]*) *[=:] *(?<value>.*)$/s;
 /** Matches an empty line or a comment. */
 const NO_PROPERTY = /^(?:$|[#!])/;
 
@@ -25,27 +26,32 @@ const NO_PROPERTY = /^(?:$|[#!])/;
  * Reads the properties that a user gives one kind of server. Keeps one of several that say the same.
  * @param lines lines of a Java properties file
  * @param written turns a text of `record` into the notation of its file; by default that of Java properties
- * @throws ValidationError for a line or a member that is no property, and for two values of one property
+ * @throws ValidationError with each line or member that is no property, and each property with two values
  */
 export function givenProperties(
-  subject: ErrorSubject,
+  within: ErrorSubject | Refusals,
   option: string,
   record: ServerProperties = {},
   lines: readonly string[] = [],
   written: (text: string) => string = escaped,
 ): readonly GivenProperty[] {
-  const byName = new Map<string, GivenProperty>();
-  for (const property of [...ofLines(subject, lines), ...ofRecord(subject, option, record, written)]) {
-    const first = byName.get(property.name) ?? property;
-    if (first.value.trim() !== property.value.trim()) {
-      throw new ValidationError(
-        subject,
-        `a property must have one value, got ${quoted(first)} and ${quoted(property)}: keep one`,
-      );
+  return Refusals.gather(within, (refusals) => {
+    const { subject } = refusals;
+    const all = [
+      ...refusals.each(lines, (line) => ofLine(subject, line)),
+      ...refusals.each(Object.entries(record), (member) => ofMember(subject, option, member, written)),
+    ];
+    const byName = new Map<string, GivenProperty>();
+    for (const property of all.flat()) {
+      const first = byName.get(property.name) ?? property;
+      if (first.value.trim() !== property.value.trim())
+        refusals.add(
+          `a property must have one value, got ${quoted(first)} and ${quoted(property)}: keep one`,
+        );
+      byName.set(property.name, first);
     }
-    byName.set(property.name, first);
-  }
-  return [...byName.values()];
+    return [...byName.values()];
+  });
 }
 
 /** Returns the value of the property `name` without blanks around it, if it is given. */
@@ -58,17 +64,15 @@ export function quoted({ name, value }: Pick<GivenProperty, 'name' | 'value'>): 
   return /password|credentials|AuthenticationUser|jaas/i.test(name) ? `"${name}=…"` : `"${name}=${value}"`;
 }
 
-function ofLines(subject: ErrorSubject, lines: readonly unknown[]): readonly GivenProperty[] {
-  return lines.flatMap((each) => {
-    if (typeof each !== 'string')
-      throw new ValidationError(subject, `extra line must be a text, got ${kindOf(each)}: write name=value`);
-    // Java keeps blanks at the end of a value.
-    const line = each.replace(/\r$/, '').replaceAll('\t', ' ').trimStart();
-    if (NO_PROPERTY.test(line) && !/[\r\n]/.test(line)) return [];
-    assertExtraLines(subject, [line], problemOf);
-    const { name = '', value = '' } = LINE.exec(line)?.groups ?? {};
-    return [{ name, value, source: 'extra line' }];
-  });
+function ofLine(subject: ErrorSubject, given: unknown): readonly GivenProperty[] {
+  if (typeof given !== 'string')
+    throw new ValidationError(subject, `extra line must be a text, got ${kindOf(given)}: write name=value`);
+  // Java keeps blanks at the end of a value.
+  const line = given.replace(/\r$/, '').replaceAll('\t', ' ').trimStart();
+  if (NO_PROPERTY.test(line) && !/[\r\n]/.test(line)) return [];
+  assertExtraLines(subject, [line], problemOf);
+  const { name = '', value = '' } = LINE.exec(line)?.groups ?? {};
+  return [{ name, value, source: 'extra line' }];
 }
 
 function problemOf(line: string): string | undefined {
@@ -78,23 +82,20 @@ function problemOf(line: string): string | undefined {
     : undefined;
 }
 
-function ofRecord(
+function ofMember(
   subject: ErrorSubject,
   source: string,
-  record: ServerProperties,
+  [name, value]: readonly [string, unknown],
   written: (text: string) => string,
 ): readonly GivenProperty[] {
-  return Object.entries(record).flatMap(([name, value]) => {
-    if (value === undefined) return [];
-    if (!NAME.test(name)) {
-      throw new ValidationError(
-        subject,
-        `a name in ${source} must be letters, digits, _ and ., got ${JSON.stringify(name)}: write { name: value }`,
-      );
-    }
-    const text = textOf(subject, `${source}.${name}`, value);
-    return [{ name, value: written(text), source }];
-  });
+  if (value === undefined) return [];
+  if (!NAME.test(name)) {
+    throw new ValidationError(
+      subject,
+      `a name in ${source} must be letters, digits, _, - and ., got ${JSON.stringify(name)}: write { name: value }`,
+    );
+  }
+  return [{ name, value: written(textOf(subject, `${source}.${name}`, value)), source }];
 }
 
 function textOf(subject: ErrorSubject, option: string, value: unknown): string {

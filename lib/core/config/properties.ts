@@ -1,4 +1,5 @@
-import { ErrorSubject, ValidationError } from '../model/errors';
+import { ErrorSubject } from '../model/errors';
+import { Refusals } from '../model/refusals';
 import { GivenProperty, quoted } from './given-properties';
 
 /** Lines `key=value`, as Java reads them. */
@@ -12,36 +13,39 @@ export type Ways = Readonly<Record<string, string>>;
  * @throws ValidationError as `additionsTo`
  */
 export function renderProperties(
-  subject: ErrorSubject,
+  within: ErrorSubject | Refusals,
   properties: Properties,
   given: readonly GivenProperty[] = [],
   ways: Ways = {},
 ): string {
-  const added = additionsTo(subject, properties, given, ways).map(({ name, value }) => [name, value]);
+  const added = additionsTo(within, properties, given, ways).map(({ name, value }) => [name, value]);
   return [...Object.entries(properties), ...added].map(([name, value]) => `${name}=${value}\n`).join('');
 }
 
 /**
  * Returns those of `given` that `properties` lack. Drops those that say the same.
- * @throws ValidationError for a property that contradicts ours
+ * @throws ValidationError with each property that contradicts ours
  */
 export function additionsTo(
-  subject: ErrorSubject,
+  within: ErrorSubject | Refusals,
   properties: Properties,
   given: readonly GivenProperty[],
   ways: Ways,
 ): readonly GivenProperty[] {
-  return given.filter((property) => {
-    const { name, value, source } = property;
-    if (!Object.hasOwn(properties, name)) return true;
-    const own = String(properties[name]);
-    // Java reads true and false in any case.
-    const said = typeof properties[name] === 'boolean' ? value.toLowerCase() : value;
-    if (said.trim() === own) return false;
-    throw new ValidationError(
-      subject,
-      `${source} must not contradict ${quoted({ name, value: own })}, got ${quoted(property)}: ` +
-        (ways[name] ?? 'leave it out, it is fixed'),
-    );
-  });
+  return Refusals.gather(within, (refusals) =>
+    given.filter((property) => {
+      const { name, value, source } = property;
+      if (!Object.hasOwn(properties, name)) return true;
+      const own = String(properties[name]);
+      // Java reads true and false in any case.
+      const said = typeof properties[name] === 'boolean' ? value.toLowerCase() : value;
+      if (said.trim() !== own) {
+        refusals.add(
+          `${source} must not contradict ${quoted({ name, value: own })}, got ${quoted(property)}: ` +
+            (ways[name] ?? 'leave it out, it is fixed'),
+        );
+      }
+      return false;
+    }),
+  );
 }

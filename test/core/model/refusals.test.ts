@@ -1,0 +1,72 @@
+import { describe, expect, it } from 'vitest';
+import { givenProperties } from '../../../lib/core/config/given-properties';
+import { renderProperties } from '../../../lib/core/config/properties';
+import { ValidationError } from '../../../lib/core/model/errors';
+import { problemsIn } from '../../../lib/core/model/problems';
+import { Refusals } from '../../../lib/core/model/refusals';
+
+function refuse(problem: string): never {
+  throw new ValidationError('it', problem);
+}
+
+function messageOf(work: (refusals: Refusals) => unknown): string {
+  return problemsIn(() => Refusals.gather('it', work)).join();
+}
+
+describe('Refusals', () => {
+  it('returns the result when nothing is refused', () => {
+    expect(Refusals.gather('it', (refusals) => refusals.each([1, 2], (n) => 2 * n))).toEqual([2, 4]);
+  });
+
+  it('words one refusal like any error', () => {
+    expect(messageOf((refusals) => refusals.each(['a', 'a'], refuse))).toBe('it: a');
+  });
+
+  it('lists inner collections and the error that ends the work, flat and in order', () => {
+    const message = messageOf((refusals) => {
+      refusals.add('a');
+      refusals.attempt(() => Refusals.gather('it', (inner) => inner.each(['b', 'c'], refuse)));
+      throw new ValidationError('other', 'd');
+    });
+    expect(message).toBe('it: 4 refusals:\n  - a\n  - b\n  - c\n  - other: d');
+  });
+
+  it('stays short, and keeps both ends of a long refusal', () => {
+    const problems = Array.from({ length: 100 }, (_, n) => `rule ${n} ${'x'.repeat(600)}: way out`);
+    const lines = messageOf((refusals) => refusals.each(problems, refuse)).split('\n');
+    expect(lines).toHaveLength(42);
+    expect(lines[1]).toMatch(/^ {2}- rule 0 x{243} … x{241}: way out$/);
+    expect(lines.at(-1)).toBe('  and 60 more');
+  });
+
+  it('lets other errors through', () => {
+    expect(() =>
+      Refusals.gather('it', (refusals) => refusals.attempt(() => JSON.parse('{') as never)),
+    ).toThrow(SyntaxError);
+  });
+});
+
+describe('properties', () => {
+  it('are refused in one error, from reading to rendering', () => {
+    const message = messageOf((refusals) => {
+      const given = givenProperties(refusals, 'settings', { 'a b': 1, port: 2 }, [
+        'oops',
+        'x=1',
+        'x=2',
+        'id=7',
+      ]);
+      return renderProperties(refusals, { port: 1, id: 7 }, given);
+    });
+    expect(message.split('\n  - ').slice(1)).toEqual([
+      expect.stringContaining('got "oops"'),
+      expect.stringContaining('got "a b"'),
+      expect.stringContaining('got "x=1" and "x=2"'),
+      expect.stringContaining('must not contradict "port=1"'),
+    ]);
+  });
+
+  it('may have hyphens in their names', () => {
+    const given = givenProperties('it', 'settings', { 'scram-sha-512.a': 1 }, ['scram-sha-512.b=2']);
+    expect(renderProperties('it', {}, given)).toBe('scram-sha-512.b=2\nscram-sha-512.a=1\n');
+  });
+});
