@@ -171,7 +171,7 @@ export const TABLE = [
     runs: 'alone',
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
-      ...e2e('roll-out', 'tls-cluster'),
+      ...e2e('roll-out', 'tls-cluster', 'recovery/rabbitmq'),
       ...architectures('federation', 'mirrored', 'ordinary', 'ram-nodes', 'shovel', 'single'),
       ...architectures('warren', 'warren-moving-store'),
     ],
@@ -206,6 +206,7 @@ export const TABLE = [
     affectedBy: [...ROCKETMQ, ...DOCKER],
     files: [
       ...e2e('rocketmq/hosts', 'rocketmq/message-types', 'rocketmq/moved', 'rocketmq/one-host'),
+      ...e2e('recovery/rocketmq'),
       ...architectures('rocketmq', 'rocketmq-2m-2s'),
     ],
   },
@@ -214,14 +215,14 @@ export const TABLE = [
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...KAFKA, ...DOCKER],
-    files: [...e2e('kafka/day-two', 'kafka/day-two-tls'), ...architectures('kafka')],
+    files: [...e2e('kafka/day-two', 'kafka/day-two-tls', 'recovery/kafka'), ...architectures('kafka')],
   },
   { suite: 'scenario', runs: 'alone', affectedBy: [...KAFKA, ...ECS], files: e2e('kafka/machines') },
   {
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...ZOOKEEPER, ...DOCKER],
-    files: [...e2e('zookeeper/day-two'), ...architectures('zookeeper')],
+    files: [...e2e('zookeeper/day-two', 'recovery/zookeeper'), ...architectures('zookeeper')],
   },
   { suite: 'scenario', runs: 'alone', affectedBy: [...ZOOKEEPER, ...ECS], files: e2e('zookeeper-machines') },
   {
@@ -229,7 +230,7 @@ export const TABLE = [
     runs: 'alone',
     affectedBy: [...VALKEY, ...DOCKER],
     files: [
-      ...e2e('valkey-clients', 'valkey/day-two', 'valkey/restarts', 'valkey/series'),
+      ...e2e('valkey-clients', 'valkey/day-two', 'valkey/restarts', 'valkey/series', 'recovery/valkey'),
       ...architectures('valkey'),
     ],
   },

@@ -8,7 +8,7 @@ import { Login, reasonOf, Row } from './row';
 
 const SHOW_SETTING = ['/opt/brokers/bin/rabbitmq-eval', 'application:get_env(rabbit, channel_max, 0).'];
 
-function accessOf({ endpoint, user, password }: Login): Access {
+export function accessOf({ endpoint, user, password }: Login): Access {
   return { amqp_endpoint: endpoint, administrator_name: user, administrator_password: password };
 }
 

@@ -5,7 +5,7 @@ import { valkeyClient } from '../traffic/valkey';
 import { ask, imagesWith, Login as ValkeyLogin } from '../valkey/replication';
 import { Login, reasonOf, Row } from './row';
 
-function loginOf({ endpoint, user, password }: Login): ValkeyLogin {
+export function loginOf({ endpoint, user, password }: Login): ValkeyLogin {
   const [host = '', port] = endpoint.split(':');
   return { host, port: Number(port), username: user, password };
 }

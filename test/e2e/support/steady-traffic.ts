@@ -11,7 +11,7 @@ export class SteadyTraffic extends Traffic {
 
   public constructor(access: Access, queue: string) {
     const connections = { made: 0 };
-    const client = rabbitMqClient(access, queue, () => (connections.made += 1));
+    const client = rabbitMqClient(access, queue, { connected: () => (connections.made += 1) });
     super(client);
     this.connections = connections;
     onTestFailed(() => client.close());

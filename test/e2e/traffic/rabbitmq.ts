@@ -1,4 +1,4 @@
-import { Connection } from 'rabbitmq-client';
+import { Connection, Consumer } from 'rabbitmq-client';
 import { stretched } from '../../../scripts/patience';
 import { within } from '../checker/clients';
 import type { Outputs } from '../support/deployment';
@@ -25,25 +25,37 @@ export function open(outputs: Access, connectMilliseconds = 500): Connection {
   return connection;
 }
 
-/**
- * Publishes with confirms and consumes, each on a connection of its own.
- * @param connected hears of each connection that is made
- */
-export function rabbitMqClient(access: Access, queue: string, connected = (): void => undefined): NodeClient {
+/** Varies a client. */
+export interface ClientOptions {
+  /** Hears of each connection that is made. */
+  readonly connected?: () => unknown;
+  /** The consumer begins once this is fulfilled. @default at once */
+  readonly consumeAfter?: Promise<unknown>;
+}
+
+/** Publishes with confirms and consumes, each on a connection of its own. */
+export function rabbitMqClient(
+  access: Access,
+  queue: string,
+  { connected = () => undefined, consumeAfter = Promise.resolve() }: ClientOptions = {},
+): NodeClient {
   return new NodeClient((take) => {
     const [publishing, consuming] = [open(access), open(access)];
     for (const connection of [publishing, consuming]) connection.on('connection', connected);
     const publisher = publishing.createPublisher({ confirm: true, maxAttempts: 1 });
     const options = { queue, queueOptions: { passive: true, durable: true }, qos: { prefetchCount: 100 } };
-    const consumer = consuming.createConsumer(options, ({ messageId }) => {
-      take(messageId);
+    let consumer: Consumer | undefined;
+    void consumeAfter.then(() => {
+      consumer = consuming.createConsumer(options, ({ messageId }) => {
+        take(messageId);
+      });
+      consumer.on('error', () => undefined);
     });
-    consumer.on('error', () => undefined);
     return Promise.resolve({
       send: (messageId) => publisher.send({ routingKey: queue, durable: true, messageId }, messageId),
       close: async () => {
         // An orderly end leaves no message unacknowledged in the queue.
-        const orderly = Promise.all([consumer.close(), publisher.close()]).then(() =>
+        const orderly = Promise.all([consumer?.close(), publisher.close()]).then(() =>
           Promise.all([publishing.close(), consuming.close()]),
         );
         await within(stretched(5000), orderly).catch(() => undefined);

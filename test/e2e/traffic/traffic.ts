@@ -15,7 +15,7 @@ const CURE_MILLISECONDS = 5000;
 /** Sends numbered messages to one product, each until it is acknowledged, and receives them. */
 export interface ITrafficClient {
   readonly publishers: number;
-  /** What went wrong at last, for the message of a failure. */
+  /** Tells what went wrong at last, for the message of a failure. */
   readonly log: string;
   /** Connects and begins. Rejects when the servers refuse. */
   start(run: string, observer: Observer): Promise<void>;

@@ -1,11 +1,14 @@
 import { createClient } from '@redis/client';
 import { randomUUID } from 'node:crypto';
 import { eventually } from '../../../scripts/command';
+import type { Confirmation } from '../valkey/checked-clients';
 import { ask, Login } from '../valkey/replication';
 import { NodeClient } from './node-client';
 
-/** Adds numbers to a set without `WAIT`, as a client that knows one address and has no time limit. */
-export function valkeyClient(login: Login): NodeClient {
+const WAIT_MILLISECONDS = 1000;
+
+/** Adds numbers to a set, as a client that knows one address and has no time limit. */
+export function valkeyClient(login: Login, confirmation: Confirmation = 'primary'): NodeClient {
   const key = `orders:${randomUUID()}`;
   const { host, port, ca, ...user } = login;
   const socket = { host, port, reconnectStrategy: 100 };
@@ -16,7 +19,13 @@ export function valkeyClient(login: Login): NodeClient {
     });
     await client.on('error', () => undefined).connect();
     return {
-      send: (id) => client.sAdd(key, id),
+      send: async (id) => {
+        if (confirmation === 'primary') return client.sAdd(key, id);
+        // `WAIT` covers only the writes of its connection. The removal makes a repetition a write too.
+        const pipeline = client.multi().sRem(key, id).sAdd(key, id).wait(1, WAIT_MILLISECONDS);
+        const [, , replicas] = await pipeline.execAsPipelineTyped();
+        return replicas > 0 || Promise.reject(new Error('no replica has it'));
+      },
       readBack: () => eventually('the set', 30, () => ask(login, 'SMEMBERS', key) as Promise<string[]>),
       close: () => {
         client.destroy();

@@ -1,0 +1,94 @@
+import { join } from 'node:path';
+import { containerName } from '../../../lib/docker/agent/container-name';
+import { HostStatus } from '../../../lib/rollout/agent/host-status';
+import { stackStatus } from '../../../lib/rollout/status/stack-status';
+import { eventually, must, run } from '../../../scripts/command';
+import { repeatedly } from '../checker/fault';
+
+/** Matches the command at the end of a sentence of `status`. It runs in the service's container. */
+const ADVICE = /\brun (?<command>\/opt\/brokers\/bin\/[\w =-]+)$/;
+const VOLUMES = '{{range .Mounts}}{{if eq .Type "volume"}}{{.Name}} {{end}}{{end}}';
+const ASK_EVERY_MILLISECONDS = 3000;
+
+/** A service with the name of its container. */
+type Service = HostStatus & { readonly container: string };
+
+/** Does to the hosts of a deployed group what a bad night and an obedient operator do. */
+export class Hosts {
+  /** @param directory of the deployment */
+  public static async of(directory: string, group: string): Promise<Hosts> {
+    const status = (): Promise<readonly Service[]> => servicesOf(directory, group);
+    return new Hosts(status, await status());
+  }
+
+  /** Has each advised command that was run, with its container and output. */
+  public readonly followed: string[] = [];
+
+  private constructor(
+    private readonly status: () => Promise<readonly Service[]>,
+    private readonly services: readonly Service[],
+  ) {}
+
+  /** Lists the hosts in declared order. */
+  public get names(): readonly string[] {
+    return [...new Set(this.services.map(({ host }) => host))];
+  }
+
+  /** Kills all services of `host` in one moment. */
+  public kill(host: string): Promise<void> {
+    const containers = this.containersOf([host]);
+    return repeatedly({ command: ['docker', 'kill', ...containers], doneAlready: /is not running/ });
+  }
+
+  public start(hosts: readonly string[]): Promise<void> {
+    return repeatedly({ command: ['docker', 'start', ...this.containersOf(hosts)] });
+  }
+
+  /** Empties the volumes of all services of `host`, which share one disk on a machine. */
+  public async emptyDisk(host: string): Promise<void> {
+    const containers = this.containersOf([host]);
+    const [image = ''] = (await must('docker', 'inspect', '--format={{.Image}}', ...containers)).split('\n');
+    const names = (await must('docker', 'inspect', `--format=${VOLUMES}`, ...containers)).split(/\s+/);
+    const volumes = [...new Set(names.filter((name) => name.startsWith(host)))];
+    if (volumes.length === 0) throw new Error(`${host} has no volume among ${names.join(', ')}`);
+    const mounts = volumes.map((name) => `--volume=${name}:/disk/${name}`);
+    const options = ['--rm', '--network=none', '--user=0', '--entrypoint=find', ...mounts];
+    await must('docker', 'run', ...options, image, '/disk', '-mindepth', '2', '-delete');
+  }
+
+  /** Runs each command that `status` advises now. Returns the reasons of the services that do not serve. */
+  public async followAdvice(): Promise<readonly string[]> {
+    const troubled = (await this.status()).filter(({ problem }) => problem !== undefined);
+    for (const { container, problem = '' } of troubled) {
+      const command = ADVICE.exec(problem)?.groups?.['command'];
+      if (command === undefined) continue;
+      const { output } = await run('docker', ['exec', container, ...command.split(' ')]);
+      this.followed.push(`${container} ${command}: ${output.trim()}`);
+    }
+    return troubled.map(({ container, problem = '' }) => `${container}: ${problem}`);
+  }
+
+  /** Follows the advice of `status` until all services serve. */
+  public async recover(seconds: number): Promise<void> {
+    const served = async (): Promise<true> => {
+      const reasons = await this.followAdvice();
+      if (reasons.length > 0) throw new Error([...reasons, ...this.followed.slice(-3)].join('\n'));
+      return true;
+    };
+    await eventually('all serve', seconds, served, ASK_EVERY_MILLISECONDS);
+  }
+
+  private containersOf(hosts: readonly string[]): readonly string[] {
+    return this.services.filter(({ host }) => hosts.includes(host)).map(({ container }) => container);
+  }
+}
+
+async function servicesOf(directory: string, group: string): Promise<readonly Service[]> {
+  const groups = await stackStatus(join(directory, 'cdktf.out/stacks/local'));
+  const all = groups.find(({ name }) => name === group)?.hosts;
+  if (all === undefined) throw new Error(`no group ${group} among ${groups.map(({ name }) => name).join()}`);
+  return all.map((each) => {
+    const host = { name: each.host, services: all.filter((other) => other.host === each.host) };
+    return { ...each, container: containerName(host, { name: each.service }) };
+  });
+}
