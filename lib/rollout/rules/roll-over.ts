@@ -5,11 +5,6 @@ import { nextHost } from './order';
 import { complaintsOf, notServing } from './readiness';
 import { Run, Target, ask, hostsOf } from './targets';
 
-/** A change whose host did not serve in time, with the host's complaints. */
-interface LateChange extends Change {
-  readonly complaints: readonly string[];
-}
-
 /** Changes the running hosts of a group, one after the other. */
 export class RollOver {
   /** Hosts that are still to be changed. */
@@ -19,7 +14,9 @@ export class RollOver {
   /** Hosts that are not counted on: broken, or changed and not seen serving since. */
   private readonly troubled: Set<string>;
   /** Changes that are waited for again when no broken host is left to be changed. */
-  private late: LateChange[] = [];
+  private late: Change[] = [];
+  /** Services that did not serve when the run began, while those of their name had no majority. */
+  private readonly stranded: ReadonlySet<string>;
 
   /**
    * @param all every service of the group
@@ -35,6 +32,7 @@ export class RollOver {
     this.open = new Set(hostsOf(rolled));
     this.broken = new Set(broken.map(({ label }) => label));
     this.troubled = new Set(hostsOf(broken));
+    this.stranded = strandedAmong(all, this.broken);
   }
 
   /**
@@ -45,13 +43,13 @@ export class RollOver {
    */
   public async roll(made: readonly Found[]): Promise<boolean> {
     let stopped = false;
-    await this.conclude({ services: made, noting: [], stopped: false });
+    await this.proceed({ services: made, noting: [], stopped: false });
     while (this.open.size > 0) {
       const host = await nextHost(this.run, this.all, [...this.open], (each) => this.troubleOf(each));
       const change = await this.change(host);
       this.open.delete(host);
       stopped ||= change.stopped;
-      await this.conclude(change);
+      await this.proceed(change);
       if (!this.hasBroken()) await this.concludeLate();
     }
     return stopped;
@@ -60,12 +58,47 @@ export class RollOver {
   /** @throws RollOutError that also names the late hosts, which may be the cause */
   private async change(host: string): Promise<Change> {
     const own = this.rolled.filter((found) => found.host === host);
+    // A service that serves still waits for all of its name, since they are its copies.
+    const serving = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
+    const waiting = this.late.flatMap(({ services }) => services);
+    const counted = (target: Target): boolean =>
+      !this.isBroken(target) &&
+      (serving.includes(target.service.name) ||
+        !waiting.some(({ label }) => label === target.label && this.stranded.has(label)));
     try {
-      return await changeHost(this.run, this.all, host, own, (target) => !this.isBroken(target));
+      return await changeHost(this.run, this.all, host, own, counted);
     } catch (error) {
-      if (!(error instanceof RollOutError) || this.late.length === 0) throw error;
-      throw new RollOutError(`${this.notServing([]).message}\n${error.message}`);
+      if (!(error instanceof RollOutError)) throw error;
+      const complaints = await this.lateComplaints();
+      if (complaints.length === 0) throw error;
+      throw new RollOutError(`${notServing(this.run, complaints).message}\n${error.message}`);
     }
+  }
+
+  /** Asks once why the changed services do not serve that have not been seen serving. */
+  private lateComplaints(): Promise<readonly string[]> {
+    const services = this.late.flatMap((change) => change.services);
+    const atOnce = { ...this.run, group: { ...this.run.group, readyTimeoutSeconds: 0 } };
+    return complaintsOf(atOnce, services, [...this.troubled], true);
+  }
+
+  /** Concludes a change, but leaves its stranded services for later while broken hosts await their change. */
+  private async proceed(change: Change): Promise<void> {
+    const isLeft = ({ label }: Found): boolean =>
+      this.stranded.has(label) && (this.hasBroken() || this.late.length > 0);
+    const part = (left: boolean): Change => ({
+      ...change,
+      services: change.services.filter((target) => isLeft(target) === left),
+      noting: change.noting.filter((target) => isLeft(target) === left),
+    });
+    const [now, later] = [part(false), part(true)];
+    await this.conclude(now);
+    if (later.services.length === 0) return;
+    this.late.push(later);
+    for (const host of hostsOf(later.services)) this.troubled.add(host);
+    if (!this.hasBroken()) return;
+    for (const { label } of later.services)
+      this.run.io.print(`${label}: is awaited after the other broken hosts, since no majority serves`);
   }
 
   /**
@@ -77,8 +110,8 @@ export class RollOver {
     for (const host of hosts) this.troubled.delete(host);
     const complaints = await complaintsOf(this.run, services, [...this.troubled]);
     if (complaints.length > 0) {
-      if (!this.hasBroken()) throw this.notServing(complaints);
-      this.late.push({ services, noting, stopped, complaints });
+      if (!this.hasBroken()) throw notServing(this.run, [...(await this.lateComplaints()), ...complaints]);
+      this.late.push({ services, noting, stopped });
       for (const host of hosts) this.troubled.add(host);
       return;
     }
@@ -93,10 +126,6 @@ export class RollOver {
       noting: late.flatMap(({ noting }) => noting),
       stopped: true,
     });
-  }
-
-  private notServing(complaints: readonly string[]): RollOutError {
-    return notServing(this.run, [...this.late.flatMap((change) => change.complaints), ...complaints]);
   }
 
   /** Whether a host is broken and still to be changed. */
@@ -116,4 +145,14 @@ export class RollOver {
     const changed = this.rolled.filter((target) => target.host === host);
     return changed.every((target) => this.isBroken(target)) ? 2 : 1;
   }
+}
+
+/** Labels the services that do not serve, where at most half of the services of their name do. */
+function strandedAmong(all: readonly Found[], broken: ReadonlySet<string>): ReadonlySet<string> {
+  const serves = ({ label, state }: Found): boolean => state.presence === 'running' && !broken.has(label);
+  const stranded = all.filter((found) => {
+    const peers = all.filter(({ service }) => service.name === found.service.name);
+    return !serves(found) && 2 * peers.filter(serves).length <= peers.length;
+  });
+  return new Set(stranded.map(({ label }) => label));
 }

@@ -75,8 +75,7 @@ describe('failure of a roll-out', () => {
       expect(group.stopped).toEqual(['a', 'b', 'c']);
       expect(group.remains).toEqual([]);
       expect(group.violations).toEqual([]);
-      // A first one that needs a majority is waited for once.
-      expect(group.clock.now() - started).toBeLessThan(90_000);
+      expect(group.clock.now() - started).toBeLessThan(30_000);
     },
   );
 
@@ -147,6 +146,34 @@ describe('failure of a roll-out', () => {
     await group.run();
     expect(group.stopped).toEqual(['a', 'b', 'c']);
     expect(group.remains).toEqual([]);
+  });
+
+  it.each([
+    ['hang', 'hang', false],
+    ['crash', 'hang', false],
+    ['hang', 'hang', true],
+  ])(
+    'heals a group without a majority in one boot time (%s, %s, exporters: %s)',
+    async (a, others, exporters) => {
+      const files = { '/member/x.conf': others, '/a/y.conf': a };
+      const group = await new FakeGroup(['a', 'b', 'c'], { exporters }).declare({ files }).deployed();
+      const started = group.clock.now();
+      await group.declare({ files: { '/member/x.conf': '', '/a/y.conf': '', '/x.conf': '2' } }).run();
+      expect(group.remains).toEqual([]);
+      // Finding out who is broken takes 5 s. An exporter that served is awaited on each host.
+      expect((group.clock.now() - started) / 1000).toBeLessThan(exporters ? 25 : 12);
+      expect(group.printed.join('\n')).toContain('is awaited after the other broken hosts');
+    },
+  );
+
+  it('names every host when a change does not heal a group without a majority', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c']).declare({ files: { '/x.conf': 'hang' } }).deployed();
+    const started = group.clock.now();
+    const failure = await group.declare({ files: { '/x.conf': 'hang on' } }).failure();
+    expect(failure.split('\n').slice(1)).toEqual(
+      ['a', 'b', 'c'].map((h) => `  ${h}: it is not up, explained`),
+    );
+    expect((group.clock.now() - started) / 1000).toBeLessThan(70);
   });
 
   it('is told with the host where containers have the same name on each', async () => {
