@@ -40,6 +40,12 @@ export interface GroupSpec {
    * @default the first service of the first host
    */
   readonly commandService?: string;
+  /**
+   * Exits 0 when the running group can take the declared changes, or cannot tell. Otherwise prints one
+   * sentence on standard error. Runs before a roll-out stops anything, also for another image.
+   * It has the new scripts, and the new files that only scripts read.
+   */
+  readonly checkCommand?: Command;
   /** Runs in every roll-out, once all hosts serve. Must be idempotent. */
   readonly joinedCommand?: Command;
   /**
@@ -50,8 +56,8 @@ export interface GroupSpec {
   readonly leaveCommand?: Command;
   /** Runs after hosts were restarted, replaced or added. Must be idempotent. */
   readonly settleCommand?: Command;
-  /** Time limit of each command of the group, in seconds. @default 3600 */
-  readonly limitSeconds?: Readonly<Partial<Record<'joined' | 'leave' | 'settle', number>>>;
+  /** Time limit of each command of the group, in seconds. @default 180 for `check`, else 3600 */
+  readonly limitSeconds?: Readonly<Partial<Record<'check' | 'joined' | 'leave' | 'settle', number>>>;
   readonly rollOut?: RollOutSpec;
 }
 

@@ -10,7 +10,7 @@ import { MANIFEST_PATH } from '../../core/node/bundle';
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
 /** Default time limit of a command that only asks. */
-const ASK_SECONDS = 180;
+export const ASK_SECONDS = 180;
 /** Default time limit of a command that moves or imports data. */
 export const WORK_SECONDS = 3600;
 /** Answers of `mayStop` by exit code. 124 comes from `timeout`, or from the engine's own limit. */

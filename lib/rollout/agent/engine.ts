@@ -4,6 +4,8 @@ import { FailurePattern } from '../../core/model/service';
 
 /** Most log lines to search. */
 const MOST_LINES = 500;
+/** Explains the exit codes of SIGKILL and SIGTERM. */
+const SIGNALS: Readonly<Record<string, string>> = { 137: 'it was killed', 143: 'it was stopped' };
 /** How long the reason of a failure still counts after the container has restarted. */
 const RECENT_SECONDS = 60;
 /** Most lines of a failed command that make its reason. */
@@ -103,10 +105,13 @@ export abstract class Engine {
    * @throws AgentError when the engine does not tell
    */
   public async whyDown(host: string, failures: readonly FailurePattern[] = []): Promise<string | undefined> {
-    const format = '{{.State.Status}} {{.State.ExitCode}} {{.RestartCount}} {{.State.StartedAt}}';
+    const format =
+      '{{.State.Status}} {{.State.ExitCode}} {{.RestartCount}} {{.State.StartedAt}} {{.State.OOMKilled}}';
     const state = await this.inspect(host, format);
     if (state === undefined) return `there is no container ${host}`;
-    const [status = 'gone', exitCode = 'unknown', restarts = '0', started = ''] = state.trim().split(' ');
+    const [status = 'gone', exitCode = 'unknown', restarts = '0', started = '', starved] = state
+      .trim()
+      .split(' ');
     if (status === 'running') {
       if (restarts === '0') return undefined;
       // Skips the current run. It has not failed, but may log alerts about other hosts.
@@ -114,7 +119,12 @@ export abstract class Engine {
       return reason === undefined ? undefined : `container ${host} ends again and again: ${reason}`;
     }
     const log = await this.logs(host, started);
-    const words = reasonIn(log, failures) ?? log.split('\n').slice(-3).join(' | ');
+    const signal = starved === 'true' && exitCode === '137' ? 'it ran out of memory' : SIGNALS[exitCode];
+    // The last words of software that was ended from outside would read as the cause.
+    const words =
+      signal === undefined
+        ? (reasonIn(log, failures) ?? log.split('\n').slice(-3).join(' | '))
+        : (failedStartIn(log, failures) ?? signal);
     return `container ${host} is ${status} (exit code ${exitCode})${words === '' ? '' : `: ${words}`}`;
   }
 

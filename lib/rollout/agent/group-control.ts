@@ -1,6 +1,6 @@
 import { defined } from '../../core/model/options';
 import { IGroupControl, IHostControl } from '../rules/control';
-import { ContainerService, WORK_SECONDS } from './container-service';
+import { ASK_SECONDS, ContainerService, WORK_SECONDS } from './container-service';
 import { DeclaredGroup } from './request';
 
 /** A host and the containers of its services. */
@@ -19,7 +19,15 @@ export function groupControlOf(
     if (command === undefined || speaker === undefined) return undefined;
     return () => speaker.requireAnswer(command, group.limitSeconds?.[name] ?? WORK_SECONDS);
   };
+  const check = async (host: string): Promise<string> => {
+    const { checkCommand, commandService, limitSeconds } = group;
+    const own = hosts.find(({ name }) => name === host)?.services.find(({ name }) => name === commandService);
+    if (checkCommand === undefined || own === undefined) return '';
+    return own.requireAnswer(checkCommand, limitSeconds?.check ?? ASK_SECONDS);
+  };
   return {
+    commandService: group.commandService,
+    check,
     name: group.name,
     hosts,
     readyTimeoutSeconds: group.readyTimeoutSeconds,

@@ -145,7 +145,7 @@ export interface IGroupControl {
   readonly readyTimeoutSeconds: number;
   /**
    * How long `mayStop` may say `not-yet`.
-   * @default 300
+   * @default 300, or `readyTimeoutSeconds` if that is more
    */
   readonly mayStopTimeoutSeconds?: number;
   /** Whether an earlier run was left unfinished, so that this run must call `settle`. @default false */
@@ -155,6 +155,12 @@ export interface IGroupControl {
    * @default - the declared order
    */
   readonly waves?: readonly (readonly string[])[];
+
+  /** Name of the service in which the group's commands run. @default any service */
+  readonly commandService?: string;
+
+  /** Throws when the group cannot take its changes. Asks in `host`, and returns lines to print. */
+  check?(host: string): Promise<string>;
 
   /** Tells the group that all hosts serve. Returns a line for each change that this made. */
   joined?(): Promise<string>;

@@ -2,7 +2,7 @@ import { MayStop, RollOutError } from './control';
 import { lines, stillOpen } from './readiness';
 import { Run, Target, ask } from './targets';
 
-/** Default for how long `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
+/** Least default for how long `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
 const MAY_STOP_SECONDS = 300;
 /** Pause before a service is asked again whether it may stop. */
 const POLL_MILLISECONDS = 1000;
@@ -46,7 +46,7 @@ async function awaitLeave(
   stops: readonly Target[],
   serves: (target: Target) => boolean,
 ): Promise<void> {
-  const limit = run.group.mayStopTimeoutSeconds ?? MAY_STOP_SECONDS;
+  const limit = run.group.mayStopTimeoutSeconds ?? Math.max(MAY_STOP_SECONDS, run.group.readyTimeoutSeconds);
   const deadline = run.io.now() + limit * 1000;
   const waits = new Map(stops.map((target) => [target, announcer(run, target.label)]));
   for (;;) {

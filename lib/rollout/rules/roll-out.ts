@@ -27,6 +27,7 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
   for (const text of new Set(told)) printLines(run, text);
   const rolled = changed.filter(({ state }) => state.fullStop.length === 0);
   const broken = rolled.length > 0 ? await brokenOf(run, all.filter(isKept)) : [];
+  if (changed.length > 0) await checkGroup(run, all, broken);
   const { made, failures } = await makeMissing(run, all);
   if (failures.size + unreachable.size > 0) await changeOthers(run, all, { rolled, broken, made, failures });
   const stopped = rolled.length > 0 && (await new RollOver(run, all, rolled, broken).roll(made));
@@ -65,6 +66,18 @@ async function changeOthers(
     }
   }
   throw new RollOutError(reasons.join('\n'));
+}
+
+/** Asks the group as a whole, in a running service. Prefers one that serves. */
+async function checkGroup(run: Run, all: readonly Found[], broken: readonly Target[]): Promise<void> {
+  const { group } = run;
+  const speakers = all.filter(
+    ({ service, state }) =>
+      state.presence === 'running' && service.name === (group.commandService ?? service.name),
+  );
+  const speaker = speakers.find((found) => !broken.includes(found)) ?? speakers[0];
+  if (speaker === undefined) return;
+  printLines(run, await labelled(group.name, async () => (await group.check?.(speaker.host)) ?? ''));
 }
 
 /** Lists the reasons of the unreachable hosts, by host. */

@@ -166,6 +166,17 @@ describe('failure of a roll-out', () => {
     },
   );
 
+  it('of the group check stops nothing, also for another image, and comes from a host that serves', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c']).declare({ files: { '/a/x.conf': 'hang' } }).deployed();
+    group.instead['check'] = () => {
+      throw new RollOutError('topic t would lose messages');
+    };
+    const failure = await group.declare({ settings: { image: '2' } }).failure();
+    expect(failure).toBe('group: topic t would lose messages');
+    expect(group.calls).toContain('group check b');
+    expect(group.actions).toEqual([]);
+  });
+
   it('names every host when a change does not heal a group without a majority', async () => {
     const group = await new FakeGroup(['a', 'b', 'c']).declare({ files: { '/x.conf': 'hang' } }).deployed();
     const started = group.clock.now();

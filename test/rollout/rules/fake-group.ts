@@ -8,7 +8,7 @@ import { BOOT_MILLISECONDS, Declared, FakeService } from './fake-service';
 export class Killed extends Error {}
 
 /** Calls that ask and change nothing. */
-const QUESTIONS = /^\S+ (inspect|check|ready.*|whyDown|mayStop|leads)$/;
+const QUESTIONS = /^\S+ (inspect|check.*|ready.*|whyDown|mayStop|leads)$/;
 
 /** What a test says of a group. */
 export interface FakeOptions {
@@ -234,6 +234,11 @@ export class FakeGroup {
       })),
       readyTimeoutSeconds: this.readyTimeoutSeconds,
       ...(waves === undefined ? {} : { waves }),
+      commandService: 'member',
+      check: (host) => {
+        this.calls.push(`group check ${host}`);
+        return Promise.resolve().then(() => this.instead['check']?.() ?? '');
+      },
       joined: async () => {
         await this.point();
         this.calls.push('group joined');
