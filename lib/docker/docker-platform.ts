@@ -187,6 +187,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       ...this.identity,
     });
     this.#groups.add(group, shape);
+    this.#forwarders?.enclose(group.ready);
     return group;
   }
 
@@ -214,18 +215,21 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   #createForwarders(): PortForwarders {
-    return new PortForwarders(this, 'published.ports', {
+    const forwarders = new PortForwarders(this, 'published.ports', {
       identity: this.identity,
       network: this.network,
       networkName: this.networkName,
       subnet: this.props.subnet,
       reserved: () => this.#groups.addresses,
+      advertisedAddresses: this.advertisedAddresses,
       state: this.beginning.id,
       removals: [this.declaredGroups, this.containerRemoval],
       engineContainers: this.engineContainers,
       agent: this.agent,
       images: this.images,
     });
+    for (const ready of this.#groups.rollOuts) forwarders.enclose(ready);
+    return forwarders;
   }
 
   /** Finds or creates the engine's provider. Terraform allows only one provider without an alias. */

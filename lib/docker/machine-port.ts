@@ -2,13 +2,7 @@ import { isIPv4, isIPv6 } from 'node:net';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { kindOf } from '../core/model/option-kinds';
 import { describeValue } from '../core/model/unresolved';
-
-/** A port of the engine's machine. */
-export interface MachinePort {
-  /** An IPv4 or IPv6 address. @default all addresses */
-  readonly address?: string;
-  readonly port: number;
-}
+import { MachinePort } from './agent/port-collision';
 
 const FORM = /^(?:(?<ipv4>[\d.]+):|\[(?<ipv6>[\da-f:.]+)\]:)?(?<port>\d{1,5})$/i;
 
@@ -39,17 +33,4 @@ export function machinePortOf(subject: ErrorSubject, name: string, value: unknow
 export function machinePortText({ address, port }: MachinePort): string {
   if (address === undefined) return String(port);
   return isIPv6(address) ? `[${address}]:${port}` : `${address}:${port}`;
-}
-
-/** Returns the only address of a port. A port on all addresses has none. */
-export function onlyAddressOf({ address }: MachinePort): string | undefined {
-  return address === '0.0.0.0' || address === '::' ? undefined : address;
-}
-
-/** Tells whether a machine could open only one of the two ports. */
-export function collide(one: MachinePort, other: MachinePort): boolean {
-  if (one.port !== other.port) return false;
-  if (one.address === undefined || other.address === undefined || one.address === other.address) return true;
-  const hasAll = [one, other].some((each) => onlyAddressOf(each) === undefined);
-  return hasAll && isIPv6(one.address) === isIPv6(other.address);
 }

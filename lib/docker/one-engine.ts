@@ -11,7 +11,7 @@ import { currentContext, DEFAULT_CONTEXT, findContext } from './docker-contexts'
  * Leads provider and agent to one engine, and returns the agent's name for it.
  * A provider that names no engine gets that of Docker's current context, which it would not look up itself.
  * @param engine the address that the platform was given
- * @throws ValidationError when they would still reach different engines
+ * @throws ValidationError for a context that does not exist, or that would lead the provider elsewhere
  */
 export function shareEngine(
   subject: ErrorSubject,

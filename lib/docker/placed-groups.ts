@@ -2,6 +2,7 @@ import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
 import { has, kindOf } from '../core/model/option-kinds';
+import { TerraformData } from '../core/terraform/terraform-data';
 import { DockerGroup } from './docker-group';
 import { IPublishable, PublishedGroup } from './publications';
 
@@ -13,6 +14,10 @@ export class PlacedGroups {
 
   public get names(): readonly string[] {
     return [...this.specs.values()].map(({ name }) => name);
+  }
+
+  public get rollOuts(): readonly TerraformData[] {
+    return [...this.specs.keys()].map(({ ready }) => ready);
   }
 
   /** Addresses of all hosts, and all floating addresses. */
@@ -37,7 +42,7 @@ export class PlacedGroups {
     for (const [{ ready, connections }, spec] of has(construct, 'ready') ? this.specs : []) {
       // A subclass may have a `ready` or `connections` of its own.
       if (construct.ready === ready || construct.connections === connections)
-        return { construct, spec, ready, floatingAddress: this.floatingAddresses.get(spec.name) };
+        return { construct, spec, floatingAddress: this.floatingAddresses.get(spec.name) };
     }
     const given = Construct.isConstruct(construct) ? construct.node.path : kindOf(construct);
     throw new ValidationError(

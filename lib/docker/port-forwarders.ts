@@ -1,6 +1,7 @@
 import { Network } from '@cdktf/provider-docker/lib/network';
 import { Lazy } from 'cdktf';
 import { Construct } from 'constructs';
+import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { programs } from '../core/model/image-needs';
 import { SoftwareSpec } from '../core/model/service';
 import { TerraformData } from '../core/terraform/terraform-data';
@@ -34,6 +35,7 @@ export interface PortForwardersProps {
   readonly subnet: string;
   /** Addresses of hosts, and floating addresses. */
   readonly reserved: () => readonly string[];
+  readonly advertisedAddresses: AdvertisedAddresses;
   /** Id of the state, a token. */
   readonly state: string;
   /** Remove leftover containers. They come before the forwarders. */
@@ -45,11 +47,12 @@ export interface PortForwardersProps {
 
 /**
  * The containers that hold the published ports of a platform. Each port has its own, so that a change of one
- * port cuts no connection of another. No host depends on them.
+ * port cuts no connection of another. New ports open before any host changes, and former ones close afterwards.
  */
 export class PortForwarders extends Construct {
   /** The group in the labels of the containers. No group of hosts has a dot in its name. */
   public readonly group: string;
+  private readonly opening: TerraformData;
   private readonly forwarders = new Map<Publication, AgentForwarder>();
   private readonly publishing: TerraformData;
 
@@ -61,7 +64,12 @@ export class PortForwarders extends Construct {
     super(scope, id);
     // A network's name may have characters that a container's name may not.
     this.group = `${props.networkName.replace(/[^\w.-]/g, '-').replace(/^[_.-]+/, '')}.ports`;
-    this.publishing = this.createPublishing(this.createContainers());
+    this.opening = this.createStep('opening', 'open-ports', this.createContainers(), ({ at }) => at);
+    this.publishing = this.createStep('publishing', 'publish', this.opening, ({ at, image, config }) => ({
+      at,
+      image,
+      config,
+    }));
     this.node.addValidation({ validate: () => this.publications.flatMap(proxyProtocolProblems) });
   }
 
@@ -70,12 +78,11 @@ export class PortForwarders extends Construct {
   }
 
   /**
-   * Opens the port once its group serves.
+   * Adds a port.
    * @throws ValidationError when the platform has no image of HAProxy
    */
   public add(publication: Publication): void {
     const { group, name, at, target } = publication;
-    const { ready } = group;
     const own = isFront(group.spec) ? group.spec.hosts[0]?.services[0]?.software : undefined;
     this.forwarders.set(publication, {
       name: forwarderName(group.spec.name, name, at.port),
@@ -86,7 +93,12 @@ export class PortForwarders extends Construct {
       image: this.props.images.idFor(own?.kind === HAPROXY.kind ? own : HAPROXY, programs('haproxy', 'grep')),
       config: renderForwarder(target),
     });
-    if (!this.publishing.dependsOn?.includes(ready.address)) this.publishing.addDependency(ready);
+  }
+
+  /** Puts the roll-out `ready` of a group between the opening of new ports and the closing of former ones. */
+  public enclose(ready: TerraformData): void {
+    ready.addDependency(this.opening);
+    this.publishing.addDependency(ready);
   }
 
   private get request(): AgentPortsGroup {
@@ -105,21 +117,34 @@ export class PortForwarders extends Construct {
     });
   }
 
-  /** Brings the containers to the declared state. Runs again while one is down, or after a killed deploy. */
-  private createPublishing(containers: TerraformData): TerraformData {
-    const { networkName: network, subnet, reserved, engineContainers, agent } = this.props;
+  /**
+   * Runs the agent's `action` after `before`. Runs it again while a port is down, or after a killed deploy.
+   * @param shown what the plan shows of a port; a change of it runs the action
+   */
+  private createStep(
+    id: string,
+    action: string,
+    before: TerraformData,
+    shown: (forwarder: AgentForwarder) => unknown,
+  ): TerraformData {
+    const {
+      networkName: network,
+      subnet,
+      reserved,
+      engineContainers,
+      agent,
+      advertisedAddresses,
+    } = this.props;
     const forwarders = (): AgentForwarder[] =>
       [...this.forwarders.values()].sort((one, other) => (one.name < other.name ? -1 : 1));
     const triggers = (): object => ({
-      follows: containers.id,
+      follows: before.id,
       containers: engineContainers.triggerWhileMissing(
         [...forwarders().map(({ name }) => name), keeperName(this.group)],
         unfinishedName(this.group),
       ),
       reserved: reserved(),
-      ports: Object.fromEntries(
-        forwarders().map(({ title, at, image, config }) => [title, { at, image, config }]),
-      ),
+      ports: Object.fromEntries(forwarders().map((each) => [each.title, shown(each)])),
     });
     const request = (): AgentPorts => ({
       ...this.request,
@@ -127,11 +152,14 @@ export class PortForwarders extends Construct {
       subnet,
       reserved: reserved(),
       forwarders: forwarders(),
+      advertised: [...this.forwarders]
+        .flatMap(([{ at }, { name }]) => (advertisedAddresses.isTold(at) ? [name] : []))
+        .sort(),
     });
-    return new TerraformData(this, 'publishing', {
+    return new TerraformData(this, id, {
       triggersReplace: Lazy.anyValue({ produce: triggers }),
       provisioners: [
-        agent.onCreate('publish', {
+        agent.onCreate(action, {
           BROKERS_PORTS: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(request())) }),
         }),
       ],

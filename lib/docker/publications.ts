@@ -7,9 +7,9 @@ import { assertKind, defined } from '../core/model/options';
 import { PortSpec } from '../core/model/service';
 import { Topology } from '../core/model/topology';
 import { IPlacedGroup } from '../core/platform';
-import { TerraformData } from '../core/terraform/terraform-data';
+import { collide, MachinePort, onlyAddressOf } from './agent/port-collision';
 import { ForwarderTarget } from './forwarder-config';
-import { collide, MachinePort, machinePortOf, machinePortText, onlyAddressOf } from './machine-port';
+import { machinePortOf, machinePortText } from './machine-port';
 
 /**
  * Ports of the engine's machine, by the name of a listener or of a cluster's port.
@@ -31,8 +31,6 @@ export interface IPublishable extends IPlacedGroup {
 export interface PublishedGroup {
   readonly construct: IPublishable;
   readonly spec: GroupSpec;
-  /** Exists once the hosts serve. */
-  readonly ready: TerraformData;
   readonly floatingAddress: string | undefined;
 }
 

@@ -1,4 +1,4 @@
-import { portStatuses, publish } from '../../lib/docker/agent/forwarders';
+import { openPorts, portStatuses, publish } from '../../lib/docker/agent/forwarders';
 import { AgentForwarder, AgentPorts } from '../../lib/docker/agent/request';
 import { CommandResult } from '../../lib/rollout/agent/engine';
 import { FakeEngine } from './fake-engine';
@@ -19,6 +19,7 @@ const PORTS: AgentPorts = {
   subnet: '172.29.0.0/28',
   reserved: ['172.29.0.14'],
   forwarders: [AMQP],
+  advertised: [],
 };
 
 /** Answers a command with the first of `answers` whose key begins it. */
@@ -96,6 +97,56 @@ describe('a forwarder', () => {
     });
     await expect(publish(engine, PORTS)).rejects.toThrow('(exit code 127): sh: haproxy: not found');
   });
+});
+
+describe('before the hosts change', () => {
+  const ON_ONE = { ...AMQP, at: '127.0.0.1:5672' };
+  const ON_TWO = { ...AMQP, at: '127.0.0.2:5672' };
+
+  /** Has one running forwarder on port 5672 of `address`. */
+  function engineHaving(name: string, address: string): FakeEngine {
+    return engineWith({
+      'ps --all --filter=label': { stdout: `${name}\n` },
+      inspect: { stdout: `running 5672 0123456789 172.29.0.13 ${address}` },
+    });
+  }
+
+  it('a port opens on its new address, beside the former', async () => {
+    const engine = engineHaving(AMQP.name, '127.0.0.1');
+    await openPorts(engine, { ...PORTS, forwarders: [ON_TWO] });
+    expect(engine.with('rename')).toEqual([`rename ${AMQP.name} ${AMQP.name}.01234567`]);
+    expect(engine.with('run')).toEqual([expect.stringContaining('--publish=127.0.0.2:5672')]);
+    expect(engine.with('stop')).toEqual([]);
+  });
+
+  it.each([
+    ['takes all addresses', '127.0.0.1', AMQP, 1],
+    ['keeps all addresses', '', ON_ONE, 0],
+    ['keeps its former servers', '127.0.0.1', ON_ONE, 0],
+  ])('a port %s', async (_, address, forwarder, made) => {
+    const engine = engineHaving(AMQP.name, address);
+    await openPorts(engine, { ...PORTS, forwarders: [forwarder] });
+    expect(engine.with('run')).toHaveLength(made);
+  });
+
+  it('a port that leads elsewhere stays, and servers must not be made to advertise it', async () => {
+    const engine = engineHaving('other', '');
+    await openPorts(engine, PORTS);
+    await expect(openPorts(engine, { ...PORTS, advertised: [AMQP.name] })).rejects.toThrow(
+      'amqp of front cannot move to 5672 while clients are still sent there for other',
+    );
+    expect([...engine.with('run'), ...engine.with('stop')]).toEqual([]);
+  });
+});
+
+it.each([
+  ['137 0 now false', 'it was killed'],
+  ['137 0 now true', 'it ran out of memory'],
+  ['143 0 now false', 'it was stopped'],
+  ['1 0 now false', 'a failed login'],
+])('a container that has ended with %s is explained', async (state, reason) => {
+  const engine = engineWith({ inspect: { stdout: `exited ${state}` }, logs: { stdout: 'a failed login' } });
+  expect(await engine.whyDown('it')).toMatch(new RegExp(`\\): ${reason}$`));
 });
 
 it('the status of a published port says whether its container runs', async () => {

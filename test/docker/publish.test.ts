@@ -106,8 +106,31 @@ describe('a published port', () => {
     expect(triggers(published).filter((each) => !before.includes(each))).toEqual([
       expect.stringMatching(/declared-groups.*\["mq","front","stack-docker.ports"\]/),
       expect.stringContaining('publishedports_containers'),
+      expect.stringContaining('publishedports_opening'),
       expect.stringContaining('publishedports_publishing'),
     ]);
+  });
+
+  it('opens before any group changes, and closes after all have', () => {
+    const { of, platform, front } = rabbitMq();
+    platform.publish(front, { amqp: 5672 });
+    new RabbitMqCluster(of, 'later', { platform, hosts: 1, version });
+    const steps = Object.entries(resourcesOf(of)['terraform_data'] ?? {});
+    const rollOuts = steps.filter(([id]) => id.includes('roll-out'));
+    expect(rollOuts.map(([, each]) => String(each['depends_on']).includes('_opening'))).toEqual([
+      true,
+      true,
+      true,
+    ]);
+    expect(one(resourcesOf(of), 'terraform_data', 'publishing')['depends_on']).toEqual(
+      expect.arrayContaining(rollOuts.map(([id]) => `terraform_data.${id}`)),
+    );
+  });
+
+  it('is known as advertised where servers send their clients to it', () => {
+    const { of, platform } = platformWith();
+    platform.publish(new RocketMqCluster(of, 'mq', { platform }), { remoting: '10.0.0.5:8080', grpc: 8081 });
+    expect(requestOf(of).advertised).toEqual(['mq.remoting.port-8080']);
   });
 
   it('is asked for by the same bytes in any order', () => {

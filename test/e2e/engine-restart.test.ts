@@ -117,6 +117,7 @@ describe('a published port', () => {
         network: 'ports',
         subnet,
         reserved: [server],
+        advertised: [],
       },
       forwarders: ['127.0.0.1', late].map((address) => ({
         ...{ name: `web.${address}`, title: 'web', at: `${address}:${port}` },

@@ -24,6 +24,7 @@ export class AdvertisedAddresses {
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly published = new Map<string, PublishedEndpoint>();
   private readonly hosts = new Set<string>();
+  private readonly told = new Set<PublishedEndpoint>();
 
   /**
    * Records that clients reach `port` of the host named `host` at `endpoint`. The last record counts.
@@ -73,12 +74,18 @@ export class AdvertisedAddresses {
   public of(host: HostAlias, port: number): Endpoint {
     const inner = this.endpoints.get(`${host.name}:${port}`) ?? { address: host.address, port };
     const outer = this.published.get(`${inner.address}:${inner.port}`) ?? inner;
+    if (outer !== inner) this.told.add(outer);
     if (outer.address !== undefined) return { address: outer.address, port: outer.port };
     throw new ValidationError(
       host.name,
       `port ${port} tells its clients one address to come back to, got all addresses of the machine: publish it as ` +
-        `'ADDRESS:${outer.port}', or name the machine, for RocketMQ by sendRemotingClientsTo`,
+        `'ADDRESS:${outer.port}', or name the machine by sendClientsTo, for RocketMQ by sendRemotingClientsTo`,
     );
+  }
+
+  /** Tells whether a host has asked for the published endpoint `outer`, to send its clients there. */
+  public isTold({ address, port }: PublishedEndpoint): boolean {
+    return [...this.told].some((each) => each.address === address && each.port === port);
   }
 
   /** Returns all records, by which a group notices a change. */

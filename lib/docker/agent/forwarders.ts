@@ -6,6 +6,7 @@ import { keeperName } from './container-name';
 import { labelled, labelFilters, removeContainers } from './docker-hosts';
 import { provideWatcher } from './engine-watcher';
 import { FORWARDER_LABEL, GROUP_LABEL, PORT_LABEL } from './labels';
+import { collide, MachinePort, onlyAddressOf } from './port-collision';
 import { AgentForwarder, AgentPorts, AgentPortsGroup } from './request';
 import { marked } from './unfinished';
 
@@ -33,38 +34,44 @@ while (1) {
 interface Found {
   readonly name: string;
   readonly running: boolean;
-  readonly port: number;
+  readonly at: MachinePort;
   readonly digest: string;
   readonly address: string;
 }
 
 /**
+ * Opens the new ports before any host changes, and leaves the former ones open.
+ * A port that must wait until a former one has closed is left to `publish`.
+ * @throws AgentError when the machine refuses a port, or when servers would advertise one that must wait
+ */
+export async function openPorts(engine: Engine, ports: AgentPorts): Promise<void> {
+  await marked(engine, { ...ports, image: ports.forwarders[0]?.image ?? '' }, async () => {
+    const found = await forwardersOn(engine, ports);
+    const opening = missingOf(ports, found).filter((forwarder) => {
+      const holder = inTheWayOf(forwarder, found).find((each) => !givesWay(ports, each, forwarder));
+      if (holder === undefined) return true;
+      if (holder.name === forwarder.name || !ports.advertised.includes(forwarder.name)) return false;
+      throw new AgentError(
+        `${forwarder.title} cannot move to ${forwarder.at} while clients are still sent there for ` +
+          `${holder.name}: deploy ports that are free first, and then these`,
+      );
+    });
+    await open(engine, ports, opening, found);
+  });
+}
+
+/**
  * Brings the forwarders to the declared state, and leaves those alone that have it.
- * A former port closes after the new ones are open, unless one of them needs its number.
+ * A former port closes after the new ones are open, unless one of them needs its place.
  * @throws AgentError when the machine refuses a port
  */
 export async function publish(engine: Engine, ports: AgentPorts): Promise<void> {
-  const { name, forwarders, reserved } = ports;
+  const { name, forwarders } = ports;
   const image = forwarders[0]?.image ?? '';
   await marked(engine, { ...ports, image }, async () => {
     const found = await forwardersOn(engine, ports);
-    const isCurrent = (each: Found, declared: AgentForwarder): boolean =>
-      each.running && each.digest === digestOf(declared) && !reserved.includes(each.address);
-    const missing = forwarders.filter((declared) => !found.some((each) => isCurrent(each, declared)));
-    const former = found.filter((each) => !forwarders.some((declared) => isCurrent(each, declared)));
-    const inTheWay = former.filter((each) => missing.some(({ port }) => port === each.port));
-    for (const each of inTheWay) await removeContainer(engine, each.name, STOP_SECONDS);
-    const taken = [
-      ...reserved,
-      ...found.filter((each) => !inTheWay.includes(each)).map((each) => each.address),
-    ];
-    for (const forwarder of missing) {
-      const address = await freeAddress(engine, ports, taken);
-      taken.push(address);
-      await create(engine, ports, forwarder, address);
-      console.log(`${forwarder.title}: published on ${forwarder.at}`);
-    }
-    for (const each of former.filter((one) => !inTheWay.includes(one))) {
+    const kept = await open(engine, ports, missingOf(ports, found), found);
+    for (const each of kept.filter((one) => !forwarders.some((other) => isCurrent(ports, one, other)))) {
       await removeContainer(engine, each.name, STOP_SECONDS);
       console.log(`${each.name}: is not declared any more, its port is closed`);
     }
@@ -97,6 +104,74 @@ export function portStatuses(engine: Engine, { forwarders }: AgentPorts): Promis
   return Promise.all(statuses);
 }
 
+function isCurrent({ reserved }: AgentPorts, found: Found, declared: AgentForwarder): boolean {
+  return found.running && found.digest === digestOf(declared) && !reserved.includes(found.address);
+}
+
+function missingOf(ports: AgentPorts, found: readonly Found[]): readonly AgentForwarder[] {
+  return ports.forwarders.filter((declared) => !found.some((each) => isCurrent(ports, each, declared)));
+}
+
+function inTheWayOf(forwarder: AgentForwarder, found: readonly Found[]): readonly Found[] {
+  return found.filter(({ at }) => collide(at, portOf(forwarder)));
+}
+
+/** Whether `former` is better replaced at once: it is down, has a host's address, or serves fewer addresses. */
+function givesWay({ reserved }: AgentPorts, former: Found, forwarder: AgentForwarder): boolean {
+  const widens = onlyAddressOf(former.at) !== undefined && onlyAddressOf(portOf(forwarder)) === undefined;
+  return !former.running || reserved.includes(former.address) || (former.name === forwarder.name && widens);
+}
+
+function portOf({ at, port }: AgentForwarder): MachinePort {
+  const address = /^\[?(?<address>.+?)\]?:\d+$/.exec(at)?.groups?.['address'];
+  return address === undefined ? { port } : { address, port };
+}
+
+/** Makes `forwarders`, after removing what holds their ports. Returns the others of `found`. */
+async function open(
+  engine: Engine,
+  ports: AgentPorts,
+  forwarders: readonly AgentForwarder[],
+  found: readonly Found[],
+): Promise<readonly Found[]> {
+  const inTheWay = new Set(forwarders.flatMap((forwarder) => inTheWayOf(forwarder, found)));
+  for (const each of inTheWay) await removeContainer(engine, each.name, STOP_SECONDS);
+  const others = found.filter((each) => !inTheWay.has(each));
+  const kept = await renamed(engine, ports, forwarders, others);
+  const taken = [...ports.reserved, ...kept.map(({ address }) => address)];
+  for (const forwarder of forwarders) {
+    const address = await freeAddress(engine, ports, taken);
+    taken.push(address);
+    await create(engine, ports, forwarder, address);
+    console.log(`${forwarder.title}: published on ${forwarder.at}`);
+  }
+  return kept;
+}
+
+/**
+ * Moves a former forwarder aside whose name is needed, as when a port moves to another address.
+ * Gives one its name back when that move is taken back.
+ */
+async function renamed(
+  engine: Engine,
+  ports: AgentPorts,
+  coming: readonly AgentForwarder[],
+  found: readonly Found[],
+): Promise<readonly Found[]> {
+  const declaredOf = (each: Found): AgentForwarder | undefined =>
+    ports.forwarders.find((forwarder) => isCurrent(ports, each, forwarder));
+  const needed = [...coming, ...found.flatMap((each) => declaredOf(each) ?? [])].map(({ name }) => name);
+  const former = found.filter((each) => declaredOf(each) === undefined);
+  const result: Found[] = [];
+  for (const each of [...former, ...found.filter((one) => !former.includes(one))]) {
+    const aside = needed.includes(each.name) ? `${each.name}.${each.digest.slice(0, 8)}` : each.name;
+    const name = declaredOf(each)?.name ?? aside;
+    if (name !== each.name) await engine.require(['rename', each.name, name], `${each.name} keeps its name`);
+    result.push({ ...each, name });
+  }
+  return result;
+}
+
 function labelsOf({ labels, name }: AgentPortsGroup): AgentPortsGroup['labels'] {
   return { ...labels, [GROUP_LABEL]: name };
 }
@@ -110,13 +185,15 @@ async function forwardersOn(engine: Engine, ports: AgentPorts): Promise<readonly
   const listing = ['ps', '--all', ...filters, '--format', '{{.Names}}'];
   const names = (await engine.require(listing, 'the Docker engine does not answer')).split('\n');
   const fixed = '{{range .NetworkSettings.Networks}}{{with .IPAMConfig}}{{.IPv4Address}}{{end}}{{end}}';
-  const format = `{{.State.Status}} ${valueOf(PORT_LABEL)} ${valueOf(FORWARDER_LABEL)} ${fixed}`;
+  const bound = '{{range .HostConfig.PortBindings}}{{range .}}{{.HostIp}}{{end}}{{end}}';
+  const format = `{{.State.Status}} ${valueOf(PORT_LABEL)} ${valueOf(FORWARDER_LABEL)} ${fixed} ${bound}`;
   const described = names
     .filter((name) => name !== '')
     .map(async (name) => {
-      const [status, port, digest = '', address = ''] =
+      const [status, port, digest = '', address = '', only = ''] =
         (await engine.inspect(name, format))?.split(' ') ?? [];
-      return { name, running: status === 'running', port: Number(port), digest, address };
+      const at = { port: Number(port), ...(only === '' ? {} : { address: only }) };
+      return { name, running: status === 'running', at, digest, address };
     });
   return Promise.all(described);
 }

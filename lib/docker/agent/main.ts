@@ -11,7 +11,7 @@ import { fail, IO } from '../../rollout/agent/console';
 import { hostStatuses } from '../../rollout/agent/host-status';
 import { DockerCommand } from './docker-command';
 import { startFirst } from './first-start';
-import { portStatuses, publish, unpublish } from './forwarders';
+import { openPorts, portStatuses, publish, unpublish } from './forwarders';
 import { leave } from './leave';
 import { markedUntilDone } from './unfinished';
 import { Beginning, begin, isOwn } from './ownership';
@@ -50,9 +50,9 @@ async function main(action: string | undefined): Promise<void> {
     await ending(request, (engine) => removePlatform(engine, request));
     return;
   }
-  if (action === 'publish') {
+  if (action === 'open-ports' || action === 'publish') {
     const request = JSON.parse(variable(process.env, 'BROKERS_PORTS')) as AgentPorts;
-    await publish(new DockerCommand(request), request);
+    await (action === 'publish' ? publish : openPorts)(new DockerCommand(request), request);
     return;
   }
   if (action === 'publish-status') {
@@ -102,7 +102,7 @@ async function main(action: string | undefined): Promise<void> {
       return;
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, status, leave, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
+        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, status, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
       );
   }
 }

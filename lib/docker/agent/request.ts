@@ -40,6 +40,8 @@ export interface AgentPorts extends AgentPortsGroup {
   /** Addresses that no forwarder may have. */
   readonly reserved: readonly string[];
   readonly forwarders: readonly AgentForwarder[];
+  /** Names the forwarders to which servers send their clients. */
+  readonly advertised: readonly string[];
 }
 
 /** The container that holds one published port. */

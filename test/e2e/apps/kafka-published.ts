@@ -1,0 +1,21 @@
+import { App } from 'cdktf';
+import { ImageNames, Images, KafkaCluster, Secret } from '../../../lib';
+import { ROW } from '../contract/kafka';
+import { addOutputs, dockerStack, Place } from './stack';
+
+/** Holds what a test varies of three brokers with published ports. */
+export interface PublishedKafkaSettings extends Place {
+  readonly images?: ImageNames;
+  /** Address and port of the machine for each broker. */
+  readonly published: readonly string[];
+}
+
+export function declare(app: App, settings: PublishedKafkaSettings): void {
+  const { stack, platform } = dockerStack(app, settings, Images.onEngine(settings.images ?? {}));
+  const password = Secret.generate(stack, 'app-password');
+  const common = { platform, name: `${settings.prefix}-it`, readyTimeoutSeconds: 600 };
+  ROW.declare(stack, { common, users: [['app', password]], value: ROW.values[0] });
+  const ports = settings.published.map((at, index) => [`broker-${index + 1}`, at] as const);
+  platform.publish(stack.node.findChild('kafka') as KafkaCluster, Object.fromEntries(ports));
+  addOutputs(stack, { password: password.value });
+}
