@@ -15,6 +15,8 @@ export interface KafkaStackProps
       | 'metadataVersion'
       | 'dedicatedControllers'
       | 'rebalance'
+      | 'moveMiBPerSecond'
+      | 'diskFreeLimitMiB'
       | 'memoryMiB'
       | 'brokerProperties'
       | 'controllerProperties'

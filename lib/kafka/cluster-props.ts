@@ -71,6 +71,13 @@ export interface KafkaClusterProps extends HostGroupProps {
    * @default false
    */
   readonly rebalance?: boolean;
+  /** MiB a second that a broker sends or receives while a deploy moves replicas. @default 50 */
+  readonly moveMiBPerSecond?: number;
+  /**
+   * Free disk space in MiB, at least 16, under which a broker stops all producers until there is room again.
+   * @default a tenth of the disk, from 256 to 4096, and at most a third of it
+   */
+  readonly diskFreeLimitMiB?: number;
   /** The user who may do everything. */
   readonly administrator?: KafkaAdministrator;
   /**

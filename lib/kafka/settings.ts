@@ -38,6 +38,8 @@ export interface KafkaSettings {
   readonly administratorName: string;
   readonly clientsMakeTopics: boolean;
   readonly rebalance: boolean;
+  readonly moveMiBPerSecond: number;
+  readonly diskFreeLimitMiB: number | undefined;
   readonly tls: KafkaTls | undefined;
   readonly memoryMiB: Required<KafkaMemory>;
   readonly openFiles: number | undefined;
@@ -68,6 +70,7 @@ export function settingsOf(subject: ErrorSubject, props: KafkaClusterProps): Kaf
     administratorName,
     clientsMakeTopics: topics === 'made-by-clients',
     rebalance: props.rebalance ?? false,
+    ...diskLimitsOf(subject, props),
     tls,
     memoryMiB: memoryOf(subject, props),
     openFiles,
@@ -119,6 +122,16 @@ function assertTls(subject: ErrorSubject, tls: KafkaTls): void {
   assertOptions(subject, tls, OPTIONS.KafkaTls, 'tls');
   assertSecret(subject, 'tls.key', tls.key);
   assertKeyFits(subject, 'tls', firstCertificateOf(subject, 'tls.certificate', tls.certificate), tls.key);
+}
+
+function diskLimitsOf(
+  subject: ErrorSubject,
+  { moveMiBPerSecond = 50, diskFreeLimitMiB }: KafkaClusterProps,
+): Pick<KafkaSettings, 'moveMiBPerSecond' | 'diskFreeLimitMiB'> {
+  assertInteger(subject, 'moveMiBPerSecond', moveMiBPerSecond, 1, 10_000);
+  if (diskFreeLimitMiB !== undefined)
+    assertInteger(subject, 'diskFreeLimitMiB', diskFreeLimitMiB, 16, 1024 * 1024);
+  return { moveMiBPerSecond, diskFreeLimitMiB };
 }
 
 function memoryOf(subject: ErrorSubject, props: KafkaClusterProps): Required<KafkaMemory> {
