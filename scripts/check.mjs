@@ -15,6 +15,10 @@ const ARCHITECTURES = readdirSync(TESTS)
   .filter((name) => name.endsWith('.test.ts') && readFileSync(join(TESTS, name), 'utf8').includes(TITLE))
   .map((name) => name.replace('.test.ts', ''))
   .sort();
+const RECOVERIES = readdirSync(join(ROOT, 'test/e2e/recovery'))
+  .filter((name) => name.endsWith('.test.ts'))
+  .map((name) => name.replace('.test.ts', ''))
+  .sort();
 const HELP = `Usage: npm run check [-- OPTION]
 
 Sets up what is missing on this machine, then deploys each architecture, publishes and consumes numbered messages while
@@ -26,12 +30,16 @@ one fault after the other is injected, and says what was lost, duplicated and re
   --seed N        repeat the schedule of a run that printed this seed (default 1)
   --json FILE     write all that was found into FILE; with one architecture only
   --write         put the row of each architecture into docs/figures.md
+  --recovery      check recovery instead: hosts die in turn, a disk is emptied, and the advice of \`status\` is followed;
+                  --only then takes ${RECOVERIES.join(', ')}
   --help          print this
 
 Exit code: 0 all promises kept, 1 one was broken, 2 wrong usage, 130 interrupted. What an interrupted run leaves on the
 engine is removed by the next one.`;
 
-async function check({ only = ARCHITECTURES, minutes = '1', seed = '1', json, write }) {
+const namesFor = (recovery) => (recovery ? RECOVERIES : ARCHITECTURES);
+
+async function check({ recovery, only = namesFor(recovery), minutes = '1', seed = '1', json, write }) {
   const environment = await setUp({ tests: true });
   const { code } = await run(
     process.execPath,
@@ -40,12 +48,11 @@ async function check({ only = ARCHITECTURES, minutes = '1', seed = '1', json, wr
       'run',
       '--config',
       'vitest.e2e.config.mts',
-      '--testNamePattern',
-      TITLE,
+      ...(recovery ? [] : ['--testNamePattern', TITLE]),
       '--disable-console-intercept',
       // What clients wait for is measured.
       '--no-file-parallelism',
-      ...only.map((name) => `test/e2e/architectures/${name}.test.ts`),
+      ...only.map((name) => `test/e2e/${recovery ? 'recovery' : 'architectures'}/${name}.test.ts`),
     ],
     {
       output: 'inherit',
@@ -69,12 +76,18 @@ const chosen = readArguments(
     seed: { type: 'string' },
     json: { type: 'string' },
     write: { type: 'boolean' },
+    recovery: { type: 'boolean' },
   },
-  ({ only = ARCHITECTURES, minutes = '1', seed = '1', json }) => {
-    const unknown = only.find((name) => !ARCHITECTURES.includes(name));
+  ({ recovery, only = namesFor(recovery), minutes = '1', seed = '1', json, write }) => {
+    const names = namesFor(recovery);
+    const unknown = only.find((name) => !names.includes(name));
     if (unknown !== undefined) {
-      throw new Error(`There is no architecture ${unknown}: use ${ARCHITECTURES.join(', ')}.`);
+      throw new Error(
+        `There is no ${recovery ? 'recovery' : 'architecture'} ${unknown}: use ${names.join(', ')}.`,
+      );
     }
+    if (recovery && (json !== undefined || write))
+      throw new Error('--recovery takes neither --json nor --write.');
     if (!(Number(minutes) > 0)) throw new Error(`--minutes must be more than 0, got ${minutes}.`);
     if (!Number.isInteger(Number(seed))) throw new Error(`--seed must be a whole number, got ${seed}.`);
     if (json !== undefined && only.length !== 1) {

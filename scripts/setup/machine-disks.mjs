@@ -6,6 +6,8 @@ import { MACHINE_IMAGE } from './simulator-images.mjs';
 export const DISK_LABEL = 'cdktf-brokers.disk';
 
 const FILE = '/disk/data.img';
+const SNAPSHOT = '/disk/snapshot.img';
+const DEVICE = `"$(losetup --associated ${FILE} --noheadings --output=NAME)"`;
 const STAT = "stat --format='%Hr %Lr %n'";
 
 /**
@@ -36,10 +38,7 @@ export async function findDisk(volume) {
 
 /** Makes the disk in a volume larger, while it is in use. */
 export async function growDisk(volume, sizeMiB) {
-  await inVolume(
-    volume,
-    `truncate --size=${sizeMiB}M ${FILE}; losetup --set-capacity "$(losetup --associated ${FILE} --noheadings --output=NAME)"`,
-  );
+  await inVolume(volume, `truncate --size=${sizeMiB}M ${FILE}; losetup --set-capacity ${DEVICE}`);
 }
 
 /** Gives the loop device of the disk in a volume back; its machine must be gone. */
@@ -48,6 +47,30 @@ export async function releaseDisk(volume) {
     volume,
     `[ ! -e ${FILE} ] || losetup --associated ${FILE} --noheadings --output=NAME | xargs --no-run-if-empty losetup --detach`,
   );
+}
+
+/** Puts an empty ext4 on the disk in a volume. Drops `lost+found`, so that the engine finds it empty. */
+export async function formatDisk(volume) {
+  await inVolume(
+    volume,
+    `mkfs.ext4 -q -E lazy_itable_init=1,lazy_journal_init=1 ${FILE}; debugfs -w -R 'rmdir lost+found' ${FILE}`,
+  );
+}
+
+/** Keeps what has reached the disk in a volume. What the kernel has only in memory is not in it. */
+export async function snapshotDisk(volume) {
+  await inVolume(
+    volume,
+    `writes() { awk '{ print $5, $9 }' "/sys/block/$(basename ${DEVICE})/stat"; }
+     for try in 1 2 3 4 5; do
+       before=$(writes); cp --sparse=always ${FILE} ${SNAPSHOT}; [ "$before" != "$(writes)" ] || exit 0
+     done; echo 'the disk is written to all the time' >&2; exit 1`,
+  );
+}
+
+/** Puts the disk in a volume back to its snapshot. Nothing may have it mounted. */
+export async function revertDisk(volume) {
+  await inVolume(volume, `cp --sparse=always ${SNAPSHOT} ${FILE}; blockdev --flushbufs ${DEVICE}`);
 }
 
 // In a container, since who runs this need not be root and the engine need not share their files.

@@ -169,6 +169,12 @@ export const TABLE = [
   {
     suite: 'scenario',
     runs: 'alone',
+    affectedBy: [...PRODUCTS, ...DOCKER],
+    files: e2e('recovery/power-cut'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
       ...e2e('roll-out', 'tls-cluster', 'recovery/rabbitmq'),
@@ -215,7 +221,10 @@ export const TABLE = [
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...KAFKA, ...DOCKER],
-    files: [...e2e('kafka/day-two', 'kafka/day-two-tls', 'recovery/kafka'), ...architectures('kafka')],
+    files: [
+      ...e2e('kafka/day-two', 'kafka/day-two-tls', 'kafka/moved-ports', 'recovery/kafka'),
+      ...architectures('kafka'),
+    ],
   },
   { suite: 'scenario', runs: 'alone', affectedBy: [...KAFKA, ...ECS], files: e2e('kafka/machines') },
   {

@@ -16,6 +16,8 @@ export interface Wanted {
   readonly users: readonly (readonly [string, ISecret])[];
   /** Value of the row's setting. */
   readonly value: number;
+  /** Whether each message of `orders` is flushed before it is acknowledged. @default the product's way */
+  readonly flushed?: boolean;
 }
 
 /** Says where a client connects, and as whom. */

@@ -34,9 +34,15 @@ export class Hosts {
     return [...new Set(this.services.map(({ host }) => host))];
   }
 
-  /** Kills all services of `host` in one moment. */
-  public kill(host: string): Promise<void> {
-    const containers = this.containersOf([host]);
+  /** Lets all services stand still. A kill ends that. */
+  public freeze(): Promise<void> {
+    const containers = this.containersOf(this.names);
+    return repeatedly({ command: ['docker', 'pause', ...containers], doneAlready: /is already paused/ });
+  }
+
+  /** Kills all services of `hosts` in one moment. */
+  public kill(...hosts: readonly string[]): Promise<void> {
+    const containers = this.containersOf(hosts);
     return repeatedly({ command: ['docker', 'kill', ...containers], doneAlready: /is not running/ });
   }
 

@@ -6,13 +6,16 @@ import { RecoveryRow } from './row';
 export const ROW: RecoveryRow = {
   ...CONTRACT,
   value: 10_000,
-  declare: (stack, { common, users, value }) => {
+  declare: (stack, { common, users, value, flushed = false }) => {
     const product = new RocketMqCluster(stack, 'rocketmq', {
       ...common,
       hosts: 3,
       groups: 1,
       copies: 3,
-      brokerProperties: { registerNameServerPeriod: value },
+      brokerProperties: {
+        registerNameServerPeriod: value,
+        flushDiskType: flushed ? 'SYNC_FLUSH' : undefined,
+      },
     });
     product.addTopic('orders');
     product.addConsumerGroup('orders');
