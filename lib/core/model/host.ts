@@ -48,6 +48,8 @@ export interface GroupSpec {
   readonly checkCommand?: Command;
   /** Runs in every roll-out, once all hosts serve. Must be idempotent. */
   readonly joinedCommand?: Command;
+  /** Whether `joinedCommand` runs on every host in turn, for servers that are no cluster. @default false */
+  readonly joinsEachHost?: boolean;
   /**
    * Runs on a remaining host before another host goes away. Gets the leaving host's name, then the names of
    * all other leaving hosts. Gets `HOST/SERVICE` for each service that a remaining host loses.

@@ -120,6 +120,7 @@ export interface ServiceOperations {
   /**
    * Exits 0 when the running software can be upgraded to the declared version. Otherwise prints one sentence
    * on standard error. Runs before anything stops for a new image. The deploy shows its standard output.
+   * The variable `STAGED_FILES` names a folder that has the new files under their paths.
    * @default any version may follow
    */
   readonly upgrade?: Command;

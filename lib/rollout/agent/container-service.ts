@@ -101,20 +101,23 @@ export abstract class ContainerService implements IServiceControl {
   public async check(): Promise<string> {
     const { upgrade, check } = this.declared.operations;
     if (this.imageDiffers)
-      return upgrade === undefined ? '' : this.requireAnswer(upgrade, this.limit('upgrade'));
-    if (check === undefined) return '';
-    const staged = this.copies.map((copy) => ({
-      ...copy,
-      to: STAGED + copy.to,
-    }));
+      return upgrade === undefined
+        ? ''
+        : this.withStaged(`STAGED_FILES=${RENDERED} "$@"`, upgrade, 'upgrade');
+    if (check !== undefined) await this.withStaged(`${STAGED}"$@" ${RENDERED}`, check, 'check');
+    return '';
+  }
+
+  /** Renders the declared files beside the installed ones. Then runs the shell's `line` with `words`. */
+  private async withStaged(line: string, words: readonly string[], name: ServiceCommand): Promise<string> {
+    const staged = this.copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
     const script = `trap 'rm -rf ${STAGED} ${RENDERED}' EXIT
       rm -rf ${RENDERED}
       ${STAGE_FETCHED_SECRETS}
-      ${STAGED}${SCRIPTS_DIRECTORY}/install-files --into ${RENDERED} ${STAGED} || exit
-      ${STAGED}"$@" ${RENDERED}`;
+      ${STAGED}${SCRIPTS_DIRECTORY}/install-files --into ${RENDERED} ${STAGED} >/dev/null || exit
+      ${line}`;
     await copyInto(this.engine, this.container, staged);
-    await this.requireAnswer(['sh', '-c', script, 'check', ...check], this.limit('check'));
-    return '';
+    return this.requireAnswer(['sh', '-c', script, name, ...words], this.limit(name));
   }
 
   public async put(): Promise<readonly PutChange[]> {

@@ -13,11 +13,19 @@ export function groupControlOf(
   group: DeclaredGroup,
   hosts: readonly ContainerHost[],
 ): IGroupControl & { readonly hosts: readonly ContainerHost[] } {
-  const speaker = hosts.flatMap(({ services }) => services).find(({ name }) => name === group.commandService);
+  const speakers = hosts
+    .flatMap(({ services }) => services)
+    .filter(({ name }) => name === group.commandService);
   const ask = (name: 'joined' | 'settle'): (() => Promise<string>) | undefined => {
     const command = group[`${name}Command`];
-    if (command === undefined || speaker === undefined) return undefined;
-    return () => speaker.requireAnswer(command, group.limitSeconds?.[name] ?? WORK_SECONDS);
+    if (command === undefined || speakers.length === 0) return undefined;
+    const asked = name === 'joined' && group.joinsEachHost === true ? speakers : speakers.slice(0, 1);
+    return async () => {
+      const answers: string[] = [];
+      for (const speaker of asked)
+        answers.push(await speaker.requireAnswer(command, group.limitSeconds?.[name] ?? WORK_SECONDS));
+      return answers.join('\n');
+    };
   };
   const check = async (host: string): Promise<string> => {
     const { checkCommand, commandService, limitSeconds } = group;
