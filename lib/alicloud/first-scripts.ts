@@ -8,7 +8,12 @@ export function forFirstBoot(group: GroupSpec): GroupSpec {
 
 /** Drops the scripts that nobody runs without a roll-out. People still run `ready` and `leaveCommand`. */
 export function withoutUnused(group: GroupSpec): GroupSpec {
-  return keepingScripts(group, ({ operations }) => [...operations.ready, ...(group.leaveCommand ?? [])]);
+  const { leaveCommand = [] } = group;
+  const kept = keepingScripts(group, ({ operations }) => [...operations.ready, ...leaveCommand]);
+  return withServices(kept, (service) => ({
+    ...service,
+    scripts: service.scripts.filter(({ needsRollOut }) => needsRollOut !== true),
+  }));
 }
 
 /** Drops the scripts of a roll-out's commands, unless the container or the words of `kept` need them too. */
@@ -21,7 +26,11 @@ function keepingScripts(group: GroupSpec, kept: (service: ServiceSpec) => readon
     const ofRollOut = reached(scripts, [...commandsOf(operations).flat(), ...ofGroup]);
     return { ...service, scripts: scripts.filter((script) => needed.has(script) || !ofRollOut.has(script)) };
   };
-  return { ...group, hosts: group.hosts.map((host) => ({ ...host, services: host.services.map(trimmed) })) };
+  return withServices(group, trimmed);
+}
+
+function withServices(group: GroupSpec, changed: (service: ServiceSpec) => ServiceSpec): GroupSpec {
+  return { ...group, hosts: group.hosts.map((host) => ({ ...host, services: host.services.map(changed) })) };
 }
 
 /** Finds the scripts that `words` name, and all scripts that they run or read in turn. */

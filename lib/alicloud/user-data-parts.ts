@@ -2,7 +2,7 @@
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { NamedSecret } from '../core/model/secret';
 import { PRIVATE_KEY_FORM } from '../core/model/secret-form';
-import { BUNDLE_PATH, bundleOf } from '../core/node/bundle';
+import { BUNDLE_PATH, bundleOf, withoutRepeats } from '../core/node/bundle';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { HOST_DIRECTORY } from '../core/node/machine-folders';
 import { ServicePlace } from './service-place';
@@ -61,5 +61,5 @@ export function inOneBundle(parts: readonly Part[]): readonly Part[] {
   );
   const text = [bundleOf(files), ...bundles.map((bundle) => bundle.text)].join('');
   const others = parts.filter((part) => !bundles.includes(part) && !files.includes(part));
-  return [...others, packed(BUNDLE_PATH, '0600', text)];
+  return [...others, packed(BUNDLE_PATH, '0600', withoutRepeats(text))];
 }

@@ -28,6 +28,8 @@ export interface FileSpec {
 export interface ScriptSpec {
   readonly name: string;
   readonly text: string;
+  /** Whether it only uses what a roll-out makes. A machine without a roll-out then lacks it. @default false */
+  readonly needsRollOut?: boolean;
 }
 
 /** A port that a service listens on, and who needs to reach it. */

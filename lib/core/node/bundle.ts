@@ -130,3 +130,14 @@ function bundledFiles(
 export function bundleOf(files: readonly { readonly path: string; readonly text: string }[]): string {
   return files.map(({ path, text }) => `@@file ${path}\n${text}`).join('');
 }
+
+/** Replaces the text of each file that equals the file before it by a line that `unpack` knows. */
+export function withoutRepeats(bundle: string): string {
+  const files = bundle.split(/(?<=\n)(?=@@file \/)/).map((file) => {
+    const start = file.indexOf('\n') + 1;
+    return { head: file.slice(0, start), text: file.slice(start) };
+  });
+  return files
+    .map(({ head, text }, index) => head + (text === files[index - 1]?.text ? '@@file /\n' : text))
+    .join('');
+}
