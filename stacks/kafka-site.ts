@@ -11,7 +11,8 @@ import { outputLogins } from './logins';
 /** Makes a Kafka cluster on the machines of a site, lets clients reach every broker, and says how. */
 export function serveKafka(scope: Construct, site: EcsSite): void {
   const { settings } = site;
-  const { memoryMiB: broker, rebalance } = settings;
+  const { memoryMiB: broker, rebalance, timeouts, brokerProperties } = settings;
+  const { moveMiBPerSecond, diskFreeLimitMiB } = settings;
   const cluster = new KafkaCluster(scope, 'kafka', {
     ...site.productProps(),
     memoryMiB: defined({ broker }),
@@ -19,10 +20,14 @@ export function serveKafka(scope: Construct, site: EcsSite): void {
       version: versionOf(settings.version),
       metadataVersion: versionOf(settings.metadataVersion),
       rebalance,
+      timeouts,
+      brokerProperties,
+      moveMiBPerSecond,
+      diskFreeLimitMiB,
     }),
   });
   const password = site.createAppPassword();
-  declareTopics(cluster, settings.topics, password);
+  declareTopics(cluster, settings.topics, password, settings.topicOptions);
   site.output('bootstrap_servers', openToClients(site, cluster).join(','));
   outputLogins(site, cluster, password);
 }

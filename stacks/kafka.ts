@@ -1,5 +1,5 @@
 import { Construct } from 'constructs';
-import { KafkaCluster, KafkaClusterProps } from '../lib/kafka';
+import { KafkaCluster, KafkaClusterProps, KafkaTopicOptions } from '../lib/kafka';
 import { declareTopics } from './kafka-topics';
 import { outputLogins } from './logins';
 import { ProductStack, ProductStackProps } from './product-stack';
@@ -15,6 +15,7 @@ export interface KafkaStackProps
       | 'metadataVersion'
       | 'dedicatedControllers'
       | 'rebalance'
+      | 'timeouts'
       | 'moveMiBPerSecond'
       | 'diskFreeLimitMiB'
       | 'memoryMiB'
@@ -26,6 +27,8 @@ export interface KafkaStackProps
     > {
   /** Names of topics. @default one named `orders` */
   readonly topics?: readonly string[];
+  /** Options of `topics`, by name. @default none */
+  readonly topicOptions?: Readonly<Record<string, KafkaTopicOptions>>;
 }
 
 /** Kafka on the Docker engine of this machine, with a user `app` for its topics. Clients reach each broker. */
@@ -35,10 +38,10 @@ export class KafkaStack extends ProductStack {
 
   public constructor(scope: Construct, id: string, props: KafkaStackProps) {
     super(scope, id);
-    const { topics = ['orders'], ...settings } = props;
+    const { topics = ['orders'], topicOptions, ...settings } = props;
     this.cluster = new KafkaCluster(this, 'kafka', this.place('kafka', settings));
     const password = this.createAppPassword();
-    declareTopics(this.cluster, topics, password);
+    declareTopics(this.cluster, topics, password, topicOptions);
     this.output('bootstrap_servers', this.cluster.bootstrapServers.join(','));
     outputLogins(this, this.cluster, password);
   }

@@ -1,3 +1,5 @@
+import { KAFKA_SETTINGS } from './kafka-settings';
+
 /** Lists the values of the setting `frontEnd`. */
 export const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived', 'none'] as const;
 
@@ -27,7 +29,10 @@ export const PRODUCTS: Readonly<Record<ProductName | 'rabbitmq', Product>> = {
     frontEnds: ONE_ADDRESS,
   },
   rocketmq: { title: 'RocketMQ', settings: ['topics', 'groups', 'replication'], frontEnds: ONE_ADDRESS },
-  kafka: { title: 'Kafka', settings: ['topics', 'version', 'metadataVersion', 'rebalance'] },
+  kafka: {
+    title: 'Kafka',
+    settings: ['topics', 'version', 'metadataVersion', 'rebalance', ...Object.keys(KAFKA_SETTINGS)],
+  },
   zookeeper: {
     title: 'ZooKeeper',
     settings: ['version'],

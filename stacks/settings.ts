@@ -5,6 +5,7 @@ import { hasTemplate } from '../lib/core/terraform/identifiers';
 import { ARCHITECTURE_NAMES, ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures';
 import { Architecture } from './architectures/architecture';
 import { pushedImages } from './images';
+import { KAFKA_SETTINGS } from './kafka-settings';
 import { FRONT_ENDS, Product, PRODUCT_NAMES, ProductName, PRODUCTS } from './products';
 
 const NETWORK = 'must be a network such as 10.0.0.0/16';
@@ -187,6 +188,7 @@ const entries = {
   metadataVersion: v.optional(releaseSeries),
   /** Move replicas of Kafka's partitions to brokers that join; false when absent. */
   rebalance: v.optional(flag),
+  ...KAFKA_SETTINGS,
   /** Limits the silence of Valkey's primary before sentinels replace it; 1500 when absent. */
   downAfterMilliseconds: v.optional(whole(500, 600_000, 'milliseconds')),
 };

@@ -2,7 +2,7 @@ import { ServerProperties } from '../core/config/given-properties';
 import { HostGroupProps } from '../core/host-group';
 import { ISecret } from '../core/model/secret';
 import { TlsOptions } from '../core/model/tls';
-import { KafkaQuota } from './declarations/user';
+import { KafkaQuota, KafkaUserOptions } from './declarations/user';
 import { KafkaVersion } from './version';
 
 /** Memory of each kind of server in MiB, at least 256, without the page cache. Java's heap takes half. */
@@ -21,8 +21,14 @@ export interface KafkaMemory {
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the brokers need no more options
 export interface KafkaTls extends TlsOptions {}
 
+/**
+ * How soon a cluster gives up a silent server. With `tolerant`, a server that pauses for 5 s keeps its work.
+ * With `fast`, a lost broker is replaced after 2.5 s instead of 9 s, but a pause of 2 s counts as a loss.
+ */
+export type KafkaTimeouts = 'tolerant' | 'fast';
+
 /** The user who may do everything. */
-export interface KafkaAdministrator {
+export interface KafkaAdministrator extends Pick<KafkaUserOptions, 'saslPlain'> {
   /**
    * Another name restarts all servers, and removes the former user.
    * @default 'administrator'
@@ -78,6 +84,11 @@ export interface KafkaClusterProps extends HostGroupProps {
    * @default a tenth of the disk, from 256 to 4096, and at most a third of it
    */
   readonly diskFreeLimitMiB?: number;
+  /**
+   * How soon the cluster gives up a silent server. A single host keeps Kafka's own timeouts.
+   * @default 'tolerant'
+   */
+  readonly timeouts?: KafkaTimeouts;
   /** The user who may do everything. */
   readonly administrator?: KafkaAdministrator;
   /**
@@ -87,7 +98,7 @@ export interface KafkaClusterProps extends HostGroupProps {
   readonly innerPassword?: ISecret;
   /** Makes clients speak TLS. @default clients log in over plain TCP */
   readonly tls?: KafkaTls;
-  /** Limits of users without a quota of their own. @default none */
+  /** Limits of all users. A user's own `quota` replaces only the limits that it names. @default none */
   readonly defaultQuota?: KafkaQuota;
   /** Memory of each kind of server. */
   readonly memoryMiB?: KafkaMemory;
@@ -98,11 +109,15 @@ export interface KafkaClusterProps extends HostGroupProps {
   readonly openFiles?: number;
   /**
    * Properties of every broker, e.g. `{ 'log.retention.hours': 72 }`.
+   * Those that only controllers read, such as `delete.topic.enable`, also go to the controllers.
    * A property that contradicts an option or a fixed setting is refused.
    * @default none
    */
   readonly brokerProperties?: ServerProperties;
-  /** Properties of every controller, e.g. `{ 'broker.session.timeout.ms': 6000 }`. @default none */
+  /**
+   * Properties of every controller, e.g. `{ 'num.io.threads': 4 }`. Those that only brokers read go to them.
+   * @default none
+   */
   readonly controllerProperties?: ServerProperties;
   /** Lines of a `server.properties`, comments included. They count like `brokerProperties`. @default none */
   readonly extraLines?: readonly string[];

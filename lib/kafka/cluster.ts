@@ -8,6 +8,7 @@ import { has, REQUIRED_TEXT } from '../core/model/option-kinds';
 import { assertKind, assertOptions, defined } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { problemsIn } from '../core/model/problems';
+import { Refusals } from '../core/model/refusals';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
@@ -15,11 +16,11 @@ import { Secret } from '../core/secret';
 import { IListenerTarget } from '../proxy/listener-target';
 import { KafkaClusterProps } from './cluster-props';
 import { clientListeners, endpointText } from './config/listeners';
-import { SASL_MECHANISM } from './config/server-properties';
+import { BrokerPlace, refuseProperties, SASL_MECHANISM } from './config/server-properties';
 import { ControllerGroup } from './controller-group';
 import { aclRules, KafkaAclOptions } from './declarations/acl';
 import { KafkaDeclarations } from './declarations/declarations';
-import { availabilityWarning, KafkaTopicOptions, topicDeclaration } from './declarations/topic';
+import { KafkaTopicOptions, topicDeclaration } from './declarations/topic';
 import { assertUserName, KafkaUser, KafkaUserOptions } from './declarations/user';
 import {
   brokersOn,
@@ -33,9 +34,10 @@ import {
 import { OPTIONS } from './options.generated';
 import { assertNamed, brokerService, controllerService, KafkaServers } from './servers';
 import { KAFKA_KIND, withDeclarations } from './services';
-import { KAFKA_CLUSTER_PROPS, KafkaSettings, settingsOf, warningsOf } from './settings';
+import { KAFKA_CLUSTER_PROPS, KafkaSettings, settingsOf } from './settings';
 import { KafkaTopic, topicHandle } from './topic';
 import { KafkaVersion } from './version';
+import { clusterWarnings, ruleWarnings, topicWarnings, Warnings } from './warnings';
 
 /** Moving the partitions of a large broker takes hours. */
 const MOVE_SECONDS = 86_400;
@@ -89,24 +91,24 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
   public constructor(scope: Construct, id: string, props: KafkaClusterProps) {
     super(scope, id, props, new.target === KafkaCluster ? KAFKA_CLUSTER_PROPS : undefined);
     this.#props = props;
-    const settings = settingsOf(this, props);
+    const { servers, dedicated } = Refusals.gather(this, (refusals) => this.#planServers(refusals));
+    const { settings } = servers;
+    this.#servers = servers;
     this.version = settings.version;
-    for (const warning of warningsOf(settings)) Annotations.of(this).addWarning(warning);
+    this.#warn(clusterWarnings(settings, props));
     this.securityProtocol = settings.tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
     this.administratorName = settings.administratorName;
-    const { password } = props.administrator ?? {};
+    const { password, saslPlain = false } = props.administrator ?? {};
     this.administratorPassword = this.secretOrGenerated(
       'administrator.password',
       'administrator-password',
       password,
     );
     this.#declared = new KafkaDeclarations(this, settings, props.defaultQuota);
-    this.#declared.addUser({ name: this.administratorName, password: this.administratorPassword });
-    const innerPassword = this.secretOrGenerated('innerPassword', 'inner-password', props.innerPassword);
-    const hosts = this.reserveHosts({ count: settings.brokers, kinds: [KAFKA_KIND] });
-    const dedicated = this.#createControllers(settings, innerPassword);
-    const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
-    this.#servers = { settings, innerPassword, controllers, brokers: brokersOn(hosts) };
+    this.#declared.addUser(
+      { name: this.administratorName, password: this.administratorPassword },
+      { saslPlain },
+    );
     this.place(dedicated === undefined ? props.after : [dedicated.ready]);
     dedicated?.connections.allowFrom(this, Port.tcp(KAFKA_PORTS.controller), 'brokers');
     this.node.addValidation({ validate: () => this.#certificateProblems() });
@@ -149,8 +151,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
     const topic = topicDeclaration(this, name, options, this.#servers.settings);
     this.#declared.addTopic(topic);
     this.specChanged();
-    const warning = availabilityWarning(topic, this.#servers.settings);
-    if (warning !== undefined) Annotations.of(this).addWarning(warning);
+    this.#warn(topicWarnings(topic, this.#servers.settings));
     return topicHandle(name, (user, rule) => {
       this.addAcl(user, rule);
     });
@@ -158,14 +159,14 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
 
   /**
    * Declares a user without rights. Removing the call removes the user with its rights and quota.
-   * @throws ValidationError for a bad name or quota, a plain password, or a repeated name
+   * @throws ValidationError for a bad name or option, a password as a text, or a repeated name
    */
   public addUser(name: string, options: KafkaUserOptions = {}): KafkaUser {
     assertUserName(this, name);
     assertOptions(this, options, OPTIONS.KafkaUserOptions);
     const { password = (this.#userSeed ??= Secret.generate(this, 'user-passwords')).derive(name) } = options;
     assertSecret(this, `password of user ${name}`, password);
-    this.#declared.addUser({ name, password }, options.quota);
+    this.#declared.addUser({ name, password }, options);
     this.specChanged();
     return { name, password };
   }
@@ -179,6 +180,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
     assertKind(this, 'user', { ...REQUIRED_TEXT, what: 'a user or its name' }, name);
     this.#declared.addRules(name, aclRules(this, name, options));
     this.specChanged();
+    this.#warn(ruleWarnings(name, options));
   }
 
   /**
@@ -209,6 +211,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
       readyTimeoutSeconds: this.#servers.settings.readyTimeoutSeconds,
       commandService: 'broker',
       limitSeconds: { joined: MOVE_SECONDS, leave: MOVE_SECONDS },
+      checkCommand: [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'check'],
       joinedCommand: [command, 'joined'],
       leaveCommand: [command, 'leave'],
       settleCommand: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'settle'],
@@ -218,21 +221,47 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
   #hostSpecs(): readonly HostSpec[] {
     const servers = this.#servers;
     const [declaredJson, passwords] = [this.#declared.render(), this.#declared.secrets()];
-    return [...clientListeners(this, servers.brokers, this.advertisedAddresses)].map(
-      ([member, listeners]) => {
-        const rack = this.#props.platform.zoneOf?.(member.address);
-        const broker = brokerService(this, servers, { member, listeners, rack });
-        const controllers = servers.controllers.filter(({ name }) => name === member.name);
-        return {
-          ...hostOf(member),
-          aliases: [],
-          services: [
-            ...controllers.map((controller) => controllerService(this, servers, controller)),
-            withDeclarations(broker, declaredJson, passwords),
-          ],
-        };
-      },
+    const plainUsers = this.#declared.plainUsers();
+    return this.#placesOf(servers.brokers).map((place) => {
+      const broker = brokerService(this, servers, { ...place, plainUsers });
+      const controllers = servers.controllers.filter(({ name }) => name === place.member.name);
+      return {
+        ...hostOf(place.member),
+        aliases: [],
+        services: [
+          ...controllers.map((controller) => controllerService(this, servers, controller)),
+          withDeclarations(broker, declaredJson, passwords),
+        ],
+      };
+    });
+  }
+
+  #placesOf(brokers: readonly KafkaMember[]): readonly BrokerPlace[] {
+    return [...clientListeners(this, brokers, this.advertisedAddresses)].map(([member, listeners]) => ({
+      member,
+      listeners,
+      rack: this.#props.platform.zoneOf?.(member.address),
+    }));
+  }
+
+  /** Reserves the hosts. Notes the bad properties of all servers in `refusals`. */
+  #planServers(refusals: Refusals): { servers: KafkaServers; dedicated: ControllerGroup | undefined } {
+    const settings = settingsOf(refusals, this.#props);
+    const innerPassword = this.secretOrGenerated(
+      'innerPassword',
+      'inner-password',
+      this.#props.innerPassword,
     );
+    const hosts = this.reserveHosts({ count: settings.brokers, kinds: [KAFKA_KIND] });
+    const dedicated = this.#createControllers(settings, innerPassword);
+    const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
+    const brokers = brokersOn(hosts);
+    refuseProperties(refusals, settings, controllers, this.#placesOf(brokers));
+    return { servers: { settings, innerPassword, controllers, brokers }, dedicated };
+  }
+
+  #warn(warnings: Warnings): void {
+    for (const warning of warnings) if (warning !== undefined) Annotations.of(this).addWarning(warning);
   }
 
   #createControllers(settings: KafkaSettings, innerPassword: ISecret): ControllerGroup | undefined {

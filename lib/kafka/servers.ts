@@ -5,7 +5,7 @@ import { ISecret } from '../core/model/secret';
 import { ServiceSpec } from '../core/model/service';
 import { certificateNames, renderClusterJson } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
-import { renderBrokerProperties, renderControllerProperties } from './config/server-properties';
+import { BrokerConfig, renderBrokerProperties, renderControllerProperties } from './config/server-properties';
 import { forwardedPortName, forwardedPortOf, KAFKA_PORTS, KafkaMember } from './members';
 import { heapMiBOf, kafkaService, withCertificate } from './services';
 import { KafkaSettings } from './settings';
@@ -47,11 +47,7 @@ export function controllerService(
 export function brokerService(
   subject: ErrorSubject,
   servers: KafkaServers,
-  broker: {
-    readonly member: KafkaMember;
-    readonly listeners: readonly ClientListener[];
-    readonly rack: string | undefined;
-  },
+  broker: Omit<BrokerConfig, 'controllers' | 'settings' | 'heapMiB'>,
 ): ServiceSpec {
   const { member, listeners } = broker;
   const { tls, memoryMiB } = servers.settings;

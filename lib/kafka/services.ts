@@ -120,6 +120,7 @@ export function withDeclarations(
       nodeScript('kafka-group'),
       ...['kafka-declare', 'kafka-replicas'].map(pythonScript),
       pythonModule('kafka_placement'),
+      ...['kafka_topics', 'kafka_retention', 'kafka_overrides'].map(pythonModule),
     ],
     secrets: [...broker.secrets, ...passwords],
   };

@@ -1,17 +1,19 @@
-import { GivenProperty, givenProperties } from '../core/config/given-properties';
+import { givenProperties } from '../core/config/given-properties';
 import { assertLimits } from '../core/config/limits';
 import { assertInteger, assertOneOf } from '../core/config/values';
 import { MOST_HOSTS } from '../core/model/addresses';
-import { assertKeyFits, dateWarningOf, firstCertificateOf } from '../core/model/certificate';
+import { assertKeyFits, firstCertificateOf } from '../core/model/certificate';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { having } from '../core/model/option-kinds';
 import { assertOptions, OptionNames, withDefaults } from '../core/model/options';
+import { Refusals } from '../core/model/refusals';
 import { assertSecret } from '../core/model/secret';
-import { compareSeries, newerSeriesWarning } from '../core/model/series';
-import { KafkaClusterProps, KafkaMemory, KafkaTls } from './cluster-props';
+import { compareSeries } from '../core/model/series';
+import { KafkaClusterProps, KafkaMemory, KafkaTimeouts, KafkaTls } from './cluster-props';
+import { RoleProperties, routed } from './config/roles';
 import { assertUserName } from './declarations/user';
 import { OPTIONS } from './options.generated';
-import { KafkaVersion, NEWEST_SERIES } from './version';
+import { KafkaVersion } from './version';
 
 const VERSION = having('isKnown', 'a KafkaVersion, e.g. KafkaVersion.V4_4', false);
 /** Option names of `KafkaClusterProps`, to refuse misspelt ones. */
@@ -44,27 +46,34 @@ export interface KafkaSettings {
   readonly memoryMiB: Required<KafkaMemory>;
   readonly openFiles: number | undefined;
   readonly readyTimeoutSeconds: number;
-  readonly brokerProperties: readonly GivenProperty[];
-  readonly controllerProperties: readonly GivenProperty[];
+  /** Is absent for a single host, which keeps Kafka's own. */
+  readonly timeouts: KafkaTimeouts | undefined;
+  readonly properties: RoleProperties;
 }
 
-/** @throws ValidationError for an option that is out of range, or that contradicts another */
-export function settingsOf(subject: ErrorSubject, props: KafkaClusterProps): KafkaSettings {
+/**
+ * Checks the options of a cluster. Notes bad properties in `refusals`, and goes on without them.
+ * @throws ValidationError for an option that is out of range, or that contradicts another
+ */
+export function settingsOf(refusals: Refusals, props: KafkaClusterProps): KafkaSettings {
+  const { subject } = refusals;
   const { version = KafkaVersion.V4_4, metadataVersion, hosts: brokers = COPIES, tls } = props;
-  const { topics = 'declared', openFiles, readyTimeoutSeconds = 300 } = props;
+  const { topics = 'declared', timeouts = 'tolerant', openFiles, readyTimeoutSeconds = 300 } = props;
   assertLimits(subject, { openFiles, readyTimeoutSeconds });
   assertOneOf(subject, 'topics', topics, ['declared', 'made-by-clients']);
+  assertOneOf(subject, 'timeouts', timeouts, ['tolerant', 'fast']);
   assertBrokers(subject, brokers);
   if (metadataVersion !== undefined) assertMetadataVersion(subject, metadataVersion, version);
   if (tls !== undefined) assertTls(subject, tls);
   assertOptions(subject, props.administrator, OPTIONS.KafkaAdministrator, 'administrator');
   const administratorName = props.administrator?.name ?? 'administrator';
   assertUserName(subject, administratorName);
+  const controllers = controllersOf(subject, props) ?? Math.min(brokers, COPIES);
   return {
     version,
     metadataVersion,
     brokers,
-    controllers: controllersOf(subject, props) ?? Math.min(brokers, COPIES),
+    controllers,
     replicationFactor: Math.min(brokers, COPIES),
     minInSyncReplicas: Math.min(brokers, COPIES - 1),
     administratorName,
@@ -75,17 +84,12 @@ export function settingsOf(subject: ErrorSubject, props: KafkaClusterProps): Kaf
     memoryMiB: memoryOf(subject, props),
     openFiles,
     readyTimeoutSeconds,
-    brokerProperties: givenProperties(subject, 'brokerProperties', props.brokerProperties, props.extraLines),
-    controllerProperties: givenProperties(subject, 'controllerProperties', props.controllerProperties),
+    timeouts: brokers > 1 || controllers > 1 ? timeouts : undefined,
+    properties: routed(refusals, {
+      broker: givenProperties(refusals, 'brokerProperties', props.brokerProperties, props.extraLines),
+      controller: givenProperties(refusals, 'controllerProperties', props.controllerProperties),
+    }),
   };
-}
-
-/** Lists what may go wrong with `settings`, although they can be deployed. */
-export function warningsOf({ version, tls }: KafkaSettings): readonly string[] {
-  return [
-    version.isKnown ? undefined : newerSeriesWarning(version.toString(), NEWEST_SERIES),
-    tls === undefined ? undefined : dateWarningOf('tls.certificate', tls.certificate),
-  ].filter((warning) => warning !== undefined);
 }
 
 function assertBrokers(subject: ErrorSubject, count: number): void {

@@ -80,20 +80,14 @@ describe('a KafkaCluster', () => {
     expect(declared()).toMatchObject({ replicationFactor: 1, minInSyncReplicas: 1 });
   });
 
-  it('gives half of the memory to the heap, and a quarter of that to the cleaner', () => {
-    const { service, lines } = made({ memoryMiB: { broker: 512 } });
-    expect(service('kafka-1', 'broker').environment['HEAP_MIB']).toBe('256');
-    expect(lines()).toContain(`log.cleaner.dedupe.buffer.size=${64 * 1024 * 1024}`);
-  });
-
   it('lets properties replace its defaults, and keeps their text', () => {
     const { lines } = made({
-      brokerProperties: { 'broker.heartbeat.interval.ms': 1000, 'metrics.context.site': 'a\\b 杭' },
+      brokerProperties: { 'broker.heartbeat.interval.ms': 1500, 'metrics.context.site': 'a\\b 杭' },
       extraLines: ['# from the article', 'log.retention.hours = 72', 'unclean.leader.election.enable=FALSE'],
       controllerProperties: { 'broker.session.timeout.ms': 6000 },
     });
     const named = (all: string[], name: string) => all.filter((line) => line.startsWith(`${name}=`));
-    expect(named(lines(), 'broker.heartbeat.interval.ms')).toEqual(['broker.heartbeat.interval.ms=1000']);
+    expect(named(lines(), 'broker.heartbeat.interval.ms')).toEqual(['broker.heartbeat.interval.ms=1500']);
     expect(lines()).toContain(String.raw`metrics.context.site=a\\b \u676d`);
     expect(lines()).toContain('log.retention.hours=72');
     expect(named(lines('kafka-1', 'controller'), 'broker.session.timeout.ms')).toEqual([
@@ -154,6 +148,44 @@ describe('a KafkaCluster', () => {
     expect(cluster.addUser('Given@example', { password: own }).password).toBe(own);
     expect(service('kafka-1', 'controller').secrets.map(({ name }) => name)).toEqual(['inner-password']);
     expect(service('kafka-1', 'broker').secrets).toHaveLength(5);
+  });
+
+  it('lets only users with saslPlain log in by PLAIN, so that another user restarts nothing', () => {
+    const { certificate, key } = certificateFor('kafka.example.com');
+    const { cluster, lines, service } = made({ tls: { certificate, key } });
+    cluster.sendClientsTo('kafka.example.com');
+    expect(lines().join()).not.toContain(',PLAIN');
+    cluster.addUser('legacy', { saslPlain: true });
+    const before = lines();
+    for (const listener of ['listener.name.clients', 'listener.name.forwarded']) {
+      expect(before).toContain(`${listener}.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN`);
+      expect(before.find((line) => line.startsWith(`${listener}.plain.`))).toMatch(
+        /required "user_legacy"="@@secret:user-legacy[\w-]*@@";$/,
+      );
+    }
+    cluster.addUser('modern');
+    expect(lines()).toEqual(before);
+    const { form } = service('kafka-1', 'broker').secrets.find(({ name }) => name.includes('legacy')) ?? {};
+    const fits = (password: string) => new RegExp(`^(?:${form?.pattern})$`).test(password);
+    expect(['a b,=;[]~#', 'a"b', 'a\\b', '${env:X}', 'ö', 'a\nb'].filter(fits)).toEqual(['a b,=;[]~#']);
+  });
+
+  it('tells the nodes which options of a topic are omitted', () => {
+    const { cluster, declared } = made();
+    cluster.addTopic('bare');
+    cluster.addTopic('exact', { partitions: 3, replicationFactor: 3, config: {} });
+    expect(declared()).toHaveProperty('topics', [
+      { name: 'bare' },
+      { name: 'exact', partitions: 3, replicationFactor: 3, config: {} },
+    ]);
+  });
+
+  it('warns of a rule that lets a user change the password of the administrator', () => {
+    const { cluster, warnings } = made();
+    cluster.addAcl('a', { cluster: true, operations: ['Describe'] });
+    cluster.addAcl('b', { cluster: true, operations: ['Alter'], deny: true });
+    cluster.addAcl('c', { cluster: true, operations: ['Alter'] });
+    expect(warnings()).toEqual([expect.stringContaining('lets user c change every right and password')]);
   });
 
   it('warns of a topic without a replica to spare, and of a series that it does not know', () => {

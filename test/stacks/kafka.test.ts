@@ -133,6 +133,9 @@ describe('settings of Kafka', () => {
     [{ version: '4.3', images: { kafka: 'kafka:4.3.2' } }, 'registry.example.com/brokers/kafka:4.3.2'],
     [{ metadataVersion: '4.3' }, /metadataVersion[\\": ]+4\.3/],
     [{ rebalance: true }, /rebalance[\\": ]+true/],
+    [{ timeouts: 'fast' }, 'broker.session.timeout.ms=2500'],
+    [{ brokerProperties: { 'delete.topic.enable': false } }, 'delete.topic.enable=false'],
+    [{ topicOptions: { orders: { config: { 'retention.ms': -1 } } } }, /retention\.ms[\\": ]+-1/],
     [{ memoryMiB: 3000 }, /HEAP_MIB\W+1500/],
   ])('%j reach the machines', (changes, text) => {
     expect(JSON.stringify(prod(changes))).toMatch(text);
@@ -140,6 +143,9 @@ describe('settings of Kafka', () => {
 
   it.each([
     [{ queues: ['orders'] }, 'queues: does nothing for the architecture kafka: leave it out'],
+    [{ topicOptions: { ordres: {} } }, 'topicOptions must be for topics, got ordres'],
+    [{ topicOptions: { orders: { retention: 1 } } }, 'topicOptions.orders.retention: must be partitions,'],
+    [{ architecture: 'rocketmq', timeouts: 'fast' }, 'timeouts: does nothing for the architecture rocketmq'],
     [{ groups: 2 }, 'groups: does nothing for the architecture kafka: leave it out'],
     [{ architecture: 'rocketmq', rebalance: true }, 'rebalance: does nothing for the architecture rocketmq'],
     [

@@ -1,29 +1,34 @@
 import { GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
-import { Properties, renderProperties, Ways } from '../../core/config/properties';
+import { additionsTo, Properties, renderProperties, Ways } from '../../core/config/properties';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { Refusals } from '../../core/model/refusals';
 import { secretPlaceholder } from '../../core/model/secret';
-import { INNER_USER } from '../declarations/user';
+import { DEFAULT_PARTITIONS } from '../declarations/topic';
+import { INNER_USER, passwordNameOf } from '../declarations/user';
 import { KAFKA_PORTS, KafkaMember } from '../members';
 import { KafkaSettings } from '../settings';
+import { heapLimitsOf } from './heap';
 import { ClientListener, endpointText } from './listeners';
+import { refuseTimeouts, timeoutsOf } from './timeouts';
 
 /** Name of the secret with the inner user's password. The node scripts use the same name. */
 export const INNER_PASSWORD = 'inner-password';
 /** Where each server has its disk. */
 export const HOME = '/var/lib/kafka';
-/** The only login of clients. */
+/** The login that all users have. */
 export const SASL_MECHANISM = 'SCRAM-SHA-512';
 
 const PASSWORD = secretPlaceholder(INNER_PASSWORD, 'raw');
+const PLAIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 /** Controllers keep the SCRAM credentials themselves, so they cannot use them before they have a quorum. */
 const PLAIN_LOGIN =
-  'org.apache.kafka.common.security.plain.PlainLoginModule required ' +
-  `username="${INNER_USER}" password="${PASSWORD}" user_${INNER_USER}="${PASSWORD}";`;
-const MIB = 1024 * 1024;
+  `${PLAIN_MODULE} username="${INNER_USER}" password="${PASSWORD}" ` + `user_${INNER_USER}="${PASSWORD}";`;
 
 const PLACEMENT = 'leave it out, each host gets its own';
 const LISTENERS = 'leave it out, and use tls, sendClientsTo or published ports';
 const PER_TOPIC = 'leave it out, or set it in the config of a topic';
+const LOGINS = 'leave it out, and give the users who need PLAIN the option saslPlain';
+const COPIES = 'leave it out, it follows hosts';
 const ZOOKEEPER = 'leave it out, controllers have replaced ZooKeeper';
 /** Ways out for properties that the library decides, whether or not a file has them. */
 const WAYS: Ways = {
@@ -31,32 +36,28 @@ const WAYS: Ways = {
   'auto.create.topics.enable': 'use topics',
   'broker.id': PLACEMENT,
   'broker.rack': 'leave it out, racks are the zones of the platform',
+  'controller.quorum.bootstrap.servers': PLACEMENT,
   'controller.quorum.voters': 'leave it out, the quorum is dynamic',
   'default.replication.factor': 'leave it out, or give a topic its replicationFactor',
+  'inter.broker.listener.name': LISTENERS,
+  'listener.name.clients.sasl.enabled.mechanisms': LOGINS,
+  'listener.name.forwarded.sasl.enabled.mechanisms': LOGINS,
+  'listener.security.protocol.map': LISTENERS,
   listeners: LISTENERS,
   'log.dir': PLACEMENT,
   'log.dirs': PLACEMENT,
   'metadata.log.dir': PLACEMENT,
   'min.insync.replicas': PER_TOPIC,
   'node.id': PLACEMENT,
+  'offsets.topic.replication.factor': COPIES,
+  'process.roles': 'leave it out, brokers and controllers are processes of their own',
+  'sasl.enabled.mechanisms': LOGINS,
   'security.inter.broker.protocol': LISTENERS,
   'super.users': 'use administrator, or addAcl',
+  'transaction.state.log.min.isr': COPIES,
+  'transaction.state.log.replication.factor': COPIES,
   'unclean.leader.election.enable': PER_TOPIC,
   'zookeeper.connect': ZOOKEEPER,
-};
-/** Properties that only controllers read. A broker would take them without effect. */
-const OF_CONTROLLERS = ['broker.session.timeout.ms', 'auto.leader.rebalance.enable', 'num.partitions'];
-
-/**
- * Lets a server leave a host that has gone silent. With Kafka's defaults a broker finds the next active
- * controller only after its session has run out, and is fenced although it works.
- */
-const SILENCE_TIMEOUTS: Properties = {
-  'controller.quorum.fetch.timeout.ms': 1500,
-  'controller.quorum.request.timeout.ms': 1000,
-  'controller.quorum.election.timeout.ms': 500,
-  'socket.connection.setup.timeout.ms': 500,
-  'socket.connection.setup.timeout.max.ms': 1000,
 };
 
 /** Matches the properties that Kafka hides in its log. */
@@ -69,21 +70,93 @@ export interface ServerConfig {
   readonly settings: KafkaSettings;
 }
 
-/** Holds what the file of a broker is made from. */
-export interface BrokerConfig extends ServerConfig {
+/** Holds what differs from broker to broker. */
+export interface BrokerPlace {
+  readonly member: KafkaMember;
   readonly listeners: readonly ClientListener[];
   readonly rack: string | undefined;
-  readonly heapMiB: number;
 }
 
-/**
- * Renders the `server.properties` of a controller.
- * @throws ValidationError for a given property that contradicts ours
- */
+/** Holds what the file of a broker is made from. */
+export interface BrokerConfig extends ServerConfig, BrokerPlace {
+  readonly heapMiB: number;
+  /** Names the users who may also log in with PLAIN. */
+  readonly plainUsers: readonly string[];
+}
+
+/** Renders the `server.properties` of a controller. */
 export function renderControllerProperties(subject: ErrorSubject, config: ServerConfig): string {
+  const { settings } = config;
+  const defaults = { ...timeoutsOf(settings, 'controller'), 'num.partitions': DEFAULT_PARTITIONS };
+  return render(subject, controllerProperties(config), defaults, settings.properties.controller);
+}
+
+/** Renders the `server.properties` of a broker. */
+export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConfig): string {
+  const { settings, heapMiB } = config;
+  const given = settings.properties.broker;
+  const defaults = { ...timeoutsOf(settings, 'broker'), ...heapLimitsOf(heapMiB, given) };
+  return render(subject, brokerProperties(config), defaults, given);
+}
+
+/** Refuses each given property that holds a secret, or that contradicts ours on any server. */
+export function refuseProperties(
+  refusals: Refusals,
+  settings: KafkaSettings,
+  controllers: readonly KafkaMember[],
+  brokers: readonly BrokerPlace[],
+): void {
+  const common = { settings, controllers, plainUsers: [] };
+  const files = {
+    broker: brokers.map((broker) => brokerProperties({ ...common, ...broker })),
+    controller: controllers.map((member) => controllerProperties({ ...common, member })),
+  };
+  for (const role of ['broker', 'controller'] as const) {
+    const decided = files[role].map((fixed) => ({ ...impliedBy(fixed), ...fixed }));
+    refusals.each(settings.properties[role], (property) => {
+      assertAllowed(refusals.subject, decided, property);
+    });
+  }
+  refuseTimeouts(refusals, settings);
+}
+
+/** @throws ValidationError unless `property` is left to the user, or says the same as all `files` */
+function assertAllowed(subject: ErrorSubject, files: readonly Properties[], property: GivenProperty): void {
+  const { name, value, source } = property;
+  if (SECRET.test(name) && files.some((file) => file[name] !== value.trim())) {
+    throw new ValidationError(
+      subject,
+      `${source} must not hold a secret, which would show in every plan, got ${name}: use tls or addUser`,
+    );
+  }
+  for (const file of files) {
+    if (Object.hasOwn(WAYS, name) && !Object.hasOwn(file, name))
+      throw new ValidationError(
+        subject,
+        `${source} must not set ${name}, got ${quoted(property)}: ${WAYS[name]}`,
+      );
+    additionsTo(subject, file, [property], WAYS);
+  }
+}
+
+/** Lists what the properties `fixed` say under other names. */
+function impliedBy(fixed: Properties): Properties {
+  const { 'node.id': id = '', 'log.dirs': folder = '' } = fixed;
+  return {
+    'broker.id': id,
+    'log.dir': folder,
+    'metadata.log.dir': folder,
+    'security.inter.broker.protocol': 'SASL_PLAINTEXT',
+    'listener.name.controller.sasl.enabled.mechanisms': 'PLAIN',
+    'listener.name.clients.sasl.enabled.mechanisms': SASL_MECHANISM,
+    'listener.name.forwarded.sasl.enabled.mechanisms': SASL_MECHANISM,
+  };
+}
+
+function controllerProperties(config: ServerConfig): Properties {
   const { member, settings } = config;
   const listener = `CONTROLLER://${member.address}:${KAFKA_PORTS.controller}`;
-  const fixed = {
+  return {
     'process.roles': 'controller',
     ...commonProperties(config),
     listeners: listener,
@@ -95,26 +168,12 @@ export function renderControllerProperties(subject: ErrorSubject, config: Server
     'default.replication.factor': settings.replicationFactor,
     'min.insync.replicas': settings.minInSyncReplicas,
   };
-  // Only a missing heartbeat reveals a killed broker. Kafka waits 9 s for it by default.
-  const defaults = { 'broker.session.timeout.ms': 2500, ...SILENCE_TIMEOUTS, 'num.partitions': 3 };
-  return render(subject, fixed, defaults, settings.controllerProperties);
 }
 
-/**
- * Renders the `server.properties` of a broker.
- * @throws ValidationError for a given property that contradicts ours, or that only controllers read
- */
-export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConfig): string {
-  const { settings, rack, heapMiB } = config;
-  const { replicationFactor, minInSyncReplicas, brokerProperties } = settings;
-  const misplaced = brokerProperties.find(({ name }) => OF_CONTROLLERS.includes(name));
-  if (misplaced !== undefined) {
-    throw new ValidationError(
-      subject,
-      `${misplaced.source} must not set what controllers decide, got ${quoted(misplaced)}: use controllerProperties`,
-    );
-  }
-  const fixed = {
+function brokerProperties(config: Omit<BrokerConfig, 'heapMiB'>): Properties {
+  const { settings, rack } = config;
+  const { replicationFactor, minInSyncReplicas } = settings;
+  return {
     'process.roles': 'broker',
     ...commonProperties(config),
     ...(rack === undefined ? {} : { 'broker.rack': rack }),
@@ -126,23 +185,6 @@ export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConf
     'share.coordinator.state.topic.replication.factor': replicationFactor,
     'share.coordinator.state.topic.min.isr': minInSyncReplicas,
   };
-  const defaults = {
-    'broker.heartbeat.interval.ms': 500,
-    ...SILENCE_TIMEOUTS,
-    // A broker asks controllers at random for the next active one, and must find it within a session.
-    // The pause outlasts a request, so that it does not ask the silent one twice in a row.
-    'controller.quorum.request.timeout.ms': 700,
-    'controller.quorum.retry.backoff.ms': 1000,
-    // A leader asks the controller before a replica counts as in sync again.
-    'controller.socket.timeout.ms': 1500,
-    // Producers wait for a follower that is back, whose fetch may still hang on a silent connection.
-    'request.timeout.ms': 5000,
-    // A new leader refuses a follower that has heard of it first. The follower then pauses so long.
-    'replica.fetch.backoff.ms': 200,
-    // The cleaner takes 128 MiB of the heap by default, however small that is.
-    'log.cleaner.dedupe.buffer.size': Math.min(128, Math.floor(heapMiB / 4)) * MIB,
-  };
-  return render(subject, fixed, defaults, brokerProperties);
 }
 
 function commonProperties({ member, controllers, settings }: ServerConfig): Properties {
@@ -163,16 +205,13 @@ function commonProperties({ member, controllers, settings }: ServerConfig): Prop
   };
 }
 
-function listenerProperties({ member, listeners, settings: { tls } }: BrokerConfig): Properties {
+function listenerProperties(config: Omit<BrokerConfig, 'heapMiB'>): Properties {
+  const { member, listeners, plainUsers } = config;
+  const { tls } = config.settings;
   const inner = `INNER://${member.address}:${KAFKA_PORTS.inner}`;
   const list = (first: string, text: (listener: ClientListener) => string): string =>
     [first, ...listeners.map((each) => `${each.name.toUpperCase()}:${text(each)}`)].join(',');
   const protocol = tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
-  const login = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
-  const logins = listeners.map(({ name }): [string, string] => [
-    `listener.name.${name}.${SASL_MECHANISM.toLowerCase()}.sasl.jaas.config`,
-    login,
-  ]);
   return {
     listeners: list(inner, ({ port }) => `//${member.address}:${port}`),
     'advertised.listeners': list(inner, ({ advertised }) => `//${endpointText(advertised)}`),
@@ -182,9 +221,26 @@ function listenerProperties({ member, listeners, settings: { tls } }: BrokerConf
     'sasl.enabled.mechanisms': SASL_MECHANISM,
     'listener.name.inner.sasl.enabled.mechanisms': 'PLAIN',
     'listener.name.inner.plain.sasl.jaas.config': PLAIN_LOGIN,
-    ...Object.fromEntries(logins),
+    ...Object.fromEntries(listeners.flatMap(({ name }) => loginsOf(`listener.name.${name}`, plainUsers))),
     ...(tls === undefined ? {} : TLS_PROPERTIES),
   };
+}
+
+/** Lists the logins of a client listener. Kafka reads the passwords of PLAIN only from its file. */
+function loginsOf(prefix: string, plainUsers: readonly string[]): readonly (readonly [string, string])[] {
+  const scram = [
+    `${prefix}.${SASL_MECHANISM.toLowerCase()}.sasl.jaas.config`,
+    'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+  ] as const;
+  if (plainUsers.length === 0) return [scram];
+  const users = plainUsers.map(
+    (name) => `"user_${name}"="${secretPlaceholder(passwordNameOf(name), 'raw')}"`,
+  );
+  return [
+    scram,
+    [`${prefix}.sasl.enabled.mechanisms`, `${SASL_MECHANISM},PLAIN`],
+    [`${prefix}.plain.sasl.jaas.config`, `${PLAIN_MODULE} ${users.join(' ')};`],
+  ];
 }
 
 const TLS_PROPERTIES: Properties = {
@@ -202,20 +258,8 @@ function render(
   defaults: Properties,
   given: readonly GivenProperty[],
 ): string {
-  const secret = given.find(({ name }) => SECRET.test(name));
-  if (secret !== undefined) {
-    throw new ValidationError(
-      subject,
-      `${secret.source} must not hold a secret, which would show in every plan, got ${secret.name}: use tls or addUser`,
-    );
-  }
-  const reserved = given.find(({ name }) => Object.hasOwn(WAYS, name) && !Object.hasOwn(fixed, name));
-  if (reserved !== undefined) {
-    throw new ValidationError(
-      subject,
-      `${reserved.source} must not set ${reserved.name}, got ${quoted(reserved)}: ${WAYS[reserved.name]}`,
-    );
-  }
   const kept = Object.entries(defaults).filter(([name]) => valueOf(given, name) === undefined);
-  return renderProperties(subject, { ...fixed, ...Object.fromEntries(kept) }, given, WAYS);
+  const implied = impliedBy(fixed);
+  const added = given.filter(({ name }) => !Object.hasOwn(implied, name));
+  return renderProperties(subject, { ...fixed, ...Object.fromEntries(kept) }, added, WAYS);
 }

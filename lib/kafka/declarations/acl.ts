@@ -27,7 +27,11 @@ export interface KafkaAclOptions {
   readonly groups?: readonly string[];
   /** @default none */
   readonly transactionalIds?: readonly string[];
-  /** Whether the rule applies to the cluster itself. @default false */
+  /**
+   * Whether the rule applies to the cluster itself. `Alter` and `All` there let a user change every right and
+   * password, the administrator's too.
+   * @default false
+   */
   readonly cluster?: boolean;
   /** Forbids the operations, whatever other rules allow. @default false */
   readonly deny?: boolean;

@@ -1,14 +1,21 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { nearest } from '../../core/model/nearest';
 import { NamedSecret } from '../../core/model/secret';
-import { secretNameOf } from '../../core/model/secret-name';
 import { KafkaSettings } from '../settings';
 import { AclRule } from './acl';
-import { TopicDeclaration } from './topic';
-import { KafkaQuota, KafkaUser, quotaValues } from './user';
+import { DEFAULT_PARTITIONS, TopicDeclaration } from './topic';
+import {
+  KafkaQuota,
+  KafkaUser,
+  KafkaUserOptions,
+  passwordNameOf,
+  PLAIN_PASSWORD_FORM,
+  quotaValues,
+} from './user';
 
 interface UserDeclaration extends KafkaUser {
   readonly quota: ReturnType<typeof quotaValues>;
+  readonly saslPlain: boolean;
 }
 
 /** Collects the declarations of a cluster, in the order in which they are added. */
@@ -41,10 +48,21 @@ export class KafkaDeclarations {
     this.topics.set(key, topic);
   }
 
-  /** @throws ValidationError for a bad quota, or a name that is taken */
-  public addUser(user: KafkaUser, quota?: KafkaQuota): void {
+  /** @throws ValidationError for a bad quota, a name that is taken, or PLAIN without TLS */
+  public addUser(user: KafkaUser, { quota, saslPlain = false }: KafkaUserOptions = {}): void {
     if (this.users.has(user.name)) throw this.declaredTwice('user', user.name);
-    this.users.set(user.name, { ...user, quota: quotaValues(this.subject, 'quota', quota) });
+    if (saslPlain && this.settings.tls === undefined) {
+      throw new ValidationError(
+        this.subject,
+        `saslPlain needs tls, since PLAIN sends the password itself, got it for user ${user.name}: set tls`,
+      );
+    }
+    this.users.set(user.name, { ...user, saslPlain, quota: quotaValues(this.subject, 'quota', quota) });
+  }
+
+  /** Names the users who may log in with PLAIN. Sorts them, so that their order restarts nothing. */
+  public plainUsers(): readonly string[] {
+    return [...this.users.values()].flatMap(({ name, saslPlain }) => (saslPlain ? [name] : [])).sort();
   }
 
   public addRules(user: string, rules: readonly AclRule[]): void {
@@ -55,9 +73,10 @@ export class KafkaDeclarations {
 
   /** Lists the passwords under their names on the nodes. */
   public secrets(): readonly NamedSecret[] {
-    return [...this.users.values()].map(({ name, password }) => ({
-      name: secretNameOf('user', name),
+    return [...this.users.values()].map(({ name, password, saslPlain }) => ({
+      name: passwordNameOf(name),
       secret: password,
+      ...(saslPlain ? { form: PLAIN_PASSWORD_FORM } : {}),
     }));
   }
 
@@ -67,17 +86,24 @@ export class KafkaDeclarations {
    */
   public render(): string {
     for (const user of this.rules.keys()) this.assertLimitable(user);
-    const { replicationFactor, minInSyncReplicas, rebalance } = this.settings;
+    const { replicationFactor, minInSyncReplicas, rebalance, version, properties } = this.settings;
     const users = [...this.users.values()].map(({ name, quota }) => ({
       name,
-      secret: secretNameOf('user', name),
+      secret: passwordNameOf(name),
       quota,
       rules: this.rules.get(name) ?? [],
     }));
     const declared = {
+      series: version.line,
+      partitions: DEFAULT_PARTITIONS,
       replicationFactor,
       minInSyncReplicas,
       rebalance,
+      // A deploy takes back a config that was set by hand, and that beats one of these.
+      properties: {
+        'unclean.leader.election.enable': 'false',
+        ...Object.fromEntries(properties.broker.map(({ name, value }) => [name, value.trim()])),
+      },
       defaultQuota: this.defaultQuota,
       users,
       topics: [...this.topics.values()],

@@ -1,32 +1,39 @@
 import { givenProperties, ServerProperties } from '../../core/config/given-properties';
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertOptions } from '../../core/model/options';
+import { assertOptions, defined } from '../../core/model/options';
 import { OPTIONS } from '../options.generated';
 
+/** Counts the partitions of a new topic that does not say. */
+export const DEFAULT_PARTITIONS = 3;
 /** One request may write 10,000 metadata records, and a partition takes one. */
 const MOST_PARTITIONS = 9000;
 const OWN_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', '__cluster_metadata'];
 
-/** Settings of a topic. */
+/** Settings of a topic. An omitted option applies only to a new topic. */
 export interface KafkaTopicOptions {
-  /** 1 to 9,000. It can only grow, and growing sends keys to other partitions. @default 3 */
+  /**
+   * 1 to 9,000. It can only grow, and growing sends keys to other partitions.
+   * @default what the topic has, or 3
+   */
   readonly partitions?: number;
-  /** Copies of each partition. A deploy adds or drops replicas to match. @default 3, or 1 on a single host */
+  /**
+   * Copies of each partition. A deploy adds or drops replicas to match.
+   * @default what the topic has, or 3, or 1 on a single host
+   */
   readonly replicationFactor?: number;
   /**
    * Topic configs, e.g. `{ 'cleanup.policy': 'compact' }`. A deploy takes back all others of this topic.
-   * @default none
+   * It refuses to take back one that keeps messages longer, and prints the `config` that keeps it.
+   * @default the brokers' retention; the topic keeps its other configs
    */
   readonly config?: ServerProperties;
 }
 
-/** A topic as the nodes make it. */
-export interface TopicDeclaration {
+/** A topic as the nodes make it. It lacks the options that the user has omitted. */
+export interface TopicDeclaration extends Omit<KafkaTopicOptions, 'config'> {
   readonly name: string;
-  readonly partitions: number;
-  readonly replicationFactor: number;
-  readonly config: Readonly<Record<string, string>>;
+  readonly config?: Readonly<Record<string, string>>;
 }
 
 /** Numbers of a cluster that limit its topics. */
@@ -56,20 +63,21 @@ export function topicDeclaration(
   if (OWN_TOPICS.includes(name))
     throw new ValidationError(subject, `topic must not be one of Kafka's own, got "${name}": leave it out`);
   assertOptions(subject, options, OPTIONS.KafkaTopicOptions);
-  const { partitions = 3, replicationFactor = limits.replicationFactor } = options;
-  assertInteger(subject, `partitions of topic ${name}`, partitions, 1, MOST_PARTITIONS);
-  assertInteger(subject, `replicationFactor of topic ${name}`, replicationFactor, 1, limits.brokers);
+  const { partitions, replicationFactor } = options;
+  const copies = replicationFactor ?? limits.replicationFactor;
+  assertInteger(subject, `partitions of topic ${name}`, partitions ?? DEFAULT_PARTITIONS, 1, MOST_PARTITIONS);
+  assertInteger(subject, `replicationFactor of topic ${name}`, copies, 1, limits.brokers);
   const given = givenProperties(subject, `config of topic ${name}`, options.config, [], String);
   const config = Object.fromEntries(given.map((each) => [each.name, each.value]));
   const least = config['min.insync.replicas'];
   if (least !== undefined)
-    assertInteger(subject, `min.insync.replicas of topic ${name}`, Number(least), 1, replicationFactor);
-  return { name, partitions, replicationFactor, config };
+    assertInteger(subject, `min.insync.replicas of topic ${name}`, Number(least), 1, copies);
+  return { name, ...defined({ partitions, replicationFactor, config: options.config && config }) };
 }
 
 /** Warns of a topic that takes no messages while one of its brokers restarts. */
 export function availabilityWarning(topic: TopicDeclaration, limits: TopicLimits): string | undefined {
-  const { name, replicationFactor, config } = topic;
+  const { name, replicationFactor = limits.replicationFactor, config = {} } = topic;
   const least = Number(config['min.insync.replicas'] ?? limits.minInSyncReplicas);
   if (limits.brokers === 1 || replicationFactor > least) return undefined;
   return (

@@ -2,18 +2,29 @@ import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
 import { ISecret } from '../../core/model/secret';
+import { SecretForm } from '../../core/model/secret-form';
+import { secretNameOf } from '../../core/model/secret-name';
 import { OPTIONS } from '../options.generated';
 
 /** The user as whom the servers log in to each other. */
 export const INNER_USER = 'inner';
 
+/** A password for PLAIN is a quoted word of a login line inside Java properties. */
+export const PLAIN_PASSWORD_FORM: SecretForm = {
+  pattern: String.raw`[ !#%-\[\]-~]+`,
+  rule: 'must be printable ASCII without quotation mark, backslash and dollar sign, for saslPlain',
+};
+
 /** Limits of a user on each broker. A broker delays its answers to a user who exceeds them. */
 export interface KafkaQuota {
-  /** @default no limit */
+  /** @default that of `defaultQuota`, or no limit */
   readonly producerBytesPerSecond?: number;
-  /** @default no limit */
+  /** @default that of `defaultQuota`, or no limit */
   readonly consumerBytesPerSecond?: number;
-  /** Time of the broker's request threads. 100 is one whole thread. @default no limit */
+  /**
+   * Time of the broker's request threads. 100 is one whole thread.
+   * @default that of `defaultQuota`, or no limit
+   */
   readonly requestPercentage?: number;
 }
 
@@ -23,6 +34,12 @@ export interface KafkaUserOptions {
   readonly password?: ISecret;
   /** @default `defaultQuota` of the cluster */
   readonly quota?: KafkaQuota;
+  /**
+   * Lets the user also log in with SASL/PLAIN, as librdkafka before 2.6.1 must. Needs `tls`.
+   * Adding or removing such a user, or changing its password, restarts the brokers one by one.
+   * @default false
+   */
+  readonly saslPlain?: boolean;
 }
 
 /** A declared user. */
@@ -30,6 +47,11 @@ export interface KafkaUser {
   readonly name: string;
   /** The password, given or generated. */
   readonly password: ISecret;
+}
+
+/** Names the secret with the password of `user` on the nodes. */
+export function passwordNameOf(user: string): string {
+  return secretNameOf('user', user);
 }
 
 /** @throws ValidationError for a name that clients or the list of super users could not carry */

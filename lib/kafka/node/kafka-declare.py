@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
-# kafka-declare apply
+# kafka-declare ACTION
 # Makes users, their rights and quotas, and topics as declared. Prints what it changes, but for passwords.
 # Never deletes a topic, and leaves users alone that were never declared.
+#   check   exits 0 when Kafka takes the topics and no omission deletes data, or when Kafka cannot tell
+#   apply   checks in the same way, makes the changes, and waits until all brokers serve them
+import contextlib
 import hashlib
 import json
 import os
@@ -9,8 +12,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKER, TOPIC, Partition
+import kafka_overrides
+import kafka_topics
+from kafka_cluster import BROKER
+from kafka_overrides import BrokerConfigs
 from kafka_protocol import Connection, Message, NoAnswer, Refusal
+from kafka_retention import broker_losses
+from kafka_topics import Topic
 from node_command import Trouble, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
@@ -28,13 +36,13 @@ OPERATIONS = {
 }
 ANY, DENY, ALLOW, LITERAL, PREFIXED = 1, 2, 3, 3, 4
 SCRAM_SHA_512, ITERATIONS = 2, 4096
-SET_ON_TOPIC = 1
-TOPIC_ALREADY_EXISTS, RESOURCE_NOT_FOUND = 36, 91
+RESOURCE_NOT_FOUND = 91
 # REQUEST_TIMED_OUT and NOT_CONTROLLER come from a controller that hands over.
-# INVALID_PARTITIONS comes from a slow one, which a broker has asked twice to add the same partitions.
-PASSING = 7, 41, 37
-TIMEOUT_MILLISECONDS = 60_000
-# A request may write 10,000 records, and a partition takes one.
+# INVALID_PARTITIONS and TOPIC_ALREADY_EXISTS come from a slow one, which a broker has asked twice.
+# The latter also comes when a client was first. The next attempt then compares its topic.
+PASSING = 7, 41, 37, 36
+MOST_PROBLEMS = 8
+# A request may write 10,000 records.
 BATCH = 2000
 
 
@@ -169,55 +177,35 @@ def apply_minimum_in_sync(broker: Connection) -> None:
         print(f"set {key} to {wanted}")
 
 
-def apply_topics(broker: Connection) -> None:
-    existing: dict[str, list[Partition]] = {}
-    for partition in cluster.partitions(broker):
-        existing.setdefault(partition.topic, []).append(partition)
-    known = [topic for topic in DECLARED["topics"] if topic["name"] in existing]
-    settings = cluster.configs(broker, TOPIC, [topic["name"] for topic in known])
-    for topic in DECLARED["topics"]:
-        if topic["name"] in existing:
-            change_topic(broker, topic, len(existing[topic["name"]]), settings[topic["name"]])
-        else:
-            make_topic(broker, topic)
+def configs_of(member: cluster.Member) -> BrokerConfigs:
+    return kafka_overrides.read(member.connect(), member.id, DECLARED["properties"])
 
 
-def make_topic(broker: Connection, topic: Message) -> None:
-    creation = {
-        "Name": topic["name"],
-        "NumPartitions": topic["partitions"],
-        "ReplicationFactor": topic["replicationFactor"],
-        "Assignments": [],
-        "Configs": [{"Name": key, "Value": value} for key, value in topic["config"].items()],
-    }
-    broker.ask("CreateTopics", (TOPIC_ALREADY_EXISTS,), Topics=[creation], timeoutMs=TIMEOUT_MILLISECONDS)
-    print("made topic", topic["name"])
+def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[BrokerConfigs]) -> None:
+    """Raises one trouble with all that Kafka would refuse, and all that an omission would delete."""
+    problems: list[str] = []
+    for defaults, overrides in brokers:
+        problems += broker_losses(defaults, {each.name for each in overrides})
+        problems += [problem for topic in topics for problem in topic.problems(defaults)]
+    # The former series may lack a config that the declared one has. A silent controller tells nothing.
+    if cluster.series_of(cluster.release()) >= cluster.series_of(DECLARED["series"]):
+        with contextlib.suppress(NoAnswer):
+            for topic in topics:
+                problems += topic.refusals(broker, DECLARED)
+    if found := list(dict.fromkeys(problems)):
+        more = [f"and {len(found) - MOST_PROBLEMS} more"] if found[MOST_PROBLEMS:] else []
+        raise Trouble("; ".join(found[:MOST_PROBLEMS] + more))
 
 
-def change_topic(broker: Connection, topic: Message, partitions: int, settings: list[Message]) -> None:
-    name, count = topic["name"], topic["partitions"]
-    if count < partitions:
-        raise Trouble(
-            f"topic {name} has {partitions} partitions, which cannot go, got {count}: declare {partitions}"
-        )
-    # Throttles belong to a reassignment that somebody runs.
-    own = {
-        each["Name"]: each["Value"]
-        for each in settings
-        if each["ConfigSource"] == SET_ON_TOPIC and not each["Name"].endswith(".throttled.replicas")
-    }
-    wanted = {**dict.fromkeys(own), **topic["config"]}
-    if changes := {key: value for key, value in wanted.items() if value != own.get(key)}:
-        broker.ask("IncrementalAlterConfigs", Resources=[cluster.config_change(TOPIC, name, changes)])
-        told = [
-            f"{key}={value}" if value is not None else f"{key} taken back" for key, value in changes.items()
-        ]
-        print(f"changed topic {name}: {', '.join(told)}")
-    if count > partitions:
-        broker.ask(
-            "CreatePartitions", Topics=[{"Name": name, "Count": count}], TimeoutMs=TIMEOUT_MILLISECONDS
-        )
-        print(f"topic {name} has {count} partitions now")
+def check() -> None:
+    brokers = []
+    for member in cluster.BROKERS:
+        with contextlib.suppress(NoAnswer, Refusal):
+            brokers.append(configs_of(member))
+    # A deploy must be able to mend a cluster that does not answer.
+    with contextlib.suppress(NoAnswer, Refusal):
+        broker = cluster.myself().connect()
+        assert_harmless(broker, kafka_topics.read(broker, DECLARED), brokers)
 
 
 def assert_known_to_all(offset: int) -> None:
@@ -226,24 +214,43 @@ def assert_known_to_all(offset: int) -> None:
         raise Trouble(f"the declarations have not reached {cluster.some(behind)}")
 
 
-def attempt() -> Trouble | None:
-    """Returns trouble that no repetition would mend."""
+def attempt() -> list[Topic] | Trouble:
+    """Returns the topics as they were, or trouble that no repetition would mend."""
     try:
-        broker = cluster.myself().connect()
-        for step in apply_users, apply_minimum_in_sync, apply_topics:
-            step(broker)
+        broker, brokers = cluster.myself().connect(), [configs_of(each) for each in cluster.BROKERS]
+        topics = kafka_topics.read(broker, DECLARED)
+        assert_harmless(broker, topics, brokers)
+        apply_users(broker)
+        apply_minimum_in_sync(broker)
+        for topic in topics:
+            topic.apply(broker, DECLARED)
+        take_back(brokers)
     except Trouble as trouble:
         if isinstance(trouble, NoAnswer) or (isinstance(trouble, Refusal) and trouble.code in PASSING):
             raise
         return trouble
-    return None
+    return topics
+
+
+def take_back(brokers: list[BrokerConfigs]) -> None:
+    """Takes back the configs that beat the code. A broker takes a change of its own configs only itself."""
+    members = {str(each.id): each for each in cluster.BROKERS}
+    for override in sorted({each for configs in brokers for each in configs.overrides}):
+        override.take_back(members.get(override.broker, cluster.myself()).connect())
+
+
+def assert_served(before: list[Topic]) -> None:
+    for member in cluster.BROKERS:
+        kafka_topics.assert_served(member.connect(), DECLARED, before)
 
 
 def apply() -> None:
-    if trouble := until(120, attempt):
-        raise trouble
+    before = until(120, attempt)
+    if isinstance(before, Trouble):
+        raise before
     offset = until(60, cluster.quorum).committed
     until(60, lambda: assert_known_to_all(offset))
+    until(60, lambda: assert_served(before))
 
 
-main({"apply": apply})
+main({"check": check, "apply": apply})

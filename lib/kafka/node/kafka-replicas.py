@@ -43,7 +43,9 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
         raise Trouble(f"{cluster.some(down)} does not serve")
     least = DECLARED["replicationFactor"]
     factors = {each.topic: least for each in partitions if each.internal and len(each.replicas) < least}
-    factors |= {topic["name"]: topic["replicationFactor"] for topic in DECLARED["topics"]}
+    factors |= {
+        each["name"]: each["replicationFactor"] for each in DECLARED["topics"] if "replicationFactor" in each
+    }
     racks = {each.id: registered[each.id]["Rack"] or "" for each in staying}
     try:
         changes = planned(placement(partitions), racks, factors, rebalance)

@@ -17,6 +17,7 @@ const deployment = new Deployment<KafkaSettings>(
     prefix: PREFIX,
     subnet: '172.26.21.0/24',
     smallVolume: `${NAME}-${SMALL}-broker-data`,
+    timeouts: 'fast',
     readyTimeoutSeconds: 900,
   },
   'kafka',

@@ -16,8 +16,6 @@ export const ROW: Row = {
       ...common,
       dedicatedControllers: { hosts: 1 },
       memoryMiB: { broker: 512, controller: 256 },
-      // A busy machine must not fence a broker.
-      controllerProperties: { 'broker.session.timeout.ms': 9000 },
       brokerProperties: { ...FEW_PARTITIONS, 'num.replica.fetchers': value },
     });
     const orders = product.addTopic('orders');

@@ -22,6 +22,7 @@ const deployment = new Deployment<KafkaSettings>(
     prefix: PREFIX,
     subnet: '172.26.20.0/24',
     users: { stranger: [] },
+    timeouts: 'fast',
     brokerProperties: FEW_PARTITIONS,
     readyTimeoutSeconds: 900,
   },

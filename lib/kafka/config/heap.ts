@@ -1,0 +1,53 @@
+import { GivenProperty } from '../../core/config/given-properties';
+import { numberOf } from './roles';
+
+const MIB = 1024 * 1024;
+const CLEANER = 'log.cleaner.dedupe.buffer.size';
+const REQUEST = 'socket.request.max.bytes';
+const QUEUE = 'queued.max.request.bytes';
+/** Kafka's own values, which it uses however small the heap is. Its queue has no limit. */
+const KAFKAS = { [CLEANER]: 128 * MIB, [REQUEST]: 100 * MIB };
+
+/** Holds the limits of a broker's heap in bytes, under Kafka's names. */
+export type HeapLimits = Readonly<Record<typeof CLEANER | typeof REQUEST | typeof QUEUE, number>>;
+
+/**
+ * Shares out a broker's heap around the user's values: a quarter for the cleaner, a fifth for requests.
+ * The collector rounds a large request up to whole regions, so the requests may take twice their share.
+ */
+export function heapLimitsOf(heapMiB: number, given: readonly GivenProperty[]): HeapLimits {
+  const share = (parts: number): number => Math.floor(heapMiB / parts) * MIB;
+  const queue = numberOf(given, QUEUE);
+  const message = (numberOf(given, 'message.max.bytes') ?? 0) + MIB;
+  // Kafka refuses a queue that is smaller than one request.
+  const most = queue !== undefined && queue > 0 ? Math.min(queue, KAFKAS[REQUEST]) : KAFKAS[REQUEST];
+  const request = numberOf(given, REQUEST) ?? Math.min(most, Math.max(share(5), message));
+  return {
+    [CLEANER]: numberOf(given, CLEANER) ?? Math.min(KAFKAS[CLEANER], share(4)),
+    [REQUEST]: request,
+    [QUEUE]: queue ?? Math.max(share(5), request),
+  };
+}
+
+/** Warns of given limits that let clients exhaust a broker's heap. */
+export function heapWarning(heapMiB: number, given: readonly GivenProperty[]): string | undefined {
+  const limits = heapLimitsOf(heapMiB, given);
+  // A full queue still admits the request that fills it.
+  const neededMiB = Math.ceil((limits[CLEANER] + Math.max(limits[QUEUE], 0) + limits[REQUEST]) / MIB);
+  if (4 * neededMiB <= 3 * heapMiB) return undefined;
+  const listed = Object.entries(limits).map(([name, bytes]) => `${name}=${bytes}`);
+  return (
+    `${listed.join(', ')} may take ${neededMiB} MiB of a broker's heap of ${heapMiB} MiB: ` +
+    `lower them, or raise memoryMiB.broker to ${Math.ceil((neededMiB * 8) / 3)}`
+  );
+}
+
+/** Warns of a topic whose largest message is more than a broker reads. */
+export function messageSizeWarning(topic: string, bytes: number, limits: HeapLimits): string | undefined {
+  // Kafka's largest value stands for no limit of the topic's own.
+  if (!(bytes > limits[REQUEST]) || bytes >= 2 ** 31 - 1) return undefined;
+  return (
+    `topic ${topic} has max.message.bytes=${bytes}, but brokers read requests of up to ${limits[REQUEST]} ` +
+    `bytes: raise ${REQUEST} in brokerProperties, and memoryMiB.broker with it`
+  );
+}

@@ -1,0 +1,58 @@
+import { GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
+import { Refusals } from '../../core/model/refusals';
+import { OF_BROKERS, OF_CONTROLLERS } from './known-properties';
+
+/** Lists defaults of new topics. Brokers still read them, but the controllers' values count. */
+const OF_NEW_TOPICS = ['num.partitions', 'default.replication.factor', 'min.insync.replicas'];
+/** Brokers offload to remote storage, but the controllers must allow it for a topic. */
+const REMOTE_STORAGE = 'remote.log.storage.system.enable';
+
+/** Holds the user's properties for each role. */
+export interface RoleProperties {
+  readonly broker: readonly GivenProperty[];
+  readonly controller: readonly GivenProperty[];
+}
+
+/**
+ * Hands each property to the role that reads it, whichever role it was given for.
+ * Brokers keep a copy of what controllers decide, since Kafka's tools show a broker's value.
+ * Refuses a property that would reach one role with two values.
+ */
+export function routed(refusals: Refusals, { broker, controller }: RoleProperties): RoleProperties {
+  const among = (given: readonly GivenProperty[], names: readonly string[]) =>
+    given.filter(({ name }) => names.includes(name));
+  const without = (given: readonly GivenProperty[], names: readonly string[]) =>
+    given.filter(({ name }) => !names.includes(name));
+  return {
+    broker: joined(refusals, without(broker, OF_NEW_TOPICS), among(controller, OF_BROKERS)),
+    controller: joined(
+      refusals,
+      without(controller, OF_BROKERS),
+      among(broker, [...OF_CONTROLLERS, ...OF_NEW_TOPICS, REMOTE_STORAGE]),
+    ),
+  };
+}
+
+/** Reads a given whole number. Kafka judges any other value. */
+export function numberOf(given: readonly GivenProperty[], name: string): number | undefined {
+  const value = valueOf(given, name) ?? '';
+  return /^-?\d+$/.test(value) ? Number(value) : undefined;
+}
+
+function joined(
+  refusals: Refusals,
+  own: readonly GivenProperty[],
+  handed: readonly GivenProperty[],
+): readonly GivenProperty[] {
+  const added = handed.filter((property) => {
+    const first = own.find(({ name }) => name === property.name);
+    if (first !== undefined && first.value.trim() !== property.value.trim()) {
+      refusals.add(
+        `a property must have one value for the cluster, got ${quoted(first)} in ${first.source} ` +
+          `and ${quoted(property)} in ${property.source}: keep one`,
+      );
+    }
+    return first === undefined;
+  });
+  return [...own, ...added];
+}

@@ -1,0 +1,142 @@
+import { GivenProperty, quoted } from '../../core/config/given-properties';
+import { Properties } from '../../core/config/properties';
+import { Refusals } from '../../core/model/refusals';
+import { KafkaTimeouts } from '../cluster-props';
+import { numberOf, RoleProperties } from './roles';
+
+const SESSION = 'broker.session.timeout.ms';
+const HEARTBEAT = 'broker.heartbeat.interval.ms';
+const QUORUM_FETCH = 'controller.quorum.fetch.timeout.ms';
+const REQUEST = 'request.timeout.ms';
+const FETCH_WAIT = 'replica.fetch.wait.max.ms';
+const SETUP = 'socket.connection.setup.timeout.ms';
+const LONGEST_SETUP = 'socket.connection.setup.timeout.max.ms';
+
+/** Holds Kafka's own values of the timeouts that depend on each other. */
+const KAFKAS = { [SESSION]: 9000, [HEARTBEAT]: 2000, [QUORUM_FETCH]: 2000, [REQUEST]: 30_000 };
+
+type Values = Readonly<Record<string, number>>;
+type Role = keyof RoleProperties;
+
+const TOLERANT_SETUP: Values = { [SETUP]: 1500, [LONGEST_SETUP]: 2000 };
+const FAST_QUORUM: Values = {
+  [QUORUM_FETCH]: 1500,
+  'controller.quorum.request.timeout.ms': 1000,
+  'controller.quorum.election.timeout.ms': 500,
+  [SETUP]: 500,
+  [LONGEST_SETUP]: 1000,
+};
+
+/**
+ * Lets a server leave a host that has gone silent. With Kafka's own values a broker finds the next active
+ * controller only after its session has run out, and is fenced although it works.
+ * Each heartbeat fits each session, since a deploy that changes the choice runs both for a while.
+ */
+const CHOICES: Readonly<Record<KafkaTimeouts, Readonly<Record<Role, Values>>>> = {
+  tolerant: {
+    controller: TOLERANT_SETUP,
+    broker: {
+      [HEARTBEAT]: 1000,
+      ...TOLERANT_SETUP,
+      'controller.quorum.request.timeout.ms': 1200,
+      'controller.quorum.retry.backoff.ms': 1500,
+      'controller.socket.timeout.ms': 7000,
+      [REQUEST]: 10_000,
+      'replica.fetch.backoff.ms': 200,
+    },
+  },
+  fast: {
+    // Only a missing heartbeat reveals a killed broker.
+    controller: { [SESSION]: 2500, ...FAST_QUORUM },
+    broker: {
+      [HEARTBEAT]: 500,
+      ...FAST_QUORUM,
+      // A broker asks controllers at random for the next active one, and must find it within a session.
+      // The pause outlasts a request, so that it does not ask the silent one twice in a row.
+      'controller.quorum.request.timeout.ms': 700,
+      'controller.quorum.retry.backoff.ms': 1000,
+      // A leader asks the controller before a replica counts as in sync again.
+      'controller.socket.timeout.ms': 1500,
+      // Producers wait for a follower that is back, whose fetch may still hang on a silent connection.
+      [REQUEST]: 5000,
+      // A new leader refuses a follower that has heard of it first. The follower then pauses so long.
+      'replica.fetch.backoff.ms': 200,
+    },
+  },
+};
+
+/** Holds what decides the timeouts of a cluster. */
+export interface TimeoutSettings {
+  /** Is absent for a single host, which keeps Kafka's own. */
+  readonly timeouts: KafkaTimeouts | undefined;
+  readonly properties: RoleProperties;
+}
+
+/** Lists our timeouts for `role`. Each gives way to a timeout of the user that it depends on. */
+export function timeoutsOf(settings: TimeoutSettings, role: Role): Properties {
+  const own = { ...chosen(settings, role) };
+  const given = settings.properties[role];
+  const session = effective(settings, 'controller', SESSION);
+  const heartbeat = effective(settings, role, HEARTBEAT);
+  // A controller logs an error unless its own copy of the heartbeat fits, too.
+  if (2 * heartbeat > session) own[HEARTBEAT] = Math.floor(session / (role === 'broker' ? 5 : 2));
+  // A broker does the same with its copy of the session.
+  else if (role === 'broker' && 2 * heartbeat > KAFKAS[SESSION]) own[SESSION] = session;
+  const raise = (name: string, least = 0): void => {
+    if (least > (own[name] ?? Infinity)) own[name] = least;
+  };
+  raise(LONGEST_SETUP, numberOf(given, SETUP));
+  raise(REQUEST, 2 * (numberOf(given, FETCH_WAIT) ?? 0));
+  return own;
+}
+
+/** Refuses given timeouts with which a healthy broker would be fenced, or would never end a fetch. */
+export function refuseTimeouts(refusals: Refusals, settings: TimeoutSettings): void {
+  const { broker } = settings.properties;
+  const session = effective(settings, 'controller', SESSION);
+  const heartbeat = exceeding(broker, HEARTBEAT, session / 2);
+  if (heartbeat !== undefined) {
+    refusals.add(
+      `${heartbeat.source} must send two heartbeats in a session of ${session} ms, ` +
+        `got ${quoted(heartbeat)}, which fences a healthy broker: ` +
+        `use ${Math.floor(session / 2)} or less, or raise ${SESSION}`,
+    );
+  }
+  const request = numberOf(broker, REQUEST) ?? Infinity;
+  const wait = exceeding(broker, FETCH_WAIT, request - 1);
+  if (wait !== undefined) {
+    refusals.add(
+      `${wait.source} must end a follower's fetch within ${REQUEST}=${request}, ` +
+        `got ${quoted(wait)}: lower it`,
+    );
+  }
+}
+
+/** Lists given properties that make a deploy, or the loss of a controller, stop clients. */
+export function timeoutWarnings(settings: TimeoutSettings): readonly string[] {
+  if (settings.timeouts === undefined) return [];
+  const { broker } = settings.properties;
+  const session = effective(settings, 'controller', SESSION);
+  const slow = exceeding(broker, QUORUM_FETCH, effective(settings, 'controller', QUORUM_FETCH) + session - 1);
+  const abrupt = broker.find(
+    ({ name, value }) => name === 'controlled.shutdown.enable' && value.trim().toLowerCase() === 'false',
+  );
+  return [
+    slow &&
+      `with ${quoted(slow)}, brokers may miss a new active controller for a whole session, ` +
+        `and be fenced: lower it, or raise ${SESSION}`,
+    abrupt && `with ${quoted(abrupt)}, each restart stops clients for ${session} ms or more: leave it out`,
+  ].filter((warning) => warning !== undefined);
+}
+
+function chosen({ timeouts }: TimeoutSettings, role: Role): Values {
+  return timeouts === undefined ? {} : CHOICES[timeouts][role];
+}
+
+function effective(settings: TimeoutSettings, role: Role, name: keyof typeof KAFKAS): number {
+  return numberOf(settings.properties[role], name) ?? chosen(settings, role)[name] ?? KAFKAS[name];
+}
+
+function exceeding(given: readonly GivenProperty[], name: string, most: number): GivenProperty | undefined {
+  return (numberOf(given, name) ?? -Infinity) > most ? given.find((each) => each.name === name) : undefined;
+}

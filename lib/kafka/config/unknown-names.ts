@@ -1,0 +1,55 @@
+import { nearest } from '../../core/model/nearest';
+import { KafkaVersion, NEWEST_SERIES } from '../version';
+import { LACKING, OF_BOTH, OF_BROKERS, OF_CONTROLLERS, OF_TOPICS } from './known-properties';
+import { RoleProperties } from './roles';
+
+/** Kafka's authorizer reads these without defining them. */
+const OF_AUTHORIZER = ['super.users', 'allow.everyone.if.no.acl.found'];
+const OF_SERVERS = [...OF_BROKERS, ...OF_CONTROLLERS, ...OF_BOTH, ...OF_AUTHORIZER];
+/** Matches what Kafka passes on to plugins, whatever follows. */
+const OF_PLUGINS = /^(?:config\.providers|metrics\.context|rsm\.config|rlmm\.config)\./;
+/** Matches the prefix of a property for one of our listeners, and for one of its logins. */
+const OF_LISTENER = /^listener\.name\.(?:inner|controller|clients|forwarded)\.(?:(?:plain|scram-sha-512)\.)?/;
+const MOST_NAMED = 20;
+
+/** Warns of properties that no server reads. A plugin may read them, so they are not refused. */
+export function unknownPropertiesWarning(
+  { broker, controller }: RoleProperties,
+  version: KafkaVersion,
+): string | undefined {
+  const known = knownTo(version, OF_SERVERS);
+  const unknown = [...new Set([...broker, ...controller].map(({ name }) => name))].filter(
+    (name) => !OF_PLUGINS.test(name) && !known.includes(name.replace(OF_LISTENER, '')),
+  );
+  if (unknown.length === 0) return undefined;
+  return `${titleOf(version)} ignores ${listed(unknown, known)}: leave out what no plugin reads`;
+}
+
+/** Warns of topic configs that Kafka will refuse in the deploy. */
+export function unknownConfigsWarning(
+  topic: string,
+  names: readonly string[],
+  version: KafkaVersion,
+): string | undefined {
+  const known = knownTo(version, OF_TOPICS);
+  const unknown = names.filter((name) => !known.includes(name));
+  if (unknown.length === 0) return undefined;
+  return `${titleOf(version)} refuses ${listed(unknown, known)} for topic ${topic}: leave it out`;
+}
+
+function knownTo({ line }: KafkaVersion, names: readonly string[]): readonly string[] {
+  const lacking = LACKING[line] ?? [];
+  return names.filter((name) => !lacking.includes(name));
+}
+
+function titleOf({ isKnown, line }: KafkaVersion): string {
+  return `Kafka ${isKnown ? line : NEWEST_SERIES}`;
+}
+
+function listed(unknown: readonly string[], known: readonly string[]): string {
+  const named = unknown.slice(0, MOST_NAMED).map((name) => {
+    const meant = nearest(name, known);
+    return meant === undefined ? name : `${name} (did you mean ${meant}?)`;
+  });
+  return named.join(', ') + (unknown.length > MOST_NAMED ? ` and ${unknown.length - MOST_NAMED} more` : '');
+}

@@ -1,0 +1,120 @@
+"""Compares the declared topics with those of the cluster, and makes or changes them."""
+
+import math
+from collections import Counter
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import kafka_cluster as cluster
+from kafka_cluster import TOPIC
+from kafka_overrides import is_operation
+from kafka_protocol import Connection, Message, Refusal
+from kafka_retention import Defaults, taken_back, topic_losses
+from node_command import Trouble
+
+SET_ON_TOPIC = 1
+# INVALID_TOPIC_EXCEPTION, INVALID_CONFIG, INVALID_REQUEST and POLICY_VIOLATION do not pass with time.
+LASTING = 17, 40, 42, 44
+TIMEOUT_MILLISECONDS = 60_000
+
+
+class Topic(NamedTuple):
+    """A declared topic, and what the cluster has of it."""
+
+    declared: Message
+    # Is 0 for a topic that does not exist.
+    partitions: int
+    own: dict[str, str]
+
+    @property
+    def name(self) -> str:
+        return str(self.declared["name"])
+
+    @property
+    def config(self) -> dict[str, str]:
+        return dict(self.declared.get("config", {}))
+
+    def changes(self) -> dict[str, str | None]:
+        """Lists the configs that differ. None takes one back."""
+        gone: dict[str, str | None] = dict.fromkeys(sorted(taken_back(self.own, self.declared.get("config"))))
+        return gone | {key: value for key, value in self.config.items() if value != self.own.get(key)}
+
+    def problems(self, defaults: Defaults) -> Iterator[str]:
+        if self.partitions == 0:
+            return
+        if (count := self.declared.get("partitions", self.partitions)) < self.partitions:
+            yield (
+                f"topic {self.name} has {self.partitions} partitions, which cannot go, got {count}: "
+                f"declare partitions: {self.partitions}"
+            )
+        yield from topic_losses(self.name, self.own, self.declared.get("config"), defaults)
+
+    def request_config(self, broker: Connection, declared: Message, trial: bool) -> None:
+        """Makes the topic, or changes its configs. A trial only asks whether Kafka would."""
+        if self.partitions == 0:
+            creation = {
+                "Name": self.name,
+                "NumPartitions": self.declared.get("partitions", declared["partitions"]),
+                "ReplicationFactor": self.declared.get("replicationFactor", declared["replicationFactor"]),
+                "Assignments": [],
+                "Configs": [{"Name": key, "Value": value} for key, value in self.config.items()],
+            }
+            broker.ask("CreateTopics", Topics=[creation], timeoutMs=TIMEOUT_MILLISECONDS, validateOnly=trial)
+        elif changes := self.changes():
+            change = cluster.config_change(TOPIC, self.name, changes)
+            broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=trial)
+
+    def refusals(self, broker: Connection, declared: Message) -> Iterator[str]:
+        """Asks Kafka whether it takes the topic. Brokers that the deploy has yet to add are no reason."""
+        try:
+            self.request_config(broker, declared, trial=True)
+        except Refusal as refusal:
+            if refusal.code in LASTING:
+                yield f"{refusal}: change topic {self.name} in the code"
+
+    def apply(self, broker: Connection, declared: Message) -> None:
+        self.request_config(broker, declared, trial=False)
+        if self.partitions == 0:
+            print("made topic", self.name)
+            return
+        changes = self.changes()
+        told = [f"{key} taken back" if value is None else f"{key}={value}" for key, value in changes.items()]
+        if told:
+            print(f"changed topic {self.name}: {', '.join(told)}")
+        if kept := sorted(self.own.keys() - self.config.keys() - changes.keys()):
+            print(f"topic {self.name} keeps {', '.join(kept)}: declare its config to take that back")
+        if (count := self.declared.get("partitions", 0)) > self.partitions:
+            growth = {"Name": self.name, "Count": count}
+            broker.ask("CreatePartitions", Topics=[growth], TimeoutMs=TIMEOUT_MILLISECONDS)
+            print(f"topic {self.name} has {count} partitions now")
+
+
+def read(broker: Connection, declared: Message) -> list[Topic]:
+    counts = Counter(each.topic for each in cluster.partitions(broker))
+    existing = [each["name"] for each in declared["topics"] if each["name"] in counts]
+    configs = cluster.configs(broker, TOPIC, existing)
+    return [
+        Topic(
+            topic,
+            counts[topic["name"]],
+            {
+                each["Name"]: each["Value"]
+                for each in configs.get(topic["name"], [])
+                if each["ConfigSource"] == SET_ON_TOPIC and not is_operation(each["Name"])
+            },
+        )
+        for topic in declared["topics"]
+    ]
+
+
+def assert_served(broker: Connection, declared: Message, before: list[Topic]) -> None:
+    """Checks that one broker knows each topic as declared, and a leader for each new partition."""
+    for topic in read(broker, declared):
+        if topic.partitions < topic.declared.get("partitions", 1):
+            raise Trouble(f"{broker.title} knows {topic.partitions} partitions of topic {topic.name}")
+        if missing := [key for key in topic.config if key not in topic.own and not is_operation(key)]:
+            raise Trouble(f"{broker.title} lacks {cluster.some(missing)} of topic {topic.name}")
+    had = {topic.name: topic.partitions for topic in before}
+    new = [each for each in cluster.partitions(broker) if each.number >= had.get(each.topic, math.inf)]
+    if leaderless := [each for each in new if each.leader < 0]:
+        raise Trouble(f"{broker.title} knows no leader of {cluster.some(leaderless)}")

@@ -1,0 +1,49 @@
+import { dateWarningOf } from '../core/model/certificate';
+import { newerSeriesWarning } from '../core/model/series';
+import { KafkaClusterProps } from './cluster-props';
+import { heapLimitsOf, heapWarning, messageSizeWarning } from './config/heap';
+import { timeoutWarnings } from './config/timeouts';
+import { unknownConfigsWarning, unknownPropertiesWarning } from './config/unknown-names';
+import { KafkaAclOptions } from './declarations/acl';
+import { availabilityWarning, TopicDeclaration } from './declarations/topic';
+import { heapMiBOf } from './services';
+import { KafkaSettings } from './settings';
+import { NEWEST_SERIES } from './version';
+
+/** Says what may go wrong with something that can be deployed. Has no text where all is well. */
+export type Warnings = readonly (string | undefined)[];
+
+/** Lists the warnings of a cluster's options. */
+export function clusterWarnings(settings: KafkaSettings, props: KafkaClusterProps): Warnings {
+  const { version, tls, properties, memoryMiB } = settings;
+  return [
+    version.isKnown ? undefined : newerSeriesWarning(version.toString(), NEWEST_SERIES),
+    tls === undefined ? undefined : dateWarningOf('tls.certificate', tls.certificate),
+    unknownPropertiesWarning(properties, version),
+    heapWarning(heapMiBOf(memoryMiB.broker), properties.broker),
+    ...timeoutWarnings(settings),
+    props.timeouts === 'fast' && settings.timeouts === undefined
+      ? "timeouts 'fast' does nothing on a single host, where nothing can take over: Kafka's own apply"
+      : undefined,
+  ];
+}
+
+/** Lists the warnings of a topic. */
+export function topicWarnings(topic: TopicDeclaration, settings: KafkaSettings): Warnings {
+  const { name, config = {} } = topic;
+  const limits = heapLimitsOf(heapMiBOf(settings.memoryMiB.broker), settings.properties.broker);
+  return [
+    availabilityWarning(topic, settings),
+    unknownConfigsWarning(name, Object.keys(config), settings.version),
+    messageSizeWarning(name, Number(config['max.message.bytes']), limits),
+  ];
+}
+
+/** Warns of a rule that makes `user` an administrator. */
+export function ruleWarnings(user: string, { cluster, deny, operations }: KafkaAclOptions): Warnings {
+  const operation = operations.find((each) => each === 'Alter' || each === 'All');
+  if (cluster !== true || deny === true || operation === undefined) return [];
+  return [
+    `${operation} on the cluster lets user ${user} change every right and password, the administrator's too`,
+  ];
+}
