@@ -30,6 +30,7 @@ import {
   forwardedPortOf,
   KAFKA_PORTS,
   KafkaMember,
+  WATCHER_PORTS,
 } from './members';
 import { OPTIONS } from './options.generated';
 import { assertNamed, brokerService, controllerService, KafkaServers } from './servers';
@@ -80,6 +81,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
   public readonly nodePorts: readonly NodePorts[] = [
     { from: KAFKA_PORTS.inner, to: KAFKA_PORTS.inner, use: 'replication' },
     { from: KAFKA_PORTS.controller, to: KAFKA_PORTS.founding, use: 'the controllers' },
+    { from: WATCHER_PORTS.controller, to: WATCHER_PORTS.broker, use: 'the watchers of the disks' },
     { from: FORWARDED_PORTS_ABOVE + 1, to: FORWARDED_PORTS_ABOVE + MOST_HOSTS, use: 'one of `brokers`' },
   ];
   readonly #props: KafkaClusterProps;
@@ -111,6 +113,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
     );
     this.place(dedicated === undefined ? props.after : [dedicated.ready]);
     dedicated?.connections.allowFrom(this, Port.tcp(KAFKA_PORTS.controller), 'brokers');
+    if (dedicated) this.connections.allowFrom(dedicated, Port.tcp(WATCHER_PORTS.broker), 'controllers');
     this.node.addValidation({ validate: () => this.#certificateProblems() });
   }
 
@@ -253,9 +256,9 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
       this.#props.innerPassword,
     );
     const hosts = this.reserveHosts({ count: settings.brokers, kinds: [KAFKA_KIND] });
-    const dedicated = this.#createControllers(settings, innerPassword);
-    const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
     const brokers = brokersOn(hosts);
+    const dedicated = this.#createControllers(settings, innerPassword, brokers);
+    const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
     refuseProperties(refusals, settings, controllers, this.#placesOf(brokers));
     return { servers: { settings, innerPassword, controllers, brokers }, dedicated };
   }
@@ -264,7 +267,11 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
     for (const warning of warnings) if (warning !== undefined) Annotations.of(this).addWarning(warning);
   }
 
-  #createControllers(settings: KafkaSettings, innerPassword: ISecret): ControllerGroup | undefined {
+  #createControllers(
+    settings: KafkaSettings,
+    innerPassword: ISecret,
+    brokers: readonly KafkaMember[],
+  ): ControllerGroup | undefined {
     const { dedicatedControllers, platform, after } = this.#props;
     if (dedicatedControllers === undefined) return undefined;
     return new ControllerGroup(this, 'controllers', {
@@ -272,6 +279,7 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
       name: `${this.hostGroupName}-controller`,
       settings,
       innerPassword,
+      brokers,
       ...defined({ addresses: dedicatedControllers.addresses, after }),
     });
   }

@@ -14,6 +14,8 @@ const MEMBERS = `${SCRIPTS_DIRECTORY}/kafka-members`;
 export interface ControllerGroupProps extends HostGroupProps {
   readonly settings: KafkaSettings;
   readonly innerPassword: ISecret;
+  /** Their copies of the metadata serve a recovery. */
+  readonly brokers: readonly KafkaMember[];
 }
 
 /** The dedicated controllers of a `KafkaCluster`. They are deployed and changed before its brokers. */
@@ -33,8 +35,8 @@ export class ControllerGroup extends HostGroup {
   }
 
   protected groupSpec(): GroupSpec {
-    const { settings, innerPassword } = this.props;
-    const servers = { settings, innerPassword, controllers: this.members };
+    const { settings, innerPassword, brokers } = this.props;
+    const servers = { settings, innerPassword, brokers, controllers: this.members };
     return {
       name: this.hostGroupName,
       hosts: this.members.map((member) => ({

@@ -10,6 +10,9 @@ export const KAFKA_PORTS = {
   founding: 9094,
 } as const;
 
+/** Ports on which the watcher beside a server tells the others what its disk holds. */
+export const WATCHER_PORTS = { controller: 9095, broker: 9096 } as const;
+
 /** Broker N listens for forwarded clients N ports above this one. */
 export const FORWARDED_PORTS_ABOVE = 19_090;
 /** Controller N has the node id N above this one. Broker N has the id N. */

@@ -19,12 +19,12 @@ export interface KafkaServers {
 }
 
 /**
- * Describes the service of a controller. It knows no broker, so that a broker more leaves it alone.
+ * Describes the service of a controller. Only its scripts know the brokers, so a broker more restarts nothing.
  * @throws ValidationError for a property that cannot be rendered
  */
 export function controllerService(
   subject: ErrorSubject,
-  servers: Omit<KafkaServers, 'brokers'>,
+  servers: KafkaServers,
   member: KafkaMember,
 ): ServiceSpec {
   return kafkaService({
@@ -36,7 +36,7 @@ export function controllerService(
       tcpPort('founding', KAFKA_PORTS.founding, 'group'),
     ],
     serverProperties: renderControllerProperties(subject, { ...servers, member }),
-    clusterJson: renderClusterJson({ ...servers, brokers: [], listeners: [] }),
+    clusterJson: renderClusterJson({ ...servers, listeners: [] }),
   });
 }
 

@@ -1,6 +1,7 @@
 import { javaServer, programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { pemFileOf } from '../core/model/pem-file';
+import { tcpPort } from '../core/model/ports';
 import { ISecret } from '../core/model/secret';
 import { SecretForm } from '../core/model/secret-form';
 import { ChangeEffect, FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
@@ -10,12 +11,25 @@ import { nodeScript, pythonScript } from '../core/node/script';
 import { KafkaTls } from './cluster-props';
 import { LOG4J2_PROPERTIES } from './config/log4j2-properties';
 import { HOME, INNER_PASSWORD } from './config/server-properties';
-import { KAFKA_PORTS, KafkaMember } from './members';
+import { KAFKA_PORTS, KafkaMember, WATCHER_PORTS } from './members';
 import { KafkaSettings } from './settings';
 
 /** Names the software where images and machines are chosen. */
 export const KAFKA_KIND = 'kafka';
 const NODE = `${SCRIPTS_DIRECTORY}/kafka-node`;
+/** What the scripts of both roles import. */
+const MODULES = [
+  'node_command',
+  'kafka_protocol',
+  'kafka_cluster',
+  'kafka_logs',
+  'kafka_room',
+  'kafka_watchers',
+  'kafka_write_stop',
+  'kafka_founding',
+  'kafka_quorum',
+  'kafka_refill',
+];
 /** The password is a quoted word of a login line inside Java properties. */
 const INNER_PASSWORD_FORM: SecretForm = {
   pattern: '[A-Za-z0-9._~+/=-]+',
@@ -56,6 +70,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     command: [`${SCRIPTS_DIRECTORY}/kafka-entrypoint`],
     environment: {
       NODE_ID: String(member.id),
+      WATCHER_PORT: String(WATCHER_PORTS[role]),
       HEAP_MIB: String(heapMiBOf(memoryMiB[role])),
       ...(role === 'broker' ? { REPLICATION_PORT: String(KAFKA_PORTS.inner) } : {}),
       // A compiled module could outlive its source, which a deploy replaces.
@@ -82,8 +97,8 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     ],
     scripts: [
       ...['install-files', 'kafka-entrypoint'].map(nodeScript),
-      ...['kafka-format', 'kafka-node', 'kafka-members'].map(pythonScript),
-      ...['node_command', 'kafka_protocol', 'kafka_cluster'].map(pythonModule),
+      ...['kafka-format', 'kafka-node', 'kafka-members', 'kafka-watcher'].map(pythonScript),
+      ...MODULES.map(pythonModule),
     ],
     secrets: [
       {
@@ -93,7 +108,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
         onChange: 'full-stop',
       },
     ],
-    ports,
+    ports: [...ports, tcpPort(`${role}-watcher`, WATCHER_PORTS[role], 'group')],
     operations: {
       ready: [NODE, 'ready'],
       mayStop: [NODE, 'may-stop'],
@@ -119,7 +134,7 @@ export function withDeclarations(
       ...broker.scripts,
       nodeScript('kafka-group'),
       ...['kafka-declare', 'kafka-replicas'].map(pythonScript),
-      pythonModule('kafka_placement'),
+      ...['kafka_placement', 'kafka_moves'].map(pythonModule),
       ...['kafka_topics', 'kafka_retention', 'kafka_overrides'].map(pythonModule),
     ],
     secrets: [...broker.secrets, ...passwords],

@@ -221,12 +221,12 @@ describe('a KafkaCluster on ECS', () => {
     expect(new Set(racks).size).toBe(3);
   });
 
-  it('lets brokers reach dedicated controllers', () => {
+  it('lets brokers reach dedicated controllers, and those the watchers of the brokers', () => {
     const { resource } = JSON.parse(onEcs({ dedicatedControllers: {} })) as {
       resource: { alicloud_security_group_rule: Record<string, Record<string, string>> };
     };
     const rules = Object.values(resource.alicloud_security_group_rule);
     const between = rules.filter((rule) => rule['security_group_id'] !== rule['source_security_group_id']);
-    expect(between.map((rule) => rule['port_range'])).toEqual(['9093/9093']);
+    expect(between.map((rule) => rule['port_range'])).toEqual(['9093/9093', '9096/9096']);
   });
 });

@@ -1,6 +1,6 @@
 import { defined } from '../../core/model/options';
 import { INNER_USER } from '../declarations/user';
-import { KAFKA_PORTS, KafkaMember } from '../members';
+import { KAFKA_PORTS, KafkaMember, WATCHER_PORTS } from '../members';
 import { KafkaSettings } from '../settings';
 import { ClientListener } from './listeners';
 
@@ -26,7 +26,13 @@ export function renderClusterJson({ controllers, brokers, settings, listeners }:
   const cluster = {
     innerUser: INNER_USER,
     foundingPort: KAFKA_PORTS.founding,
-    ...defined({ metadataVersion: settings.metadataVersion?.line }),
+    watcherPorts: WATCHER_PORTS,
+    administrator: settings.administratorName,
+    moveMiBPerSecond: settings.moveMiBPerSecond,
+    ...defined({
+      metadataVersion: settings.metadataVersion?.line,
+      diskFreeLimitMiB: settings.diskFreeLimitMiB,
+    }),
     controllers: listening(controllers, KAFKA_PORTS.controller),
     brokers: listening(brokers, KAFKA_PORTS.inner),
     ...(listeners.some(({ name }) => name === 'forwarded') ? { admissionSeconds: ADMISSION_SECONDS } : {}),

@@ -14,7 +14,6 @@ from typing import NamedTuple
 import kafka_cluster as cluster
 import kafka_overrides
 import kafka_topics
-from kafka_cluster import BROKER
 from kafka_overrides import BrokerConfigs
 from kafka_protocol import Connection, Message, NoAnswer, Refusal
 from kafka_retention import broker_losses
@@ -169,14 +168,6 @@ def apply_quotas(broker: Connection, quotas: dict[str | None, dict[str, float]])
             print("changed the default quota" if name is None else f"changed quota of user {name}")
 
 
-def apply_minimum_in_sync(broker: Connection) -> None:
-    """Sets the cluster's default, which Kafka reads from the controllers' files only at the founding."""
-    key, wanted = "min.insync.replicas", str(DECLARED["minInSyncReplicas"])
-    if [each["Value"] for each in cluster.configs(broker, BROKER, [""], [key])[""]] != [wanted]:
-        broker.ask("IncrementalAlterConfigs", Resources=[cluster.config_change(BROKER, "", {key: wanted})])
-        print(f"set {key} to {wanted}")
-
-
 def configs_of(member: cluster.Member) -> BrokerConfigs:
     return kafka_overrides.read(member.connect(), member.id, DECLARED["properties"])
 
@@ -221,7 +212,6 @@ def attempt() -> list[Topic] | Trouble:
         topics = kafka_topics.read(broker, DECLARED)
         assert_harmless(broker, topics, brokers)
         apply_users(broker)
-        apply_minimum_in_sync(broker)
         for topic in topics:
             topic.apply(broker, DECLARED)
         take_back(brokers)

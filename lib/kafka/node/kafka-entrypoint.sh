@@ -1,5 +1,6 @@
 #!/bin/bash
-# Entry point of a Kafka container. Installs the files, formats an empty disk, and runs the server as the user kafka.
+# Entry point of a Kafka container. Installs the files, formats an empty disk, and runs the server as the
+# user kafka, with a watcher of its disk beside it.
 # HEAP_MIB is the size of Java's heap. A broker has REPLICATION_PORT, and a controller has not.
 set -euo pipefail
 
@@ -28,16 +29,22 @@ rm -f /run/brokers/unapplied
 home=/var/lib/kafka
 [[ $(stat -c %U "$home") == kafka ]] || chown -R kafka: "$home"
 mkdir -p /run/kafka
+rm -f /run/kafka/{accepted-losses,recovering}
+echo -n 'is starting' >/run/kafka/waiting
 touch /run/brokers/started
 [[ ! -e /etc/kafka/tls.pem ]] || /opt/brokers/bin/kafka-certificate start
+while :; do
+  /opt/brokers/bin/kafka-watcher run $$ || sleep 1
+done &
 # Bash handles a stop during `wait`, but not during a foreground program.
 /opt/brokers/bin/kafka-format start &
 wait $!
 
 cd "$home"
 server=(setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
-  -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -XX:+ExitOnOutOfMemoryError
-  -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
+  -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
+  -XX:+ExitOnOutOfMemoryError -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties
+  -cp '/opt/kafka/lib/*' kafka.Kafka /etc/kafka/server.properties)
 "${server[@]}" &
 pid=$!
 trap 'trap "" TERM; if [[ -v REPLICATION_PORT ]]; then stop_broker; else stop_controller; fi &' TERM

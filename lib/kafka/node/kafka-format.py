@@ -1,208 +1,198 @@
 #!/usr/bin/env python3
 # kafka-format ACTION
-# Formats an empty disk, but never one whose data the cluster still needs.
-#   start         waits until that is safe, and formats; leaves a formatted disk alone
-#   accept-loss   lets a waiting broker start empty, although no other broker has some of its partitions;
-#                 ends when these have a leader
-#
-# Controllers found a cluster only when all of them are empty:
-#   1. Each makes a random directory id, and tells it to whoever connects to the founding port.
-#   2. One that has heard from all others knows the founders. The cluster id is a hash of that list.
-#   3. It formats once all others know the founders too.
-# A formatted controller tells nothing on that port. An empty one then joins under a new directory id.
-# It thus never votes in place of a lost disk.
-import base64
+# Formats an empty disk, but never lets a server start whose missing data would overrule a copy.
+#   start            waits until that is safe, and formats; leaves a whole disk alone
+#   accept-loss      names what only this broker had, and lets it start without that; loses nothing else
+#   recover-quorum   lets this controller take over the newest metadata, if a majority has lost its own
 import contextlib
-import hashlib
+import fcntl
+import functools
 import json
 import os
 import shutil
-import socket
 import subprocess
-import threading
+import sys
 import time
-from collections.abc import Callable
-from pathlib import Path
+from collections.abc import Callable, Iterator
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, WAITING, Member
-from kafka_protocol import Connection, Message, Refusal
-from node_command import Answer, Trouble, main, until
+import kafka_logs as logs
+import kafka_quorum as quorum
+import kafka_refill as refill
+from kafka_cluster import BROKERS, CONTROLLERS, RECOVERING, WAITING
+from kafka_founding import FOUNDING, Founding, joining_options
+from kafka_logs import DATA, HOME
+from kafka_room import size
+from node_command import Trouble, main, until
 
-DATA = Path("/var/lib/kafka/data")
 # A killed format leaves this folder, and no half of DATA.
-DRAFT = DATA.with_name("formatting")
-FOUNDING = DATA.with_name("founding.json")
-LOSS_ACCEPTED = WAITING.with_name("loss-accepted")
-BROKER_ID_NOT_REGISTERED = 102
-START_SECONDS, ELECTION_SECONDS = 600, 120
+DRAFT = HOME / "formatting"
+# Keeps what was left of a controller's data when its metadata log was gone.
+DAMAGED = HOME / "damaged"
+# Holds the losses that accept-loss has named.
+ACCEPTED = WAITING.with_name("accepted-losses")
+START_SECONDS, ANSWER_SECONDS, ELECTION_SECONDS = 600, 120, 15
+# Controllers of a new cluster find each other within this time, so no way out is looked for.
+FOUNDING_SECONDS = 5
+ME = cluster.myself()
 
 
-def uuid_of(seed: bytes) -> str:
-    """Makes an id in Kafka's notation. It never begins with a hyphen."""
-    digest = hashlib.sha256(seed).digest()
-    return base64.urlsafe_b64encode(bytes([digest[0] & 127]) + digest[1:16]).decode().rstrip("=")
-
-
-def patiently(attempt: Callable[[], Answer]) -> Answer:
-    """Repeats an attempt for ever. Tells each new reason to the log and to readiness checks."""
+def patiently(attempt: Callable[[], None], state: str) -> None:
+    """Repeats an attempt for ever, and tells each new reason. Begins anew with the files of a deploy."""
     told = ""
-    while True:
+    while not cluster.is_outdated():
         try:
             return attempt()
         except Trouble as trouble:
             if str(trouble) != told:
                 told = str(trouble)
-                WAITING.write_text(f"has an empty disk and waits: {told}")
-                print(WAITING.read_text(), flush=True)
+                cluster.tell_waiting(f"{state} and waits: {told}")
         time.sleep(0.5)
+    # The deploy may still be copying.
+    time.sleep(1)
+    os.execv(sys.argv[0], sys.argv)
 
 
-def cluster_id(controller: Connection) -> str:
-    return str(controller.ask("DescribeCluster", EndpointType=2)["ClusterId"])
-
-
-class Founding:
-    """The part of one empty controller in the founding."""
-
-    def __init__(self) -> None:
-        self.me = cluster.myself()
-        self.others = [each for each in CONTROLLERS if each != self.me]
-        self.informed: set[Member] = set()
-        if FOUNDING.exists():
-            self.state: Message = json.loads(FOUNDING.read_text())
-        else:
-            self.keep({"directory": uuid_of(os.urandom(16)), "founders": ""})
-        listener = socket.create_server((self.me.address, DECLARED["foundingPort"]))
-        threading.Thread(target=self.serve, args=[listener], daemon=True).start()
-
-    def keep(self, state: Message) -> None:
-        draft = FOUNDING.with_suffix(".new")
-        with draft.open("w") as file:
-            json.dump(state, file)
-            file.flush()
-            os.fsync(file.fileno())
-        draft.replace(FOUNDING)
-        self.state = state
-
-    def serve(self, listener: socket.socket) -> None:
-        while True:
-            with contextlib.suppress(OSError), listener.accept()[0] as peer:
-                peer.sendall(json.dumps(self.state).encode())
-
-    def states(self) -> dict[Member, Message]:
-        """Asks the other controllers. Only empty ones answer."""
-        states = {}
-        for other in self.others:
-            port = other.address, DECLARED["foundingPort"]
-            with contextlib.suppress(OSError, ValueError), socket.create_connection(port, 2) as peer:
-                states[other] = json.load(peer.makefile())
-        return states
-
-    def options(self) -> list[str]:
-        """Returns the options of the format, once it is safe."""
-        states = self.states()
-        if not self.state["founders"]:
-            founders = self.founders_in(states)
-            if not founders:
-                silent = cluster.some(each.host for each in self.others if each not in states)
-                with contextlib.suppress(Trouble):
-                    return [
-                        "--cluster-id",
-                        cluster_id(cluster.quorum().connection),
-                        "--no-initial-controllers",
-                    ]
-                raise Trouble(f"no controller is active, and {silent or 'another one'} may have metadata")
-            self.keep({**self.state, "founders": founders})
-        founders = self.state["founders"]
-        self.informed |= {each for each in self.others if self.needs_no_more(each, states.get(each))}
-        if uninformed := [each.host for each in self.others if each not in self.informed]:
-            raise Trouble(f"{cluster.some(uninformed)} must learn the founders of the cluster")
-        version = ["--release-version", DECLARED["metadataVersion"]] if "metadataVersion" in DECLARED else []
-        return ["--cluster-id", uuid_of(founders.encode()), "--initial-controllers", founders, *version]
-
-    def founders_in(self, states: dict[Member, Message]) -> str:
-        known = [str(state["founders"]) for state in states.values() if state["founders"]]
-        if known:
-            return next((each for each in known if self.state["directory"] in each), "")
-        if len(states) < len(self.others):
-            return ""
-        everybody = sorted({**states, self.me: self.state}.items())
-        return ",".join(f"{one.id}@{one.address}:{one.port}:{state['directory']}" for one, state in everybody)
-
-    def needs_no_more(self, other: Member, state: Message | None) -> bool:
-        """Tells whether a controller knows the founders, runs already, or has lost its disk since."""
-        if state is not None:
-            return bool(state["founders"]) or state["directory"] not in self.state["founders"]
-        with contextlib.suppress(OSError), socket.create_connection((other.address, other.port), 2):
-            return True
-        return False
-
-
-def is_registered(controller: Connection, broker: Member) -> bool:
-    """Asks by a change of nothing, since controllers list no brokers."""
-    change = cluster.config_change(cluster.BROKER, str(broker.id), {})
+@contextlib.contextmanager
+def alone() -> Iterator[None]:
+    """Keeps the start and a recovery from formatting at the same time."""
+    folder = os.open(HOME, os.O_RDONLY)
     try:
-        controller.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=True)
-    except Refusal as refusal:
-        if refusal.code != BROKER_ID_NOT_REGISTERED:
-            raise
-        return False
-    return True
+        fcntl.flock(folder, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(folder)
 
 
-def broker_options() -> list[str]:
-    """Returns the options of the format, once other brokers lead all partitions of the former disk."""
-    me, controller = cluster.myself(), cluster.quorum().connection
-    if is_registered(controller, me) and not LOSS_ACCEPTED.exists():
-        way = "attach its disk, start the other brokers, or run /opt/brokers/bin/kafka-format accept-loss"
-        try:
-            partitions = cluster.first_answer(set(BROKERS) - {me}, cluster.partitions, "")
-        except Trouble:
-            raise Trouble(f"it has had data, and no other broker answers: {way}") from None
-        if needed := [each for each in partitions if me.id in each.replicas and each.leader in (-1, me.id)]:
-            raise Trouble(f"no other broker leads {cluster.some(needed)}: {way}")
-    return ["--cluster-id", cluster_id(controller)]
-
-
-def start() -> None:
-    if not (DATA / "meta.properties").exists():
-        if DATA.exists() and any(DATA.iterdir()):
-            raise Trouble(f"{DATA} has files but no meta.properties: restore that file, or empty the folder")
-        format_with(patiently(Founding().options if cluster.myself() in CONTROLLERS else broker_options))
-    for path in FOUNDING, WAITING, LOSS_ACCEPTED:
-        path.unlink(missing_ok=True)
-
-
-def format_with(options: list[str]) -> None:
-    WAITING.write_text("formats its disk")
+def format_with(options: list[str], fill: Callable[[], None] | None = None) -> None:
+    cluster.tell_waiting("formats its disk")
     shutil.rmtree(DRAFT, ignore_errors=True)
     # The last line of a property counts.
     properties = f"{cluster.PROPERTIES.read_text()}log.dirs={DRAFT}\n"
     command = [*cluster.JAVA_TOOL, "kafka.tools.StorageTool", "format", "--config", "/dev/stdin", *options]
     if subprocess.run(command, input=properties, text=True, check=False).returncode:
         raise SystemExit(1)
+    if fill is not None:
+        fill()
     subprocess.run(["chown", "-R", "kafka:", DRAFT], check=True)
+    if logs.properties_of(DATA):
+        shutil.rmtree(DAMAGED, ignore_errors=True)
+        DATA.replace(DAMAGED)
     DRAFT.replace(DATA)
 
 
+def start_controller() -> None:
+    if logs.metadata_end(DATA) is not None:
+        return
+    # With its former directory id it would vote as if it had its log. It must not found a cluster either.
+    options = joining_options if logs.properties_of(DATA) else Founding().options
+    began = time.monotonic()
+
+    def attempt() -> None:
+        try:
+            with alone():
+                if logs.metadata_end(DATA) is None:
+                    format_with(options())
+        except Trouble as trouble:
+            advice = quorum.advice() if time.monotonic() > began + FOUNDING_SECONDS else None
+            raise Trouble(advice or str(trouble)) from None
+
+    patiently(attempt, "has an empty disk")
+
+
+def assert_room() -> None:
+    room = cluster.room()
+    if room.free < room.floor * 3 // 2:
+        raise Trouble(f"only {size(room.free)} are free: enlarge the disk, or lower diskFreeLimitMiB")
+
+
+def start_broker() -> None:
+    patiently(assert_room, "has a full disk")
+    is_empty = logs.is_empty(DATA)
+    if not is_empty and not (vanished := logs.vanished_from(DATA)):
+        return
+
+    def attempt() -> None:
+        cluster_id = cluster.cluster_id()
+        refill.prepare(json.loads(ACCEPTED.read_text()) if ACCEPTED.exists() else {})
+        if not logs.properties_of(DATA):
+            format_with(["--cluster-id", cluster_id])
+
+    # With this file the controllers would take its logs for complete.
+    (DATA / ".kafka_cleanshutdown").unlink(missing_ok=True)
+    patiently(attempt, "has an empty disk" if is_empty else f"has lost {cluster.some(sorted(vanished))}")
+
+
+def start() -> None:
+    if not logs.properties_of(DATA) and any(DATA.glob("*")):
+        raise Trouble(f"{DATA} has files but no meta.properties: restore that file, or empty the folder")
+    if ME in CONTROLLERS:
+        start_controller()
+    else:
+        start_broker()
+    for path in FOUNDING, WAITING, ACCEPTED:
+        path.unlink(missing_ok=True)
+
+
 def accept_loss() -> None:
-    if not WAITING.exists() or cluster.myself() not in BROKERS:
-        raise Trouble("only a broker that waits with an empty disk can accept a loss")
-    LOSS_ACCEPTED.touch()
-    print("the broker starts with an empty disk", flush=True)
-    until(START_SECONDS, cluster.myself().connect)
-    until(ELECTION_SECONDS, assert_led)
+    if ME not in BROKERS or not WAITING.exists() or not (logs.is_empty(DATA) or logs.vanished_from(DATA)):
+        raise Trouble("only a broker that waits for lost partitions can accept a loss")
+    plan = until(ANSWER_SECONDS, refill.plan)
+    for extent in refill.ALL, refill.NEWEST:
+        if names := plan.lost(extent):
+            print(f"loses {extent} of {', '.join(names)}", flush=True)
+    if not plan.losses:
+        print("loses nothing, since other brokers have all its partitions", flush=True)
+    draft = ACCEPTED.with_suffix(".new")
+    draft.write_text(json.dumps(plan.losses))
+    draft.replace(ACCEPTED)
+    until(START_SECONDS, cluster.connect_to_own)
+    until(ANSWER_SECONDS, lambda: assert_led(plan.lost(refill.ALL)))
     print("all its partitions have a leader")
 
 
-def assert_led() -> None:
-    """Asks for an election. Kafka holds none if the broker serves before it has told of its new disk."""
-    me = cluster.myself()
-    broker = me.connect()
-    if orphans := [each for each in cluster.partitions(broker) if me.id in each.replicas and each.leader < 0]:
-        cluster.elect(broker, orphans)
+def assert_led(given_up: list[str]) -> None:
+    """Elects for partitions without a copy. Kafka omits that if the broker reports its disk late."""
+    broker = ME.connect()
+    if orphans := [each for each in cluster.partitions(broker) if ME.id in each.replicas and each.leader < 0]:
+        empty = [each for each in orphans if str(each) in given_up or refill.EVERYTHING in given_up]
+        cluster.elect(broker, empty, unclean=True)
         raise Trouble(f"no broker leads {cluster.some(orphans)}: start the other brokers with a replica")
 
 
-main({"start": start, "accept-loss": accept_loss})
+def recover_quorum() -> None:
+    if ME not in CONTROLLERS or logs.metadata_end(DATA) is not None:
+        raise Trouble("only a controller with an empty disk can recover the quorum: status names it")
+    until(ANSWER_SECONDS, quorum.newest_copy)
+    with contextlib.suppress(Trouble):
+        print(
+            f"controller {until(ELECTION_SECONDS, cluster.quorum).leader} is active: nothing needs recovery"
+        )
+        return
+    RECOVERING.touch()
+    try:
+        with alone():
+            source, copy = until(ANSWER_SECONDS, quorum.newest_copy)
+            end = logs.End(*copy["end"])
+            since = (
+                time.strftime(", of %F %T UTC", time.gmtime(end.milliseconds / 1000))
+                if end.milliseconds
+                else ""
+            )
+            print(f"takes the newest metadata from {source}: offset {end.offset}{since}")
+            options = ["--cluster-id", copy["cluster"], "--no-initial-controllers"]
+            format_with(options, functools.partial(quorum.take_over, source, DRAFT))
+        until(START_SECONDS, cluster.quorum)
+    finally:
+        RECOVERING.unlink()
+    until(START_SECONDS, assert_all_vote)
+    print(f"all {len(CONTROLLERS)} controllers vote again")
+
+
+def assert_all_vote() -> None:
+    voting = cluster.quorum().caught_up()
+    if missing := [each for each in CONTROLLERS if each.id not in voting]:
+        raise Trouble(f"the quorum works, but {cluster.some(missing)} has not joined it: restart that")
+
+
+main({"start": start, "accept-loss": accept_loss, "recover-quorum": recover_quorum})

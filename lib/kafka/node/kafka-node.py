@@ -1,20 +1,24 @@
 #!/usr/bin/env python3
 # kafka-node ACTION
 # Answers a roll-out's questions about the server in this container.
-#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it serves
+#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it serves;
+#                     with --explain, also fails for trouble that a deploy must get past to mend it
 #   may-stop          exits 0 when the cluster can do without it, and 75 when it cannot yet
 #   leads             exits 0 on the active controller
-#   describe          prints its release and role
+#   describe          prints its release, free space and role
 #   check FOLDER      exits 0 when it would start with the files in FOLDER
 #   upgrade VERSION   exits 0 when VERSION can read its metadata
 import argparse
+import contextlib
 import re
 import subprocess
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_cluster import CONTROLLERS, Member
-from kafka_protocol import NoAnswer
+import kafka_write_stop as write_stop
+from kafka_cluster import CONTROLLERS, Member, Partition
+from kafka_protocol import Connection, NoAnswer
+from kafka_room import size
 from node_command import NOT_YET, Trouble, main, until
 
 
@@ -25,15 +29,26 @@ def ready(*words: str) -> None:
     parser.add_argument("--without", action="append", default=[])
     options = parser.parse_args(words)
     until(options.wait, lambda: assert_serves(cluster.myself(), options.without))
+    if options.explain and cluster.myself() not in CONTROLLERS:
+        assert_takes_writes()
+
+
+def assert_takes_writes() -> None:
+    if cluster.FULL.exists():
+        room = cluster.room()
+        raise Trouble(
+            f"stops all producers, since its disk has {size(room.free)} free and needs {size(room.ample)}: "
+            "deploy a shorter retention, or enlarge the disk"
+        )
+    broker, me = cluster.myself().connect(), cluster.myself().id
+    if orphans := [each for each in cluster.partitions(broker) if me in each.replicas and each.leader < 0]:
+        raise Trouble(f"no broker leads {cluster.some(orphans)}: start the other brokers with a replica")
 
 
 def assert_serves(me: Member, without: list[str]) -> None:
-    try:
-        raise Trouble(cluster.WAITING.read_text())
-    except FileNotFoundError:
-        connection = me.connect()
+    connection = cluster.connect_to_own()
     if me not in CONTROLLERS:
-        if cluster.registered(connection).get(me.id, {"IsFenced": True})["IsFenced"]:
+        if me.id not in cluster.serving(connection):
             raise Trouble("the controllers have fenced this broker")
         return
     try:
@@ -49,6 +64,9 @@ def assert_serves(me: Member, without: list[str]) -> None:
 
 def may_stop() -> None:
     me = cluster.myself()
+    # Nothing relies on a server that has not started.
+    if cluster.WAITING.exists():
+        return
     if me in CONTROLLERS:
         assert_majority_without(me)
         return
@@ -72,8 +90,7 @@ def assert_in_sync_without(me: Member) -> None:
     """Lets a broker stop if no partition falls under its minimum, but those with no replica to spare."""
     broker = me.connect()
     own = [each for each in cluster.partitions(broker) if me.id in each.in_sync]
-    settings = cluster.configs(broker, cluster.TOPIC, {each.topic for each in own}, ["min.insync.replicas"])
-    least = {topic: int(values[0]["Value"]) for topic, values in settings.items()}
+    least = cluster.minimum_in_sync(broker, own)
     if needed := [each for each in own if len(each.in_sync) <= least[each.topic] < len(each.replicas)]:
         raise Trouble(f"{cluster.some(needed)} would have too few replicas in sync", NOT_YET)
 
@@ -85,16 +102,39 @@ def leads() -> None:
 
 def describe() -> None:
     me = cluster.myself()
-    if me in CONTROLLERS:
-        role = "active" if cluster.quorum().leader == me.id else "standby"
-    else:
-        own = [each for each in cluster.partitions(me.connect()) if me.id in each.replicas]
-        led, behind = (
-            sum(each.leader == me.id for each in own),
-            sum(me.id not in each.in_sync for each in own),
-        )
-        role = f"leads {led} of its {len(own)} partitions, {behind} out of sync"
-    print(f"Kafka {cluster.release()}, {me.role} {me.id}, {role}")
+    facts = [f"Kafka {cluster.release()}", f"{me.role} {me.id}", f"{size(cluster.room().free)} free"]
+    # The free space counts most when the server does not answer.
+    with contextlib.suppress(Trouble):
+        if me in CONTROLLERS:
+            facts.append("active" if cluster.quorum().leader == me.id else "standby")
+        else:
+            facts.append(broker_role(me.connect(), me))
+    print(", ".join(facts))
+
+
+def broker_role(broker: Connection, me: Member) -> str:
+    partitions = cluster.partitions(broker)
+    own = [each for each in partitions if me.id in each.replicas]
+    led, behind = sum(each.leader == me.id for each in own), sum(me.id not in each.in_sync for each in own)
+    role = f"leads {led} of its {len(own)} partitions, {behind} out of sync"
+    troubles = cluster_troubles(broker, partitions)
+    return f"{role}; cluster: {', '.join(troubles)}" if troubles else role
+
+
+def cluster_troubles(broker: Connection, partitions: list[Partition]) -> list[str]:
+    """Counts the partitions of all brokers that are less safe than they should be."""
+    short = [each for each in partitions if len(each.in_sync) < len(each.replicas)]
+    least = cluster.minimum_in_sync(broker, short)
+    counts = {
+        "under-replicated": len(short),
+        "under minimum": sum(
+            len(each.in_sync) < min(least[each.topic], len(each.replicas)) for each in short
+        ),
+        "without leader": sum(each.leader < 0 for each in partitions),
+        "with a single replica": sum(len(each.replicas) == 1 < len(cluster.BROKERS) for each in partitions),
+    }
+    stopped = ["producers stopped for a full disk"] if write_stop.is_on(broker) else []
+    return [f"{count} {trouble}" for trouble, count in counts.items() if count] + stopped
 
 
 def check(folder: str) -> None:

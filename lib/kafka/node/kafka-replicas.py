@@ -1,67 +1,84 @@
 #!/usr/bin/env python3
 # kafka-replicas ACTION
 # Moves replicas between brokers, and prints what it has moved.
-#   place           gives topics their replication factor on the declared brokers, and rebalances if asked to
+#   place           gives topics their replication factor on the declared brokers, and rebalances if asked to;
+#                   then raises the minimum of replicas in sync
 #   leave HOST...   empties the brokers of these hosts; exits 3 if it has moved nothing and cannot
 #   settle          waits for replicas to catch up, and returns the lead to the preferred ones
 import json
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKERS, Member, Partition
+import kafka_moves as moves
+from kafka_cluster import BROKER, BROKERS, TOPIC, Member
+from kafka_moves import broker
 from kafka_placement import Placement, planned
-from kafka_protocol import Connection, Message
+from kafka_protocol import Message
+from kafka_room import size
 from node_command import UNCHANGED, Trouble, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
 # Partitions that move at the same time. Their copying competes with clients.
 BATCH = 20
-MOVE_SECONDS = 24 * 3600
-CATCH_UP_SECONDS = 300
-TIMEOUT_MILLISECONDS = 60_000
+CATCH_UP_SECONDS, REST_SECONDS = 300, 60
+MINIMUM = "min.insync.replicas"
 
 
-def broker() -> Connection:
-    return cluster.myself().connect()
+def default_minimum() -> int:
+    """Reads the cluster's default, which Kafka takes from the controllers' files only at the founding."""
+    return int(next((each["Value"] for each in cluster.configs(broker(), BROKER, [""], [MINIMUM])[""]), 0))
 
 
-def assert_at_rest() -> None:
-    moving = broker().ask("ListPartitionReassignments", TimeoutMs=TIMEOUT_MILLISECONDS)["Topics"]
-    if moving:
-        raise Trouble(f"replicas of {cluster.some(each['Name'] for each in moving)} are still moving")
-
-
-def placement(partitions: list[Partition]) -> Placement:
-    return {(each.topic, each.number): each.replicas for each in partitions}
+def factors_of(partitions: list[cluster.Partition]) -> dict[str, int]:
+    """Returns the declared factors. Kafka's own topics get the default, as do all that a single host had."""
+    # The minimum rises last, so an interrupted growth goes on.
+    least, grows = DECLARED["replicationFactor"], 0 < default_minimum() < DECLARED["minInSyncReplicas"]
+    weak = [each for each in partitions if len(each.replicas) < least]
+    factors = {each.topic: least for each in weak if each.internal or (grows and len(each.replicas) == 1)}
+    declared = [topic for topic in DECLARED["topics"] if "replicationFactor" in topic]
+    return factors | {topic["name"]: topic["replicationFactor"] for topic in declared}
 
 
 def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
-    """Returns the present placement, and its changes."""
-    connection = broker()
-    partitions, registered = cluster.partitions(connection), cluster.registered(connection)
+    """Returns the placement once the present moves are done, and its changes."""
+    connection, moving = broker(), moves.under_way()
+    registered = cluster.registered(connection)
     if down := [each for each in staying if registered.get(each.id, {"IsFenced": True})["IsFenced"]]:
         raise Trouble(f"{cluster.some(down)} does not serve")
-    least = DECLARED["replicationFactor"]
-    factors = {each.topic: least for each in partitions if each.internal and len(each.replicas) < least}
-    factors |= {
-        each["name"]: each["replicationFactor"] for each in DECLARED["topics"] if "replicationFactor" in each
-    }
+    partitions = [
+        each._replace(replicas=moving.get(each.key, each.replicas)) for each in cluster.partitions(connection)
+    ]
+    before = {each.key: each.replicas for each in partitions}
     racks = {each.id: registered[each.id]["Rack"] or "" for each in staying}
     try:
-        changes = planned(placement(partitions), racks, factors, rebalance)
+        changes = planned(before, racks, factors_of(partitions), rebalance)
     except ValueError as error:
         raise Trouble(f"{error}: deploy a lower replicationFactor first, or keep the hosts") from None
-    if offline := [each for each in partitions if each.leader < 0 and (each.topic, each.number) in changes]:
+    if offline := [each for each in partitions if each.leader < 0 and each.key in changes]:
         raise Trouble(f"{cluster.some(offline)} cannot move without a leader: start the brokers that have it")
-    return placement(partitions), changes
+    return before, changes
+
+
+def await_rest() -> None:
+    """Waits a little for the moves of an operator or of a killed deploy, and then tells of them."""
+
+    def assert_at_rest() -> None:
+        if moving := moves.under_way():
+            names = cluster.some(f"{topic}-{number}" for topic, number in moving)
+            left = size(moves.bytes_to_copy(moving, {}).total())
+            raise Trouble(f"{names} must end an earlier move, with {left} to copy: deploy again after that")
+
+    until(REST_SECONDS, assert_at_rest)
+    until(REST_SECONDS, moves.take_turn)
+    moves.unthrottle()
 
 
 def move(before: Placement, changes: Placement) -> None:
-    moves = list(changes.items())
-    for first in range(0, len(moves), BATCH):
-        move_together(dict(moves[first : first + BATCH]))
+    items = list(changes.items())
+    for first in range(0, len(items), BATCH):
+        moves.move_together(before, dict(items[first : first + BATCH]))
     numbers: dict[str, list[int]] = {}
-    for (topic, number), replicas in moves:
+    for (topic, number), replicas in items:
         old, new = set(before[topic, number]), set(replicas)
         ways = [
             f"{way} broker {', '.join(map(str, sorted(ids)))}"
@@ -74,33 +91,38 @@ def move(before: Placement, changes: Placement) -> None:
         print(f"{deed}: partitions {', '.join(map(str, each))}")
 
 
-def move_together(batch: Placement) -> None:
-    topics: dict[str, list[Message]] = {}
-    for (topic, number), replicas in batch.items():
-        topics.setdefault(topic, []).append({"PartitionIndex": number, "Replicas": replicas})
-    request = [{"Name": name, "Partitions": partitions} for name, partitions in topics.items()]
-    until(
-        60,
-        lambda: broker().ask("AlterPartitionReassignments", TimeoutMs=TIMEOUT_MILLISECONDS, Topics=request),
-    )
-
-    def assert_moved() -> None:
-        assert_at_rest()
-        # A partition that is gone has no replicas to move.
-        now = placement(cluster.partitions(broker()))
-        if any(now.get(key, replicas) != replicas for key, replicas in batch.items()):
-            raise Trouble(f"replicas of {cluster.some(topics)} are still moving")
-
-    until(MOVE_SECONDS, assert_moved)
+def apply_minimum() -> None:
+    """Raises the minimum once the copies exist. Kafka's own topics keep the one that they were made with."""
+    wanted, partitions = DECLARED["minInSyncReplicas"], cluster.partitions(broker())
+    own = cluster.configs(broker(), TOPIC, {each.topic for each in partitions if each.internal}, [MINIMUM])
+    for name, (config,) in own.items():
+        if config["ConfigSource"] == moves.SET_ON_TOPIC and int(config["Value"]) < wanted:
+            moves.alter([cluster.config_change(TOPIC, name, {MINIMUM: str(wanted)})])
+            print(f"set {MINIMUM} of {name} to {wanted}")
+    if default_minimum() == wanted:
+        return
+    moves.alter([cluster.config_change(BROKER, "", {MINIMUM: str(wanted)})])
+    print(f"set {MINIMUM} to {wanted}")
+    settings = cluster.configs(broker(), TOPIC, {each.topic for each in partitions} - own.keys(), [MINIMUM])
+    for name, (config,) in settings.items():
+        if config["ConfigSource"] == moves.SET_ON_TOPIC and int(config["Value"]) < wanted:
+            print(f"topic {name} keeps its own {MINIMUM} of {config['Value']}: raise it in its config")
 
 
 def place() -> None:
-    until(MOVE_SECONDS, assert_at_rest)
-    before, changes = until(30, lambda: plan(BROKERS, DECLARED["rebalance"]))
-    if changes:
-        cluster.await_admission()
-        move(before, changes)
-        elect_preferred()
+    def planning() -> tuple[Placement, Placement]:
+        return until(30, lambda: plan(BROKERS, DECLARED["rebalance"]))
+
+    # A move that gets in the way of nothing goes on by itself.
+    if planning()[1] or default_minimum() < DECLARED["minInSyncReplicas"] or moves.UNTHROTTLING.exists():
+        await_rest()
+        before, changes = planning()
+        if changes:
+            moves.assert_room(before, changes)
+            cluster.await_admission()
+            move(before, changes)
+            elect_preferred()
+    until(60, apply_minimum)
 
 
 def hand_over(before: Placement, staying: set[int]) -> None:
@@ -112,9 +134,10 @@ def hand_over(before: Placement, staying: set[int]) -> None:
 
 def leave(*hosts: str) -> None:
     staying = [each for each in BROKERS if each.host not in hosts]
-    until(MOVE_SECONDS, assert_at_rest)
     try:
+        await_rest()
         before, changes = plan(staying, rebalance=False)
+        moves.assert_room(before, changes)
     except Trouble as trouble:
         raise Trouble(str(trouble), UNCHANGED) from None
     hand_over(before, {each.id for each in staying})
@@ -131,7 +154,13 @@ def assert_in_sync() -> None:
 
 
 def elect_preferred() -> None:
-    until(60, lambda: cluster.elect(broker()))
+    def elect() -> None:
+        connection = broker()
+        cluster.elect(
+            connection, [each for each in cluster.partitions(connection) if each.leader != each.replicas[0]]
+        )
+
+    until(60, elect)
 
 
 def settle() -> None:

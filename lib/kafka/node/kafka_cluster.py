@@ -1,25 +1,36 @@
 """Knows the declared members of the cluster, and asks them for its state."""
 
+import contextlib
 import json
 import os
 import time
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
+import kafka_room
 from kafka_protocol import Connection, Message, NoAnswer, Refusal, archive
 from node_command import Answer, Trouble
 
 SECRETS = Path("/etc/brokers/secrets")
 PROPERTIES = Path("/etc/kafka/server.properties")
-# Holds the reason why a server with an empty disk has not started yet.
+CLUSTER = Path("/etc/kafka/cluster.json")
+# Holds the reason why the server does not run.
 WAITING = Path("/run/kafka/waiting")
+# Exists while a broker has too little room for producers.
+FULL = WAITING.with_name("full")
+# Exists while this controller recovers the quorum.
+RECOVERING = WAITING.with_name("recovering")
 JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"]
 TOPIC, BROKER = 2, 4
 # A voter that fetched everything this recently can take part in an election.
 CAUGHT_UP_MILLISECONDS = 2000
 LEADER_NOT_AVAILABLE, SASL_AUTHENTICATION_FAILED, LISTENER_NOT_FOUND = 5, 58, 72
-PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED = 80, 84
+UNKNOWN_TOPIC_OR_PARTITION, PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED = 3, 80, 84
+BROKER_ID_NOT_REGISTERED = 102
+# A request may write 10,000 records, and a partition takes one.
+MOST_PARTITIONS = 2000
+Item = TypeVar("Item")
 
 
 class Member(NamedTuple):
@@ -45,6 +56,10 @@ class Partition(NamedTuple):
     in_sync: list[int]
     internal: bool
 
+    @property
+    def key(self) -> tuple[str, int]:
+        return self.topic, self.number
+
     def __str__(self) -> str:
         return f"{self.topic}-{self.number}"
 
@@ -65,13 +80,46 @@ class Quorum(NamedTuple):
         return {voter["ReplicaId"] for voter in self.voters if voter["LastCaughtUpTimestamp"] > since}
 
 
-DECLARED: Message = json.loads(Path("/etc/kafka/cluster.json").read_text())
+def delivered() -> list[int]:
+    """Tells when the declaration and the scripts last changed. A deploy removes a file first."""
+    try:
+        return [each.stat().st_ctime_ns for each in (CLUSTER, Path(__file__).parent)]
+    except FileNotFoundError:
+        return []
+
+
+DELIVERED = delivered()
+DECLARED: Message = json.loads(CLUSTER.read_text())
 CONTROLLERS = [Member("controller", **each) for each in DECLARED["controllers"]]
 BROKERS = [Member("broker", **each) for each in DECLARED["brokers"]]
 
 
+def is_outdated() -> bool:
+    """Tells whether a deploy has changed the files of this program since it began."""
+    return delivered() != DELIVERED
+
+
+def tell_waiting(reason: str) -> None:
+    """Tells the log and readiness checks why the server does not run. A full disk may take no reason."""
+    print(reason, flush=True)
+    with contextlib.suppress(OSError):
+        WAITING.write_text(reason)
+
+
+def room() -> kafka_room.Room:
+    return kafka_room.measure(DECLARED.get("diskFreeLimitMiB"))
+
+
 def myself() -> Member:
     return next(each for each in CONTROLLERS + BROKERS if each.id == int(os.environ["NODE_ID"]))
+
+
+def connect_to_own() -> Connection:
+    """Connects to the server in this container, or tells why that does not run."""
+    try:
+        raise Trouble(WAITING.read_text())
+    except FileNotFoundError:
+        return myself().connect()
 
 
 def inner_password() -> str:
@@ -111,6 +159,10 @@ def quorum() -> Quorum:
     return first_answer(CONTROLLERS, describe, "no controller is active")
 
 
+def cluster_id() -> str:
+    return str(quorum().connection.ask("DescribeCluster", EndpointType=2)["ClusterId"])
+
+
 def remove_former_voters() -> None:
     """Removes the voters that are no longer declared. Refuses a running one, which would join again."""
     state, declared = quorum(), {each.id for each in CONTROLLERS}
@@ -141,11 +193,33 @@ def partitions(broker: Connection) -> list[Partition]:
     return sorted(found)
 
 
-def elect(broker: Connection, only: list[Partition] | None = None) -> None:
-    """Asks for the preferred leaders. A partition without one keeps its leader, or gets any that may lead."""
-    chosen = [{"Topic": each.topic, "Partitions": [each.number]} for each in only or []]
-    passing = PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED
-    broker.ask("ElectLeaders", passing, TopicPartitions=chosen or None, TimeoutMs=60_000)
+def by_topic(items: Mapping[tuple[str, int], Item]) -> list[dict[str, list[Item]]]:
+    """Splits what concerns partitions into requests, and groups each by topic."""
+    requests: list[dict[str, list[Item]]] = []
+    for count, ((topic, _), item) in enumerate(items.items()):
+        if count % MOST_PARTITIONS == 0:
+            requests.append({})
+        requests[-1].setdefault(topic, []).append(item)
+    return requests
+
+
+def elect(broker: Connection, chosen: Iterable[Partition], unclean: bool = False) -> None:
+    """Asks for the preferred leaders. An unclean election gives a partition without one any that serves."""
+    passing = UNKNOWN_TOPIC_OR_PARTITION, PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED
+    for topics in by_topic({each.key: each.number for each in chosen}):
+        request = [{"Topic": name, "Partitions": numbers} for name, numbers in topics.items()]
+        broker.ask("ElectLeaders", passing, ElectionType=unclean, TopicPartitions=request, TimeoutMs=60_000)
+
+
+def reassign(broker: Connection, replicas: Mapping[tuple[str, int], list[int]]) -> None:
+    """Names the new replicas of partitions. Does not wait until they are copied."""
+    for topics in by_topic(
+        {key: {"PartitionIndex": key[1], "Replicas": ids} for key, ids in replicas.items()}
+    ):
+        request = [{"Name": name, "Partitions": each} for name, each in topics.items()]
+        broker.ask(
+            "AlterPartitionReassignments", (UNKNOWN_TOPIC_OR_PARTITION,), TimeoutMs=60_000, Topics=request
+        )
 
 
 def registered(broker: Connection) -> dict[int, Message]:
@@ -154,12 +228,22 @@ def registered(broker: Connection) -> dict[int, Message]:
     return {each["BrokerId"]: each for each in brokers}
 
 
+def serving(broker: Connection) -> set[int]:
+    return {number for number, state in registered(broker).items() if not state["IsFenced"]}
+
+
 def configs(
     broker: Connection, kind: int, names: Iterable[str], keys: list[str] | None = None
 ) -> dict[str, list[Message]]:
     resources = [{"ResourceType": kind, "ResourceName": name, "ConfigurationKeys": keys} for name in names]
     results = broker.ask("DescribeConfigs", Resources=resources)["Results"]
     return {each["ResourceName"]: each["Configs"] for each in results}
+
+
+def minimum_in_sync(broker: Connection, chosen: Iterable[Partition]) -> dict[str, int]:
+    """Returns the minimum of replicas in sync for the topics of these partitions."""
+    settings = configs(broker, TOPIC, {each.topic for each in chosen}, ["min.insync.replicas"])
+    return {topic: int(values[0]["Value"]) for topic, values in settings.items()}
 
 
 def config_change(kind: int, name: str, values: Mapping[str, str | None]) -> Message:

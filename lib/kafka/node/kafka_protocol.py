@@ -29,6 +29,7 @@ VERSIONS = {
     "DescribeClientQuotas": 1,
     "DescribeCluster": 2,
     "DescribeConfigs": 4,
+    "DescribeLogDirs": 4,
     "DescribeQuorum": 2,
     "ElectLeaders": 2,
     "IncrementalAlterConfigs": 1,

@@ -1,4 +1,5 @@
-import { App } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
+import { Volume } from '@cdktf/provider-docker/lib/volume';
 import {
   Images,
   KafkaCluster,
@@ -20,6 +21,8 @@ export interface KafkaDayTwoSettings
       | 'addresses'
       | 'dedicatedControllers'
       | 'rebalance'
+      | 'moveMiBPerSecond'
+      | 'diskFreeLimitMiB'
       | 'brokerProperties'
       | 'controllerProperties'
       | 'defaultQuota'
@@ -35,6 +38,8 @@ export interface KafkaDayTwoSettings
   readonly pair?: { readonly certificate: string; readonly key: string };
   /** Broker N is published on the loopback address, N ports above this one. */
   readonly publishedAbove?: number;
+  /** Has a folder N/ROLE for the volume of each server on host N. @default the engine's disk */
+  readonly disks?: string;
 }
 
 export function declare(app: App, all: KafkaDayTwoSettings): void {
@@ -48,6 +53,7 @@ export function declare(app: App, all: KafkaDayTwoSettings): void {
     guest,
     pair,
     publishedAbove,
+    disks,
     ...settings
   } = all;
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine(images));
@@ -80,10 +86,18 @@ export function declare(app: App, all: KafkaDayTwoSettings): void {
     );
     platform.publish(cluster, Object.fromEntries(ports));
   }
+  if (disks !== undefined) bindVolumes(stack, disks);
   addOutputs(stack, {
     bootstrap_servers: cluster.bootstrapServers.join(','),
     forwarded_servers: cluster.forwardedServers.join(','),
     app_password: user.password.value,
     administrator_password: cluster.administratorPassword.value,
   });
+}
+
+function bindVolumes(stack: TerraformStack, disks: string): void {
+  for (const volume of stack.node.findAll().filter((each) => each instanceof Volume)) {
+    const [, host, role] = /-(\d)-(broker|controller)/.exec(volume.nameInput ?? '') ?? [];
+    volume.driverOpts = { type: 'none', o: 'bind', device: `${disks}/${host}/${role}` };
+  }
 }

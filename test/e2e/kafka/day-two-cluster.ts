@@ -1,7 +1,8 @@
-import { must, run } from '../../../scripts/command';
+import { eventually, must, run } from '../../../scripts/command';
 import { TOOLS_IMAGE } from '../checker/network-cut';
 import { KafkaDayTwoSettings } from '../apps/kafka-day-two';
 import { Deployment } from '../support/deployment';
+import { kafkaTool } from './administration';
 import { KafkaLogin } from './client-process';
 
 /** Outputs of `test/e2e/apps/kafka-day-two.ts`. */
@@ -34,6 +35,12 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
     return output.replace(/\s+/g, ' ');
   }
 
+  /** Counts the messages that each partition of `topic` has ever got. */
+  public async countsOf(topic: string): Promise<readonly number[]> {
+    const offsets = await kafkaTool(await this.login('administrator'), 'GetOffsetShell', '--topic', topic);
+    return [...offsets.matchAll(/:(\d+)$/gm)].map(([, offset]) => Number(offset));
+  }
+
   public async login(
     user: 'app' | 'administrator',
     way: 'bootstrap' | 'forwarded' = 'bootstrap',
@@ -44,8 +51,29 @@ export class DayTwoCluster extends Deployment<KafkaDayTwoSettings> {
 }
 
 /** Asks the server in `container`. Returns its answer, or its reason. */
-export async function askNode(container: string, action: string): Promise<string> {
-  return (await run('docker', ['exec', container, '/opt/brokers/bin/kafka-node', action])).output.trim();
+export async function askNode(container: string, ...words: readonly string[]): Promise<string> {
+  return (await run('docker', ['exec', container, '/opt/brokers/bin/kafka-node', ...words])).output.trim();
+}
+
+/** Waits until what `status` says of the server in `container` matches `reason`, and returns it. */
+export function complaintOf(container: string, reason: RegExp): Promise<string> {
+  const ask = async (): Promise<string> => {
+    const said = await askNode(container, 'ready', '--explain');
+    if (!reason.test(said)) throw new Error(`it says "${said}"`);
+    return said;
+  };
+  return eventually(`${container} says ${String(reason)}`, 120, ask, 1000);
+}
+
+/** Runs an action of `kafka-format` in `container`, and returns what it prints. */
+export async function formatCommand(container: string, action: string): Promise<string> {
+  return (await run('docker', ['exec', container, '/opt/brokers/bin/kafka-format', action])).output.trim();
+}
+
+/** Runs a line of shell in the data folder of a server that does not run. */
+export async function changeDisk(image: string, container: string, line: string): Promise<void> {
+  const options = ['--rm', '--network=none', `--volumes-from=${container}`, '--workdir=/var/lib/kafka/data'];
+  await must('docker', 'run', ...options, '--entrypoint=sh', image, '-ec', line);
 }
 
 /**

@@ -148,7 +148,7 @@ describe('an empty disk that should hold data', () => {
     await loseDisks(NEW, [broker]);
     await must('docker', 'start', broker);
     await eventually('the wait', 300, async () => {
-      return /no other broker leads single-\d: attach/.test(await askNode(broker, 'ready')) || undefined;
+      return /would lose all messages of single-\d: attach/.test(await askNode(broker, 'ready')) || undefined;
     });
     const release = await holdBackDiskReport(`${PREFIX}-kafka-3`);
     const accepted = run('docker', ['exec', broker, '/opt/brokers/bin/kafka-format', 'accept-loss']);

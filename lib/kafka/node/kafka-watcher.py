@@ -1,0 +1,150 @@
+#!/usr/bin/env python3
+# kafka-watcher run PID
+# Runs beside a server, whose entry point has the process id PID. Listens on WATCHER_PORT.
+# Ends when a deploy changes its files.
+# Tells other servers what the disk holds, and keeps the disk from filling up.
+import contextlib
+import hmac
+import json
+import os
+import signal
+import socketserver
+import threading
+import time
+from pathlib import Path
+
+import kafka_cluster as cluster
+import kafka_logs as logs
+import kafka_watchers as watchers
+import kafka_write_stop as write_stop
+from kafka_cluster import BROKERS, FULL, RECOVERING, WAITING
+from kafka_logs import DATA, HOME, METADATA
+from kafka_protocol import Message
+from kafka_room import Room, size
+from node_command import Trouble, main
+
+RESERVE = HOME / "reserve"
+MEASURE_SECONDS, STOP_SECONDS, RESUME_SECONDS = 0.25, 2, 5
+REQUEST_BYTES = 16 * 1024 * 1024
+ME = cluster.myself()
+
+
+def stops_producers() -> bool:
+    """A broker that does not run takes no room, so the others may go on."""
+    return FULL.exists() and not WAITING.exists()
+
+
+def answer_to(request: Message) -> Message:
+    if request["question"] == "room":
+        # Containers on one machine may share a file system.
+        disk = f"{Path('/proc/sys/kernel/random/boot_id').read_text().strip()} {HOME.stat().st_dev}"
+        return {"room": cluster.room(), "disk": disk, "stopsProducers": stops_producers()}
+    if request["question"] == "partitions":
+        return {"partitions": sorted(logs.partitions_on(DATA))}
+    if request["question"] == "ends":
+        return {name: logs.log_end(DATA / Path(name).name) for name in request["partitions"]}
+    end, ids = logs.metadata_end(DATA), logs.properties_of(DATA)
+    return {"end": end, "cluster": ids.get("cluster.id"), "recovers": RECOVERING.exists()}
+
+
+class Answering(socketserver.StreamRequestHandler):
+    timeout = watchers.ANSWER_SECONDS
+
+    def handle(self) -> None:
+        # Whoever gets no answer asks again. A segment may go while it is read.
+        with contextlib.suppress(OSError, ValueError, LookupError, TypeError):
+            request = json.loads(self.rfile.readline(REQUEST_BYTES))
+            if not hmac.compare_digest(request["password"], cluster.inner_password()):
+                return
+            if request["question"] == "metadata-files":
+                self.send_metadata()
+            else:
+                self.send(answer_to(request))
+
+    def send(self, answer: Message) -> None:
+        self.wfile.write(json.dumps(answer).encode() + b"\n")
+
+    def send_metadata(self) -> None:
+        """Sends the names and sizes of the files, and then their bytes."""
+        paths = logs.files_in(DATA / METADATA, f"{logs.SEGMENT}|{logs.SNAPSHOT}")
+        sizes = {path: path.stat().st_size for path in paths}
+        self.send({path.name: count for path, count in sizes.items()})
+        for path, count in sizes.items():
+            if count:
+                with path.open("rb") as file:
+                    self.connection.sendfile(file, 0, count)
+
+
+class Server(socketserver.ThreadingTCPServer):
+    allow_reuse_address = daemon_threads = True
+
+
+def keep_reserve(room: Room) -> bool:
+    """Makes the reserve while there is room, and deletes it when there is none. Tells whether it did that."""
+    # A controller keeps its reserve longer, so that the broker on the same disk does not take it.
+    if room.free < (room.floor if ME in BROKERS else room.floor // 2) and RESERVE.exists():
+        RESERVE.unlink()
+        print(f"deleted the reserve, since the disk has only {size(room.free)} free", flush=True)
+        return True
+    if room.free > room.ample + room.reserve and not (RESERVE.exists() and RESERVE.stat().st_size):
+        # Another writer may take the room meanwhile.
+        with contextlib.suppress(OSError), RESERVE.open("wb") as file:
+            os.posix_fallocate(file.fileno(), 0, room.reserve)
+    return False
+
+
+def guard(entry_point: int) -> None:
+    room = cluster.room()
+    if keep_reserve(room) or ME not in BROKERS:
+        return
+    if room.free < room.limit:
+        FULL.touch()
+    elif room.free >= room.ample:
+        FULL.unlink(missing_ok=True)
+    if room.free < room.floor and not WAITING.exists():
+        cluster.tell_waiting(f"stops, since its disk has only {size(room.free)} free")
+        os.kill(entry_point, signal.SIGTERM)
+
+
+def stop_producers() -> None:
+    """Repeats the stop, which another broker ends if it cannot reach this one."""
+    while True:
+        pause = MEASURE_SECONDS
+        if stops_producers():
+            with contextlib.suppress(Trouble):
+                write_stop.begin(cluster.quorum().connection)
+                pause = STOP_SECONDS
+        time.sleep(pause)
+
+
+def may_resume() -> bool:
+    with contextlib.suppress(Trouble):
+        if not stops_producers() and write_stop.is_on(ME.connect()):
+            return not any(each["stopsProducers"] for each in watchers.answers(BROKERS, "room").values())
+    return False
+
+
+def resume_producers() -> None:
+    """Ends a stop that no broker needs. Looks twice, since a watcher may just be starting again."""
+    might = False
+    while True:
+        time.sleep(RESUME_SECONDS)
+        may = may_resume()
+        if might and may:
+            with contextlib.suppress(Trouble):
+                write_stop.end(cluster.quorum().connection)
+        might = may
+
+
+def run(entry_point: str) -> None:
+    server = Server((ME.address, int(os.environ["WATCHER_PORT"])), Answering)
+    jobs = [server.serve_forever, *([stop_producers, resume_producers] if ME in BROKERS else [])]
+    threads = [threading.Thread(target=job, daemon=True) for job in jobs]
+    for thread in threads:
+        thread.start()
+    while all(thread.is_alive() for thread in threads) and not cluster.is_outdated():
+        guard(int(entry_point))
+        time.sleep(MEASURE_SECONDS)
+
+
+main({"run": run})

@@ -1,0 +1,119 @@
+"""Lets an empty controller join its cluster, or found one.
+
+Controllers found a cluster only when all of them are empty:
+  1. Each makes a random directory id, and tells it to whoever connects to the founding port.
+  2. One that has heard from all others knows the founders. The cluster id is a hash of that list.
+  3. It formats once all others know the founders too.
+A formatted controller tells nothing on that port. An empty one then joins under a new directory id.
+It thus never votes in place of a lost disk.
+"""
+
+import base64
+import contextlib
+import hashlib
+import json
+import os
+import socket
+import threading
+
+import kafka_cluster as cluster
+import kafka_watchers as watchers
+from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, Member
+from kafka_logs import HOME
+from kafka_protocol import Message
+from node_command import Trouble
+
+FOUNDING = HOME / "founding.json"
+
+
+def uuid_of(seed: bytes) -> str:
+    """Makes an id in Kafka's notation. It never begins with a hyphen."""
+    digest = hashlib.sha256(seed).digest()
+    return base64.urlsafe_b64encode(bytes([digest[0] & 127]) + digest[1:16]).decode().rstrip("=")
+
+
+def joining_options() -> list[str]:
+    """Returns the options of the format for the cluster of the active controller."""
+    return ["--cluster-id", cluster.cluster_id(), "--no-initial-controllers"]
+
+
+class Founding:
+    """The part of one empty controller in the founding."""
+
+    def __init__(self) -> None:
+        self.me = cluster.myself()
+        self.others = [each for each in CONTROLLERS if each != self.me]
+        self.informed: set[Member] = set()
+        if FOUNDING.exists():
+            self.state: Message = json.loads(FOUNDING.read_text())
+        else:
+            self.keep({"directory": uuid_of(os.urandom(16)), "founders": ""})
+        listener = socket.create_server((self.me.address, DECLARED["foundingPort"]))
+        threading.Thread(target=self.serve, args=[listener], daemon=True).start()
+
+    def keep(self, state: Message) -> None:
+        draft = FOUNDING.with_suffix(".new")
+        with draft.open("w") as file:
+            json.dump(state, file)
+            file.flush()
+            os.fsync(file.fileno())
+        draft.replace(FOUNDING)
+        self.state = state
+
+    def serve(self, listener: socket.socket) -> None:
+        while True:
+            with contextlib.suppress(OSError), listener.accept()[0] as peer:
+                peer.sendall(json.dumps(self.state).encode())
+
+    def states(self) -> dict[Member, Message]:
+        """Asks the other controllers. Only empty ones answer."""
+        states = {}
+        for other in self.others:
+            port = other.address, DECLARED["foundingPort"]
+            with contextlib.suppress(OSError, ValueError), socket.create_connection(port, 2) as peer:
+                states[other] = json.load(peer.makefile())
+        return states
+
+    def options(self) -> list[str]:
+        """Returns the options of the format, once it is safe."""
+        states = self.states()
+        if not self.state["founders"]:
+            founders = self.founders_in(states)
+            if not founders:
+                silent = cluster.some(each.host for each in self.others if each not in states)
+                with contextlib.suppress(Trouble):
+                    return joining_options()
+                raise Trouble(f"no controller is active, and {silent or 'another one'} may have metadata")
+            self.assert_no_former_cluster()
+            self.keep({**self.state, "founders": founders})
+        founders = self.state["founders"]
+        self.informed |= {each for each in self.others if self.needs_no_more(each, states.get(each))}
+        if uninformed := [each.host for each in self.others if each not in self.informed]:
+            raise Trouble(f"{cluster.some(uninformed)} must learn the founders of the cluster")
+        version = ["--release-version", DECLARED["metadataVersion"]] if "metadataVersion" in DECLARED else []
+        return ["--cluster-id", uuid_of(founders.encode()), "--initial-controllers", founders, *version]
+
+    def assert_no_former_cluster(self) -> None:
+        """Asks the brokers, which have copies of the metadata. Those of other hosts may not exist yet."""
+        told = watchers.answers(BROKERS, "metadata")
+        if former := [each for each, copy in told.items() if copy["end"]]:
+            raise Trouble(f"no controller is active, and {former[0]} has the metadata of a cluster")
+        if any(each.host == self.me.host and each not in told for each in BROKERS):
+            raise Trouble("the broker on this host may have metadata, but does not answer")
+
+    def founders_in(self, states: dict[Member, Message]) -> str:
+        known = [str(state["founders"]) for state in states.values() if state["founders"]]
+        if known:
+            return next((each for each in known if self.state["directory"] in each), "")
+        if len(states) < len(self.others):
+            return ""
+        everybody = sorted({**states, self.me: self.state}.items())
+        return ",".join(f"{one.id}@{one.address}:{one.port}:{state['directory']}" for one, state in everybody)
+
+    def needs_no_more(self, other: Member, state: Message | None) -> bool:
+        """Tells whether a controller knows the founders, runs already, or has lost its disk since."""
+        if state is not None:
+            return bool(state["founders"]) or state["directory"] not in self.state["founders"]
+        with contextlib.suppress(OSError), socket.create_connection((other.address, other.port), 2):
+            return True
+        return False

@@ -1,0 +1,110 @@
+"""Reads what a disk of Kafka really holds. It asks no server."""
+
+import re
+import struct
+from collections.abc import Iterable
+from pathlib import Path
+from typing import NamedTuple
+
+HOME = Path("/var/lib/kafka")
+DATA = HOME / "data"
+METADATA = "__cluster_metadata-0"
+SEGMENT, SNAPSHOT = r"\d{20}\.log", r"\d{20}-\d{10}\.checkpoint"
+# First offset, length of the rest, leader epoch, format, CRC, attributes, last offset delta, two timestamps.
+BATCH_HEAD = struct.Struct(">qiibIhiqq")
+LENGTH_ENDS_AT, FORMAT, NO_EPOCH = 12, 2, -1
+
+
+class End(NamedTuple):
+    """The end of a log. Of two copies, the one with the later epoch is newer, however long the other is."""
+
+    epoch: int
+    offset: int
+    milliseconds: int = 0
+
+
+def files_in(folder: Path, pattern: str) -> list[Path]:
+    return sorted(each for each in folder.glob("*") if re.fullmatch(pattern, each.name))
+
+
+def last_indexed(segment: Path) -> int:
+    """Returns the position of a late batch. The index of the active segment ends in zeros."""
+    index = segment.with_suffix(".index")
+    entries = index.read_bytes() if index.exists() else b""
+    length = -(-len(entries.rstrip(b"\0")) // 8) * 8
+    return int.from_bytes(entries[length - 4 : length]) if length else 0
+
+
+def last_batch(segment: Path) -> tuple[End | None, int]:
+    """Returns the end of the last whole batch, and the bytes up to there."""
+    size = segment.stat().st_size
+    with segment.open("rb") as file:
+        # After a power cut the index may point beyond the segment.
+        for position in last_indexed(segment), 0:
+            end = None
+            while position + BATCH_HEAD.size <= size:
+                file.seek(position)
+                first, length, epoch, form, _, _, delta, _, time = BATCH_HEAD.unpack(
+                    file.read(BATCH_HEAD.size)
+                )
+                if form != FORMAT or length <= 0 or position + LENGTH_ENDS_AT + length > size:
+                    break
+                end, position = End(epoch, first + delta + 1, time), position + LENGTH_ENDS_AT + length
+            if end is not None:
+                return end, position
+    return None, 0
+
+
+def log_end(folder: Path) -> End | None:
+    """Returns None for a folder without segments. A log without messages has an offset, but no epoch."""
+    segments = files_in(folder, SEGMENT)
+    for segment in reversed(segments):
+        if end := last_batch(segment)[0]:
+            return end
+    return End(NO_EPOCH, int(segments[-1].stem)) if segments else None
+
+
+def metadata_end(data: Path) -> End | None:
+    """Returns None if the metadata log is gone. A founder that has never run has only a snapshot."""
+    folder = data / METADATA
+    logged = log_end(folder)
+    if logged is None and (folder / "quorum-state").exists():
+        return None
+    names = [each.stem.split("-") for each in files_in(folder, SNAPSHOT)]
+    ends = [End(int(epoch), int(offset)) for offset, epoch in names]
+    return max([*ends, *filter(None, [logged])], default=None)
+
+
+def newest(ends: Iterable[End]) -> End:
+    """Picks the copy that has all committed messages, if any has."""
+    copies = list(ends)
+    # Retention has emptied such a log, so all before its offset was committed.
+    committed = max((each.offset for each in copies if each.epoch == NO_EPOCH), default=0)
+    return max(each for each in copies if each.offset >= committed)
+
+
+def partitions_on(data: Path) -> set[str]:
+    """Lists the partitions that have a segment."""
+    folders = [each for each in data.glob("*") if re.fullmatch(r".+-\d+", each.name)]
+    return {each.name for each in folders if each.name != METADATA and any(each.glob("*.log"))}
+
+
+def is_empty(data: Path) -> bool:
+    """Tells whether a broker has neither partitions, nor the list of them that Kafka makes at its start."""
+    return not (data / "recovery-point-offset-checkpoint").exists() and not partitions_on(data)
+
+
+def vanished_from(data: Path) -> set[str]:
+    """Lists the partitions that the broker had when it last ran, and whose segments are gone."""
+    lists = [data / f"{name}-offset-checkpoint" for name in ("replication", "recovery-point")]
+    # Kafka does not rewrite the first list once it has no partition left.
+    latest = max(filter(Path.exists, lists), key=lambda each: each.stat().st_mtime_ns, default=None)
+    rows = [line.split() for line in latest.read_text().splitlines()[2:]] if latest else []
+    removed = {each.stem for each in data.glob("*") if each.suffix.endswith(("-delete", "-stray"))}
+    return {f"{row[0]}-{row[1]}" for row in rows if len(row) == 3} - removed - partitions_on(data)
+
+
+def properties_of(data: Path) -> dict[str, str]:
+    """Reads the ids that the format has written. An unformatted disk has none."""
+    file = data / "meta.properties"
+    return dict(re.findall(r"(?m)^([\w.]+)=(.*)$", file.read_text())) if file.exists() else {}

@@ -1,0 +1,168 @@
+"""Copies replicas to other brokers: only if they fit, at a limited rate, and only while that gets on."""
+
+import fcntl
+import json
+import math
+import os
+import time
+from collections import Counter
+
+import kafka_cluster as cluster
+import kafka_watchers as watchers
+from kafka_cluster import BROKER, BROKERS, DECLARED, TOPIC
+from kafka_logs import HOME
+from kafka_placement import Placement
+from kafka_protocol import Connection, Message, NoAnswer
+from kafka_room import MIB, Room, size
+from node_command import Trouble, until
+
+# Holds the configs that take a throttle back, so that the next deploy can do so for a killed one.
+UNTHROTTLING = HOME / "unthrottling.json"
+SET_ON_TOPIC, SET_ON_BROKER = 1, 2
+SIDES = "leader", "follower"
+ANSWER_SECONDS, STALL_SECONDS = 60, 600
+
+
+def broker() -> Connection:
+    return cluster.myself().connect()
+
+
+def under_way() -> Placement:
+    """Returns the replicas that the moving partitions will have."""
+    return {
+        (topic["Name"], each["PartitionIndex"]): [
+            n for n in each["Replicas"] if n not in each["RemovingReplicas"]
+        ]
+        for topic in broker().ask("ListPartitionReassignments", TimeoutMs=60_000)["Topics"]
+        for each in topic["Partitions"]
+    }
+
+
+def take_turn() -> None:
+    """Keeps other deploys from moving until this process ends. The command of a killed deploy runs on."""
+    lock = os.open(cluster.WAITING.with_name("moving"), os.O_CREAT)
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        os.close(lock)
+        raise Trouble("an earlier deploy still moves replicas: deploy again after that") from None
+
+
+def sizes() -> dict[tuple[str, int], dict[int, int]]:
+    """Returns the bytes of each partition on each declared broker that serves."""
+    found: dict[tuple[str, int], dict[int, int]] = {}
+    for member in BROKERS:
+        try:
+            folders = member.connect().ask("DescribeLogDirs")["Results"]
+        except NoAnswer:
+            continue
+        for topic in (each for folder in folders for each in folder["Topics"]):
+            for each in topic["Partitions"]:
+                found.setdefault((topic["Name"], each["PartitionIndex"]), {})[member.id] = each[
+                    "PartitionSize"
+                ]
+    return found
+
+
+def bytes_to_copy(changes: Placement, before: Placement) -> Counter[int]:
+    """Counts what each broker has yet to receive."""
+    held, missing = sizes(), Counter[int]()
+    for key, replicas in changes.items():
+        copies = held.get(key, {})
+        for number in set(replicas) - set(before.get(key, [])):
+            missing[number] += max(copies.values(), default=0) - copies.get(number, 0)
+    return missing
+
+
+def assert_room(before: Placement, changes: Placement) -> None:
+    """Refuses moves that would stop producers. What leaves a broker frees its room only later."""
+    coming = +bytes_to_copy(changes, before)
+    targets = [each for each in BROKERS if each.id in coming]
+    told = until(30, lambda: watchers.answers_of_all(targets, "too little room", "room"))
+    for member, answer in told.items():
+        sharing = [each for each in told if told[each]["disk"] == answer["disk"]]
+        needed, room = sum(coming[each.id] for each in sharing), Room(*answer["room"])
+        if room.free - needed < room.limit:
+            raise Trouble(
+                f"the moves need {size(needed)} on the disk of {member}, which has {size(room.free)} free "
+                f"and keeps {size(room.limit)}: enlarge the disks, or deploy a shorter retention first"
+            )
+
+
+def as_it_is(kind: int, name: str, keys: list[str]) -> Message:
+    """Returns the change that puts these configs back. A broker tells only its own."""
+    server = broker() if kind == TOPIC else next(each for each in BROKERS if str(each.id) == name).connect()
+    found = cluster.configs(server, kind, [name], keys)[name]
+    own = {
+        each["Name"]: each["Value"] for each in found if each["ConfigSource"] in (SET_ON_TOPIC, SET_ON_BROKER)
+    }
+    return cluster.config_change(kind, name, {key: own.get(key) for key in keys})
+
+
+def alter(changes: list[Message]) -> None:
+    """Asks a controller, which takes the configs of any broker."""
+    gone = (cluster.UNKNOWN_TOPIC_OR_PARTITION, cluster.BROKER_ID_NOT_REGISTERED)
+    until(
+        ANSWER_SECONDS,
+        lambda: cluster.quorum().connection.ask("IncrementalAlterConfigs", gone, Resources=changes),
+    )
+
+
+def throttle(before: Placement, batch: Placement) -> None:
+    """Limits only the new replicas. Kafka never throttles one that is in sync."""
+    replicas: dict[str, dict[str, list[str]]] = {}
+    for (topic, number), ids in batch.items():
+        old = before[topic, number]
+        for side, chosen in zip(SIDES, (old, [each for each in ids if each not in old]), strict=True):
+            named = replicas.setdefault(topic, {}).setdefault(f"{side}.replication.throttled.replicas", [])
+            named += [f"{number}:{each}" for each in chosen]
+    rates = {f"{side}.replication.throttled.rate": str(DECLARED["moveMiBPerSecond"] * MIB) for side in SIDES}
+    serving = cluster.serving(broker())
+    wanted = [(BROKER, str(each.id), rates) for each in BROKERS if each.id in serving]
+    wanted += [
+        (TOPIC, name, {key: ",".join(ids) for key, ids in own.items()}) for name, own in replicas.items()
+    ]
+    former = until(ANSWER_SECONDS, lambda: [as_it_is(kind, name, [*keys]) for kind, name, keys in wanted])
+    draft = UNTHROTTLING.with_suffix(".new")
+    draft.write_text(json.dumps(former))
+    draft.replace(UNTHROTTLING)
+    alter([cluster.config_change(*each) for each in wanted])
+
+
+def unthrottle() -> None:
+    if UNTHROTTLING.exists():
+        alter(json.loads(UNTHROTTLING.read_text()))
+        UNTHROTTLING.unlink()
+
+
+def has_arrived(batch: Placement) -> bool:
+    # A partition that is gone has no replicas to move.
+    now = {each.key: each.replicas for each in cluster.partitions(broker())}
+    return all(now.get(key, ids) == ids for key, ids in batch.items()) and not under_way().keys() & batch
+
+
+def await_arrival(before: Placement, batch: Placement) -> None:
+    """Waits as long as the bytes to copy get fewer."""
+    least, deadline = math.inf, time.monotonic() + STALL_SECONDS
+    began = time.monotonic()
+    while not until(ANSWER_SECONDS, lambda: has_arrived(batch)):
+        left = bytes_to_copy(batch, before).total()
+        if left < least:
+            least, deadline = left, time.monotonic() + STALL_SECONDS
+        if time.monotonic() > deadline:
+            topics = cluster.some({topic for topic, _ in batch})
+            raise Trouble(
+                f"replicas of {topics} have come no nearer in {STALL_SECONDS} s, with {size(left)} to copy, "
+                "and go on without a throttle: raise moveMiBPerSecond, and deploy again"
+            )
+        time.sleep(min(0.3 + (time.monotonic() - began) / 10, 5))
+
+
+def move_together(before: Placement, batch: Placement) -> None:
+    try:
+        if copied := {key: ids for key, ids in batch.items() if set(ids) - set(before[key])}:
+            throttle(before, copied)
+        until(ANSWER_SECONDS, lambda: cluster.reassign(broker(), batch))
+        await_arrival(before, batch)
+    finally:
+        unthrottle()

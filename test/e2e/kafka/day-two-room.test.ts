@@ -1,0 +1,164 @@
+import { mkdirSync, mkdtempSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually, must, run } from '../../../scripts/command';
+import { roundTrip } from '../traffic/kafka';
+import { KafkaAdmin, kafkaTool } from './administration';
+import { askNode, complaintOf, DayTwoCluster } from './day-two-cluster';
+import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
+
+const PREFIX = 'e2e-kafka-room';
+const IMAGE = `${PREFIX}:brief`;
+const [BROKER, CONTROLLER] = [`${PREFIX}-kafka-1-broker`, `${PREFIX}-kafka-1-controller`];
+const MIB = 1024 * 1024;
+/** Each host has a small file system in memory, which its broker and its controller share. */
+const disks = mkdtempSync(join(tmpdir(), 'brokers-disks-'));
+const DISKS = [96, 32, 32].map((sizeMiB, index) => ({ sizeMiB, path: join(disks, String(index + 1)) }));
+const DISK = join(disks, '1');
+const topics = { orders: { partitions: 1 }, bulk: { partitions: 1 } };
+
+const cluster = new DayTwoCluster({
+  prefix: PREFIX,
+  subnet: '172.31.11.0/24',
+  images: { kafka: IMAGE },
+  hosts: 1,
+  disks,
+  // Shortens the minutes that Kafka takes to delete what has expired.
+  brokerProperties: {
+    ...FEW_PARTITIONS,
+    'log.retention.check.interval.ms': 2000,
+    'log.segment.delete.delay.ms': 1000,
+  },
+  topics,
+});
+
+const freeMiB = (): number => (statfsSync(DISK).bavail * statfsSync(DISK).bsize) / MIB;
+const startsOf = (container: string) => must('docker', 'inspect', '--format={{.State.StartedAt}}', container);
+const serves = (container: string) => complaintOf(container, /^$/);
+
+/** Sends messages of 100 KiB at 10 MiB a second. */
+async function send(user: 'app' | 'administrator', topic: string, mebibytes: number, ...more: string[]) {
+  const amount = ['--num-records', String(mebibytes * 10), '--record-size', '104857', '--throughput', '100'];
+  return kafkaTool(await cluster.login(user), 'ProducerPerformance', '--topic', topic, ...amount, ...more);
+}
+
+beforeAll(async () => {
+  for (const { sizeMiB, path } of DISKS) {
+    mkdirSync(path);
+    await must('mount', '-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'tmpfs', path);
+    for (const role of ['broker', 'controller']) mkdirSync(join(path, role));
+  }
+  await buildFrugalImage(IMAGE);
+  await cluster.deployed();
+});
+
+afterAll(async () => {
+  await cluster.remove();
+  for (const { path } of DISKS) await run('umount', [path]);
+  rmSync(disks, { recursive: true });
+  await run('docker', ['rmi', IMAGE]);
+});
+
+describe('a disk that fills', () => {
+  it('stops producers before it is full, and status tells the free space', async () => {
+    const started = [await startsOf(BROKER), await startsOf(CONTROLLER)];
+    await send('app', 'bulk', 100);
+    await complaintOf(BROKER, /^stops all producers, since its disk has \d+ MiB free and needs 40 MiB/);
+    expect(freeMiB()).toBeGreaterThan(8);
+    expect(await askNode(BROKER, 'describe')).toMatch(/ \d+ MiB free, .*producers stopped for a full disk$/);
+    expect((await roundTrip(await cluster.login('app'), 'orders')).error).toMatch(/TopicAuthorization/);
+    const read = ['--topic', 'bulk', '--num-records', '100', '--group', 'reader'];
+    expect(await kafkaTool(await cluster.login('app'), 'ConsumerPerformance', ...read)).toMatch(
+      /, [1-9]\d\d, /,
+    );
+    expect([await startsOf(BROKER), await startsOf(CONTROLLER)]).toEqual(started);
+  });
+
+  it('slows the administrator, whom no rule stops', async () => {
+    const before = freeMiB();
+    const hurry = ['request.timeout.ms=3000', 'delivery.timeout.ms=5000', 'max.block.ms=5000'];
+    await send('administrator', 'bulk', 25, '--command-property', ...hurry);
+    expect(before - freeMiB()).toBeLessThan(3);
+  });
+
+  it('keeps the controller running when something else takes the rest, and the broker comes back', async () => {
+    const started = await startsOf(CONTROLLER);
+    const take = () =>
+      run('dd', [
+        'if=/dev/zero',
+        `of=${DISK}/other`,
+        'bs=64K',
+        'oflag=append',
+        'conv=notrunc',
+        `count=${Math.floor((freeMiB() - 3.8) * 16)}`,
+      ]);
+    await take();
+    await eventually('the reserve is free', 30, () => Promise.resolve(freeMiB() > 8 || undefined));
+    await take();
+    await complaintOf(BROKER, /^has a full disk and waits: only \d MiB are free/);
+    await serves(CONTROLLER);
+    expect(await startsOf(CONTROLLER)).toBe(started);
+  });
+
+  it('heals by a deploy with a shorter retention', async () => {
+    const bulk = { partitions: 1, config: { 'retention.ms': 1000 } };
+    await cluster.deployed({ topics: { ...topics, bulk }, diskFreeLimitMiB: 16 });
+    await serves(BROKER);
+    for (const user of ['app', 'administrator'] as const) {
+      const login = await cluster.login(user);
+      await eventually(
+        'a round trip',
+        60,
+        async () => (await roundTrip(login, 'orders')).read === 6 || undefined,
+      );
+    }
+    const users = ['--describe', '--entity-type', 'users', '--entity-type', 'clients'];
+    expect(await kafkaTool(await cluster.login('administrator'), 'ConfigCommand', ...users)).not.toContain(
+      'rate',
+    );
+    rmSync(`${DISK}/other`);
+  });
+});
+
+describe('a single host that grows to three', () => {
+  const configsOf = async (...what: string[]) =>
+    kafkaTool(await cluster.login('administrator'), 'ConfigCommand', '--describe', '--entity-type', ...what);
+
+  it('moves nothing to disks that it would fill', async () => {
+    const login = await cluster.login('administrator');
+    await kafkaTool(login, 'TopicCommand', '--create', '--topic', 'undeclared', '--partitions', '1');
+    await send('app', 'orders', 20, '--transactional-id', 'app-1');
+    expect(await cluster.refused({ hosts: 3, moveMiBPerSecond: 1 })).toMatch(
+      /the moves need 20 MiB on the disk of broker 2 on \S+, which has \d+ MiB free and keeps 16 MiB/,
+    );
+    expect(await askNode(BROKER, 'describe')).toMatch(/cluster: \d+ with a single replica$/);
+    expect(await roundTrip(await cluster.login('app'), 'orders')).toEqual({ sent: 6, read: 6 });
+  });
+
+  it('gives every topic three copies at the declared rate, and then a minimum of two', async () => {
+    for (const { path } of DISKS) await must('mount', '-o', 'remount,size=96m', path);
+    const rate = 'follower.replication.throttled.rate';
+    const own = [
+      '--alter',
+      '--entity-type',
+      'brokers',
+      '--entity-name',
+      '1',
+      '--add-config',
+      `${rate}=7000000`,
+    ];
+    await kafkaTool(await cluster.login('administrator'), 'ConfigCommand', ...own);
+    const began = Date.now();
+    const output = await cluster.deployed();
+    expect.soft(Date.now() - began).toBeGreaterThan(20_000);
+    expect(output).toMatch(/moved undeclared to broker 2, 3[^]*set min.insync.replicas to 2/);
+    const admin = new KafkaAdmin(await cluster.login('administrator'));
+    const { partitions } = await admin.state().finally(() => admin.close());
+    expect(partitions.filter(({ inSync }) => inSync.length !== 3)).toEqual([]);
+    const ofTopics = await configsOf('topics');
+    expect(ofTopics).toMatch(/__transaction_state[^]* min.insync.replicas=2/);
+    expect(ofTopics).not.toMatch(/throttled|^ *min.insync.replicas=1/m);
+    expect((await configsOf('brokers')).match(/(?<=^ *)\S+throttled\S+/gm)).toEqual([`${rate}=7000000`]);
+  });
+});
