@@ -222,7 +222,15 @@ export const TABLE = [
     runs: 'alone',
     affectedBy: [...KAFKA, ...DOCKER],
     files: [
-      ...e2e('kafka/day-two', 'kafka/day-two-tls', 'kafka/moved-ports', 'recovery/kafka'),
+      ...e2e(
+        'kafka/day-two',
+        'kafka/day-two-power-cut',
+        'kafka/day-two-recovery',
+        'kafka/day-two-room',
+        'kafka/day-two-tls',
+        'kafka/moved-ports',
+        'recovery/kafka',
+      ),
       ...architectures('kafka'),
     ],
   },
