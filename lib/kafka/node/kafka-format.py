@@ -22,7 +22,7 @@ import kafka_refill as refill
 from kafka_cluster import BROKERS, CONTROLLERS, RECOVERING, WAITING
 from kafka_founding import FOUNDING, Founding, joining_options
 from kafka_logs import DATA, HOME
-from kafka_room import size
+from kafka_room import RESERVE, size, use_reserve
 from node_command import Trouble, main, until
 
 # A killed format leaves this folder, and no half of DATA.
@@ -50,7 +50,7 @@ def patiently(attempt: Callable[[], None], state: str) -> None:
         time.sleep(0.5)
     # The deploy may still be copying.
     time.sleep(1)
-    os.execv(sys.argv[0], sys.argv)
+    os.execve(sys.argv[0], sys.argv, {**os.environ, "AFTER_DEPLOY": "1"})
 
 
 @contextlib.contextmanager
@@ -101,9 +101,24 @@ def start_controller() -> None:
 
 
 def assert_room() -> None:
+    """Stays down while the others can do without it, since it would stop all producers. A deploy needs it."""
     room = cluster.room()
-    if room.free < room.floor * 3 // 2:
-        raise Trouble(f"only {size(room.free)} are free: enlarge the disk, or lower diskFreeLimitMiB")
+    if room.free < room.to_start and ("AFTER_DEPLOY" in os.environ or is_needed()):
+        use_reserve(room)
+        room = cluster.room()
+    if room.free < room.to_start:
+        way = "deploy a shorter retention" + ("" if RESERVE.exists() else " with a lower diskFreeLimitMiB")
+        raise Trouble(f"only {size(room.free)} are free: enlarge the disk, or {way}")
+
+
+def is_needed() -> bool:
+    try:
+        broker = refill.another_broker()
+    except Trouble:
+        return True
+    own = [each for each in cluster.partitions(broker) if ME.id in each.replicas]
+    least = cluster.minimum_in_sync(broker, own)
+    return any(len(set(each.in_sync) - {ME.id}) < min(least[each.topic], len(each.replicas)) for each in own)
 
 
 def start_broker() -> None:

@@ -20,10 +20,9 @@ import kafka_write_stop as write_stop
 from kafka_cluster import BROKERS, FULL, RECOVERING, WAITING
 from kafka_logs import DATA, HOME, METADATA
 from kafka_protocol import Message
-from kafka_room import Room, size
+from kafka_room import RESERVE, Room, size, use_reserve
 from node_command import Trouble, main
 
-RESERVE = HOME / "reserve"
 MEASURE_SECONDS, STOP_SECONDS, RESUME_SECONDS = 0.25, 2, 5
 REQUEST_BYTES = 16 * 1024 * 1024
 ME = cluster.myself()
@@ -79,31 +78,25 @@ class Server(socketserver.ThreadingTCPServer):
     allow_reuse_address = daemon_threads = True
 
 
-def keep_reserve(room: Room) -> bool:
-    """Makes the reserve while there is room, and deletes it when there is none. Tells whether it did that."""
-    # A controller keeps its reserve longer, so that the broker on the same disk does not take it.
-    if room.free < (room.floor if ME in BROKERS else room.floor // 2) and RESERVE.exists():
-        RESERVE.unlink()
-        print(f"deleted the reserve, since the disk has only {size(room.free)} free", flush=True)
-        return True
+def keep_reserve(room: Room) -> None:
     if room.free > room.ample + room.reserve and not (RESERVE.exists() and RESERVE.stat().st_size):
         # Another writer may take the room meanwhile.
         with contextlib.suppress(OSError), RESERVE.open("wb") as file:
             os.posix_fallocate(file.fileno(), 0, room.reserve)
-    return False
+    if ME not in BROKERS and room.free < room.floor // 2:
+        use_reserve(room)
 
 
-def guard(entry_point: int) -> None:
-    room = cluster.room()
-    if keep_reserve(room) or ME not in BROKERS:
-        return
+def guard_broker(room: Room, entry_point: int) -> None:
+    if room.free < room.floor and not WAITING.exists():
+        cluster.tell_waiting(f"stops, since its disk has only {size(room.free)} free")
+        os.kill(entry_point, signal.SIGTERM)
+        if may_resume():
+            resume()
     if room.free < room.limit:
         FULL.touch()
     elif room.free >= room.ample:
         FULL.unlink(missing_ok=True)
-    if room.free < room.floor and not WAITING.exists():
-        cluster.tell_waiting(f"stops, since its disk has only {size(room.free)} free")
-        os.kill(entry_point, signal.SIGTERM)
 
 
 def stop_producers() -> None:
@@ -119,9 +112,14 @@ def stop_producers() -> None:
 
 def may_resume() -> bool:
     with contextlib.suppress(Trouble):
-        if not stops_producers() and write_stop.is_on(ME.connect()):
+        if not stops_producers() and write_stop.is_on(cluster.quorum().connection):
             return not any(each["stopsProducers"] for each in watchers.answers(BROKERS, "room").values())
     return False
+
+
+def resume() -> None:
+    with contextlib.suppress(Trouble):
+        write_stop.end(cluster.quorum().connection)
 
 
 def resume_producers() -> None:
@@ -131,8 +129,7 @@ def resume_producers() -> None:
         time.sleep(RESUME_SECONDS)
         may = may_resume()
         if might and may:
-            with contextlib.suppress(Trouble):
-                write_stop.end(cluster.quorum().connection)
+            resume()
         might = may
 
 
@@ -143,7 +140,10 @@ def run(entry_point: str) -> None:
     for thread in threads:
         thread.start()
     while all(thread.is_alive() for thread in threads) and not cluster.is_outdated():
-        guard(int(entry_point))
+        room = cluster.room()
+        keep_reserve(room)
+        if ME in BROKERS:
+            guard_broker(room, int(entry_point))
         time.sleep(MEASURE_SECONDS)
 
 

@@ -81,11 +81,8 @@ class Quorum(NamedTuple):
 
 
 def delivered() -> list[int]:
-    """Tells when the declaration and the scripts last changed. A deploy removes a file first."""
-    try:
-        return [each.stat().st_ctime_ns for each in (CLUSTER, Path(__file__).parent)]
-    except FileNotFoundError:
-        return []
+    """Tells when the folders of the files and the scripts last changed. A deploy replaces each file."""
+    return [each.parent.stat().st_ctime_ns for each in (CLUSTER, Path(__file__))]
 
 
 DELIVERED = delivered()

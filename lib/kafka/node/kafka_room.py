@@ -6,6 +6,7 @@ from typing import NamedTuple
 from kafka_logs import HOME
 
 MIB = 1024 * 1024
+RESERVE = HOME / "reserve"
 
 
 class Room(NamedTuple):
@@ -26,6 +27,11 @@ class Room(NamedTuple):
         return self.reserve // 2
 
     @property
+    def to_start(self) -> int:
+        """Returns what a broker needs to start. With its own reserve left, the controller's does not do."""
+        return self.floor * 3 if RESERVE.exists() else self.floor * 3 // 2
+
+    @property
     def ample(self) -> int:
         """Returns the space from which producers go on."""
         return self.limit * 5 // 4
@@ -41,6 +47,12 @@ def measure(declared_mib: int | None) -> Room:
     """Counts what the user kafka may take, which is less than root may."""
     disk = os.statvfs(HOME)
     return Room(disk.f_bavail * disk.f_frsize, limit_of(disk.f_blocks * disk.f_frsize, declared_mib))
+
+
+def use_reserve(room: Room) -> None:
+    if RESERVE.exists():
+        RESERVE.unlink()
+        print(f"deleted the reserve, since the disk has only {size(room.free)} free", flush=True)
 
 
 def size(count: int) -> str:

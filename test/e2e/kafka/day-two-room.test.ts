@@ -94,7 +94,7 @@ describe('a disk that fills', () => {
         `count=${Math.floor((freeMiB() - 3.8) * 16)}`,
       ]);
     await take();
-    await eventually('the reserve is free', 30, () => Promise.resolve(freeMiB() > 8 || undefined));
+    await eventually('the reserve is free', 120, () => Promise.resolve(freeMiB() > 8 || undefined));
     await take();
     await complaintOf(BROKER, /^has a full disk and waits: only \d MiB are free/);
     await serves(CONTROLLER);
@@ -160,5 +160,14 @@ describe('a single host that grows to three', () => {
     expect(ofTopics).toMatch(/__transaction_state[^]* min.insync.replicas=2/);
     expect(ofTopics).not.toMatch(/throttled|^ *min.insync.replicas=1/m);
     expect((await configsOf('brokers')).match(/(?<=^ *)\S+throttled\S+/gm)).toEqual([`${rate}=7000000`]);
+  });
+
+  it('goes on without a broker whose disk something else has filled', async () => {
+    const [full, file] = [`${PREFIX}-kafka-3-broker`, join(disks, '3/other')];
+    await run('dd', ['if=/dev/zero', `of=${file}`, 'bs=1M', 'count=100']);
+    await complaintOf(full, /^has a full disk and waits: .* deploy a shorter retention$/);
+    expect(await roundTrip(await cluster.login('app'), 'orders')).toEqual({ sent: 6, read: 6 });
+    rmSync(file);
+    await serves(full);
   });
 });
