@@ -3,7 +3,8 @@ import { createServer, IncomingMessage, Server, ServerResponse } from 'node:http
 import { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Cloud } from './cloud';
-import { Faults, SOLD_OUT } from './faults';
+import { Faults } from './faults';
+import { offeredChanges, typeRefusal } from './instance-changes';
 import { permissionsOf, revoke } from './permissions';
 import { isObject, Value } from './values';
 
@@ -137,19 +138,14 @@ export class EcsApi {
         return this.turn(parameters, 'Starting', 'Running', (id) => this.machines.boot(id));
       case 'ModifyInstanceSpec':
       case 'ModifyPrepayInstanceSpec': {
-        const payment = this.cloud.get(INSTANCE, parameters.get('InstanceId') ?? '')?.values[
-          'instance_charge_type'
-        ];
-        if ((payment === 'PrePaid') !== (action === 'ModifyPrepayInstanceSpec'))
-          return refusal(
-            403,
-            'ChargeTypeViolation',
-            'The action is for instances that are paid in another way.',
-          );
+        const instance = this.cloud.get(INSTANCE, parameters.get('InstanceId') ?? '')?.values ?? {};
         const type = parameters.get('InstanceType') ?? '';
-        if (this.faults.isSoldOut(type)) return refusal(403, SOLD_OUT.code, SOLD_OUT.message);
+        const refused = typeRefusal(instance, action, type, this.faults);
+        if (refused !== undefined) return refusal(403, refused.code, refused.message);
         return this.changeStopped(parameters, { instance_type: type });
       }
+      case 'DescribeResourcesModification':
+        return { status: 200, body: offeredChanges(this.faults) };
       case 'ModifyInstanceAttribute':
         return this.changeStopped(parameters, { user_data: parameters.get('UserData') ?? '' });
       case 'ReplaceSystemDisk': {
@@ -273,6 +269,7 @@ export class EcsApi {
         Status: values['status'],
         InstanceType: values['instance_type'],
         InstanceChargeType: values['instance_charge_type'],
+        SpotStrategy: values['spot_strategy'],
         ImageId: values['image_id'],
         KeyPairName: values['key_name'] ?? '',
         DeletionProtection: values['deletion_protection'] === true,

@@ -1,6 +1,7 @@
 import { addressRefusal, isWithin, overlap } from './addresses';
 import { Cloud } from './cloud';
 import { constraintProblems } from './constraints';
+import { protectionRefusal } from './instance-changes';
 import { dependentsOf, referencesOf } from './references';
 import { Problem } from './validate';
 import { ObjectValue, UNKNOWN, objectsOf, spelled, textOf, textsOf } from './values';
@@ -62,6 +63,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     const before = cloud.get('alicloud_instance', id ?? '')?.values;
     return [
       isSmaller(before, values, 'system_disk_size') && TOO_SMALL,
+      protectionRefusal(before, values),
       groups.length === 0 && 'MissingParameter: security_groups must name at least one',
       foreign !== undefined && `InvalidSecurityGroupId.VPC: ${foreign} is in another VPC than the vSwitch`,
       address === undefined ? undefined : addressRefusal(cloud, spelled(values['vswitch_id']), address, id),

@@ -19,6 +19,8 @@ const onlyLayer4: Rule = ({ values }) => values['protocol'] !== 'tcp' && values[
 const RULES: Readonly<Record<string, Readonly<Record<string, Rule>>>> = {
   alicloud_instance: {
     auto_renew_period: onlyPrepaid,
+    deletion_protection: ({ values }) => values['instance_charge_type'] === 'PrePaid',
+    force_delete: onlyPrepaid,
     include_data_disks: onlyPrepaid,
     period: onlyPrepaid,
     period_unit: onlyPrepaid,

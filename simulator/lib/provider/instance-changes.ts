@@ -1,0 +1,55 @@
+import { Faults, SOLD_OUT } from './faults';
+import { OFFERED } from './instance-types';
+import { ObjectValue, textOf } from './values';
+
+/** The code and the words of an error of the cloud. */
+export interface Refusal {
+  readonly code: string;
+  readonly message: string;
+}
+
+/**
+ * Tells why the cloud does not protect an instance as `wanted` asks; see "RunInstances".
+ * @param before the instance, if it exists. The provider changes its protection before its payment.
+ */
+export function protectionRefusal(before: ObjectValue | undefined, wanted: ObjectValue): string | undefined {
+  if (wanted['deletion_protection'] !== true || before?.['deletion_protection'] === true) return undefined;
+  const instance = before ?? wanted;
+  if (instance['instance_charge_type'] !== 'PrePaid' && !isSpot(instance)) return undefined;
+  return 'InvalidChargeType.ValueNotSupported: release protection is for pay-as-you-go instances only';
+}
+
+/** Tells why `action` does not give an instance another type. */
+export function typeRefusal(
+  instance: ObjectValue,
+  action: string,
+  type: string,
+  faults: Faults,
+): Refusal | undefined {
+  const isSubscription = instance['instance_charge_type'] === 'PrePaid';
+  if (isSpot(instance) || isSubscription !== (action === 'ModifyPrepayInstanceSpec'))
+    return {
+      code: 'ChargeTypeViolation',
+      message: 'The action is for instances that are paid in another way.',
+    };
+  return faults.isSoldOut(type) ? SOLD_OUT : undefined;
+}
+
+/** Answers `DescribeResourcesModification`. A shortage that passes is not foreseen. */
+export function offeredChanges(faults: Faults): object {
+  const isSoldOut = (type: string): boolean =>
+    faults.list.some(
+      (fault) =>
+        fault.kind === 'no-stock' && fault.times === undefined && (fault.instanceType ?? type) === type,
+    );
+  const SupportedResource = OFFERED.map(({ type }) => ({
+    Value: type,
+    Status: isSoldOut(type) ? 'SoldOut' : 'Available',
+  }));
+  const AvailableResource = [{ Type: 'InstanceType', SupportedResources: { SupportedResource } }];
+  return { AvailableZones: { AvailableZone: [{ AvailableResources: { AvailableResource } }] } };
+}
+
+function isSpot(instance: ObjectValue): boolean {
+  return (textOf(instance['spot_strategy']) ?? 'NoSpot') !== 'NoSpot';
+}
