@@ -1,4 +1,4 @@
-import { OssBackend, TerraformStack } from 'cdktf';
+import { Annotations, OssBackend, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
@@ -11,6 +11,8 @@ const BUCKET = /^[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$/;
 /** See "Naming conventions" in the documentation of Tablestore. */
 const INSTANCE = /^[A-Za-z][A-Za-z0-9-]{1,14}[A-Za-z0-9]$/;
 const TABLE = /^[A-Za-z_]\w{0,254}$/;
+/** Regions of the Chinese mainland. */
+const MAINLAND = /^cn-(?!hongkong$)/;
 /** Limit of Terraform's backend, which is lower than the provider's limit. */
 const MOST_SESSION_SECONDS = 3600;
 
@@ -46,7 +48,11 @@ export interface OssStateProps {
   readonly prefix?: string;
   /** Encrypts the state in the bucket. The state holds secrets. @default true */
   readonly encrypt?: boolean;
-  /** Endpoint of OSS, e.g. its address inside a VPC. @default the region's endpoint */
+  /**
+   * Endpoint of OSS. In the Chinese mainland, the public one may refuse accounts that activated OSS since
+   * 20 March 2025. They deploy from a VPC of the region, with `oss-<region>-internal.aliyuncs.com`.
+   * @default the region's public endpoint, with a warning in the Chinese mainland
+   */
   readonly endpoint?: string;
   /**
    * A role that Terraform assumes once. After `sessionExpirationSeconds`, a deploy can neither save the state
@@ -74,6 +80,13 @@ export function keepStateInOss(scope: Construct, props: OssStateProps): OssBacke
   assertNames(bucket, region, prefix);
   const lock = lockOf(props);
   if (assumeRole !== undefined) assertBackendRole(assumeRole);
+  if (endpoint === undefined && MAINLAND.test(region)) {
+    Annotations.of(stack).addWarning(
+      `${SUBJECT}: the public endpoint of ${region} may refuse accounts that activated OSS since 20 March 2025 ` +
+        `(PublicEndpointForbidden): deploy from a VPC of that region with endpoint oss-${region}-internal.aliyuncs.com, ` +
+        `use a bucket outside the Chinese mainland, or confirm with endpoint oss-${region}.aliyuncs.com`,
+    );
+  }
   return new OssBackend(stack, {
     bucket,
     region,

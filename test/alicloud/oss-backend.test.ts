@@ -30,6 +30,20 @@ describe('a state in OSS', () => {
     });
   });
 
+  it.each<[Partial<OssStateProps>, number]>([
+    [{}, 1],
+    [{ endpoint: 'oss-cn-hangzhou-internal.aliyuncs.com' }, 0],
+    [{ endpoint: 'oss-cn-hangzhou.aliyuncs.com' }, 0],
+    [{ region: 'cn-hongkong' }, 0],
+    [{ region: 'ap-southeast-1' }, 0],
+  ])('warns of the public endpoint in the Chinese mainland: %j', (props, count) => {
+    const stack = new TerraformStack(new App(), 'prod');
+    keepStateInOss(stack, { ...PROPS, ...props });
+    expect(stack.node.metadata.map(({ data }): unknown => data)).toEqual(
+      Array(count).fill(expect.stringContaining('with endpoint oss-cn-hangzhou-internal.aliyuncs.com')),
+    );
+  });
+
   it('takes a folder, addresses and a role', () => {
     const endpoint = 'https://tf-lock.cn-hangzhou.vpc.tablestore.aliyuncs.com';
     expect(
