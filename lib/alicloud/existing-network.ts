@@ -81,6 +81,8 @@ export class NetworkLookup extends Construct {
     this.vpcId = vpcId ?? foundVpcId;
     const vpcs = new dataAlicloudVpcs.DataAlicloudVpcs(this, 'vpc', {
       ids: [foundVpcId],
+      // The details would need the permission to list route tables.
+      enableDetails: false,
       ...(cidr === undefined ? {} : { lifecycle: { postcondition: [hasRange(`${declared}.cidr`)] } }),
     });
     this.cidr = cidr ?? vpcs.vpcs.get(0).cidrBlock;

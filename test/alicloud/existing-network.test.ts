@@ -1,3 +1,4 @@
+import { Testing } from 'cdktf';
 import { ExistingNetworkProps, MachineOptions, Network, SecurityGroup } from '../../lib/alicloud';
 import { BROKER, broker, platformIn, PROXY, topology } from './ecs-fixture';
 import { changed, ofType, resourcesOf, stackOf } from './synthesis';
@@ -16,6 +17,12 @@ describe('a network from its vSwitches', () => {
       topology(stack, platformIn(stack, { network: Network.fromVswitches(stack, 'network', props) })),
     );
     expect(after).toEqual(before);
+  });
+
+  it('looks the VPC up without its route tables, which need another permission', () => {
+    const stack = stackOf((scope) => Network.fromVswitches(scope, 'network', { vswitches: [FIRST] }));
+    const { data } = JSON.parse(Testing.synth(stack, true)) as { data: { alicloud_vpcs: object } };
+    expect(Object.values(data.alicloud_vpcs)).toMatchObject([{ enable_details: false }]);
   });
 
   it.each<[object, string]>([
