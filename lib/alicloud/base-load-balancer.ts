@@ -1,4 +1,4 @@
-import { ITerraformDependable } from 'cdktf';
+import { Annotations, ITerraformDependable } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { assertOptions, OptionNames } from '../core/model/options';
@@ -19,9 +19,13 @@ import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
 import { defaultName } from './resource-name';
 import { assertAddresses } from './servers-by-address';
+import { WaysIn } from './ways-in';
 
 /** Weight of every server. A change would replace the attachment, and take the server out meanwhile. */
 const WEIGHT = 100;
+
+/** Default quota of both kinds; see "Limits" of Classic and of Network Load Balancer. */
+const LISTENER_QUOTA = 50;
 
 /** Settings that both kinds of load balancer have. */
 export interface BaseLoadBalancerProps {
@@ -90,6 +94,12 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
     if (options !== undefined) assertOptions(this, props, options);
     this.name = props.name ?? defaultName(this, id);
     assertListeners(this, this.name, props.listeners);
+    if (props.listeners.length > LISTENER_QUOTA) {
+      Annotations.of(this).addWarning(
+        `a load balancer has at most ${LISTENER_QUOTA} listeners by default, got ${props.listeners.length}: raise ` +
+          'that quota before you deploy, or use a second load balancer',
+      );
+    }
     assertOverrides(this, props.overrides, [...types.own, ...types.ofListeners]);
     for (const { name, overrides } of props.listeners)
       assertOverrides(this, overrides, types.ofListeners, `listeners.${name}.overrides`);
@@ -145,8 +155,14 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   /** Puts a machine into a server group, by a resource with the construct id `id`. */
   protected abstract attachServer(id: string, attachment: ServerAttachment): IConstruct;
 
-  /** Makes the listeners of `balancer` one by one, then attaches the servers. Returns the last listener. */
-  protected createListeners(balancer: ITerraformDependable): ITerraformDependable {
+  /**
+   * Makes the listeners of `balancer` one by one, then attaches the servers. Returns the last listener.
+   * @param firewalls those that clients pass before the listeners
+   */
+  protected createListeners(
+    balancer: ITerraformDependable,
+    firewalls: readonly IConstruct[] = [],
+  ): ITerraformDependable {
     const { listeners, allowFrom, servers } = this.props;
     let last = balancer;
     const groups = listeners.map((listener) => {
@@ -160,14 +176,17 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
     // No server waits for another server, whose machine may be out of stock.
     for (const { listener, serverGroupId, overrides } of groups) {
       for (const { name, address } of listener.target.nodes) {
+        const instanceId = servers?.instanceId(name);
         const attachment = this.attachServer(`server-${listener.name}-${name}`, {
           serverGroupId,
-          serverId: servers === undefined ? this.serverAt(address) : servers.instanceId(name),
+          serverId: instanceId ?? this.serverAt(address),
           port: listener.targetPort,
           weight: WEIGHT,
           dependsOn: [last],
         });
         applyOverrides(overrides, [attachment]);
+        // The attachment depends on all listeners, and so on their groups and access lists.
+        WaysIn.of(this).add({ to: instanceId ?? address, parts: [attachment, ...firewalls] });
       }
     }
     return last;

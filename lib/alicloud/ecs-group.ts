@@ -1,43 +1,46 @@
 // The package root loads this module on first use. Most machines have no role.
 import { ecsRamRoleAttachment } from '@cdktf/provider-alicloud';
 import { EcsDeploymentSet } from '@cdktf/provider-alicloud/lib/ecs-deployment-set';
-import { EcsDisk } from '@cdktf/provider-alicloud/lib/ecs-disk';
 import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { Fn, ITerraformDependable, Lazy } from 'cdktf';
+import { Fn, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
-import { Connections } from '../core/connections/connections';
+import { Connections, ISecurityGroup } from '../core/connections/connections';
 import { Port } from '../core/connections/port';
 import { SecretConditions } from '../rollout/delivery/secrets';
+import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec, hostNamed, portsOf, secretsOf, volumesOf } from '../core/model/host';
 import { distinctPorts } from '../core/model/ports';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
 import { IPlacedGroup } from '../core/platform';
 import { dependsOn } from '../core/terraform/dependencies';
+import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { Sections, shownFiles, shownOnce, shownServices } from '../rollout/delivery/shown-texts';
 import { DeclaredInstance } from './agent/instance';
-import { DiskSizes } from './disk-sizes';
+import { createDataDisk } from './data-disk';
 import { dataDiskId } from './former-disks';
 import { FormerName } from './former-name';
 import { HaVip } from './havip';
 import { Disk, encryptionOf } from './machine';
-import { machineLifecycle, REPLACING_DISK, warnOfPendingChanges } from './machine-changes';
+import { machineLifecycle, warnOfPendingChanges } from './machine-changes';
 import { assertMemory } from './machine-memory';
 import { MachineRollOut, MachineRollOutProps, RolledMachine } from './machine-roll-out';
-import { withoutDataDisks } from './machine-payment';
+import { cloudProtection, withoutDataDisks } from './machine-payment';
 import { applyOverrides, overridesFor } from './overrides/apply-overrides';
 import { Overrides } from './overrides/overrides';
 import { IVswitch } from './network';
 import { PackedScripts } from './packed-scripts';
+import { PresentMachines } from './present-machines';
 import { forFirstBoot, withoutUnused } from './first-scripts';
 import { SecurityGroup } from './security-group';
 import { tagsOf } from './tags';
 import { UndeclaredRules } from './undeclared-rules';
 import { UserData } from './user-data';
+import { resourcesOf, WaysIn } from './ways-in';
 import { keepingLast } from '../core/model/last-answer';
 import { defined } from '../core/model/options';
 import { EcsPlatformProps } from './ecs-platform-props';
@@ -53,7 +56,7 @@ export interface HostMachine {
   /** Whether the cloud keeps it apart from others of its group. */
   readonly deploymentSet: boolean;
   /** Groups that it is in, besides the firewall of its group. */
-  readonly securityGroupIds: readonly string[];
+  readonly securityGroups: readonly ISecurityGroup[];
   readonly overrides: Overrides<string>;
 }
 
@@ -66,6 +69,8 @@ export interface EcsGroupProps extends Pick<
   /** By the name of the host. */
   readonly machines: ReadonlyMap<string, HostMachine>;
   readonly floatingAddress: string | undefined;
+  /** Where the hosts send their clients. */
+  readonly advertised: AdvertisedAddresses;
   /** How to start the roll-out's agent. Absent when the machines cannot be reached. */
   readonly rollOut: Pick<MachineRollOutProps, 'region' | 'agent'> | undefined;
 }
@@ -84,7 +89,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
   private readonly onMachines = keepingLast((spec: GroupSpec) =>
     this.props.rollOut === undefined ? withoutUnused(spec) : forFirstBoot(spec),
   );
-  private readonly diskSizes: DiskSizes;
+  private readonly present: PresentMachines;
   private readonly machines: RolledMachine[] = [];
 
   public constructor(
@@ -117,10 +122,10 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const scripts = new PackedScripts(this, 'scripts');
     // A leaving host or service still talks to the others, so its rules must stay until it has left.
     const rules = group.node.children.filter((child) => child instanceof SecurityGroupRule);
-    this.diskSizes = new DiskSizes(this, 'disk-sizes', network.vpcId, hosts);
+    this.present = PresentMachines.of(scope, network.vpcId, [...props.machines.keys()]);
     const members = [...rules, ...hosts.flatMap((host) => this.createHost(host, group, spread, scripts))];
     if (hosts.some((host) => volumesOf(host).length > 0)) this.keepFormerDisks();
-    if (props.floatingAddress !== undefined) members.push(this.createHaVip(props.floatingAddress));
+    if (props.floatingAddress !== undefined) members.push(this.createHaVip(props.floatingAddress, group));
     if (props.rollOut === undefined) warnOfPendingChanges(this, 'pending', this.machines);
     const ready = this.createReady(group, members);
     new SecretConditions(this, 'secret-conditions', ready, () => secretsOf(props.spec().hosts));
@@ -136,7 +141,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
 
   /** Returns the instance id of host `name` as a token, or undefined for a host outside this group. */
   public instanceId(name: string): string | undefined {
-    return this.machines.find(({ host }) => host === name)?.instance.id;
+    return this.machines.find(({ host }) => host === name)?.instanceId;
   }
 
   public get hostNames(): readonly string[] {
@@ -146,7 +151,9 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
   /** Lists the security groups that hosts are in besides the firewall, with one entry a host and group. */
   public get joined(): readonly { readonly id: string; readonly host: HostSpec }[] {
     const { hosts } = this.props.spec();
-    return hosts.flatMap((host) => this.machineOf(host.name).securityGroupIds.map((id) => ({ id, host })));
+    return hosts.flatMap((host) =>
+      this.machineOf(host.name).securityGroups.map(({ securityGroupId: id }) => ({ id, host })),
+    );
   }
 
   public describeTopology(): Partial<Topology> {
@@ -186,6 +193,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         machines: this.machines,
         shown,
         firewall: firewall.securityGroupId,
+        advertisedWays: () => WaysIn.of(this).from(this.advertisedAddresses()),
       });
       new UndeclaredRules(this, 'rules', { ...rollOut, request, name: spec().name, firewall, after: ready });
       return ready;
@@ -194,6 +202,12 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       triggersReplace: { hosts: this.hostNames, ...shown },
       dependsOn: [...members],
     });
+  }
+
+  private advertisedAddresses(): readonly string[] {
+    return [...this.props.advertised.snapshot()]
+      .filter(([hostAndPort]) => this.hostNames.some((name) => hostAndPort.startsWith(`${name}:`)))
+      .map(([, { address }]) => address);
   }
 
   private createDeploymentSet(name: string): EcsDeploymentSet {
@@ -216,17 +230,29 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     spread: EcsDeploymentSet | undefined,
     scripts: PackedScripts,
   ): ITerraformDependable[] {
-    const { props, deletionProtection } = this;
+    const { props, deletionProtection, present } = this;
     const { keyPair, password, ramRole, httpTokens } = props.platform;
     const machine = this.machineOf(host.name);
-    const { systemDisk, vswitch } = machine;
-    const disk = volumesOf(host).length === 0 ? undefined : this.createDisk(host.name, machine);
+    const { systemDisk, dataDisk, vswitch } = machine;
+    const firewalls = [group, ...machine.securityGroups];
+    const payment = machine.overrides['alicloud_instance'] ?? {};
+    const protection = cloudProtection(this, host.name, { payment, deletionProtection, present });
+    const disk =
+      volumesOf(host).length === 0
+        ? undefined
+        : createDataDisk(this, host.name, {
+            zone: vswitch.zone,
+            disk: dataDisk,
+            deletionProtection,
+            tags: props.tags,
+          });
     // A disk's serial number is its id without "d-"; see "Query the serial numbers of disks".
     const diskSerial = disk === undefined ? '' : Fn.substr(disk.id, 2, -1);
     const userData = new UserData(this, `${host.name}-user-data`, {
       platform: props.platform,
       imageOf: props.imageOf,
       host: () => hostNamed(this.onMachines(props.spec()), host.name),
+      leanHost: () => hostNamed(forFirstBoot(props.spec()), host.name),
       scripts,
       diskSerial,
     });
@@ -237,10 +263,10 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       imageId: machine.imageId,
       vswitchId: vswitch.vswitchId,
       privateIp: host.address,
-      securityGroups: [...new Set([group.securityGroupId, ...machine.securityGroupIds])],
+      securityGroups: [...new Set(firewalls.map(({ securityGroupId }) => securityGroupId))],
       ...(spread === undefined || !machine.deploymentSet ? {} : { deploymentSetId: spread.id }),
       internetMaxBandwidthOut: 0,
-      ...withoutDataDisks(machine.overrides['alicloud_instance']),
+      ...withoutDataDisks(payment),
       httpEndpoint: 'enabled',
       httpTokens: httpTokens ?? 'required',
       systemDiskCategory: systemDisk.category,
@@ -250,7 +276,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         systemDiskKmsKeyId: systemDisk.kmsKeyId,
         systemDiskPerformanceLevel: systemDisk.performanceLevel,
       }),
-      deletionProtection,
+      deletionProtection: protection.argument,
       ...defined({ keyName: keyPair, password: password?.value }),
       ...tagsOf(this, props.tags),
       userData: userData.base64,
@@ -262,14 +288,12 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       // Starts a machine that was stopped by hand, or by a change that failed half-way.
       status: 'Running',
       lifecycle: {
-        ...machineLifecycle(host, vswitch.zone, props.platform),
+        ...machineLifecycle(host, vswitch.zone, props.platform, payment),
         preventDestroy: deletionProtection,
         precondition: [
-          {
-            condition: userData.fits,
-            errorMessage: `the user data of ${host.name} is larger than the 32 KiB that an instance takes`,
-          },
-          ...this.diskSizes.preconditions(host.name, systemDisk, machine.dataDisk),
+          ...userData.conditions(present.attribute(host.name, 'id')),
+          ...present.diskConditions(host.name, systemDisk, dataDisk),
+          ...protection.conditions,
         ],
       },
     });
@@ -290,9 +314,19 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
             ...keptWhen(deletionProtection),
           });
     applyOverrides(machine.overrides, [instance, disk, role, diskAttachment]);
+    // Each read of `id` gives another token, and front ends are found by this one.
+    const instanceId = instance.id;
+    const waysIn = (): readonly TerraformResource[] => [
+      ...resourcesOf([role, ...firewalls]),
+      ...WaysIn.of(this).to([instanceId, host.address]),
+    ];
+    // A new broker starts at its first boot, without a roll-out, but not without its disk.
+    if (diskAttachment !== undefined) dependAtSynth(diskAttachment, waysIn);
     this.machines.push({
       host: host.name,
       instance,
+      instanceId,
+      waysIn,
       instanceTraits: this.traitsOf(machine),
       userData,
       diskSerial,
@@ -307,22 +341,6 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const { size: sizeGiB, encrypted, kmsKeyId } = systemDisk;
     const image = { id: imageId, sizeGiB, encrypted, ...defined({ kmsKeyId }) };
     return { type: instanceType, ...defined({ keyPair }), ...(renewSystemDisks ? { image } : {}) };
-  }
-
-  private createDisk(host: string, { vswitch, dataDisk }: HostMachine): EcsDisk {
-    return new EcsDisk(this, dataDiskId(host), {
-      diskName: `${host}-data`,
-      zoneId: vswitch.zone,
-      category: dataDisk.category,
-      size: dataDisk.size,
-      // Without it, a running machine does not see that the disk became larger.
-      type: 'online',
-      encrypted: dataDisk.encrypted,
-      ...defined({ kmsKeyId: dataDisk.kmsKeyId, performanceLevel: dataDisk.performanceLevel }),
-      deleteWithInstance: false,
-      ...tagsOf(this, this.props.tags),
-      lifecycle: { preventDestroy: this.deletionProtection, ignoreChanges: [...REPLACING_DISK] },
-    });
   }
 
   /** Removes the data disks of former hosts from the state without deleting them. */
@@ -351,7 +369,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     return { ...shownFiles(userData.machineFiles, scripts), machine };
   }
 
-  private createHaVip(address: string): ITerraformDependable {
+  private createHaVip(address: string, firewall: SecurityGroup): ITerraformDependable {
     const [first = ''] = this.hostNames;
     const havip = new HaVip(this, 'floating-address', {
       name: this.props.spec().name,
@@ -364,8 +382,9 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         'alicloud_havip_attachment',
       ]),
     });
-    for (const { host, instance } of this.machines)
-      havip.attach(host, instance.id, this.machineOf(host).vswitch);
+    for (const { host, instanceId } of this.machines)
+      havip.attach(host, instanceId, this.machineOf(host).vswitch);
+    WaysIn.of(this).add({ from: address, parts: [firewall] });
     return havip.ready;
   }
 

@@ -192,6 +192,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       possibleHosts: possibleHosts(name, this.addressed.has(name)),
       tags,
       floatingAddress: this.floating.get(name),
+      advertised: this.advertisedAddresses,
       rollOut: props.rollOut === false ? undefined : this.rollOut(),
     });
     this.groups.push(group);
@@ -350,7 +351,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     assertPayment(this, name, overrides['alicloud_instance']);
     return {
       overrides,
-      securityGroupIds: (options.securityGroups ?? []).map(({ securityGroupId }) => securityGroupId),
+      securityGroups: options.securityGroups ?? [],
       instanceType: options.instanceType,
       deploymentSet: options.deploymentSet ?? true,
       imageId: this.imageFor(options.instanceType),

@@ -15,6 +15,7 @@ import { OPTIONS } from './options.generated';
 import { applyOverrides } from './overrides/apply-overrides';
 import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
+import { WaysIn } from './ways-in';
 
 /** Attachments that an account has without a raised quota. */
 const MOST_HOSTS = 2;
@@ -82,6 +83,7 @@ abstract class HaVipHosts extends Construct implements IHaVip {
     });
     applyOverrides(this.overrides, [attachment]);
     this.attachments.push(attachment);
+    WaysIn.of(this).add({ from: this.address, to: instanceId, parts: [attachment] });
   }
 
   public get ready(): ITerraformDependable | undefined {

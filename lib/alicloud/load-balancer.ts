@@ -170,7 +170,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
     assertIdentifiers(this, { specification });
     const master = this.masterVswitch();
     const slaveZone = this.slaveZone(master);
-    if (address !== undefined) assertVswitchAddress(this, address, master);
+    if (address !== undefined) this.assertAddress(address, master);
     const balancer = new SlbLoadBalancer(this, 'load-balancer', {
       loadBalancerName: this.name,
       addressType: 'intranet',
@@ -191,6 +191,16 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
     });
     RemovalGuard.of(this).add(this, 'classic load balancer', deletionProtection);
     return balancer;
+  }
+
+  private assertAddress(address: string, master: IVswitch): void {
+    assertVswitchAddress(this, address, master);
+    if (this.props.overrides?.alicloud_slb_load_balancer?.['address_type'] !== 'internet') return;
+    throw new ValidationError(
+      this,
+      `address is for a private load balancer, got ${address} with address_type internet: leave out address, ` +
+        'since the cloud chooses a public one',
+    );
   }
 
   private masterVswitch(): IVswitch {

@@ -5,13 +5,18 @@ import { Assertion, TerraformCheck } from '../core/terraform/terraform-check';
 import { terraformText } from '../core/terraform/text';
 import { HostAlias } from '../core/model/host';
 import { EcsPlatformProps } from './ecs-platform-props';
+import { undeclaredRenewal } from './machine-payment';
 import { RolledMachine } from './machine-roll-out';
+import { ResourceArguments } from './overrides/overrides';
 
 /** Arguments for the first boot only. A change stops the machine, and a new image wipes its system disk. */
 const OF_FIRST_BOOT = ['image_id', 'user_data'];
 
 /** Arguments whose change makes the provider stop or force-reboot all machines; see `alicloud_instance`. */
 const STOPPING = ['host_name', 'instance_type', 'key_name', 'password', 'private_ip', 'vswitch_id'];
+
+/** Counts only when the provider stops a machine. A running one reports another value. */
+const STOPPED_MODE = 'stopped_mode';
 
 /** Rendered arguments whose change makes the provider replace a machine. */
 const REPLACING = ['system_disk_category', 'system_disk_encrypted', 'system_disk_kms_key_id'];
@@ -46,6 +51,7 @@ export function machineLifecycle(
   { name, address }: HostAlias,
   zone: string,
   platform: EcsPlatformProps,
+  overrides: ResourceArguments,
 ): TerraformResourceLifecycle {
   const mayStop = platform.mayStop === name;
   const way =
@@ -58,7 +64,8 @@ export function machineLifecycle(
       ...OF_FIRST_BOOT,
       ...REPLACING,
       ...OVERRIDDEN,
-      ...(mayStop ? [] : STOPPING),
+      ...undeclaredRenewal(overrides),
+      ...(mayStop ? [] : [...STOPPING, STOPPED_MODE]),
       // A roll-out starts a stopped machine itself, and waits until it serves.
       ...(platform.rollOut === false ? [] : ['status', MARK]),
     ],

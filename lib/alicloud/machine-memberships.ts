@@ -1,10 +1,12 @@
 import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
-import { ITerraformDependable, Lazy } from 'cdktf';
+import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
+import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { ProviderIdentity } from './agent/credentials';
+import { forceDeleteOf } from './machine-payment';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { RequestFile } from '../rollout/delivery/request-file';
 
@@ -12,7 +14,10 @@ import { RequestFile } from '../rollout/delivery/request-file';
 export interface MemberMachine {
   readonly host: string;
   readonly instance: Instance;
+  /** Depends on `waysIn`. */
   readonly diskAttachment?: EcsDiskAttachment;
+  /** Lists the host's role, rules and places in front ends. Ask it at synth. */
+  readonly waysIn: () => readonly TerraformResource[];
 }
 
 /** Settings of the `MachineMemberships` of a group. */
@@ -28,8 +33,8 @@ export interface MachineMembershipsProps {
 }
 
 /**
- * Releases each machine before Terraform detaches its disk or deletes it, for fewer hosts or for `-replace`.
- * Each machine gets its own resource as soon as it exists, so another machine's failure does not affect it.
+ * Releases each machine before Terraform takes anything from it, for fewer hosts or for `-replace`.
+ * Each machine gets its own resource as soon as it can serve, without waiting for the roll-out.
  * Former hosts keep their blocks, since Terraform runs no destroy step without a block.
  */
 export class MachineMemberships extends Construct {
@@ -66,10 +71,13 @@ export class MachineMemberships extends Construct {
     const { machines, firewall, request, role } = this.props;
     const machine = machines.find(({ host }) => host === name);
     const { instance, diskAttachment } = machine ?? {};
-    return new TerraformData(this, name, {
+    const ofMachine = defined({ forceDelete: instance === undefined ? undefined : forceDeleteOf(instance) });
+    const membership = new TerraformData(this, name, {
       count: machine === undefined ? 0 : 1,
       triggersReplace: { instance: instance?.id ?? '', ...defined({ disk: diskAttachment?.id }) },
-      input: Lazy.anyValue({ produce: () => ({ host: name, firewall, ...defined({ role: role() }) }) }),
+      input: Lazy.anyValue({
+        produce: () => ({ host: name, firewall, ...ofMachine, ...defined({ role: role() }) }),
+      }),
       provisioners: [
         this.props.agent.onDestroy(
           'release',
@@ -80,5 +88,7 @@ export class MachineMemberships extends Construct {
         ),
       ],
     });
+    if (machine !== undefined && diskAttachment === undefined) dependAtSynth(membership, machine.waysIn);
+    return membership;
   }
 }

@@ -1,6 +1,10 @@
+import { Instance } from '@cdktf/provider-alicloud/lib/instance';
+import { IResolvable, Precondition, TerraformLocal, Token } from 'cdktf';
+import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { isUnresolved } from '../core/model/unresolved';
 import { ResourceArguments } from './overrides/overrides';
+import { PresentMachines } from './present-machines';
 
 /** Arguments that count only with a value of another; see "DiffSuppressFunc" in `alicloud_instance`. */
 const NEEDS = [
@@ -31,6 +35,54 @@ export function assertPayment(subject: ErrorSubject, host: string, given: Resour
 }
 
 /** Keeps a subscription from taking in the data disk, which the cloud would then delete with the machine. */
-export function withoutDataDisks(given: ResourceArguments = {}): { readonly includeDataDisks?: false } {
+export function withoutDataDisks(given: ResourceArguments): { readonly includeDataDisks?: false } {
   return given['instance_charge_type'] === undefined ? {} : { includeDataDisks: false };
+}
+
+/** Lists the arguments of renewal that are left to the console. The provider would turn auto-renewal off. */
+export function undeclaredRenewal(given: ResourceArguments): readonly string[] {
+  // A declared status needs the provider's default period, since the cloud reports 0 without auto-renewal.
+  if (given['renewal_status'] !== undefined) return [];
+  return ['renewal_status', 'auto_renew_period'].filter((name) => given[name] === undefined);
+}
+
+/** Returns an expression that tells whether the provider ends a subscription to delete `instance`. */
+export function forceDeleteOf({ terraformResourceType, friendlyUniqueId }: Instance): IResolvable {
+  return Token.asAny(`\${${terraformResourceType}.${friendlyUniqueId}.force_delete == true}`);
+}
+
+/** What decides whether the cloud protects a machine. */
+export interface ProtectionProps {
+  /** The overrides of the instance. */
+  readonly payment: ResourceArguments;
+  readonly deletionProtection: boolean;
+  readonly present: PresentMachines;
+}
+
+/**
+ * Returns `deletion_protection` for the machine of `host`, and the conditions for it.
+ * The cloud refuses it for spot instances and subscriptions; see "RunInstances" in the ECS API reference.
+ * An existing machine counts as what it is now: it becomes a spot instance only by a replacement, and the
+ * provider sets the protection before it changes the payment.
+ */
+export function cloudProtection(
+  scope: Construct,
+  host: string,
+  { payment, deletionProtection, present }: ProtectionProps,
+): { readonly argument: boolean | IResolvable; readonly conditions: readonly Precondition[] } {
+  if (!deletionProtection) return { argument: false, conditions: [] };
+  const { spot_strategy: strategy, instance_charge_type: chargeType } = payment;
+  const presentStrategy = present.attribute(host, 'spot_strategy');
+  if (strategy === undefined && chargeType === undefined) {
+    const errorMessage =
+      `machine ${host} is a spot instance, which the cloud does not protect: keep spot_strategy in ` +
+      'overrides.alicloud_instance, or replace the machine with deletionProtection: false';
+    const condition = `\${contains(["", "NoSpot"], ${presentStrategy})}`;
+    return { argument: true, conditions: [{ condition, errorMessage }] };
+  }
+  // A local holds the value, since a token cannot stand within the quotes of an expression.
+  const declared = new TerraformLocal(scope, `${host}-spot-strategy`, strategy ?? 'NoSpot');
+  const isRegular = `coalesce(${presentStrategy}, local.${declared.friendlyUniqueId}, "NoSpot") == "NoSpot"`;
+  const isPaidByUse = `${present.attribute(host, 'instance_charge_type')} != "PrePaid"`;
+  return { argument: Token.asAny(`\${${isRegular} && ${isPaidByUse}}`), conditions: [] };
 }

@@ -5,6 +5,7 @@ import { needsOf } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { nodeScript } from '../core/node/script';
 import { dependsOn } from '../core/terraform/dependencies';
+import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
 import { ProviderIdentity } from './agent/credentials';
@@ -13,6 +14,7 @@ import { DeclaredInstance } from './agent/instance';
 import { MachineAgentGroup, MachineAgentHost, PlacedMachine } from './agent/request';
 import { UNFINISHED_TAG } from './agent/unfinished';
 import { MachineMemberships, MachineMembershipsProps, MemberMachine } from './machine-memberships';
+import { forceDeleteOf } from './machine-payment';
 import { ServicePlace } from './service-place';
 import { UserData, UserDataProps } from './user-data';
 import { RequestFile } from '../rollout/delivery/request-file';
@@ -22,6 +24,7 @@ import { hasExpression } from '../core/model/unresolved';
 
 /** A machine that a roll-out changes. */
 export interface RolledMachine extends MemberMachine {
+  readonly instanceId: string;
   /** Serial number of the data disk, a token. Empty for a host without volumes. */
   readonly diskSerial: string;
   readonly userData: UserData;
@@ -39,6 +42,8 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
   readonly members: readonly ITerraformDependable[];
   /** Resources that must exist before the roll-out. */
   readonly after: readonly ITerraformDependable[];
+  /** Lists the resources behind the addresses and names that the hosts advertise. Ask it at synth. */
+  readonly advertisedWays: () => readonly TerraformResource[];
   readonly region: string;
   readonly tags: Readonly<Record<string, string>>;
   readonly imageOf: UserDataProps['imageOf'];
@@ -70,6 +75,7 @@ export class MachineRollOut extends Construct {
       role: () => this.role(),
     });
     const hosts = this.createHosts([...members, ...memberships.all]);
+    dependAtSynth(hosts, props.advertisedWays);
     const steps = [digest, hosts];
     const follows = [
       ...steps.map(({ address }) => `${address}.id`),
@@ -92,7 +98,7 @@ export class MachineRollOut extends Construct {
 
   /**
    * Creates the resource that is replaced when hosts or services come or go.
-   * It takes undeclared ones out of the group while they run, before Terraform deletes their machines.
+   * It takes undeclared ones out of the group while they run, before Terraform closes a way in to them.
    * It runs nothing at creation: a failure would taint it, and Terraform would skip its destroy step.
    */
   private createHosts(after: readonly ITerraformDependable[]): TerraformData {
@@ -127,11 +133,11 @@ export class MachineRollOut extends Construct {
     return first === undefined ? undefined : providerIdentity(first.instance);
   }
 
-  private placed(): Readonly<Record<string, PlacedMachine>> {
+  private placed(): Readonly<Record<string, Record<keyof PlacedMachine, unknown>>> {
     return Object.fromEntries(
       this.props.machines.map(({ host, instance, diskSerial }) => [
         host,
-        { instanceId: instance.id, diskSerial },
+        { instanceId: instance.id, diskSerial, forceDelete: forceDeleteOf(instance) },
       ]),
     );
   }

@@ -100,7 +100,7 @@ export class NetworkLoadBalancer
     applyOverrides(props.overrides, [balancer]);
     this.loadBalancerId = balancer.id;
     this.dnsName = balancer.dnsName;
-    this.ready = this.createListeners(balancer);
+    this.ready = this.createListeners(balancer, [firewall]);
   }
 
   public describeTopology(): Partial<Topology> {

@@ -15,11 +15,14 @@ import { OPTIONS } from './options.generated';
 import { applyOverrides } from './overrides/apply-overrides';
 import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
+import { WaysIn } from './ways-in';
 
 const LABEL = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?';
 const RECORD_FORM = new RegExp(`^${LABEL}(?:\\.${LABEL})*$`);
 const ZONE_FORM = new RegExp(`^${LABEL}(?:\\.${LABEL})+$`);
 const LONGEST_NAME = 253;
+/** Id of the resource that makes a zone known in its networks. An imported zone has none. */
+const ATTACHMENT_ID = 'attachment';
 const TTL_SECONDS = { least: 5, most: 86_400 } as const;
 
 /** Attributes of a zone that is made elsewhere. */
@@ -126,6 +129,8 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
       ttl: this.ttlSeconds,
     });
     applyOverrides(this.overrides, [record]);
+    const attachments = this.node.children.filter(({ node }) => node.id === ATTACHMENT_ID);
+    WaysIn.of(this).add({ from: full, to: value, parts: [record, ...attachments] });
     return full;
   }
 }
@@ -178,7 +183,7 @@ export class PrivateDns extends PrivateDnsRecords {
       zoneName,
       ...tagsOf(this, tags),
     });
-    new pvtzZoneAttachment.PvtzZoneAttachment(this, 'attachment', {
+    new pvtzZoneAttachment.PvtzZoneAttachment(this, ATTACHMENT_ID, {
       zoneId: zone.id,
       // Without a region, the provider looks for each VPC in its own region.
       vpcs: networks.map(({ vpcId, vswitches }) => ({ vpcId, ...regionOf(this, vswitches) })),

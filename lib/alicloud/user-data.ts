@@ -1,4 +1,4 @@
-import { Fn, Lazy, TerraformLocal } from 'cdktf';
+import { Annotations, Fn, Lazy, Precondition, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
 import { assertUserDataSize, CloudInitFile, renderCloudInit, USER_DATA_LIMIT_BYTES } from './boot/cloud-init';
 import { DockerSource, MachineOs, renderDockerInstall } from './boot/docker-install';
@@ -45,10 +45,19 @@ const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
 const ESTIMATE_MARGIN_BYTES = 512;
 const DISK_TIMEOUT_SECONDS = 600;
 
+/** The parts that a machine boots with. */
+interface Boot {
+  readonly parts: readonly Part[];
+  /** What the machine never gets, since it does not fit and no roll-out brings it. @default nothing */
+  readonly lacks?: 'commands' | 'services';
+}
+
 /** Settings of the user data of a machine. */
 export interface UserDataProps {
   /** The host, asked again at synth. */
   readonly host: () => HostSpec;
+  /** The same host with only the scripts that its services run themselves. */
+  readonly leanHost: () => HostSpec;
   /** Image of the container of one of its services, with registry and tag. */
   readonly imageOf: (service: ServiceSpec) => string;
   readonly platform: EcsPlatformProps;
@@ -62,19 +71,20 @@ export interface UserDataProps {
  * The user data of one machine: a cloud-init document with the units, files and secrets of its services.
  * Terraform puts the document together, since only Terraform knows the secrets.
  * Where the services do not fit, the machine boots without them and the roll-out brings them.
+ * Without a roll-out, only existing machines can do with such user data, which they ignore.
  */
 export class UserData extends Construct {
   /** Base64, as the instance wants it. */
   public readonly base64: string;
-  /** Terraform condition that the user data is within the cloud's limit. */
-  public readonly fits: string;
   public readonly os: MachineOs;
   public readonly docker: DockerSource;
+  /** Terraform condition that the user data is within the cloud's limit. */
+  private readonly fits: string;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
   private readonly packed = new Map<string, string>();
   private readonly hostScripts: readonly Part[];
   private readonly partsOf = keepingLast((host: HostSpec) => this.takeApart(host));
-  private readonly bootPartsOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
+  private readonly bootOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
 
   public constructor(
     scope: Construct,
@@ -110,9 +120,25 @@ export class UserData extends Construct {
       validate: () => {
         this.assertRole();
         this.assertSize();
+        const { lacks } = this.bootOf(this.parts());
+        if (lacks !== undefined) Annotations.of(this).addWarning(this.needsRollOut(lacks));
         return [];
       },
     });
+  }
+
+  /**
+   * Returns the conditions under which a machine can have this user data.
+   * @param presentId expression for the id of the machine, which is empty before it exists
+   */
+  public conditions(presentId: string): readonly Precondition[] {
+    const { name } = this.props.host();
+    const errorMessage = `the user data of ${name} is larger than the 32 KiB that an instance takes`;
+    const fits = { condition: this.fits, errorMessage };
+    if (this.props.platform.rollOut !== false) return [fits];
+    const produce = (): string =>
+      `\${${presentId} != "" || ${this.bootOf(this.parts()).lacks !== 'services'}}`;
+    return [fits, { condition: Lazy.stringValue({ produce }), errorMessage: this.needsRollOut('services') }];
   }
 
   /** Files of the machine itself. They lack the disk's serial number, which only a deploy knows. */
@@ -134,6 +160,14 @@ export class UserData extends Construct {
     return this.registrySecrets()
       .filter(({ secret }) => secret.reference === undefined)
       .map(({ name, secret }) => ({ name: `${HOST_DIRECTORY}/${name}`, secret }));
+  }
+
+  private needsRollOut(lacks: Boot['lacks']): string {
+    const what = lacks === 'services' ? 'its services' : 'the commands ready and leave';
+    return (
+      `a new machine for ${this.props.host().name} would lack ${what}, which do not fit into the user data: ` +
+      'leave out rollOut: false before you add or replace a machine'
+    );
   }
 
   private assertRole(): void {
@@ -158,11 +192,36 @@ export class UserData extends Construct {
     return Buffer.byteLength(this.render(parts, (part) => this.estimate(part)));
   }
 
-  /** Leaves the services to the roll-out where they may not fit. Without a roll-out, packs them tighter. */
-  private fitting(parts: readonly Part[]): readonly Part[] {
+  /** Leaves the services to the roll-out where they may not fit. */
+  private fitting(parts: readonly Part[]): Boot {
     const margin = this.secrets().reduce((sum, secret) => sum + marginOf(secret), ESTIMATE_MARGIN_BYTES);
-    if (this.sizeOf(parts) + margin <= USER_DATA_LIMIT_BYTES) return parts;
-    if (this.props.platform.rollOut === false) return inOneBundle(parts);
+    if (this.sizeOf(parts) + margin <= USER_DATA_LIMIT_BYTES) return { parts };
+    return this.props.platform.rollOut === false
+      ? this.tightest(parts)
+      : { parts: this.withoutServices(parts) };
+  }
+
+  /**
+   * Packs all into one bundle, for a machine without a roll-out. Gives up commands, then services, where the
+   * library's scripts take the room. No user can make these smaller, and existing machines must go on.
+   */
+  private tightest(parts: readonly Part[]): Boot {
+    const fits = (all: readonly Part[]): boolean => this.sizeOf(all) <= USER_DATA_LIMIT_BYTES;
+    const whole = inOneBundle(parts);
+    if (fits(whole)) return { parts: whole };
+    const host = this.props.leanHost();
+    const lean = inOneBundle(this.takeApart(host));
+    if (fits(lean)) return { parts: lean, lacks: 'commands' };
+    const bare = this.takeApart({
+      ...host,
+      services: host.services.map((each) => ({ ...each, scripts: [] })),
+    });
+    return fits(inOneBundle(bare))
+      ? { parts: this.withoutServices(parts), lacks: 'services' }
+      : { parts: whole };
+  }
+
+  private withoutServices(parts: readonly Part[]): readonly Part[] {
     const names = bundleOf([installFiles(), { path: HOSTS_PATH, text: hostNames(this.props.host()) }]);
     return [...parts.filter(({ ofService }) => ofService !== true), packed(BUNDLE_PATH, '0600', names)];
   }
@@ -209,7 +268,7 @@ export class UserData extends Construct {
   }
 
   private bootParts(): readonly Part[] {
-    return this.bootPartsOf(this.parts());
+    return this.bootOf(this.parts()).parts;
   }
 
   private parts(): readonly Part[] {

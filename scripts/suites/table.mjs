@@ -123,7 +123,7 @@ export const TABLE = [
     runs: 'beside',
     affectedBy: ECS,
     files: [
-      ...e2e('alicloud-provider', 'data-disk', 'services'),
+      ...e2e('alicloud-provider', 'data-disk', 'machines-at-work', 'services'),
       ...parsers('docker-install'),
       'simulator/test/e2e/load-balancers.test.ts',
     ],
@@ -142,7 +142,10 @@ export const TABLE = [
     suite: 'extended',
     runs: 'beside',
     affectedBy: [...PRODUCTS, ...ECS],
-    files: [...e2e('alicloud-topology'), ...node('host/fetch-secrets', 'host/pull-image')],
+    files: [
+      ...e2e('alicloud-payment', 'alicloud-topology', 'alicloud-ways-in'),
+      ...node('host/fetch-secrets', 'host/pull-image'),
+    ],
   },
   { suite: 'extended', runs: 'beside', affectedBy: ROCKETMQ, files: parsers('rocketmq-certificate') },
   {

@@ -67,6 +67,7 @@ describe('a broker', () => {
           ...[40, 100].map(
             (size) => expect.objectContaining({ condition: expression(`max.* <= ${size}`) }) as object,
           ),
+          expect.objectContaining({ condition: expression('contains.*spot_strategy.*') }),
         ],
       }) as object,
     });
@@ -98,6 +99,7 @@ describe('a broker', () => {
     expect(made['alicloud_ecs_disk_attachment.ecs/rabbitmq/rabbitmq-1-data-attachment']).toEqual({
       disk_id: expression('alicloud_ecs_disk\\.ecs_rabbitmq_rabbitmq-1-data_\\w+\\.id'),
       instance_id: expression('alicloud_instance\\.ecs_rabbitmq_rabbitmq-1_\\w+\\.id'),
+      depends_on: expect.any(Array) as unknown,
       lifecycle: { prevent_destroy: true },
     });
   });

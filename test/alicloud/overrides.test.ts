@@ -238,8 +238,15 @@ describe('overrides', () => {
         .map((name) => name.replace(/\[.*/, ''))
         .filter((name) => wayAround(type, name) === undefined && argumentsOf(type)[name]?.forceNew !== true),
     );
-    // This one stops a machine, and so has a warning too.
-    expect([...new Set(swallowed)]).toEqual(['enable_high_density_mode']);
+    expect([...new Set(swallowed)]).toEqual([
+      // This one stops a machine, and so has a warning too.
+      'enable_high_density_mode',
+      // These two are ignored only without an override.
+      'renewal_status',
+      'auto_renew_period',
+      // This one counts only when Terraform may stop the machine.
+      'stopped_mode',
+    ]);
   });
 });
 

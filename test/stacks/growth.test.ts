@@ -73,7 +73,7 @@ function filesOf(group: string, hosts: readonly number[]): string[] {
 /** Arguments of the resources that release a machine. */
 const ENDS = [
   ...[4, 5].flatMap((number) =>
-    ['count', 'triggers_replace'].map((name) => `prod-rabbitmq-${number} ${name}`),
+    ['count', 'input', 'triggers_replace'].map((name) => `prod-rabbitmq-${number} ${name}`),
   ),
 ].map((end) => `terraform_data.ecs_prod-rabbitmq_roll-out_machines_${end}`);
 
@@ -116,6 +116,10 @@ describe('a zone more at the end', () => {
       [
         'alicloud_nlb_load_balancer.load-balancer zone_mappings',
         // Which rules are declared.
+        ...[1, 2, 3].map(
+          (host) =>
+            `alicloud_ecs_disk_attachment.ecs_prod-rabbitmq_prod-rabbitmq-${host}-data-attachment depends_on`,
+        ),
         'local.ecs_prod-rabbitmq_rules_undeclared_texts',
         'terraform_data.ecs_prod-rabbitmq_rules_undeclared_changed triggers_replace',
       ],

@@ -33,6 +33,7 @@ interface Description {
   readonly Status?: string;
   readonly InstanceType?: string;
   readonly InstanceChargeType?: string;
+  readonly SpotStrategy?: string;
   readonly ImageId?: string;
   readonly KeyPairName?: string;
   readonly DeletionProtection?: boolean;
@@ -58,6 +59,11 @@ export interface FoundInstance {
   readonly status: string;
   /** Whether the cloud refuses to delete it. */
   readonly isProtected: boolean;
+  readonly isSubscription: boolean;
+  readonly isSpot: boolean;
+  readonly type: string;
+  /** Empty without a key pair. */
+  readonly keyPair: string;
 }
 
 /**
@@ -76,13 +82,29 @@ export async function findInstances(
       MaxResults: 100,
       ...(next === '' ? {} : { NextToken: next }),
     })) as Instances;
-    for (const each of answer.Instances?.Instance ?? []) {
-      const { InstanceId = '', InstanceName = '', Status = '', DeletionProtection = false } = each;
-      found.set(InstanceName, { id: InstanceId, status: Status, isProtected: DeletionProtection });
-    }
+    for (const each of answer.Instances?.Instance ?? []) found.set(each.InstanceName ?? '', foundOf(each));
     next = answer.NextToken === '' ? undefined : answer.NextToken;
   }
   return found;
+}
+
+function foundOf(description: Description): FoundInstance {
+  const {
+    InstanceId = '',
+    Status = '',
+    InstanceType = '',
+    KeyPairName = '',
+    SpotStrategy = '',
+  } = description;
+  return {
+    id: InstanceId,
+    status: Status,
+    isProtected: description.DeletionProtection === true,
+    isSubscription: description.InstanceChargeType === 'PrePaid',
+    isSpot: !['', 'NoSpot'].includes(SpotStrategy),
+    type: InstanceType,
+    keyPair: KeyPairName,
+  };
 }
 
 /** An ECS instance as a cloud resource, seen from outside its operating system. */

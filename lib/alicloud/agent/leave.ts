@@ -1,11 +1,15 @@
 import { Member, takeOut } from '../../rollout/agent/leave';
-import { DATA_DIRECTORY } from '../../core/node/machine-folders';
+import { AgentError, lastLine } from '../../rollout/agent/engine';
+import { DATA_DIRECTORY, HOST_DIRECTORY } from '../../core/node/machine-folders';
 import { CloudAssistant } from './cloud-assistant';
 import { Machine } from './machine';
 import { MachineEngine } from './machine-engine';
 import { MachineAgentGroup, PlacedMachine } from './request';
+import { noteLeft } from './run-notes';
 
 const STOP_SECONDS = 600;
+/** Prints the units of a machine. One that has not read its user data has no settings. */
+const ALL_UNITS = `sed -n "s/^SERVICE='\\(.*\\)'$/\\1/p" ${HOST_DIRECTORY}/settings 2>/dev/null`;
 
 interface MachineMember extends Member {
   readonly machine: Machine;
@@ -46,26 +50,42 @@ export async function leave(
     gone,
     reduced.flatMap(({ host, ended }) => ended.map((service) => `${host}/${service}`)),
   );
-  await Promise.all(
-    former.map((each) =>
-      stopServices(each.machine, each.ended, { forGood: true, disk: gone.includes(each) }),
+  await Promise.all([
+    ...gone.map(async ({ machine }) => {
+      await stopMachine(machine, { forGood: true });
+      noteLeft(group.name, machine.instanceId);
+    }),
+    ...reduced.map(({ machine, ended }) =>
+      stop(machine, stopping(`echo ${ended.map((name) => `${name}.service`).join(' ')}`, true)),
     ),
-  );
+  ]);
 }
 
 /**
- * Stops services. `forGood` also disables them, and `disk` unmounts the data disk so it can be detached.
- * Skips a machine that does not answer: it has stopped, or is about to be deleted.
+ * Stops all services of a machine, and unmounts its data disk so that it can be detached.
+ * @param forGood whether to disable the services too
+ * @throws AgentError when a service does not stop, or the disk stays in use
  */
-export async function stopServices(
-  machine: Machine,
-  services: readonly string[],
-  { forGood, disk }: { readonly forGood: boolean; readonly disk: boolean },
-): Promise<void> {
+export function stopMachine(machine: Machine, { forGood }: { readonly forGood: boolean }): Promise<void> {
+  const unmount = `{ ! mountpoint --quiet ${DATA_DIRECTORY} || umount ${DATA_DIRECTORY}; }`;
+  return stop(machine, `${stopping(ALL_UNITS, forGood)} && sync && ${unmount}`);
+}
+
+/** Returns a command that stops the units that `list` prints. Skips those that the machine does not have. */
+function stopping(list: string, forGood: boolean): string {
+  const existing = `for unit in $(${list}); do [ ! -f "/etc/systemd/system/$unit" ] || echo "$unit"; done`;
+  const action = `systemctl ${forGood ? 'disable --now' : 'stop'}`;
+  // The cloud lists a command by its first line.
+  return `# ${action}\n${existing} | xargs -r ${action}`;
+}
+
+/** Skips a machine that does not answer: it has stopped, or is about to be deleted. */
+async function stop(machine: Machine, command: string): Promise<void> {
   if (!(await machine.answers(0))) return;
-  const units = services.map((service) => `${service}.service`).join(' ');
-  const released = disk ? `; sync; ! mountpoint --quiet ${DATA_DIRECTORY} || umount ${DATA_DIRECTORY}` : '';
-  await machine.exec(`systemctl ${forGood ? 'disable --now' : 'stop'} ${units}${released}`, {
-    limitSeconds: STOP_SECONDS,
-  });
+  const { code, stderr } = await machine.exec(command, { limitSeconds: STOP_SECONDS });
+  if (code === 0) return;
+  throw new AgentError(
+    `${machine.name} keeps its machine, which does not end its work: ${lastLine(stderr)}\n` +
+      'End what is in the way, or stop the machine in the console, and deploy again',
+  );
 }

@@ -16,6 +16,8 @@ const UNITS = '/etc/systemd/system/';
 const unitPath = (service: string): string => `${UNITS}${service}.service`;
 /** Settings of the engine: a change ends all containers of the machine. */
 const ENGINE = '/etc/docker/daemon.json';
+/** Settings of the kernel, which apply while containers run. */
+const KERNEL = '/etc/sysctl.d/90-brokers.conf';
 /** Lists of secrets that the machine fetches. */
 const FETCHES = /^\/opt\/brokers\/host\/secrets(?:-(.+))?\.json$/;
 /** A first boot may pull an image of hundreds of MB over a slow line, several times. */
@@ -224,6 +226,8 @@ export class MachineHost {
     if (quiet.length > 0) await this.deliver(quiet);
     if (paths.some((path) => path.startsWith(UNITS)))
       await this.require('systemctl daemon-reload', 'systemd does not read its units');
+    // Not fatal: a kernel without one of the settings works.
+    if (paths.includes(KERNEL)) await this.machine.exec(`sysctl --quiet --load ${KERNEL}`);
     for (const { to } of quiet) {
       const [list, service] = FETCHES.exec(to) ?? [];
       if (list === undefined) continue;

@@ -12,12 +12,14 @@ import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, sideBySide } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { provenCredentials, ProviderIdentity } from './credentials';
+import { assertFormerDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { Instance } from './instance';
 import { leave } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
+import { withPossibleChanges } from './possible-changes';
 import { MachineAgentGroup, PlacedMachine } from './request';
 import { release, ReleasedMachine } from './release';
 import { removeUndeclaredRules } from './rule-removal';
@@ -79,6 +81,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
         (host) => [host, several[host] ?? names] as const,
       );
       const machines = stored('BROKERS_MACHINES') as Record<string, PlacedMachine>;
+      await assertFormerDeletable(api, group, machines);
       await leave(assistant, group, machines, Object.fromEntries(before));
       return;
     }
@@ -95,9 +98,10 @@ async function rollOutMachines(
   group: MachineAgentGroup,
 ): Promise<void> {
   noteDeployed(group.name);
-  const instances = group.hosts.map(({ instanceId }) => instanceId);
+  const hosts = await withPossibleChanges(api, group.hosts, IO);
+  const instances = hosts.map(({ instanceId }) => instanceId);
   await taggedUntilDone(api, instances, async (resumed) => {
-    const controls = await sideBySide(group.hosts, async (host) => {
+    const controls = await sideBySide(hosts, async (host) => {
       const machine = new Machine(assistant, host.name, host.instanceId);
       const placed = placedHost(api, group, host, machine);
       try {

@@ -5,13 +5,14 @@ import { passGates } from '../../rollout/rules/gates';
 import { brokenOf } from '../../rollout/rules/order';
 import { targetsOf } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
+import { assertDeletable } from './deletion';
 import { IEcsApi } from './ecs-api';
 import { findInstances, FoundInstance } from './instance';
-import { leave, stopServices } from './leave';
+import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
 import { MachineAgentGroup } from './request';
-import { isDissolved, oneAtATime } from './run-notes';
+import { hasLeft, isDissolved, oneAtATime } from './run-notes';
 import { IO } from '../../rollout/agent/console';
 
 /**
@@ -26,32 +27,33 @@ export interface ReleasedMachine {
   readonly instance: string;
   /** Id of the security group that all machines of its group are in. */
   readonly firewall: string;
+  /** Whether Terraform ends a subscription to delete it. */
+  readonly forceDelete?: boolean;
 }
 
 /**
- * Ends a machine's work before Terraform detaches its disk or deletes it. An undeclared host first leaves its
- * group. A host that gets a new machine is drained and stopped as in a roll-out, while the others serve. Does
- * nothing when the whole group is destroyed, or the machine is off.
+ * Ends a machine's work before Terraform takes anything from it. An undeclared host first leaves its group.
+ * A host that gets a new machine is drained and stopped as in a roll-out, while the others serve.
+ * Stops nothing when the whole group is destroyed, or the machine is off.
  * @throws AgentError with the reason why the machine must stay; it is unchanged
  */
 export async function release(
   api: IEcsApi,
   assistant: CloudAssistant,
   group: MachineAgentGroup,
-  { host, instance, firewall }: ReleasedMachine,
+  { host, instance, firewall, forceDelete }: ReleasedMachine,
 ): Promise<void> {
   if (isDissolved(group.name)) return;
+  const found = await findInstances(api, { SecurityGroupId: firewall });
+  const own = found.get(host);
+  if (own?.id === instance) assertDeletable(host, own, forceDelete);
   const machine = new Machine(assistant, host, instance);
   if (!(await machine.answers(0))) return;
-  const found = await findInstances(api, { SecurityGroupId: firewall });
   if (!group.hosts.some(({ name }) => name === host)) {
-    await takeOutUndeclared(assistant, group, machine, found);
+    // A machine may have been silent while its host left.
+    if (hasLeft(group.name, instance)) await stopMachine(machine, { forGood: true });
+    else await takeOutUndeclared(assistant, group, machine, found);
     return;
-  }
-  if (found.get(host)?.isProtected === true) {
-    throw new AgentError(
-      `${host} is protected against deletion: deploy with deletionProtection: false, and replace its machine after that`,
-    );
   }
   await oneAtATime(group.name, () => standDown(api, assistant, group, machine, found));
 }
@@ -95,9 +97,5 @@ async function standDown(
     );
   }
   IO.print(`${machine.name}: stops, since its machine is replaced`);
-  await stopServices(
-    machine,
-    own.map(({ service }) => service.name),
-    { forGood: false, disk: true },
-  );
+  await stopMachine(machine, { forGood: false });
 }

@@ -16,6 +16,8 @@ export interface PlacedMachine {
   readonly instanceId: string;
   /** Serial number of the data disk; empty without a disk. */
   readonly diskSerial: string;
+  /** Whether Terraform ends a subscription to delete the instance. Only the state has it. */
+  readonly forceDelete?: boolean;
 }
 
 /** One host and its machine. */

@@ -1,8 +1,8 @@
-import { existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pause } from '../../rollout/agent/engine';
 
-/** Longest that a run of Terraform goes on after it has begun to destroy a group. */
+/** Longest that a run of Terraform goes on after it has written a note. */
 const LONGEST_HOURS = 6;
 const POLL_MILLISECONDS = 500;
 
@@ -16,15 +16,30 @@ export function noteDissolved(group: string): void {
   writeFileSync(noteOf('dissolved', group), '');
 }
 
-/** Removes the note of `noteDissolved`, since the group is being deployed. */
+/** Notes that the host on `instance` has left `group`, and is stopped. */
+export function noteLeft(group: string, instance: string): void {
+  appendFileSync(noteOf('left', group), `${instance}\n`);
+}
+
+/** Removes the notes of `noteDissolved` and `noteLeft`, since the group is being deployed. */
 export function noteDeployed(group: string): void {
-  rmSync(noteOf('dissolved', group), { force: true });
+  for (const kind of ['dissolved', 'left']) rmSync(noteOf(kind, group), { force: true });
 }
 
 /** Whether all of `group` is destroyed in this run. */
 export function isDissolved(group: string): boolean {
-  const note = statSync(noteOf('dissolved', group), { throwIfNoEntry: false });
-  return note !== undefined && Date.now() - note.mtimeMs < LONGEST_HOURS * 3_600_000;
+  return isRecent(noteOf('dissolved', group));
+}
+
+/** Whether the host on `instance` has left `group` in this run. */
+export function hasLeft(group: string, instance: string): boolean {
+  const note = noteOf('left', group);
+  return isRecent(note) && readFileSync(note, 'utf8').split('\n').includes(instance);
+}
+
+function isRecent(note: string): boolean {
+  const written = statSync(note, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity;
+  return Date.now() - written < LONGEST_HOURS * 3_600_000;
 }
 
 /** Runs `work` under this folder's lock for `group`. Ignores the lock of a killed agent. */

@@ -7,5 +7,7 @@ export const SYSCTL = [
   'vm.swappiness = 1',
   // RocketMQ maps each queue's files into memory, and exits at the limit. Systems before 2024 allow 65,530.
   'vm.max_map_count = 1048576',
+  // Valkey forks to save and to feed a replica. Without this, a large server may be refused the fork.
+  'vm.overcommit_memory = 1',
   '',
 ].join('\n');

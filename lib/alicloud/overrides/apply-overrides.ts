@@ -10,6 +10,9 @@ import { argumentsOf, ProviderArguments } from './provider-arguments';
 /** Arguments whose change makes the provider stop all machines at once; see `alicloud_instance`. */
 const STOPPING = ['cpu_options', 'enable_high_density_mode'];
 
+/** Arguments that the provider sends only at creation, yet plans to change for ever. */
+const OF_CREATION = ['spot_duration'];
+
 /** The JSON of values that the provider treats as absent. */
 const ZEROS = '["\\"\\"", "0", "false", "[]"]';
 
@@ -20,7 +23,7 @@ interface Setting {
   /** Name within the block. */
   readonly member?: string;
   readonly value: OverrideValue;
-  /** Whether a change would replace the resource, or stop a machine. */
+  /** Whether a change would replace the resource, stop a machine, or never arrive. */
   readonly disrupts: boolean;
 }
 
@@ -75,7 +78,7 @@ function settingsOf(given: ResourceArguments, known: ProviderArguments): Setting
   return Object.entries(given).flatMap(([name, value]): Setting[] => {
     if (value === undefined) return [];
     const { forceNew = false, block } = known[name] ?? {};
-    const disrupts = forceNew || STOPPING.includes(name);
+    const disrupts = forceNew || STOPPING.includes(name) || OF_CREATION.includes(name);
     if (block === undefined || !isRecord(value)) return [{ name, value, disrupts }];
     return settingsOf(value, block).map((inner) => ({
       name,

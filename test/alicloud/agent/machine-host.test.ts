@@ -7,6 +7,7 @@ import { FakeApi, instanceApi, TYPE } from './fake-api';
 import { LocalAssistant } from './local-assistant';
 
 const UPDATES = '/opt/brokers/host/updates';
+const KERNEL = '/etc/sysctl.d/90-brokers.conf';
 
 /** Notes what it is asked, and answers that it went well. */
 class NotingMachine extends Machine {
@@ -49,7 +50,7 @@ describe('the machine of a host with two services', () => {
       name: 'app-1',
       services: [{ name: 'first' }, { name: 'second' }],
       instance: { type },
-      files: [{ to: UPDATES, text: '2026-12\n', mode: 0o644 }],
+      files: [UPDATES, KERNEL].map((to) => ({ to, text: '2026-12\n', mode: 0o644 })),
       diskSerial: 'bp1',
       userData: '',
     } as unknown as MachineAgentHost;
@@ -66,6 +67,14 @@ describe('the machine of a host with two services', () => {
     expect(asked).not.toContain('StopInstance');
     await host.renew('first', []);
     expect(asked).toContain('ModifyInstanceSpec');
+  });
+
+  it('loads changed kernel settings while its services run', async () => {
+    start(TYPE);
+    machine.differing = [KERNEL];
+    const { settings } = await host.compare();
+    expect([...settings.values()]).toEqual([[], []]);
+    expect(asked).toContain(`sysctl --quiet --load ${KERNEL}`);
   });
 
   it('is stopped with the first service when none runs', async () => {

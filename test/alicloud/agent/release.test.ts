@@ -14,8 +14,8 @@ const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export
   type: 'spki',
   format: 'pem',
 }) as string;
-const STOP = 'systemctl stop app.service';
-const LEAVE = 'systemctl disable --now app.service';
+const STOP = '# systemctl stop';
+const LEAVE = '# systemctl disable --now';
 
 /** Machines that run one container each; `refuses` are parts of commands that fail there, with what they say. */
 class Machines extends CloudAssistant {
@@ -75,12 +75,14 @@ describe('a machine that Terraform is about to take', () => {
   let machines: Machines;
   let folder: string;
   let isProtected: boolean;
+  let payment: string;
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'terraform-'));
     process.env['TF_DATA_DIR'] = folder;
     machines = new Machines();
     isProtected = false;
+    payment = 'PostPaid';
   });
 
   afterEach(() => {
@@ -89,7 +91,7 @@ describe('a machine that Terraform is about to take', () => {
     else process.env['TF_DATA_DIR'] = before;
   });
 
-  function end(number: number): Promise<void> {
+  function end(number: number, more: Partial<ReleasedMachine> = {}): Promise<void> {
     const api = new FakeApi((action, { SecurityGroupId }) => {
       if (action !== 'DescribeInstances' || SecurityGroupId !== 'sg-1') return undefined;
       const Instance = [1, 2, 3].map((each) => ({
@@ -97,10 +99,11 @@ describe('a machine that Terraform is about to take', () => {
         InstanceName: `app-${each}`,
         Status: 'Running',
         DeletionProtection: isProtected,
+        InstanceChargeType: payment,
       }));
       return { Instances: { Instance } };
     });
-    return release(api, machines, GROUP, released(number));
+    return release(api, machines, GROUP, { ...released(number), ...more });
   }
 
   /** Commands but for questions whether somebody serves, and notes for the next start. */
@@ -111,11 +114,7 @@ describe('a machine that Terraform is about to take', () => {
     // A host that only misses another one serves, and has to wait for the others.
     expect(machines.asked[0]).toBe('i-1: ready --without app-2');
     expect(machines.asked).toContainEqual(expect.stringMatching(/^i-2: ready/));
-    expect(done()).toEqual([
-      'i-1: may-stop',
-      'i-1: drain',
-      expect.stringContaining(`i-1: ${STOP}; sync; ! mountpoint`),
-    ]);
+    expect(done()).toEqual(['i-1: may-stop', 'i-1: drain', `i-1: ${STOP}`]);
   });
 
   it('stays when its broker must not stop, or the cloud would keep it', async () => {
@@ -123,7 +122,7 @@ describe('a machine that Terraform is about to take', () => {
     await expect(end(1)).rejects.toThrow('app-1: must not stop: queue orders would lose its majority');
     isProtected = true;
     await expect(end(1)).rejects.toThrow(
-      'app-1 is protected against deletion: deploy with deletionProtection: false, and replace its machine after that',
+      'app-1 is protected against deletion: deploy with deletionProtection: false, and replace or remove its machine after that',
     );
     expect(machines.asked.join()).not.toContain('systemctl stop');
   });
@@ -132,7 +131,44 @@ describe('a machine that Terraform is about to take', () => {
     await end(3);
     const [left = '', stopped = ''] = done().filter((command) => /leave|systemctl/.test(command));
     expect(left).toBe('i-1: leave app-3');
-    expect(stopped).toContain(`i-3: ${LEAVE}; sync`);
+    expect(stopped).toBe(`i-3: ${LEAVE}`);
+  });
+
+  it('leaves once, and again after a deploy that may have taken it back', async () => {
+    const leaves = (): number => done().filter((command) => command.includes('leave')).length;
+    await end(3);
+    await end(3);
+    expect(leaves()).toBe(1);
+    noteDeployed('app');
+    await end(3);
+    expect(leaves()).toBe(2);
+  });
+
+  it.each([1, 3])(
+    'is asked nothing when it is a subscription that Terraform would keep: host %i',
+    async (host) => {
+      payment = 'PrePaid';
+      await expect(end(host, { forceDelete: false })).rejects.toThrow(`app-${host} is a subscription`);
+      machines.off.push(`i-${host}`);
+      await expect(end(host, { forceDelete: false })).rejects.toThrow(`app-${host} is a subscription`);
+      expect(machines.asked).toEqual([]);
+    },
+  );
+
+  it.each([{ forceDelete: true }, {}])(
+    'is stopped when it is a subscription with the state %j',
+    async (state) => {
+      payment = 'PrePaid';
+      await end(1, state);
+      expect(done()).toContain(`i-1: ${STOP}`);
+    },
+  );
+
+  it.each([1, 3])('stays when a service does not stop, or the disk is in use: host %i', async (host) => {
+    machines.refuses = { [`i-${host} #`]: 'umount: target is busy' };
+    await expect(end(host)).rejects.toThrow(
+      `app-${host} keeps its machine, which does not end its work: umount: target is busy`,
+    );
   });
 
   it('is asked nothing when it is off, or all of its group goes', async () => {

@@ -1,0 +1,40 @@
+import { AgentError } from '../../rollout/agent/engine';
+import { IEcsApi } from './ecs-api';
+import { findInstances, FoundInstance } from './instance';
+import { MachineAgentGroup, PlacedMachine } from './request';
+
+/**
+ * Checks that Terraform can delete the machine of `host`, before its services end for that.
+ * @param forceDelete the machine's `force_delete`. States of earlier releases do not record it.
+ * @throws AgentError when the cloud or the provider would keep the machine
+ */
+export function assertDeletable(host: string, found: FoundInstance, forceDelete: boolean | undefined): void {
+  if (found.isProtected) {
+    throw new AgentError(
+      `${host} is protected against deletion: deploy with deletionProtection: false, and replace or remove its ` +
+        'machine after that',
+    );
+  }
+  if (!found.isSubscription || forceDelete !== false) return;
+  throw new AgentError(
+    `${host} is a subscription, which Terraform does not delete: deploy with instance_charge_type 'PostPaid' ` +
+      'in overrides.alicloud_instance, and replace or remove its machine after that',
+  );
+}
+
+/**
+ * Checks the machines of the hosts that `group` no longer declares.
+ * @param machines the machines before the change, by host
+ * @throws AgentError as `assertDeletable`
+ */
+export async function assertFormerDeletable(
+  api: IEcsApi,
+  group: MachineAgentGroup,
+  machines: Readonly<Record<string, PlacedMachine>>,
+): Promise<void> {
+  for (const [host, { instanceId, forceDelete }] of Object.entries(machines)) {
+    if (group.hosts.some(({ name }) => name === host)) continue;
+    const [found] = (await findInstances(api, { InstanceIds: JSON.stringify([instanceId]) })).values();
+    if (found !== undefined) assertDeletable(host, found, forceDelete);
+  }
+}

@@ -1,0 +1,100 @@
+import { AgentError } from '../../rollout/agent/engine';
+import { RollOutIo } from '../../rollout/rules/control';
+import { IEcsApi, Parameters } from './ecs-api';
+import { findInstances, FoundInstance } from './instance';
+import { MachineAgentHost } from './request';
+
+interface Offer {
+  readonly Value?: string;
+  readonly Status?: string;
+}
+
+/** See "DescribeResourcesModification" in the ECS API reference. */
+interface Offers {
+  readonly AvailableZones?: {
+    readonly AvailableZone?: readonly {
+      readonly AvailableResources?: {
+        readonly AvailableResource?: readonly {
+          readonly SupportedResources?: { readonly SupportedResource?: readonly Offer[] };
+        }[];
+      };
+    }[];
+  };
+}
+
+/**
+ * Asks the cloud about the changes that would stop machines, while all of them run.
+ * A spot instance gets another type only by a replacement, and each deploy replaces one machine.
+ * So once a machine has the declared type, the other spot instances keep theirs and the deploy goes on.
+ * @returns `hosts` with the instance types that they can have
+ * @throws AgentError for a change that the cloud would refuse
+ */
+export async function withPossibleChanges(
+  api: IEcsApi,
+  hosts: readonly MachineAgentHost[],
+  io: Pick<RollOutIo, 'print'>,
+): Promise<readonly MachineAgentHost[]> {
+  const ids = hosts.map(({ instanceId }) => instanceId);
+  const all = [...(await findInstances(api, { InstanceIds: JSON.stringify(ids) })).values()];
+  const possible: MachineAgentHost[] = [];
+  for (const host of hosts) {
+    const { name, instance } = host;
+    const found = all.find(({ id }) => id === host.instanceId);
+    if (found !== undefined) await assertKeyPair(api, host, found);
+    if (found === undefined || found.type === instance.type) {
+      possible.push(host);
+    } else if (found.isSpot) {
+      const sentence =
+        `${name} is a spot instance, which keeps its type ${found.type}, got ${instance.type}: deploy with ` +
+        'deletionProtection: false, then replace one machine a deploy by -replace';
+      if (!all.some(({ type }) => type === instance.type)) throw new AgentError(sentence);
+      io.print(sentence);
+      possible.push({ ...host, instance: { ...instance, type: found.type } });
+    } else {
+      await assertOffered(api, host, found);
+      possible.push(host);
+    }
+  }
+  return possible;
+}
+
+async function assertOffered(api: IEcsApi, host: MachineAgentHost, found: FoundInstance): Promise<void> {
+  const { type } = host.instance;
+  const parameters = { ResourceId: found.id, DestinationResource: 'InstanceType' };
+  const answer = (await answerIfAllowed(api, 'DescribeResourcesModification', parameters)) as Offers;
+  const offers = (answer.AvailableZones?.AvailableZone ?? [])
+    .flatMap((zone) => zone.AvailableResources?.AvailableResource ?? [])
+    .flatMap((resource) => resource.SupportedResources?.SupportedResource ?? []);
+  const offer = offers.find(({ Value }) => Value === type);
+  // The answer for a subscription has only the larger types.
+  const isComplete = offers.length > 0 && !found.isSubscription;
+  if (offer === undefined ? !isComplete : offer.Status !== 'SoldOut') return;
+  const reason =
+    offer === undefined ? `the cloud offers no change from ${found.type} to it` : 'it is sold out';
+  throw new AgentError(
+    `${host.name} cannot become an ${type} in its zone, since ${reason}: name another instanceType`,
+  );
+}
+
+async function assertKeyPair(api: IEcsApi, host: MachineAgentHost, found: FoundInstance): Promise<void> {
+  const { keyPair } = host.instance;
+  if (keyPair === undefined || keyPair === found.keyPair) return;
+  const answer = (await answerIfAllowed(api, 'DescribeKeyPairs', { KeyPairName: keyPair })) as {
+    readonly TotalCount?: number;
+  };
+  if (answer.TotalCount !== 0) return;
+  throw new AgentError(
+    `${host.name} cannot get the key pair ${keyPair}, since its region has none of that name: create it, or ` +
+      'name another keyPair',
+  );
+}
+
+/** Returns an empty answer to a refused question, since the credentials need not allow it. */
+async function answerIfAllowed(api: IEcsApi, action: string, parameters: Parameters): Promise<unknown> {
+  try {
+    return await api.request(action, parameters);
+  } catch (error) {
+    if (error instanceof AgentError) return {};
+    throw error;
+  }
+}

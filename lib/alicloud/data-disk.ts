@@ -1,0 +1,33 @@
+import { EcsDisk } from '@cdktf/provider-alicloud/lib/ecs-disk';
+import { Construct } from 'constructs';
+import { defined } from '../core/model/options';
+import { dataDiskId } from './former-disks';
+import { Disk } from './machine';
+import { REPLACING_DISK } from './machine-changes';
+import { tagsOf } from './tags';
+
+/** Settings of the data disk of a host. */
+export interface DataDiskProps {
+  readonly zone: string;
+  readonly disk: Disk;
+  readonly deletionProtection: boolean;
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+/** Creates the disk that holds the data of `host`, and outlives its machine. */
+export function createDataDisk(group: Construct, host: string, props: DataDiskProps): EcsDisk {
+  const { zone, disk, deletionProtection, tags } = props;
+  return new EcsDisk(group, dataDiskId(host), {
+    diskName: `${host}-data`,
+    zoneId: zone,
+    category: disk.category,
+    size: disk.size,
+    // Without it, a running machine does not see that the disk became larger.
+    type: 'online',
+    encrypted: disk.encrypted,
+    ...defined({ kmsKeyId: disk.kmsKeyId, performanceLevel: disk.performanceLevel }),
+    deleteWithInstance: false,
+    ...tagsOf(group, tags),
+    lifecycle: { preventDestroy: deletionProtection, ignoreChanges: [...REPLACING_DISK] },
+  });
+}

@@ -1,0 +1,65 @@
+import { DataAlicloudInstances } from '@cdktf/provider-alicloud/lib/data-alicloud-instances';
+import { Lazy, Precondition, TerraformLocal } from 'cdktf';
+import { Construct } from 'constructs';
+import { dataDiskId } from './former-disks';
+import { Disk } from './machine';
+
+/** No group can have this id, since host names have no capitals. */
+const ID = 'presentMachines';
+
+/**
+ * Looks up what the machines of a platform are now, since a plan knows only what is declared.
+ * The provider lists all disks of the region for it, so all groups share one look-up.
+ */
+export class PresentMachines extends Construct {
+  /** Returns the look-up of `platform`, which from now on also finds the machines of `hosts`. */
+  public static of(platform: Construct, vpcId: string, hosts: readonly string[]): PresentMachines {
+    const made = platform.node.tryFindChild(ID);
+    const present = made instanceof PresentMachines ? made : new PresentMachines(platform, ID, vpcId);
+    present.hosts.push(...hosts);
+    return present;
+  }
+
+  private readonly hosts: string[] = [];
+  /** Address of a list of all machines. */
+  private readonly instances: string;
+  /** Address of a list of all disks, each with its host. */
+  private readonly disks: string;
+
+  private constructor(scope: Construct, id: string, vpcId: string) {
+    super(scope, id);
+    const nameRegex = Lazy.stringValue({ produce: () => `^(${this.hosts.join('|')})$` });
+    const found = new DataAlicloudInstances(this, 'found', { vpcId, nameRegex, enableDetails: true });
+    this.instances = `data.${found.terraformResourceType}.${found.friendlyUniqueId}.instances`;
+    const local = new TerraformLocal(
+      this,
+      'disks',
+      `\${flatten([for each in ${this.instances} : [for disk in each.disk_device_mappings : merge(disk, { host = each.name })]])}`,
+    );
+    this.disks = `local.${local.friendlyUniqueId}`;
+  }
+
+  /** Returns an expression for an attribute of the machine of `host`. It is empty without a machine. */
+  public attribute(host: string, name: 'id' | 'spot_strategy' | 'instance_charge_type'): string {
+    return `join("", [for each in ${this.instances} : each.${name} if each.name == "${host}"])`;
+  }
+
+  /**
+   * Returns conditions that refuse a plan in which a disk of `host` would shrink.
+   * The cloud shrinks no disk, and says so only half-way through a deploy.
+   */
+  public diskConditions(host: string, systemDisk: Disk, dataDisk: Disk): readonly Precondition[] {
+    return [
+      this.rule(`system disk of ${host}`, `disk.host == "${host}" && disk.type == "system"`, systemDisk),
+      this.rule(`data disk of ${host}`, `disk.disk_name == "${dataDiskId(host)}"`, dataDisk),
+    ];
+  }
+
+  private rule(subject: string, which: string, { size }: Disk): Precondition {
+    const present = `max(0, [for disk in ${this.disks} : disk.size if ${which}]...)`;
+    return {
+      condition: `\${${present} <= ${size}}`,
+      errorMessage: `the ${subject} has \${${present}} GiB and cannot become smaller, got ${size}: take that back`,
+    };
+  }
+}

@@ -1,0 +1,61 @@
+import { TerraformResource, TerraformStack } from 'cdktf';
+import { Construct, IConstruct } from 'constructs';
+
+/** Something that leads clients to a host, such as its place in a load balancer. */
+export interface WayIn {
+  /** The address or name that clients use. @default hosts do not advertise this way as a whole */
+  readonly from?: string;
+  /** An instance id, an address or a name, as the same text or token that its owner hands out. */
+  readonly to?: string;
+  /** Resources, or firewalls with their rules. What these depend on belongs to the way too. */
+  readonly parts: readonly IConstruct[];
+}
+
+const ofStacks = new WeakMap<TerraformStack, WaysIn>();
+
+/**
+ * The ways in of one stack. Front ends record them, and groups of machines read them at synth.
+ * A group depends on its ways in, so each opens before its host serves and closes after the host has left.
+ */
+export class WaysIn {
+  /** Returns the ways in of the stack of `scope`. */
+  public static of(scope: IConstruct): WaysIn {
+    const stack = TerraformStack.of(scope);
+    const ways = ofStacks.get(stack) ?? new WaysIn();
+    ofStacks.set(stack, ways);
+    return ways;
+  }
+
+  private readonly ways: WayIn[] = [];
+
+  public add(way: WayIn): void {
+    this.ways.push(way);
+  }
+
+  /** Lists the resources that lead to one of `targets`. */
+  public to(targets: readonly string[]): readonly TerraformResource[] {
+    const ways = this.ways.filter(({ to }) => to !== undefined && targets.includes(to));
+    return resourcesOf(ways.flatMap(({ parts }) => parts));
+  }
+
+  /** Lists the resources that clients pass when they connect to one of `addresses`. Follows names. */
+  public from(addresses: readonly string[]): readonly TerraformResource[] {
+    const parts: IConstruct[] = [];
+    const reached = new Set(addresses);
+    for (const address of reached) {
+      for (const way of this.ways.filter(({ from }) => from === address)) {
+        parts.push(...way.parts);
+        if (way.to !== undefined) reached.add(way.to);
+      }
+    }
+    return resourcesOf(parts);
+  }
+}
+
+/** Lists the resources among `parts` and their children. Skips what is no construct. */
+export function resourcesOf(parts: readonly unknown[]): readonly TerraformResource[] {
+  return parts
+    .filter((part) => Construct.isConstruct(part))
+    .flatMap((part) => [part, ...part.node.children])
+    .filter((part) => part instanceof TerraformResource);
+}

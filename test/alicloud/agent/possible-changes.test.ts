@@ -1,0 +1,67 @@
+import { DeclaredInstance } from '../../../lib/alicloud/agent/instance';
+import { withPossibleChanges } from '../../../lib/alicloud/agent/possible-changes';
+import { MachineAgentHost } from '../../../lib/alicloud/agent/request';
+import { AgentError } from '../../../lib/rollout/agent/engine';
+import { FakeApi, TYPE } from './fake-api';
+
+const LARGER = 'ecs.g8i.xlarge';
+const SPOT = { SpotStrategy: 'SpotAsPriceGo' };
+const SUBSCRIPTION = { InstanceChargeType: 'PrePaid' };
+
+function offers(statuses: Readonly<Record<string, string>>): object {
+  const SupportedResource = Object.entries(statuses).map(([Value, Status]) => ({ Value, Status }));
+  const AvailableResource = [{ SupportedResources: { SupportedResource } }];
+  return { AvailableZones: { AvailableZone: [{ AvailableResources: { AvailableResource } }] } };
+}
+
+describe('a change that stops machines', () => {
+  let printed: string[];
+
+  /** Returns the types that the machines get. @param answer to the further question; by default a refusal */
+  async function change(instance: DeclaredInstance, machines: readonly object[], answer?: object) {
+    printed = [];
+    const Instance = machines.map((each, index) => ({
+      ...{ InstanceId: `i-${index}`, InstanceName: `app-${index + 1}`, InstanceType: TYPE },
+      ...each,
+    }));
+    const api = new FakeApi((action) => {
+      if (action === 'DescribeInstances') return { Instances: { Instance } };
+      if (answer === undefined) throw new AgentError(`${action}: Forbidden.RAM`);
+      return answer;
+    });
+    const hosts = Instance.map(
+      ({ InstanceId: instanceId, InstanceName: name }) =>
+        ({ name, instanceId, instance }) as MachineAgentHost,
+    );
+    const possible = await withPossibleChanges(api, hosts, { print: (line) => printed.push(line) });
+    return possible.map((host) => host.instance.type);
+  }
+
+  it('is refused for spot instances, until one of them is replaced', async () => {
+    await expect(change({ type: LARGER }, [SPOT, SPOT])).rejects.toThrow(
+      /app-1 is a spot instance.* by -replace/,
+    );
+    expect(await change({ type: LARGER }, [{ ...SPOT, InstanceType: LARGER }, SPOT])).toEqual([LARGER, TYPE]);
+    expect(printed).toEqual([
+      expect.stringContaining(`app-2 is a spot instance, which keeps its type ${TYPE}`),
+    ]);
+  });
+
+  it.each<[string, DeclaredInstance, object, object]>([
+    ['it is sold out', { type: LARGER }, {}, offers({ [LARGER]: 'SoldOut' })],
+    ['it is sold out', { type: LARGER }, SUBSCRIPTION, offers({ [LARGER]: 'SoldOut' })],
+    ['the cloud offers no change', { type: LARGER }, {}, offers({ other: 'Available' })],
+    ['its region has none of that name', { type: TYPE, keyPair: 'ops' }, {}, { TotalCount: 0 }],
+  ])('is refused when %s', async (reason, instance, machine, answer) => {
+    await expect(change(instance, [machine], answer)).rejects.toThrow(`, since ${reason}`);
+  });
+
+  it.each<[string, DeclaredInstance, object, object | undefined]>([
+    ['the type is offered', { type: LARGER }, { SpotStrategy: 'NoSpot' }, offers({ [LARGER]: 'Available' })],
+    ['the offers may be incomplete', { type: LARGER }, SUBSCRIPTION, offers({ other: 'Available' })],
+    ['the credentials may not ask', { type: LARGER, keyPair: 'ops' }, {}, undefined],
+    ['the key pair exists', { type: TYPE, keyPair: 'ops' }, {}, { TotalCount: 1 }],
+  ])('is tried when %s', async (_, instance, machine, answer) => {
+    expect(await change(instance, [machine], answer)).toEqual([instance.type]);
+  });
+});

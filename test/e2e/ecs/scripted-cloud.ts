@@ -1,0 +1,163 @@
+import { generateKeyPairSync } from 'node:crypto';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { expect } from 'vitest';
+import { run } from '../../../scripts/command';
+import { ROOT } from '../../../scripts/load';
+import { AlicloudProvider, CloudMachines, startAlicloudProvider } from '../../../simulator/lib';
+import { WaysInSettings } from '../apps/ways-in';
+import { TerraformFolder } from '../support/terraform';
+
+const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export({
+  type: 'spki',
+  format: 'pem',
+}) as string;
+/** Finds the command within the script that the agent sends. */
+const COMMAND = /^timeout --kill-after=\d+ \d+ sh -c (.*) <"\$input"/ms;
+
+/** Makes the events that match fail. */
+export interface Refusal {
+  readonly of: RegExp;
+  /** Exit code of a command. @default 1 */
+  readonly code?: number;
+}
+
+/**
+ * Deploys the app `ways-in` with Terraform and the agent, to a cloud whose machines run no brokers.
+ * Their commands succeed unless a test refuses them.
+ */
+export class ScriptedCloud {
+  /**
+   * What the last deploy did, in order. A command reads `HOST: COMMAND`, and a stop `HOST: power off`.
+   * A finished operation reads `OPERATION TYPE VALUES`, with the values as JSON and hosts for instance ids.
+   */
+  public events: string[] = [];
+  /** Also matches an operation before the cloud begins it. */
+  public refusals: readonly Refusal[] = [];
+  public app = join(ROOT, 'dist/test/e2e/app.js');
+  private readonly folder = new TerraformFolder();
+  private readonly hosts = new Map<string, string>();
+  private started: AlicloudProvider | undefined;
+
+  public get provider(): AlicloudProvider {
+    if (this.started === undefined) throw new Error('the cloud is not started');
+    return this.started;
+  }
+
+  public async start(): Promise<void> {
+    const note = (operation: object, values: object): void => {
+      this.events.push(this.eventOf(operation, values));
+    };
+    this.started = await startAlicloudProvider({
+      before: (operation, values) => {
+        if (this.refusalOf(this.eventOf(operation, values))) throw new Error('ServiceIsConfiguring');
+      },
+      after: (operation, values) => {
+        if (operation.type === 'alicloud_instance') this.hosts.set(operation.id, operation.name);
+        note(operation, values);
+      },
+      deleted: note,
+      machines: this.machines(),
+    });
+  }
+
+  public remove(): void {
+    this.folder.remove();
+    this.started?.stop();
+  }
+
+  /** Returns Terraform's words on one line. @param replaced hosts whose machines are replaced */
+  public deploy(settings: WaysInSettings, ...replaced: readonly string[]): Promise<string> {
+    return this.apply(0, settings, replaced);
+  }
+
+  /** Expects `deploy` to fail. */
+  public failingDeploy(settings: WaysInSettings, ...replaced: readonly string[]): Promise<string> {
+    return this.apply(1, settings, replaced);
+  }
+
+  public async expectNoChanges(): Promise<void> {
+    const { code, output } = await this.folder.plan(this.provider.environment);
+    expect(code, output).toBe(0);
+  }
+
+  public async destroy(): Promise<void> {
+    const { code, output } = await this.folder.destroy(this.provider.environment);
+    expect(code, output).toBe(0);
+  }
+
+  public matching(pattern: RegExp): readonly string[] {
+    return this.events.filter((event) => pattern.test(event));
+  }
+
+  /** Expects events of both kinds, and all of the first kind before any of the second. */
+  public expectOrder(first: RegExp, second: RegExp): void {
+    const kinds = this.events.map((event) => (first.test(event) ? '1' : second.test(event) ? '2' : ''));
+    expect(kinds.join(''), `${first} before ${second}`).toMatch(/^1+2+$/);
+  }
+
+  private async apply(
+    expected: number,
+    settings: WaysInSettings,
+    replaced: readonly string[],
+  ): Promise<string> {
+    const { directory } = this.folder;
+    writeFileSync(join(directory, 'settings.json'), JSON.stringify(settings));
+    const synth = await run(process.execPath, [this.app, 'ways-in'], { cwd: directory });
+    expect(synth.code, synth.output).toBe(0);
+    cpSync(join(directory, 'cdktf.out/stacks/local'), directory, { recursive: true });
+    const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
+      resource: { alicloud_instance: Record<string, { instance_name: string }> };
+    };
+    const options = Object.entries(resource.alicloud_instance)
+      .filter(([, { instance_name: host }]) => replaced.includes(host))
+      .map(([name]) => `-replace=alicloud_instance.${name}`);
+    expect(options).toHaveLength(replaced.length);
+    this.events = [];
+    const { code, output } = await this.folder.apply(this.provider.environment, ...options);
+    expect(code, output.slice(-6000)).toBe(expected);
+    return output.replace(/[\s│]+/g, ' ');
+  }
+
+  private eventOf(done: object, values: object): string {
+    const { operation, type } = done as { operation: string; type: string };
+    const text = JSON.stringify({ ...values, user_data: undefined });
+    return `${operation} ${type} ${text.replace(/\bi-\w+/g, (id) => this.hosts.get(id) ?? id)}`;
+  }
+
+  private refusalOf(event: string): Refusal | undefined {
+    return this.refusals.find(({ of }) => of.test(event));
+  }
+
+  private machines(): CloudMachines {
+    const done = (): Promise<void> => Promise.resolve();
+    return {
+      isOnline: () => true,
+      run: (id, script) =>
+        Promise.resolve({ code: 0, output: this.answer(this.hosts.get(id) ?? id, script) }),
+      stop: (id) => {
+        this.events.push(`${this.hosts.get(id) ?? id}: power off`);
+        return done();
+      },
+      boot: done,
+      renewSystemDisk: done,
+      rulesChanged: () => undefined,
+    };
+  }
+
+  private answer(host: string, script: string): string {
+    const [, command] = COMMAND.exec(script) ?? [];
+    if (command === undefined) return KEY;
+    const event = `${host}: ${command}`;
+    this.events.push(event);
+    const refusal = this.refusalOf(event);
+    const fails = refusal !== undefined;
+    const printed = [
+      command.includes('systemctl show') ? 'ActiveState=active\n' : '',
+      fails ? 'refused' : '',
+    ];
+    const packed = printed.map((text) => gzipSync(text).toString('base64'));
+    return [fails ? (refusal.code ?? 1) : 0, ...packed].join('\n');
+  }
+}
