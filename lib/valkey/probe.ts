@@ -1,16 +1,20 @@
+import { ErrorSubject } from '../core/model/errors';
+import { Refusals } from '../core/model/refusals';
 import { ISecret } from '../core/model/secret';
 import { HaproxyCheck } from '../proxy/config/haproxy-config';
+import { Directive, numberIn } from './config/directives';
 import { PROBE_USER, Rules } from './user';
 
 /** Nothing ever sets this key. */
 const KEY = 'cdktf-brokers:probe';
 
 /** Rules of the proxies' user. It can neither read nor change data. */
-export const PROBE_RULES: Rules = { server: [`~${KEY}`, '+persist'], sentinel: [] };
+export const PROBE_RULES: Rules = { server: [`~${KEY}`, '+persist', '+role'], sentinel: [] };
 
 /**
  * Describes how proxies find the server that takes writes. They send a write that changes nothing.
- * Asking for the role would also find a former primary, which claims it until a sentinel reaches it.
+ * The role alone would also find a former primary, which claims it until a sentinel reaches it.
+ * The write alone would also find a replica that somebody has made writable.
  */
 export function primaryCheck(password: ISecret): HaproxyCheck {
   return {
@@ -20,9 +24,9 @@ export function primaryCheck(password: ISecret): HaproxyCheck {
       steps: [
         // HAProxy waits for the expected text until the connection ends. RESP needs no quoting.
         {
-          send: `*3\r\n$4\r\nAUTH\r\n$${PROBE_USER.length}\r\n{{user}}\r\n\${{passwordBytes}}\r\n{{password}}\r\nPERSIST ${KEY}\r\nQUIT\r\n`,
+          send: `*3\r\n$4\r\nAUTH\r\n$${PROBE_USER.length}\r\n{{user}}\r\n\${{passwordBytes}}\r\n{{password}}\r\nPERSIST ${KEY}\r\nROLE\r\nQUIT\r\n`,
         },
-        { expect: '+OK\r\n:0\r\n+OK' },
+        { expect: '+OK\r\n:0\r\n*3\r\n$6\r\nmaster' },
       ],
     },
     intervalSeconds: 0.5,
@@ -30,4 +34,16 @@ export function primaryCheck(password: ISecret): HaproxyCheck {
     rise: 2,
     fall: 3,
   };
+}
+
+/** @throws ValidationError for directives with which a former primary passes the probe beside the new one */
+export function assertProbeHolds(subject: ErrorSubject, directives: readonly Directive[]): void {
+  Refusals.gather(subject, (refusals) => {
+    for (const name of ['min-replicas-to-write', 'min-replicas-max-lag']) {
+      if (numberIn(directives, name) !== 0) continue;
+      refusals.add(
+        `${name} must be above 0 with primaryListener, or the proxies also send writes to a former primary, got 0: leave it out`,
+      );
+    }
+  });
 }

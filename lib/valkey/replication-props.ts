@@ -13,7 +13,7 @@ export interface ValkeyTls extends TlsOptions {}
 
 /** The user who may do everything, on servers and sentinels. */
 export interface ValkeyAdministrator {
-  /** @default 'administrator' */
+  /** With `default`, a password alone gives all rights, as `requirepass` does. @default 'administrator' */
   readonly name?: string;
   /** @default a generated password */
   readonly password?: ISecret;
@@ -45,6 +45,7 @@ export interface ValkeyReplicationProps extends HostGroupProps {
   /**
    * Memory of each server in MiB, at least 64. Data may take half, as `maxmemory`.
    * The rest is for buffers, and for the copy that a rewrite of the append-only file needs.
+   * A deploy refuses a value at which the data no longer fits.
    * @default 1024
    */
   readonly memoryMiB?: number;
@@ -58,7 +59,8 @@ export interface ValkeyReplicationProps extends HostGroupProps {
   readonly openFiles?: number;
   /**
    * Directives of every server, e.g. `{ 'maxmemory-policy': 'allkeys-lru' }`. They replace the library's
-   * defaults. A directive that the replication depends on is refused. A change restarts the servers in turn.
+   * defaults. A directive that the replication depends on is refused, unless it says what holds anyway.
+   * A change restarts the servers in turn.
    * @default none
    */
   readonly settings?: ValkeySettings;

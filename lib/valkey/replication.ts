@@ -13,7 +13,7 @@ import { renderSentinelConf } from './config/sentinel-conf';
 import { renderValkeyConf } from './config/valkey-conf';
 import { OPTIONS } from './options.generated';
 import { VALKEY_PORTS } from './ports';
-import { primaryCheck, PROBE_RULES } from './probe';
+import { assertProbeHolds, primaryCheck, PROBE_RULES } from './probe';
 import { ValkeyReplicationProps } from './replication-props';
 import { NODE, VALKEY_KIND, ValkeyGroup, valkeyService } from './services';
 import { ReplicationSettings, settingsOf, VALKEY_REPLICATION_PROPS, warningsOf } from './settings';
@@ -94,6 +94,7 @@ export class ValkeyReplication extends HostGroup implements IListenerTarget, ITo
 
   /**
    * Declares a user of the servers and the sentinels. Removing the call removes the user.
+   * Clients that know only a password log in as the user `default`.
    * @throws ValidationError for a bad name or rule, a plain password, or a repeated name
    */
   public addUser(name: string, options: ValkeyUserOptions = {}): ValkeyUser {
@@ -111,11 +112,12 @@ export class ValkeyReplication extends HostGroup implements IListenerTarget, ITo
    * The proxies close the connections to a server that takes no more writes.
    * By default the listener is named `primary`, has `port`, and passes TLS through.
    * It is not `essential`, so that the floating address stays during a fail-over.
-   * @throws ValidationError for a misspelt option
+   * @throws ValidationError for a misspelt option, and for settings that would let two servers pass the probe
    */
   public primaryListener(options: ListenerOptions = {}): HaproxyListener {
     const { nodes, ready, connections } = this;
     const own = withDefaults({ name: 'primary', targetPort: this.port, essential: false }, options);
+    if (own.check?.probe === undefined) assertProbeHolds(this, this.#settings.directives);
     return HaproxyListener.tcp(
       { nodes, ready, connections, check: primaryCheck(this.#probePassword) },
       own.targetPort === VALKEY_PORTS.server.tls ? withDefaults({ serverTls: {} }, own) : own,
@@ -142,11 +144,12 @@ export class ValkeyReplication extends HostGroup implements IListenerTarget, ITo
         aliases: [],
         services: [
           valkeyService(group, 'sentinel', host, renderSentinelConf(primaryName, settings, hosts, host)),
-          valkeyService(group, 'server', host, renderValkeyConf(this, settings, host)),
+          valkeyService(group, 'server', host, renderValkeyConf(settings, host)),
         ],
       })),
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       commandService: 'server',
+      checkCommand: [NODE, 'fits'],
       leaveCommand: [NODE, 'leave'],
     };
   }

@@ -8,6 +8,7 @@ import { SecretForm } from '../core/model/secret-form';
 import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
 import { HOME, INNER_PASSWORD } from './config/common-lines';
+import { renderLimits } from './config/limits';
 import { renderUsersAcl } from './config/users-acl';
 import { VALKEY_PORTS, ValkeyRole } from './ports';
 import { ValkeyTls } from './replication-props';
@@ -114,11 +115,18 @@ export function valkeyService(
 }
 
 /** Lets a server try its changed files, and hand the primary's role over before it stops. */
-function withHandOver(server: ServiceSpec, { downAfterMilliseconds }: ReplicationSettings): ServiceSpec {
+function withHandOver(server: ServiceSpec, settings: ReplicationSettings): ServiceSpec {
   return {
     ...server,
-    files: [...server.files, scriptsFile('down-after', `${downAfterMilliseconds}\n`)],
-    scripts: [...server.scripts, ...['valkey-trial', 'valkey-hand-over'].map(nodeScript)],
+    files: [
+      ...server.files,
+      scriptsFile('down-after', `${settings.downAfterMilliseconds}\n`),
+      scriptsFile('limits', renderLimits(settings)),
+    ],
+    scripts: [
+      ...server.scripts,
+      ...['valkey-disk', 'valkey-role', 'valkey-trial', 'valkey-hand-over'].map(nodeScript),
+    ],
     operations: {
       ...server.operations,
       check: [`${SCRIPTS_DIRECTORY}/valkey-trial`],

@@ -5,9 +5,11 @@ import { assertKeyFits, dateWarningOf, firstCertificateOf } from '../core/model/
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { having } from '../core/model/option-kinds';
 import { assertOptions, OptionNames } from '../core/model/options';
+import { Refusals } from '../core/model/refusals';
 import { assertSecret } from '../core/model/secret';
 import { newerSeriesWarning } from '../core/model/series';
-import { Directive, givenDirectives } from './config/directives';
+import { Directive, givenDirectives, numberIn } from './config/directives';
+import { relianceWarnings } from './config/reliance';
 import { OPTIONS } from './options.generated';
 import { ValkeyReplicationProps, ValkeyTls } from './replication-props';
 import { NEWEST_SERIES, ValkeyVersion } from './version';
@@ -50,16 +52,33 @@ export function settingsOf(subject: ErrorSubject, props: ValkeyReplicationProps)
     downAfterMilliseconds,
     openFiles,
     readyTimeoutSeconds,
-    directives: givenDirectives(subject, props.settings, props.extraLines),
+    directives: Refusals.gather(subject, (refusals) => directivesOf(refusals, props, hosts)),
   };
 }
 
 /** Lists what may go wrong with `settings`, although they can be deployed. */
-export function warningsOf({ version, tls }: ReplicationSettings): readonly string[] {
+export function warningsOf(settings: ReplicationSettings): readonly string[] {
+  const { version, tls, directives } = settings;
   return [
     version.isKnown ? undefined : newerSeriesWarning(version.toString(), NEWEST_SERIES),
     tls === undefined ? undefined : dateWarningOf('tls.certificate', tls.certificate),
+    ...relianceWarnings(directives, settings),
   ].filter((warning) => warning !== undefined);
+}
+
+function directivesOf(
+  refusals: Refusals,
+  props: ValkeyReplicationProps,
+  hosts: number,
+): readonly Directive[] {
+  const directives = givenDirectives(refusals, props);
+  const needed = numberIn(directives, 'min-replicas-to-write') ?? 1;
+  if (needed > hosts - 2) {
+    refusals.add(
+      `min-replicas-to-write must leave one of ${hosts - 1} replicas to spare, or any restart stops all writes, got ${needed}: lower it, or add hosts`,
+    );
+  }
+  return directives;
 }
 
 function assertHosts(subject: ErrorSubject, hosts: number): void {

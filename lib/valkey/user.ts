@@ -5,6 +5,8 @@ import { SecretForm } from '../core/model/secret-form';
 import { secretNameOf } from '../core/model/secret-name';
 import { ValkeyRole } from './ports';
 
+/** The user as whom clients log in that send only a password. */
+export const DEFAULT_USER = 'default';
 /** The user as whom servers and sentinels log in to each other. */
 export const INNER_USER = 'inner';
 /** The user as whom proxies look for the primary. */
@@ -14,16 +16,18 @@ export const PROBE_USER = 'probe';
 export interface ValkeyUserOptions {
   /** Letters, digits and punctuation of ASCII, without blanks. @default a generated password */
   readonly password?: ISecret;
-  /** Patterns of the keys that the user may touch, e.g. `orders:*`. @default ['*'] */
+  /** Patterns of the keys that the user may touch, e.g. `orders:*`. `default` needs all. @default ['*'] */
   readonly keys?: readonly string[];
   /**
    * Patterns of the channels that the user may publish and subscribe to, e.g. `events:*`.
-   * A pattern that covers the sentinels' channel, such as `*`, is refused.
+   * `PSUBSCRIBE` takes only these very patterns. With `*`, the user may subscribe to everything, and publish
+   * to all channels that do not begin with `__s`. Any other pattern that covers the sentinels' is refused.
    * @default none
    */
   readonly channels?: readonly string[];
   /**
-   * ACL rules for commands and categories, in order, e.g. `['+@read', '-keys']`.
+   * ACL rules for commands and categories, in order, e.g. `['+@read', '-keys']`. They replace the default.
+   * The user `default` also has all commands that write, since a start replays them under its name.
    * @default ['+@all', '-@dangerous', '+info', '+role']
    */
   readonly commands?: readonly string[];
@@ -56,14 +60,26 @@ const PASSWORD_FORM: SecretForm = { pattern: '[!-~]+', rule: 'must be printable 
 const SENTINEL_CHANNEL = '__sentinel__:hello';
 /** Client libraries ask `INFO` and `ROLE` when they connect. */
 const HARMLESS = ['-@dangerous', '+info', '+role'];
+/** Allows every subscription, and publishing to all channels but the sentinels' and their like. */
+const ALL_CHANNELS = ['&[^_]*', '&_[^_]*', '&__[^s]*', '(&* +subscribe +psubscribe +ssubscribe)'];
+/** Covers all that the append-only file can hold. */
+const REPLAYING = ['+@write', '-migrate', '+select', '+multi', '+exec'];
 const ASKING_SENTINELS = [
   '&*',
   '+@connection',
   ...HARMLESS,
   ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe'].map((command) => `+${command}`),
-  ...['get-master-addr-by-name', 'master', 'masters', 'replicas', 'slaves', 'sentinels'].map(
-    (question) => `+sentinel|${question}`,
-  ),
+  ...[
+    'get-master-addr-by-name',
+    'master',
+    'masters',
+    'replicas',
+    'slaves',
+    'sentinels',
+    'get-primary-addr-by-name',
+    'primary',
+    'primaries',
+  ].map((question) => `+sentinel|${question}`),
 ];
 const PATTERN = { form: /^[^\s\p{Cc}]+$/u, rule: 'patterns without blanks', example: 'orders:*' };
 const COMMAND = {
@@ -85,7 +101,7 @@ export function assertUserName(subject: ErrorSubject, name: string): void {
       `user must be at most 128 letters, digits and ._@-, with a letter or digit first, got ${JSON.stringify(name)}`,
     );
   }
-  if (!['default', INNER_USER, PROBE_USER].includes(name)) return;
+  if (![INNER_USER, PROBE_USER].includes(name)) return;
   throw new ValidationError(
     subject,
     `user must not be one of the servers' own, got "${name}": choose another name`,
@@ -94,27 +110,41 @@ export function assertUserName(subject: ErrorSubject, name: string): void {
 
 /**
  * Translates the options of the user `name` to ACL rules.
- * @throws ValidationError for an entry that is not one rule, and for the sentinels' channel
+ * @throws ValidationError for an entry that is not one rule, for the sentinels' channel, and for a limit
+ *   on the writes of `default`
  */
 export function rulesOf(subject: ErrorSubject, name: string, options: ValkeyUserOptions): Rules {
   const { keys = ['*'], channels = [], commands = ['+@all', ...HARMLESS] } = options;
   assertEntries(subject, `keys of user ${name}`, keys, PATTERN);
   assertEntries(subject, `channels of user ${name}`, channels, PATTERN);
   assertEntries(subject, `commands of user ${name}`, commands, COMMAND);
-  const wide = channels.find(coversSentinelChannel);
+  const wide = channels.find((pattern) => pattern !== '*' && coversSentinelChannel(pattern));
   if (wide !== undefined) {
     throw new ValidationError(
       subject,
-      `channels of user ${name} must not cover ${SENTINEL_CHANNEL}, which steers the sentinels, got "${wide}": write e.g. events:*`,
+      `channels of user ${name} must not cover ${SENTINEL_CHANNEL}, which steers the sentinels, got "${wide}": write e.g. events:*, or * for all others`,
     );
   }
+  if (name === DEFAULT_USER) assertReplays(subject, keys, commands);
   // Valkey refuses a pattern after `*`.
   const keyRules = (keys.includes('*') ? ['*'] : keys).map((pattern) => `~${pattern}`);
-  const channelRules = channels.map((pattern) => `&${pattern}`);
+  const channelRules = channels.includes('*') ? ALL_CHANNELS : channels.map((pattern) => `&${pattern}`);
+  const replaying = name === DEFAULT_USER ? REPLAYING : [];
   return {
-    server: [...keyRules, ...channelRules, '+@connection', ...HARMLESS, ...commands],
+    server: [...keyRules, ...channelRules, '+@connection', ...HARMLESS, ...commands, ...replaying],
     sentinel: ASKING_SENTINELS,
   };
+}
+
+/** A start replays transactions as the user `default`, and drops the commands that this user may not run. */
+function assertReplays(subject: ErrorSubject, keys: readonly string[], commands: readonly string[]): void {
+  const [first, ...others] = commands;
+  const narrows = first !== '+@all' || others.some((rule) => rule.startsWith('-') && rule !== '-@dangerous');
+  if (keys.includes('*') && !narrows) return;
+  throw new ValidationError(
+    subject,
+    `user default must have all keys and commands but -@dangerous, since a start replays writes under its name, got ${JSON.stringify(narrows ? commands : keys)}: leave the option out, or give the client a user name`,
+  );
 }
 
 function assertEntries(

@@ -1,7 +1,10 @@
 import { assertExtraLines } from '../../core/config/extra-lines';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { kindOf } from '../../core/model/option-kinds';
-import { ValkeySettings } from '../replication-props';
+import { Refusals } from '../../core/model/refusals';
+import { VALKEY_PORTS } from '../ports';
+import { ValkeyReplicationProps } from '../replication-props';
+import { HOME } from './common-lines';
 
 /** A line of `valkey.conf` that a user has given. */
 export interface Directive {
@@ -15,43 +18,84 @@ const NAME = /^[a-z][\w.-]*$/i;
 const REPEATABLE = ['save', 'loadmodule', 'client-output-buffer-limit'];
 /** Directives that the replication depends on or that hold secrets, each with the way out. */
 const REFUSED: readonly (readonly [RegExp, string])[] = [
-  [/^(?:requirepass|user|aclfile)$/, 'use addUser and administrator'],
+  [/^requirepass$/, "use addUser('default', { password })"],
+  [/^(?:user|aclfile)$/, 'use addUser and administrator'],
   [/^(?:master|primary)(?:auth|user)$/, 'use innerPassword'],
   [/^(?:replicaof|replica-priority|replica-announced)$/, 'the sentinels choose the primary'],
-  [/^(?:port|bind|replica-announce-(?:ip|port))$/, 'the hosts find each other there'],
+  [/^replica-read-only$/, 'a write to a replica is acknowledged and lost, so leave it out'],
+  [/^(?:port|bind|replica-announce-(?:ip|port))$/, 'the hosts find each other there, so leave it out'],
   [/^tls-(?:port|replication|cluster|auth-clients|.*-file(?:-pass)?|ca-cert-dir)$/, 'use tls'],
-  [/^(?:appendonly|appenddirname|dir)$/, 'a host that restarts needs its append-only file'],
+  [/^(?:appendonly|appenddirname|dir)$/, 'a host that restarts needs its append-only file, so leave it out'],
   [/^(?:daemonize|supervised|logfile|include)$/, 'the container runs the server and keeps its log'],
   [/^rename-command$/, 'sentinels need the commands, so limit users by commands of addUser'],
   [/^cluster-enabled$/, 'a replication has no shards'],
   [/^sentinel$/, 'these lines are for servers, so use downAfterMilliseconds'],
 ];
+/** Lines with those names that say what holds anyway. */
+const AGREEING = [
+  ...['appendonly', 'replica-announced', 'replica-read-only'].map((name) => `${name} yes`),
+  ...['daemonize', 'supervised', 'cluster-enabled'].map((name) => `${name} no`),
+  ...['replication', 'cluster', 'auth-clients'].map((name) => `tls-${name} no`),
+  ...['*', '* -::*', '0.0.0.0'].map((addresses) => `bind ${addresses}`),
+  ...['.', './', HOME, `${HOME}/`].map((folder) => `dir ${folder}`),
+  `port ${VALKEY_PORTS.server.plain}`,
+  'replica-priority 100',
+  'appenddirname appendonlydir',
+  'logfile ',
+];
+/** Factors of the units of memory; see the head of Valkey's `valkey.conf`. */
+const UNITS: Readonly<Record<string, number>> = {
+  '': 1,
+  b: 1,
+  k: 1e3,
+  kb: 2 ** 10,
+  m: 1e6,
+  mb: 2 ** 20,
+  g: 1e9,
+  gb: 2 ** 30,
+};
 
 /**
- * Reads the directives that a user gives the servers.
- * @throws ValidationError for anything that is no directive, a refused one, and two values of one
+ * Reads the directives that a user gives the servers. Leaves out those that say what holds anyway.
+ * Notes anything that is no directive, a refused one, and two values of one.
  */
 export function givenDirectives(
-  subject: ErrorSubject,
-  settings: ValkeySettings = {},
-  lines: readonly string[] = [],
+  refusals: Refusals,
+  { settings = {}, extraLines = [], tls }: ValkeyReplicationProps,
 ): readonly Directive[] {
-  const given = [
-    ...lines.flatMap((line) => ofLine(subject, line)),
-    ...Object.entries(settings).flatMap(([name, value]) => ofSetting(subject, name, value)),
-  ];
+  const { subject } = refusals;
+  const agreeing = [...AGREEING, `tls-port ${tls === undefined ? 0 : VALKEY_PORTS.server.tls}`];
+  const read = [
+    ...refusals.each(extraLines, (line) => ofLine(subject, line)),
+    ...refusals.each(Object.entries(settings), ([name, value]) => ofSetting(subject, name, value)),
+  ]
+    .flat()
+    .filter(({ name, value }) => !agreeing.includes(`${name} ${plain(value)}`));
+  const given = refusals.each(read, (each) => allowed(subject, each));
   const values = new Map<string, string>();
   for (const { name, value } of given) {
     const first = values.get(name) ?? value;
-    if (first !== value && !REPEATABLE.includes(name)) {
-      throw new ValidationError(
-        subject,
-        `${name} must have one value, got "${first}" and "${value}": keep one`,
-      );
-    }
+    if (plain(first) !== plain(value) && !REPEATABLE.includes(name))
+      refusals.add(`${name} must have one value, got "${first}" and "${value}": keep one`);
     values.set(name, first);
   }
   return given;
+}
+
+/** Returns the value of the directive `name` in lower case and without quotes, if it is given. */
+export function valueIn(directives: readonly Directive[], name: string): string | undefined {
+  const found = directives.find((each) => each.name === name);
+  return found && plain(found.value);
+}
+
+/** Returns the number that the directive `name` has, with its unit applied. Valkey refuses other values. */
+export function numberIn(directives: readonly Directive[], name: string): number | undefined {
+  const [, digits, unit = ''] = /^(\d+)([kmg]?b?)$/.exec(valueIn(directives, name) ?? '') ?? [];
+  return digits === undefined ? undefined : Number(digits) * (UNITS[unit] ?? 1);
+}
+
+function plain(value: string): string {
+  return value.replace(/^(["'])(.*)\1$/, '$2').toLowerCase();
 }
 
 function ofLine(subject: ErrorSubject, given: unknown): readonly Directive[] {
@@ -75,15 +119,16 @@ function ofSetting(subject: ErrorSubject, name: string, value: unknown): readonl
   );
 }
 
-/** No message of a refused directive repeats its value, which may be a password. */
 function directive(subject: ErrorSubject, written: string, value: string): Directive {
-  if (!NAME.test(written)) {
-    throw new ValidationError(
-      subject,
-      `a directive must begin with a name of letters, digits and ._-, got ${JSON.stringify(written.replace(/(?<=[=:\s]).+/s, '…'))}: write e.g. maxclients 5000`,
-    );
-  }
-  const name = written.toLowerCase().replace(/\bslave/, 'replica');
+  if (NAME.test(written)) return { name: written.toLowerCase().replace(/\bslave/, 'replica'), value };
+  throw new ValidationError(
+    subject,
+    `a directive must begin with a name of letters, digits and ._-, got ${JSON.stringify(written.replace(/(?<=[=:\s]).+/s, '…'))}: write e.g. maxclients 5000`,
+  );
+}
+
+/** No message of a refused directive repeats its value, which may be a password. */
+function allowed(subject: ErrorSubject, { name, value }: Directive): Directive {
   const [, way] = REFUSED.find(([names]) => names.test(name)) ?? [];
   if (way !== undefined)
     throw new ValidationError(subject, `settings and extraLines must not set ${name}: ${way}`);

@@ -1,13 +1,13 @@
 import { secretPlaceholder } from '../../core/model/secret';
 import { ValkeyRole } from '../ports';
-import { Account, INNER_USER } from '../user';
+import { Account, DEFAULT_USER, INNER_USER } from '../user';
 import { INNER_PLACEHOLDER } from './common-lines';
 
 /** Renders the ACL file of a server or a sentinel. Nobody gets in without a login. */
 export function renderUsersAcl(role: ValkeyRole, accounts: readonly Account[]): string {
   const lines = [
     // A start replays transactions from the disk as this user, and would drop them without these rights.
-    'user default off ~* &* +@all',
+    ...(accounts.some(({ name }) => name === DEFAULT_USER) ? [] : [`user ${DEFAULT_USER} off ~* &* +@all`]),
     `user ${INNER_USER} on >${INNER_PLACEHOLDER} ~* &* +@all`,
     ...accounts.map(
       ({ name, secret, rules }) =>

@@ -5,11 +5,18 @@
 readonly SERVER=6379 SENTINEL=26379 HOME_FOLDER=/var/lib/valkey COPIES=/run/valkey
 # A replica has this priority once it has the primary's data. Sentinels prefer lower numbers, and never take 0.
 readonly IN_SYNC=100
+# A sentinel has this quorum, which no vote reaches, while it only guesses the primary.
+readonly GUESSING=99
+# Holds what a start has found and not loaded, until somebody deletes it.
+readonly ASIDE=$HOME_FOLDER/set-aside
+# A disk with less room counts as full.
+readonly LEAST_FREE_MIB=4
 
 brand=valkey
 command -v valkey-server >/dev/null || brand=redis
 user=valkey
 id valkey >/dev/null 2>&1 || user=redis
+as_user=(setpriv --reuid="$user" --regid="$user" --init-groups)
 
 fail() {
   printf '%s\n' "$1" >&2
@@ -73,20 +80,36 @@ view() {
     END { show() }'
 }
 
-# Prints the epoch and the primary of each sentinel that answers, the newest first.
+# Prints the epoch, the primary and the quorum of each sentinel that answers, the newest first.
 opinions() {
   local address
-  for address in $(addresses); do view "$address" master config-epoch ip & done | sort -rn
+  for address in $(addresses); do view "$address" master config-epoch ip quorum & done | sort -rn
 }
 
-# Prints the primary of the newest epoch. Fails unless a majority of the sentinels answers.
+# Prints the primary of the newest epoch. Fails unless all sentinels answer, or a majority that is not
+# guessing. One that has lost its disk may have been the only other one to know of a fail-over.
 elected() {
-  opinions | awk -v majority="$(majority)" 'NR == 1 { ip = $2 } END { if (NR < majority) exit 1; print ip }'
+  opinions | awk -v all="$(wc -l </etc/valkey/members)" -v guessing="$GUESSING" '
+    NR == 1 { ip = $2 }
+    $3 != guessing && !sure++ { ip = $2 }
+    END { if (NR < all && 2 * sure <= all) exit 1; print ip }'
 }
 
 # Prints the address and the offset of each replica that follows, from a primary's answer to INFO.
 followers() {
   sed -n 's/^slave[0-9]*:ip=\([^,]*\),.*state=online,offset=\([0-9]*\),.*/\1 \2/p' <<<"$1"
+}
+
+free_mib() {
+  echo $(($(stat -f -c '%a * %S' "$HOME_FOLDER") >> 20))
+}
+
+# Says that the disk is full. Fails while it has room.
+disk_trouble() {
+  local aside=''
+  (($(free_mib) < LEAST_FREE_MIB)) || return
+  [[ ! -d $ASIDE ]] || aside=", or delete $ASIDE"
+  echo "its disk is full, with less than $LEAST_FREE_MIB MiB free: enlarge it$aside"
 }
 
 # Copies the delivered files for the user of the image. A server may rewrite its copy of valkey.conf.
@@ -97,4 +120,6 @@ copy_files() {
     rm -f "$COPIES/$file"
     [[ ! -e /etc/valkey/$file ]] || install -m 600 -o "$user" "/etc/valkey/$file" "$COPIES/$file"
   done
+  # Redis refuses rules for Valkey's own names.
+  [[ $brand == valkey ]] || sed -i 's/ +sentinel|[a-z-]*primar[a-z-]*//g' "$COPIES/users.acl"
 }

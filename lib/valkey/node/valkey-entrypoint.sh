@@ -3,96 +3,83 @@
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
+if [[ $ROLE == server ]]; then
+  # shellcheck source=lib/valkey/node/valkey-disk.sh
+  source /opt/brokers/bin/valkey-disk
+  # shellcheck source=lib/valkey/node/valkey-role.sh
+  source /opt/brokers/bin/valkey-role
+fi
 
-# Marks a disk that has held the replication's data.
-readonly JOINED=$HOME_FOLDER/joined
-# How long a restarted primary waits for a fail-over that should come.
-readonly FAILOVER_SECONDS=20
-# How long restarted replicas wait for their primary, whose disk is the newest.
-readonly PRIMARY_SECONDS=60
+# Tells `ready` and the log why nothing runs yet.
+waits() {
+  [[ -e $COPIES/waiting && $(<"$COPIES/waiting") == "$1" ]] || tee "$COPIES/waiting" <<<"$1"
+}
+
+# Tells `ready` what only a loss would end, and lets `accept-loss` accept it.
+offer_loss() {
+  [[ -e $COPIES/loss && $(<"$COPIES/loss") == "$1" ]] || tee "$COPIES/loss" <<<"$1"
+}
+
+withdraw_loss() {
+  rm -f "$COPIES/loss" "$COPIES/accepted"
+}
+
+accepted() {
+  [[ -e $COPIES/accepted ]]
+}
+
+own_home() {
+  find "$HOME_FOLDER" ! -user "$user" -exec chown -h "$user:" {} +
+}
 
 # Writes sentinel.conf anew. Keeps only the primary and the epochs of the file that the sentinel rewrote.
-# A sentinel with an empty disk begins with the others' primary, or else with the first host.
+# A sentinel without that file guesses the others' primary, or else the first host.
 # Its epoch is 0, so that any fail-over overrules that guess.
 prepare_sentinel() {
-  local file=$HOME_FOLDER/sentinel.conf primary='' epoch='' current='' voted=''
-  if [[ -s $file ]]; then
-    read -r primary epoch current voted < <(awk '$1 == "sentinel" { last[$2] = $NF; if ($2 == "monitor") ip = $4 }
-      END { print ip, last["config-epoch"], last["current-epoch"], last["leader-epoch"] }' "$file")
-  else
-    read -r _ primary < <(opinions) || true
+  local file=$HOME_FOLDER/sentinel.conf primary='' quorum='' epoch='' current='' voted=''
+  [[ ! -s $file ]] || read -r primary quorum epoch current voted < <(awk '
+    $1 == "sentinel" { last[$2] = $NF; if ($2 == "monitor") ip = $4 }
+    END { if (ip != "")
+      print ip, last["monitor"], last["config-epoch"], last["current-epoch"], last["leader-epoch"] }
+  ' "$file") || true
+  if [[ -z $primary ]]; then
+    read -r _ primary _ < <(opinions) || true
+    quorum=$GUESSING
   fi
-  awk -v primary="$primary" '
-    $2 == "monitor" { if (primary == "") primary = $4; $4 = primary }
+  awk -v primary="$primary" -v quorum="$quorum" -v guessing="$GUESSING" '
+    $2 == "monitor" { if (primary == "") primary = $4; $4 = primary; if (quorum == guessing) $6 = quorum }
     !($2 == "known-replica" && $4 == primary)' /etc/valkey/sentinel.conf >"$file.new"
   printf 'sentinel %s\n' "config-epoch $PRIMARY_NAME ${epoch:-0}" "current-epoch ${current:-0}" \
     "leader-epoch $PRIMARY_NAME ${voted:-0}" >>"$file.new"
-  chown "$user:" "$file.new"
+  own_home
   sync "$file.new"
   mv "$file.new" "$file"
 }
 
-# Prints why this server must not start as the primary, although the sentinels name it. Prints nothing if it may.
-# $1 is how long they have named it.
-objection() {
-  local address info
-  for address in $(others); do
-    if ! info=$(ask "$address" "$SERVER" info); then
-      [[ -e $JOINED ]] || { echo "its disk is empty, and $(name_of "$address") does not tell whether it has data" && return; }
-    elif [[ $(field role "$info") == master ]]; then
-      echo "$(name_of "$address") is the primary, which the sentinels do not know yet" && return
-    elif [[ $(field slave_priority "$info") != 0 ]] && (($1 < FAILOVER_SECONDS)); then
-      echo "it was the primary, and the sentinels are about to promote a replica" && return
-    elif [[ ! -e $JOINED && ($info == *:keys=* || $(field loading "$info") == 1) ]]; then
-      echo "its disk is empty, so the sentinels must promote a replica with data, such as $(name_of "$address")" && return
-    fi
-  done
-}
-
-# Waits until the role is safe, and writes it into the server's file.
-prepare_server() {
-  local primary reason told='' named=''
-  for (( ; ; )); do
-    if ! primary=$(elected); then
-      reason='no majority of the sentinels answers' named=''
-    elif [[ $primary != "$ADDRESS" ]]; then
-      printf '%s\n' "replicaof $primary $SERVER" 'replica-priority 0' >>"$COPIES/valkey.conf"
-      break
-    else
-      named=${named:-$SECONDS}
-      reason=$(objection $((SECONDS - named)))
-      [[ -n $reason ]] || { touch "$JOINED" && sync "$HOME_FOLDER" && break; }
-    fi
-    [[ $reason == "$told" ]] || echo "waits to start: $reason" | tee "$COPIES/waiting"
-    told=$reason
-    sleep 0.5
-  done
-  rm -f "$COPIES/waiting"
-}
-
-# Lets the sentinels promote this replica once the primary's data is on its disk.
-# The append-only file keeps no offset, so sentinels could not tell a stale replica from a fresh one.
-# If the primary stays away, the replica offers its disk. A later last write then gives a better priority.
-await_sync() {
-  local info written=$1 offered=''
+# Lets a sentinel that has guessed count again, once the others confirm its primary.
+confirm_guess() {
+  local primary quorum
   SECONDS=0
   for (( ; ; )); do
     if ((SECONDS < 10)); then sleep 0.2; else sleep 1; fi
-    info=$(ask 127.0.0.1 "$SERVER" info replication persistence) || continue
-    if [[ $(field role "$info") == master || $(field master_link_status "$info") == up ]]; then
-      [[ $(field aof_rewrite_in_progress "$info") == 0 && $(field aof_rewrite_scheduled "$info") == 0 ]] || continue
-      touch "$JOINED" && sync "$HOME_FOLDER"
-      ask 127.0.0.1 "$SERVER" config set replica-priority "$IN_SYNC" >/dev/null && return
-    elif [[ -n $written && -z $offered && $(field loading "$info") == 0 ]] && ((SECONDS >= PRIMARY_SECONDS)); then
-      # A priority has 31 bits, which hold the seconds until 2089.
-      offered=$(ask 127.0.0.1 "$SERVER" config set replica-priority $((3760000000 - written))) || true
+    read -r primary quorum < <(view 127.0.0.1 master ip quorum) || continue
+    [[ $quorum == "$GUESSING" ]] || break
+    if [[ $(elected) == "$primary" ]] || accepted; then
+      ask 127.0.0.1 "$SENTINEL" sentinel set "$PRIMARY_NAME" quorum "$(majority)" >/dev/null && break
+    elif ((SECONDS >= 60)); then
+      offer_loss "its disk was empty, and too few sentinels tell it the primary. Going on with \
+$(name_of "$primary") loses the writes of a later primary that only the silent ones know"
     fi
   done
+  withdraw_loss
 }
 
-# Prints when this disk last took a write. Prints nothing for a disk that never had the data.
-last_write() {
-  [[ ! -e $JOINED ]] || find "$HOME_FOLDER/appendonlydir" -type f -printf '%Ts\n' | sort -n | tail -n 1
+prepare() {
+  local full
+  rm -f "$HOME_FOLDER"/temp-*.{rdb,aof}
+  while full=$(disk_trouble); do waits "$full" && sleep 1; done
+  "prepare_$ROLE"
+  rm -f "$COPIES/waiting"
 }
 
 # Before the server runs, a stop has nothing to shut down.
@@ -101,18 +88,16 @@ trap 'exit 0' TERM
 /opt/brokers/bin/install-files >/dev/null
 rm -f /run/brokers/unapplied
 umask 077
-chown -R "$user:" "$HOME_FOLDER"
 rm -rf "$COPIES"
 copy_files valkey.conf users.acl tls.pem
 touch /run/brokers/started
 # Bash handles a stop during `wait`, but not during a foreground program.
-"prepare_$ROLE" &
+prepare &
 wait $!
 
-arguments=("$HOME_FOLDER/sentinel.conf" --sentinel)
-if [[ $ROLE == server ]]; then
-  arguments=("$COPIES/valkey.conf")
-  written=$(last_write) || true
-  if grep -q '^replicaof ' "$COPIES/valkey.conf"; then await_sync "$written" & fi
+if [[ $ROLE == sentinel ]]; then
+  confirm_guess &
+  exec "${as_user[@]}" "$brand-server" "$HOME_FOLDER/sentinel.conf" --sentinel
 fi
-exec setpriv --reuid="$user" --regid="$user" --init-groups "$brand-server" "${arguments[@]}"
+if [[ -e $COPIES/copying ]]; then await_sync & fi
+exec "${as_user[@]}" "$brand-server" "$COPIES/valkey.conf"

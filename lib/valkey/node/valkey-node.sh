@@ -1,12 +1,14 @@
 #!/bin/bash
 # valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
 # valkey-node may-stop | leads | before-stop | reload | describe | leave HOST...
+# valkey-node fits | accept-loss [--confirm]
 # Answers a roll-out for the server or the sentinel of this container. A refusal is one sentence on standard error.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 
 readonly NOT_YET=75 NO_ANSWER=69 STAYS=3
+readonly ACCEPTING='valkey-node accept-loss --confirm does that'
 port=$SERVER
 [[ $ROLE == server ]] || port=$SENTINEL
 # Addresses of the hosts whose trouble is ignored, between blanks.
@@ -20,9 +22,23 @@ counts() {
   [[ $without != *" $1 "* ]]
 }
 
+# Fails with what the entry point waits for, and for a full disk.
+assert_started() {
+  ! disk_trouble >&2 || exit 1
+  [[ ! -e $COPIES/loss ]] || fail "$(<"$COPIES/loss"): $ACCEPTING"
+  [[ ! -e $COPIES/waiting ]] || fail "$(<"$COPIES/waiting")"
+}
+
+# Tells of a disk on which a copy of the primary at $1 may not fit. The copy is written twice.
+scarce_room() {
+  local bytes
+  bytes=$(field used_memory "$(ask "$1" "$SERVER" info memory)")
+  (($(free_mib) >= ${bytes:-0} >> 19)) || echo ", and its disk has only $(free_mib) MiB free"
+}
+
 server_ready() {
   local info primary follows
-  [[ ! -e $COPIES/waiting ]] || fail "$(<"$COPIES/waiting")"
+  assert_started
   info=$(own info) || fail 'the server does not answer'
   [[ $(field loading "$info") == 0 ]] || fail 'loads its data'
   [[ $(field aof_last_write_status "$info") == ok ]] || fail 'cannot write its append-only file'
@@ -32,18 +48,22 @@ server_ready() {
   [[ ${follows:-$ADDRESS} == "$primary" ]] ||
     fail "takes $(name_of "${follows:-$ADDRESS}") for the primary, but the sentinels name $(name_of "$primary")"
   if [[ -n $follows ]]; then
-    [[ $(field master_link_status "$info") == up && $(field slave_priority "$info") != 0 ]] ||
-      fail "does not have the data of the primary $(name_of "$primary") yet"
+    [[ $(field master_link_status "$info") == up && $(field slave_priority "$info") != 0 &&
+      ! -e $COPIES/copying ]] ||
+      fail "does not have the data of the primary $(name_of "$primary") yet$(scarce_room "$primary")"
   elif [[ $(field min_slaves_good_slaves "$info") == 0 ]]; then
     for follows in $(others); do ! counts "$follows" || fail 'takes no writes, since no replica follows'; done
   fi
 }
 
 sentinel_ready() {
-  local info primary trouble replicas sentinels address
+  local info primary trouble quorum replicas sentinels address
+  assert_started
   info=$(own info sentinel) || fail 'the sentinel does not answer'
   [[ $(field sentinel_tilt "$info") == 0 ]] || fail 'was stalled, and acts again 30 s later (TILT)'
-  read -r primary trouble < <(view 127.0.0.1 master ip trouble) || fail "does not watch $PRIMARY_NAME"
+  read -r primary trouble quorum < <(view 127.0.0.1 master ip trouble quorum) ||
+    fail "does not watch $PRIMARY_NAME"
+  [[ $quorum != "$GUESSING" ]] || fail 'its disk was empty, so it waits for others to name the primary'
   ! counts "$primary" || [[ $trouble == none ]] || fail "sees the primary $(name_of "$primary") as $trouble"
   replicas=$(view 127.0.0.1 replicas ip trouble) || fail 'the sentinel does not answer'
   sentinels=$(view 127.0.0.1 sentinels ip trouble) || fail 'the sentinel does not answer'
@@ -126,22 +146,66 @@ reload() {
   ASK_SECONDS=60 own config set tls-cert-file "$COPIES/tls.pem" >/dev/null || fail 'the server does not take its certificate'
 }
 
+# Fails if the declared limits would drop keys of the primary, or refuse all writes.
+fits() {
+  local info limit databases may_evict used present last
+  info=$(ask "$(elected || echo "$ADDRESS")" "$SERVER" info memory keyspace || own info memory keyspace) ||
+    return 0
+  read -r limit databases may_evict </etc/valkey/limits
+  last=$(sed -n 's/^db\([0-9]*\):.*/\1/p' <<<"$info" | sort -n | tail -n 1)
+  ((${last:--1} < databases)) ||
+    fail "database $last has keys, and only $databases databases are declared: \
+add databases: $((last + 1)) to settings"
+  used=$(data_bytes "$info") present=$(field maxmemory "$info")
+  ((limit > 0 && used > limit && (limit < present || present == 0))) && [[ $may_evict == no ]] || return 0
+  fail "its data takes $((used >> 20)) MiB, and the declared maxmemory is $((limit >> 20)) MiB: \
+raise maxmemory, which is half of memoryMiB, or delete keys. \
+A cache may evict them if settings have both maxmemory and maxmemory-policy"
+}
+
+# Prints the memory that counts against maxmemory, from an answer to INFO.
+data_bytes() {
+  echo $(($(field used_memory "$1") - $(field mem_not_counted_for_evict "$1")))
+}
+
+memory_use() {
+  local limit words
+  limit=$(field maxmemory "$1") words="$(field used_memory_human "$1") used"
+  ((limit == 0)) || words+=" of $(field maxmemory_human "$1")"
+  ((limit == 0 || $(data_bytes "$1") < limit - limit / 100)) ||
+    [[ $(field maxmemory_policy "$1") != noeviction ]] ||
+    words+=', FULL: it refuses writes until keys go or memoryMiB grows'
+  echo "$words"
+}
+
+not_loaded() {
+  [[ ! -d $ASIDE ]] || find "$ASIDE" -mindepth 1 -maxdepth 1 -printf ', NOT LOADED: %p'
+}
+
+accept_loss() {
+  [[ -e $COPIES/loss ]] || fail "the $ROLE waits for nothing that a loss would end"
+  [[ ${1:-} == --confirm ]] || fail "$(<"$COPIES/loss"): $ACCEPTING"
+  cat "$COPIES/loss"
+  touch "$COPIES/accepted"
+}
+
 describe() {
-  local info release primary
+  local info release primary words
   info=$(own info) || fail "the $ROLE does not answer"
   release=$(field "${brand}_version" "$info")
   if [[ $ROLE == sentinel ]]; then
     primary=$(view 127.0.0.1 master ip)
-    echo "${brand^} $release, sentinel, names $(name_of "$primary") as the primary"
+    words="sentinel, names $(name_of "$primary") as the primary"
   elif [[ $(field role "$info") == master ]]; then
-    echo "${brand^} $release, primary of $(followers "$info" | wc -l) replicas, $(field used_memory_human "$info") used"
+    words="primary of $(followers "$info" | wc -l) replicas, $(memory_use "$info")"
   else
-    echo "${brand^} $release, replica of $(name_of "$(field master_host "$info")"), link $(field master_link_status "$info")"
+    words="replica of $(name_of "$(field master_host "$info")"), link $(field master_link_status "$info")"
   fi
+  echo "${brand^} $release, $words$(not_loaded)"
 }
 
 case ${1:-} in
-  ready | leads | before-stop | leave | reload | describe) "${1/-/_}" "${@:2}" ;;
+  ready | leads | before-stop | leave | reload | describe | fits | accept-loss) "${1/-/_}" "${@:2}" ;;
   may-stop) "${ROLE}_may_stop" ;;
-  *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|reload|describe' 64 ;;
+  *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|reload|describe|fits|accept-loss' 64 ;;
 esac

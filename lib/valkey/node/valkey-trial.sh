@@ -14,10 +14,15 @@ if [[ -e $files/tls.pem ]] && command -v openssl >/dev/null; then
   openssl x509 -in "$files/tls.pem" -noout -checkend 0 >/dev/null || fail 'tls.certificate has expired: renew it'
 fi
 
+# The trial server has a socket of its own.
+socket=$(sed -n "s/^unixsocket [\"']\?\([^\"']*\).*/\1/p" "$files/valkey.conf")
+[[ $socket != /* ]] || "${as_user[@]}" test -w "${socket%/*}/" ||
+  fail "unixsocket must be in a folder that the server may write, got $socket: leave it out, or use $COPIES"
+
 trial=$(mktemp -d)
 trap 'kill -KILL $(jobs -p) 2>/dev/null || true; rm -rf "$trial"' EXIT
 "$brand-server" "$files/valkey.conf" --port 0 --tls-port 0 --unixsocket "$trial/socket" --dir "$trial" \
-  --aclfile "$files/users.acl" --appendonly no --loglevel notice >"$trial/log" 2>&1 &
+  --aclfile "$files/users.acl" --appendonly no --pidfile '' --loglevel notice >"$trial/log" 2>&1 &
 while kill -0 $! 2>/dev/null; do
   ! grep -qi 'ready to accept' "$trial/log" || exit 0
   ((SECONDS < 60)) || fail 'a trial server does not start within 60 s'

@@ -7,20 +7,25 @@ import {
   ValkeyUserOptions,
 } from '../../../lib';
 import { defined } from '../../../lib/core/model/options';
+import { useMemoryDisks } from './memory-disks';
 import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 
 /** Settings of a replication that a test changes from deploy to deploy. */
 export interface ValkeyAppSettings
-  extends Place, Pick<ValkeyReplicationProps, 'hosts' | 'settings' | 'downAfterMilliseconds'> {
+  extends Place, Pick<ValkeyReplicationProps, 'hosts' | 'memoryMiB' | 'settings' | 'downAfterMilliseconds'> {
   readonly images: Readonly<Record<string, string>>;
   /** Rights of a further user, `guest`, who exists only with them. */
   readonly guest?: ValkeyUserOptions | undefined;
+  /** Further users by name. Each has the output `NAME_password`. */
+  readonly users?: Readonly<Record<string, ValkeyUserOptions>>;
+  /** Size of each volume, which is then in memory. */
+  readonly diskMiB?: number;
   /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
   readonly pair?: { readonly certificate: string; readonly key: string } | undefined;
 }
 
 export function declare(app: App, all: ValkeyAppSettings): void {
-  const { prefix, subnet, images, guest, pair, ...settings } = all;
+  const { prefix, subnet, images, guest, pair, users = {}, diskMiB, ...settings } = all;
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine(images));
   const valkey = new ValkeyReplication(stack, 'valkey', {
     platform,
@@ -39,6 +44,9 @@ export function declare(app: App, all: ValkeyAppSettings): void {
       ...(pair === undefined ? [] : [valkey.primaryListener({ name: 'tls' })]),
     ],
   });
+  useMemoryDisks(stack, diskMiB);
+  for (const [name, options] of Object.entries(users))
+    addOutputs(stack, { [`${name}_password`]: valkey.addUser(name, options).password.value });
   addOutputs(stack, {
     floating_address: proxy.floatingAddress,
     addresses: valkey.nodes.map(({ address }) => address).join(','),

@@ -10,9 +10,7 @@ import { ValkeyAppSettings } from '../apps/valkey-day-two';
 interface Outputs {
   readonly floating_address: string;
   readonly addresses: string;
-  readonly app_password: string;
-  readonly guest_password: string;
-  readonly administrator_password: string;
+  readonly [password: `${string}_password`]: string;
 }
 
 /** Where and as whom a client logs in. */
@@ -76,10 +74,10 @@ export class Replication extends Deployment<ValkeyAppSettings> {
   }
 
   /** Describes a login through the pair, or at the server of `host`. */
-  public async login(username: 'app' | 'guest' | 'administrator', host?: number): Promise<Login> {
+  public async login(username: string, host?: number): Promise<Login> {
     const outputs = await this.outputs<Outputs>();
     const address = host === undefined ? outputs.floating_address : outputs.addresses.split(',')[host - 1];
-    return { host: address ?? '', port: 6379, username, password: outputs[`${username}_password`] };
+    return { host: address ?? '', port: 6379, username, password: outputs[`${username}_password`] ?? '' };
   }
 
   public async hosts(): Promise<number[]> {
@@ -92,9 +90,18 @@ export class Replication extends Deployment<ValkeyAppSettings> {
   }
 
   /** Asks the script of a container. Returns its answer, or its reason. */
-  public async tell(host: number, role: string, action: string): Promise<string> {
-    const command = ['/opt/brokers/bin/valkey-node', action];
+  public async tell(host: number, role: string, ...words: readonly string[]): Promise<string> {
+    const command = ['/opt/brokers/bin/valkey-node', ...words];
     return (await run('docker', ['exec', ...this.containers([host], [role]), ...command])).output.trim();
+  }
+
+  /** Waits until the server of `host` gives `reason` for not serving. */
+  public says(host: number, reason: string, seconds = 60): Promise<string> {
+    return eventually(reason, seconds, async () => {
+      const told = await this.tell(host, 'server', 'ready');
+      if (told.includes(reason)) return told;
+      throw new Error(told);
+    });
   }
 
   /** Lists the hosts whose servers call themselves the primary. */

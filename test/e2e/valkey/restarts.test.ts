@@ -16,15 +16,6 @@ let primary = 0;
 let fresh = 0;
 let stale = 0;
 
-/** Waits until the server of `host` gives `reason` for not serving. */
-function says(host: number, reason: string): Promise<string> {
-  return eventually(reason, 60, async () => {
-    const told = await valkey.tell(host, 'server', 'ready');
-    if (told.includes(reason)) return told;
-    throw new Error(told);
-  });
-}
-
 /** Kills one replica, and writes on until its disk is seconds behind. */
 async function leaveOneBehind(): Promise<Traffic> {
   const traffic = await Traffic.start(valkeyClient(await valkey.login('app')));
@@ -86,7 +77,7 @@ describe('a ValkeyReplication', () => {
     await docker('kill', primary, fresh);
     await valkey.loseDisks(primary);
     await docker('start', stale, primary, fresh);
-    await says(primary, 'its disk is empty, so the sentinels must promote a replica with data');
+    await valkey.says(primary, 'its disk is empty, so the sentinels must promote a replica with data');
     expect((await valkey.whole()).primary).toBe(fresh);
     expect(await ask(await valkey.login('app', stale), 'GET', key)).toBe('kept');
   });

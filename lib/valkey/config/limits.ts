@@ -1,0 +1,23 @@
+import { ReplicationSettings } from '../settings';
+import { numberIn, valueIn } from './directives';
+
+/** Valkey's own default. */
+const DATABASES = 16;
+
+/** Returns the default `maxmemory` in MiB. The rest is for buffers, and for the copy of a rewrite. */
+export function dataMiBOf({ memoryMiB }: ReplicationSettings): number {
+  return Math.floor(memoryMiB / 2);
+}
+
+/**
+ * Renders what a deploy holds against the data of a running server: `maxmemory` in bytes, the number of
+ * databases, and whether the code says that keys above that `maxmemory` may go.
+ */
+export function renderLimits(settings: ReplicationSettings): string {
+  const { directives } = settings;
+  const given = numberIn(directives, 'maxmemory');
+  const evicts = (valueIn(directives, 'maxmemory-policy') ?? 'noeviction') !== 'noeviction';
+  const bytes = given ?? dataMiBOf(settings) * 2 ** 20;
+  const databases = numberIn(directives, 'databases') ?? DATABASES;
+  return `${bytes} ${databases} ${evicts && given !== undefined ? 'yes' : 'no'}\n`;
+}

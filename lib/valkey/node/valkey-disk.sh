@@ -1,0 +1,143 @@
+#!/bin/bash
+# Functions with which the entry point examines a server's disk before the server runs.
+# shellcheck disable=SC2034,SC2154
+readonly STORE=$HOME_FOLDER/appendonlydir
+# Says that the files in the store have held the replication's data. It counts only together with them.
+readonly JOINED=$HOME_FOLDER/joined
+# The base of a store that was made from a file that somebody brought.
+readonly BROUGHT=$STORE/brought
+# The most that a write reaches its file after the second of its timestamp.
+readonly WRITE_MILLISECONDS=2000
+
+# setting NAME DEFAULT: prints the last value in the server's file, without quotes.
+setting() {
+  awk -v name="$1" -v value="$2" '$1 == name { value = substr($0, length(name) + 2) }
+    END { gsub(/^["\047]|["\047]$/, "", value); print value }' "$COPIES/valkey.conf"
+}
+
+manifest() {
+  echo "$STORE/$(setting appendfilename appendonly.aof).manifest"
+}
+
+# parts EXPRESSION...: gives the files of the store that hold data to `find`.
+parts() {
+  [[ ! -d $STORE ]] || find "$STORE" -type f ! -name '*.manifest' ! -name 'temp-*' "$@"
+}
+
+# modified EXPRESSION...: prints the millisecond of the last change among these parts, or 0.
+modified() {
+  parts "$@" -printf '%T@\n' | awk '$1 > last { last = $1 } END { printf "%.0f\n", last * 1000 }'
+}
+
+# set_aside PATH REASON [PROGRAM...]: moves a file or folder to where no server loads or overwrites it.
+set_aside() {
+  local target program=("${@:3}")
+  printf -v target '%s/%s-%(%Y%m%dT%H%M%S)T' "$ASIDE" "${1##*/}" -1
+  install -d -o "$user" "$ASIDE"
+  "${program[@]:-mv}" "$1" "$target"
+  echo "keeps $1 as $target: $2"
+}
+
+# Gives the newest manifest the name that the server looks for. Another name would start it empty.
+name_manifest() {
+  local file newest=''
+  for file in "$STORE"/*.manifest; do [[ ! $file -nt $newest ]] || newest=$file; done
+  [[ -z $newest || $newest == "$(manifest)" ]] || mv "$newest" "$(manifest)"
+}
+
+# Cuts off the zeros that a loss of power leaves in the place of a write that was under way.
+cut_zeros() {
+  local file modified
+  file=$(parts -name '*.incr.aof' | sort -V | tail -n 1)
+  [[ -s $file && $(tail -c 1 "$file" | tr -d '\0' | wc -c) == 0 ]] || return 0
+  modified=$(find "$file" -printf '%T@')
+  truncate --size="-$(tail -n 1 "$file" | wc -c)" "$file"
+  touch --date="@$modified" "$file"
+  echo "has cut the zeros off the end of $file"
+}
+
+# Succeeds unless the server itself has written the file $1.
+is_foreign() {
+  [[ $(stat -c %U "$1") == "$user" ]] || return 0
+  [[ -z $(setting save '') ]] || return
+  [[ $(find "$1" "$STORE" -type f -printf '%C@ %p\n' | sort -n | tail -n 1) == *" $1" ]]
+}
+
+# The server loads nothing but its store, and a copy from the primary overwrites dump.rdb.
+take_brought_files() {
+  local name file
+  for name in "$(setting appendfilename appendonly.aof)" dump.rdb "$(setting dbfilename dump.rdb)"; do
+    file=$HOME_FOLDER/$name
+    if [[ ! -s $file ]]; then
+      continue
+    elif [[ ! -d $STORE ]]; then
+      mkdir "$STORE"
+      ln "$file" "$BROUGHT"
+      touch "$BROUGHT"
+      echo "file ${BROUGHT##*/} seq 1 type b" >"$(manifest)"
+      sync "$BROUGHT" "$(manifest)" "$STORE"
+      set_aside "$file" 'the server loads it, but the data of a primary goes first'
+    elif is_foreign "$file"; then
+      set_aside "$file" "it is not loaded, since $STORE has data"
+    fi
+  done
+}
+
+# Makes the store say what the disk holds.
+tidy_disk() {
+  if [[ -z $(parts -size +0 -print -quit) ]]; then
+    rm -rf "$JOINED" "$STORE"
+    sync "$HOME_FOLDER"
+  fi
+  name_manifest
+  take_brought_files
+  cut_zeros
+}
+
+# Prints the millisecond of the last write that this disk has, or 0 if it never had the replication's data.
+# A copy or a repair changes the time of a file, but not the timestamps in it.
+last_write() {
+  local modified second=''
+  [[ -e $JOINED ]] || { echo 0 && return; }
+  modified=$(modified -size +0)
+  [[ $(setting aof-timestamp-enabled no) != [Yy]* ]] ||
+    second=$(LC_ALL=C parts -name '*.incr.aof' -exec grep -ahoE '^#TS:[0-9]{10}' {} + |
+      sort | tail -n 1) || true
+  second=${second#*:}
+  [[ -z $second ]] || ((modified < second * 1000 + WRITE_MILLISECONDS)) ||
+    modified=$((second * 1000 + WRITE_MILLISECONDS))
+  echo "$modified"
+}
+
+# Succeeds if the file was changed after its last write, at the millisecond $1. It may then lack later ones.
+was_changed() {
+  # The file behind a dump is made once the dump is loaded.
+  [[ ! -e $BROUGHT || -n $(parts -name '*.incr.aof' -size +0) ]] || return
+  (($(modified -name '*.incr.aof') > $1 + WRITE_MILLISECONDS))
+}
+
+# Prints why the server cannot load the store, or would load only a part. Prints nothing for a sound one.
+damage() {
+  local log=$COPIES/trial.log code=0
+  [[ -d $STORE ]] || return 0
+  [[ -e $(manifest) ]] || { echo 'its manifest is missing' && return; }
+  [[ -z $(parts -name '*.base.rdb' -empty) ]] || { echo 'its base is empty' && return; }
+  ! "$brand-check-aof" "$(manifest)" &>/dev/null || return 0
+  # That program also objects to an end that the server mends. A replica expires no key, so it writes nothing.
+  timeout -s KILL 3600 "${as_user[@]}" "$brand-server" "$COPIES/valkey.conf" --port 0 --tls-port 0 \
+    --unixsocket "$COPIES/trial" --replicaof 127.0.0.1 "$SERVER" --pidfile '' --save '' \
+    --loglevel notice &>"$log" &
+  while kill -0 $! 2>/dev/null; do
+    ! grep -qi 'ready to accept' "$log" || kill $!
+    sleep 0.1
+  done
+  wait $! || code=$?
+  ((code != 1)) || tail -n 1 "$log" | sed 's/^[^#]*# //; s/: make a backup.*//'
+}
+
+# Keeps a copy of a damaged store, and cuts the store at the damage. Empties a store that no cut mends.
+cut_at_damage() {
+  set_aside "$STORE" 'it is damaged' cp -a
+  "$brand-check-aof" --fix "$(manifest)" <<<y &>/dev/null || true
+  [[ -z $(damage) ]] || rm -rf "$JOINED" "$STORE"
+}

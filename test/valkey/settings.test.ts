@@ -1,0 +1,102 @@
+import { ValkeyReplicationProps } from '../../lib/valkey';
+import { refusalOf } from '../refusal';
+import { made } from './replication-fixture';
+
+/** Lines with the names that the replication depends on, and values that say what holds anyway. */
+const AGREEING = [
+  'port 6379',
+  'bind * -::*',
+  'daemonize no',
+  'logfile ""',
+  'dir ./',
+  'slave-read-only yes',
+  'replica-priority 100',
+  'appendonly YES',
+  'appenddirname "appendonlydir"',
+  'tls-port 0',
+];
+
+const warningsOf = (props: Partial<ValkeyReplicationProps>): readonly unknown[] =>
+  made(props).valkey.node.metadata.map(({ data }): unknown => data);
+
+describe('the directives of a ValkeyReplication', () => {
+  it('pass where they say what holds anyway, and change no file', () => {
+    expect(made({ extraLines: AGREEING }).file('server', 'valkey.conf')).toBe(
+      made().file('server', 'valkey.conf'),
+    );
+  });
+
+  it('are refused all in one error', () => {
+    const extraLines = [
+      ...AGREEING,
+      'bind 127.0.0.1',
+      'appendonly no',
+      'requirepass hunter2',
+      'hz 10',
+      'hz=1',
+    ];
+    const told = refusalOf(() => made({ extraLines, settings: { hz: 20, 'min-replicas-to-write': 2 } }));
+    expect(told.split('\n')).toEqual(
+      ['6 refusals', 'hz=…', 'bind', 'appendonly', 'requirepass', 'hz must have one', 'to spare'].map(
+        (text): unknown => expect.stringContaining(text),
+      ),
+    );
+    expect(told).not.toContain('hunter2');
+  });
+
+  it.each(['min-replicas-to-write', 'min-slaves-max-lag'])('must not disarm the probe by %s 0', (name) => {
+    const { valkey } = made({ settings: { [name]: 0 } });
+    expect(refusalOf(() => valkey.primaryListener())).toContain('must be above 0 with primaryListener');
+    expect(valkey.primaryListener({ check: { probe: { kind: 'tcp' } } }).config().name).toBe('primary');
+  });
+
+  it.each<[Partial<ValkeyReplicationProps>, string]>([
+    [{ extraLines: ['appendfsync "everysec"'] }, 'a loss of power can lose acknowledged writes'],
+    [{ settings: { 'no-appendfsync-on-rewrite': true } }, 'a loss of power'],
+    [{ settings: { 'repl-diskless-sync-delay': 5 } }, 'refuses writes for so many more seconds'],
+    [{ settings: { 'min-replicas-max-lag': 10 } }, 'more than 4 s of writes'],
+    [{ settings: { maxmemory: '8gb' } }, 'outgrow the 1024 MiB'],
+    [{ settings: { maxmemory: 0 } }, 'outgrow the 1024 MiB'],
+    [{ settings: { maxclients: 5000 }, openFiles: 4096 }, 'set openFiles to 5032'],
+  ])('draw a warning with %j', (props, text) => {
+    expect(warningsOf(props)).toEqual([expect.stringContaining(text)]);
+  });
+
+  it('draw no warning where they keep the promises', () => {
+    const settings = {
+      appendfsync: 'always',
+      maxmemory: '700mb',
+      maxclients: 90_000,
+      'min-replicas-max-lag': 2,
+    };
+    expect(warningsOf({ settings })).toEqual([]);
+  });
+
+  it.each([
+    [{}, '536870912 16 no\n'],
+    [{ 'maxmemory-policy': 'allkeys-lru', databases: 4 }, '536870912 4 no\n'],
+    [{ maxmemory: '100M' }, '100000000 16 no\n'],
+    [{ maxmemory: '1gb', 'maxmemory-policy': 'volatile-ttl' }, '1073741824 16 yes\n'],
+  ])('%j tell a deploy which data may go', (settings, limits) => {
+    expect(made({ settings }).file('server', 'limits')).toBe(limits);
+  });
+});
+
+describe('the user default', () => {
+  const linesOf = (text: string): readonly string[] => text.match(/^user default .*/gm) ?? [];
+
+  it('gets a password, and keeps every right that a start needs', () => {
+    const { valkey, file } = made();
+    valkey.addUser('default');
+    expect(linesOf(file('server', 'users.acl'))).toEqual([
+      expect.stringMatching(/^user default on >\S+ ~\* .* -@dangerous .*\+@write/),
+    ]);
+    expect(linesOf(file('sentinel', 'users.acl'))).toEqual([expect.stringContaining('+sentinel|master ')]);
+  });
+
+  it('may be the administrator', () => {
+    expect(linesOf(made({ administrator: { name: 'default' } }).file('server', 'users.acl'))).toEqual([
+      'user default on >@@secret:user-default@@ ~* &* +@all',
+    ]);
+  });
+});
