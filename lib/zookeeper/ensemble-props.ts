@@ -46,13 +46,17 @@ export interface ZooKeeperEnsembleProps extends HostGroupProps {
   readonly anonymousClients?: boolean;
   /** Makes clients speak TLS. @default clients log in over plain TCP */
   readonly tls?: ZooKeeperTls;
-  /** Memory of a member in MiB, at least 256. Java's heap takes half, and holds all znodes. @default 1024 */
+  /**
+   * Memory of a member in MiB, at least 256. Java's heap takes half up to 1024, and three quarters from 2048.
+   * It holds all znodes, and the last 500 writes twice. Synth warns if the largest writes would not fit.
+   * @default 2048
+   */
   readonly memoryMiB?: number;
   /** Limit of open files for each member, at least 1024. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
   /**
    * Properties of every member, e.g. `{ maxSessionTimeout: 180_000 }`.
-   * A property that contradicts an option or a fixed setting is refused.
+   * A property that contradicts an option or a fixed setting is refused. Synth warns of an unknown name.
    * @default none
    */
   readonly properties?: ServerProperties;

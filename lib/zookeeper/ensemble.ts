@@ -8,6 +8,7 @@ import { GroupSpec, HostAlias } from '../core/model/host';
 import { assertOptions } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { problemsIn } from '../core/model/problems';
+import { Refusals } from '../core/model/refusals';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { Secret } from '../core/secret';
@@ -17,7 +18,7 @@ import { renderZooCfg } from './config/zoo-cfg';
 import { ZooKeeperEnsembleProps } from './ensemble-props';
 import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
-import { memberService, ZOOKEEPER_KIND } from './service';
+import { CHECK, memberService, ZOOKEEPER_KIND } from './service';
 import { settingsOf, warningsOf, ZOOKEEPER_ENSEMBLE_PROPS, ZooKeeperSettings } from './settings';
 import { assertUserName, ZooKeeperUser, ZooKeeperUserOptions } from './user';
 import { ZooKeeperVersion } from './version';
@@ -55,9 +56,12 @@ export class ZooKeeperEnsemble extends HostGroup implements IListenerTarget {
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: ZooKeeperEnsembleProps) {
     super(scope, id, props, new.target === ZooKeeperEnsemble ? ZOOKEEPER_ENSEMBLE_PROPS : undefined);
-    const settings = settingsOf(this, props);
+    const { settings, zooCfg } = Refusals.gather(this, (refusals) => {
+      const read = settingsOf(refusals, props);
+      return { settings: read, zooCfg: renderZooCfg(refusals, read) };
+    });
     this.#settings = settings;
-    this.#zooCfg = renderZooCfg(this, settings);
+    this.#zooCfg = zooCfg;
     this.version = settings.version;
     const name = settings.administratorName;
     const given = props.administrator?.password;
@@ -103,7 +107,7 @@ export class ZooKeeperEnsemble extends HostGroup implements IListenerTarget {
       innerPassword: this.#innerPassword,
       users: [...this.#users.values()],
       zooCfg: this.#zooCfg,
-      ensembleJson: renderEnsembleJson(this.nodes),
+      ensembleJson: renderEnsembleJson(this.nodes, this.#settings.properties),
     };
     return {
       name: this.hostGroupName,
@@ -113,6 +117,7 @@ export class ZooKeeperEnsemble extends HostGroup implements IListenerTarget {
         services: [memberService(servers, index + 1)],
       })),
       readyTimeoutSeconds: this.#settings.readyTimeoutSeconds,
+      checkCommand: [CHECK, 'omissions'],
       joinedCommand: [command, 'joined'],
       leaveCommand: [command, 'leave'],
     };

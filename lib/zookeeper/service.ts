@@ -8,6 +8,7 @@ import { ChangeEffect, FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/
 import { ROOT_CAUSE } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
+import { heapMiBOf } from './config/heap';
 import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
 import { LOGBACK_XML } from './config/logback-xml';
 import { HOME, plainPortOf } from './config/zoo-cfg';
@@ -19,6 +20,8 @@ import { ZooKeeperUser } from './user';
 /** Names the software where images and machines are chosen. */
 export const ZOOKEEPER_KIND = 'zookeeper';
 const NODE = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
+/** The program that holds a deploy against a running member. */
+export const CHECK = `${SCRIPTS_DIRECTORY}/zookeeper-check`;
 const CERTIFICATE = `${SCRIPTS_DIRECTORY}/zookeeper-certificate`;
 /** A password is a quoted word of a login file, in which Java expands backslashes and `${…}`. */
 const PASSWORD_FORM: SecretForm = {
@@ -59,8 +62,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     command: [`${SCRIPTS_DIRECTORY}/zookeeper-entrypoint`],
     environment: {
       SERVER_ID: String(id),
-      // The rest is for code, threads and network buffers.
-      HEAP_MIB: String(Math.floor(memoryMiB / 2)),
+      HEAP_MIB: String(heapMiBOf(memoryMiB)),
       // A compiled module could outlive its source, which a deploy replaces.
       PYTHONDONTWRITEBYTECODE: '1',
     },
@@ -85,8 +87,8 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     ],
     scripts: [
       ...['install-files', 'zookeeper-entrypoint'].map(nodeScript),
-      ...['zookeeper-prepare', 'zookeeper-node'].map(pythonScript),
-      ...['node_command', 'zookeeper_ensemble'].map(pythonModule),
+      ...['zookeeper-prepare', 'zookeeper-node', 'zookeeper-check'].map(pythonScript),
+      ...['node_command', 'zookeeper_ensemble', 'zookeeper_disk'].map(pythonModule),
     ],
     secrets: [
       { name: INNER_PASSWORD, secret: servers.innerPassword, form: PASSWORD_FORM, onChange: 'full-stop' },
@@ -106,6 +108,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
       ready: [NODE, 'ready'],
       mayStop: [NODE, 'may-stop'],
       leads: [NODE, 'leads'],
+      check: [CHECK, 'files'],
       describe: [NODE, 'describe'],
       failures: [ROOT_CAUSE],
     },
@@ -120,7 +123,7 @@ function withCertificate(member: ServiceSpec, tls: ZooKeeperTls): ServiceSpec {
     files: [...member.files, { ...file('tls.pem', text, 'reload'), mode: '0600' }],
     scripts: [...member.scripts, pythonScript('zookeeper-certificate'), pythonModule('key_pair')],
     secrets: [...member.secrets, ...secrets],
-    operations: { ...member.operations, check: [CERTIFICATE, 'check'], reload: [CERTIFICATE, 'install'] },
+    operations: { ...member.operations, reload: [CERTIFICATE, 'install'] },
   };
 }
 

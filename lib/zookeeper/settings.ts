@@ -5,9 +5,13 @@ import { assertKeyFits, dateWarningOf, firstCertificateOf } from '../core/model/
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { having } from '../core/model/option-kinds';
 import { assertOptions, OptionNames } from '../core/model/options';
+import { Refusals } from '../core/model/refusals';
 import { assertSecret } from '../core/model/secret';
 import { newerSeriesWarning } from '../core/model/series';
 import { describeValue } from '../core/model/unresolved';
+import { DEFAULT_MEMORY_MIB, heapWarning, keptWritesWarning } from './config/heap';
+import { unknownNameWarnings } from './config/known-properties';
+import { tickWarnings } from './config/zoo-cfg';
 import { ZooKeeperEnsembleProps, ZooKeeperTls } from './ensemble-props';
 import { OPTIONS } from './options.generated';
 import { assertUserName } from './user';
@@ -36,10 +40,14 @@ export interface ZooKeeperSettings {
   readonly properties: readonly GivenProperty[];
 }
 
-/** @throws ValidationError for an option that is out of range */
-export function settingsOf(subject: ErrorSubject, props: ZooKeeperEnsembleProps): ZooKeeperSettings {
+/**
+ * Reads the options, and notes each line or member that is no property.
+ * @throws ValidationError for an option that is out of range
+ */
+export function settingsOf(refusals: Refusals, props: ZooKeeperEnsembleProps): ZooKeeperSettings {
+  const { subject } = refusals;
   const { version = ZooKeeperVersion.V3_9, hosts = 3, anonymousClients = false, tls } = props;
-  const { memoryMiB = 1024, openFiles, readyTimeoutSeconds = 180 } = props;
+  const { memoryMiB = DEFAULT_MEMORY_MIB, openFiles, readyTimeoutSeconds = 180 } = props;
   assertHosts(subject, hosts);
   assertLimits(subject, { openFiles, readyTimeoutSeconds });
   assertInteger(subject, 'memoryMiB', memoryMiB, LEAST_MEMORY_MIB, 1024 * 1024);
@@ -56,16 +64,21 @@ export function settingsOf(subject: ErrorSubject, props: ZooKeeperEnsembleProps)
     memoryMiB,
     openFiles,
     readyTimeoutSeconds,
-    properties: givenProperties(subject, 'properties', props.properties, props.extraLines),
+    properties: givenProperties(refusals, 'properties', props.properties, props.extraLines),
   };
 }
 
 /** Lists what may go wrong with `settings`, although they can be deployed. */
-export function warningsOf({ version, anonymousClients, tls }: ZooKeeperSettings): readonly string[] {
+export function warningsOf(settings: ZooKeeperSettings): readonly string[] {
+  const { version, anonymousClients, tls, memoryMiB, properties } = settings;
   return [
     version.isKnown ? undefined : newerSeriesWarning(version.toString(), KNOWN_SERIES),
     anonymousClients ? OPEN_ACCESS : undefined,
     tls === undefined ? undefined : dateWarningOf('tls.certificate', tls.certificate),
+    heapWarning(memoryMiB, properties),
+    keptWritesWarning(properties),
+    ...tickWarnings(properties),
+    ...unknownNameWarnings(properties),
   ].filter((warning) => warning !== undefined);
 }
 

@@ -112,7 +112,7 @@ describe.each([
 describe('settings', () => {
   it.each([
     ['zookeeper', {}, 'registry.example.com/brokers/zookeeper:3.9'],
-    ['zookeeper', { memoryMiB: 3000 }, /HEAP_MIB\W+1500/],
+    ['zookeeper', { memoryMiB: 3000 }, /HEAP_MIB\W+2250/],
     ['valkey', {}, 'registry.example.com/brokers/valkey:8.1'],
     ['valkey', { images: { valkey: 'redis:8.0' } }, 'registry.example.com/brokers/redis:8.0'],
     ['valkey', { secrets: 'kms', ramRole: 'brokers' }, 'shop-probe-password'],

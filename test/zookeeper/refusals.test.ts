@@ -29,6 +29,7 @@ describe('a ZooKeeperEnsemble refuses', () => {
     [{ extraLines: ['ssl.keyStore.password=hunter2'] }, 'must not hold a secret'],
     [{ extraLines: ['4lw.commands.whitelist=ruok, srvr'] }, 'got "ruok, srvr": add conf'],
     [{ properties: { forceSync: 'no' } }, 'an acknowledged write must be on disk'],
+    [{ properties: { leaderServes: 'no' } }, 'a deploy asks the leader whether it serves'],
     [{ properties: { skipACL: 'yes' } }, 'use administrator'],
     [{ properties: { 'enforce.auth.schemes': 'digest' } }, 'use anonymousClients'],
     [{ properties: { 'db.autocreate': true } }, 'must not contradict "db.autocreate=false"'],

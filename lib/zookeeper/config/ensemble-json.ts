@@ -1,8 +1,23 @@
+import { GivenProperty, valueOf } from '../../core/config/given-properties';
 import { HostAlias } from '../../core/model/host';
 import { ZOOKEEPER_PORTS } from '../ports';
+import { DEFAULTS } from './zoo-cfg';
+
+/** The properties whose omission can delete data, with the values that then hold. */
+const KEEPING = {
+  'autopurge.snapRetainCount': DEFAULTS['autopurge.snapRetainCount'],
+  'autopurge.purgeInterval': DEFAULTS['autopurge.purgeInterval'],
+  extendedTypesEnabled: false,
+  emulate353TTLNodes: false,
+};
 
 /** Renders the file that the node scripts read. ZooKeeper does not read it, so a change restarts nothing. */
-export function renderEnsembleJson(hosts: readonly HostAlias[]): string {
+export function renderEnsembleJson(hosts: readonly HostAlias[], given: readonly GivenProperty[]): string {
   const members = hosts.map(({ name, address }, index) => ({ id: index + 1, host: name, address }));
-  return `${JSON.stringify({ ports: ZOOKEEPER_PORTS, members }, null, 2)}\n`;
+  const omitted = Object.fromEntries(
+    Object.entries(KEEPING)
+      .filter(([name]) => valueOf(given, name) === undefined)
+      .map(([name, value]) => [name, String(value)]),
+  );
+  return `${JSON.stringify({ ports: ZOOKEEPER_PORTS, members, omitted }, null, 2)}\n`;
 }

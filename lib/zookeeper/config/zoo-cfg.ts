@@ -1,6 +1,7 @@
 import { GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
 import { Properties, renderProperties } from '../../core/config/properties';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { Refusals } from '../../core/model/refusals';
 import { ZooKeeperTls } from '../ensemble-props';
 import { ZOOKEEPER_PORTS } from '../ports';
 import { ZooKeeperSettings } from '../settings';
@@ -14,7 +15,7 @@ const WORDS = '4lw.commands.whitelist';
 const NEEDED_WORDS = ['srvr', 'conf'];
 
 /** Holds the settings that the user may change. */
-const DEFAULTS = {
+export const DEFAULTS = {
   // Followers leave a silent leader after 1.5 s.
   tickTime: 250,
   syncLimit: 6,
@@ -31,6 +32,8 @@ const DEFAULTS = {
   maxClientCnxns: 1000,
   'autopurge.snapRetainCount': 5,
   'autopurge.purgeInterval': 1,
+  // A session ends in one transaction that names all its ephemeral znodes. No member can load a larger one.
+  'jute.maxbuffer.extrasize': 64 * 2 ** 20,
   [WORDS]: [...NEEDED_WORDS, 'mntr'].join(','),
 } as const;
 
@@ -47,7 +50,9 @@ const LEAST: Readonly<Record<string, number>> = {
   maxClientCnxns: 0,
   'autopurge.snapRetainCount': 3,
   'autopurge.purgeInterval': 0,
+  commitLogCount: 0,
   'jute.maxbuffer': 1024,
+  'jute.maxbuffer.extrasize': 0,
 };
 const LARGEST_INT = 2 ** 31 - 1;
 
@@ -61,15 +66,23 @@ const RESERVED: readonly (readonly [RegExp, string])[] = [
   [/^(?:sessionRequireClientSASLAuth$|enforce\.auth\.)/, 'use anonymousClients'],
   [/^(?:superUser|skipACL$)/, 'use administrator'],
   [/^forceSync$/, 'leave it out, an acknowledged write must be on disk'],
+  [/^leaderServes$/, 'leave it out, a deploy asks the leader whether it serves'],
+  [/^electionAlg$/, 'leave it out, ZooKeeper has only one'],
+];
+/** Lines with those names that say what holds anyway. */
+const AGREEING = [
+  `dataLogDir=${HOME}/data`,
+  ...['forceSync=yes', 'skipACL=no', 'leaderServes=yes', 'peerType=participant', 'electionAlg=3'],
+  ...['sslQuorum', 'portUnification', 'enforce.auth.enabled'].map((name) => `${name}=false`),
 ];
 const SECRET = /password$|superDigest$/i;
 
 /**
  * Renders the settings of every member. The members are not among them, so that two more restart nothing.
- * @throws ValidationError for a property that is reserved, secret or out of range
+ * Notes each property that is reserved, secret or out of range.
  */
-export function renderZooCfg(subject: ErrorSubject, settings: ZooKeeperSettings): string {
-  const given = settings.properties;
+export function renderZooCfg(refusals: Refusals, settings: ZooKeeperSettings): string {
+  const { subject } = refusals;
   const fixed: Properties = {
     dataDir: `${HOME}/data`,
     ...listenerProperties(settings.tls),
@@ -88,14 +101,30 @@ export function renderZooCfg(subject: ErrorSubject, settings: ZooKeeperSettings)
     'quorum.auth.learnerRequireSasl': true,
     'quorum.auth.serverRequireSasl': true,
   };
-  for (const property of given) {
+  const agreeing = [...AGREEING, ...('clientPortAddress' in fixed ? [] : ['clientPortAddress=0.0.0.0'])];
+  const differing = settings.properties.filter(
+    ({ name, value }) => !agreeing.includes(`${name}=${value.trim()}`),
+  );
+  const given = refusals.each(differing, (property) => {
     assertNotReserved(subject, property, fixed);
     assertNumber(subject, property);
-  }
-  assertSessions(subject, given);
-  assertWords(subject, given);
+    return property;
+  });
+  refusals.each([assertSessions, assertWords], (assert) => {
+    assert(subject, given);
+  });
   const kept = Object.entries(DEFAULTS).filter(([name]) => valueOf(given, name) === undefined);
-  return renderProperties(subject, { ...fixed, ...Object.fromEntries(kept) }, given);
+  return renderProperties(refusals, { ...fixed, ...Object.fromEntries(kept) }, given);
+}
+
+/** Tells of limits in ticks that were written for a longer tick than the default here. */
+export function tickWarnings(given: readonly GivenProperty[]): readonly string[] {
+  if (valueOf(given, 'tickTime') !== undefined) return [];
+  return (['initLimit', 'syncLimit', 'connectToLearnerMasterLimit'] as const).flatMap((name) => {
+    const ticks = Number(valueOf(given, name) ?? DEFAULTS[name]);
+    if (ticks >= DEFAULTS[name]) return [];
+    return `${name} is ${ticks}, which means ${ticks * DEFAULTS.tickTime} ms, since a tick has ${DEFAULTS.tickTime} ms here: leave it out, or set tickTime too`;
+  });
 }
 
 /** Returns the port on which the node scripts reach their own member without TLS. */

@@ -21,6 +21,9 @@ wait $!
 
 # The server takes this property only from its command line.
 mapfile -t limit < <(sed -n 's/^jute\.maxbuffer=\([0-9]*\).*/-Djute.maxbuffer=\1/p' zoo.cfg)
-exec "${as_server[@]}" java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" -XX:MaxGCPauseMillis=50 -XX:+ExitOnOutOfMemoryError "${limit[@]}" \
+# In smaller regions, a znode of 600 kB or more wastes up to half of the heap that it takes.
+((HEAP_MIB < 1024)) || limit+=(-XX:G1HeapRegionSize=8m)
+exec "${as_server[@]}" java "-Xms$((HEAP_MIB / 3))m" "-Xmx${HEAP_MIB}m" -XX:MaxGCPauseMillis=50 \
+  "${limit[@]}" "-XX:OnOutOfMemoryError=touch $home/out-of-heap-$HEAP_MIB" -XX:+ExitOnOutOfMemoryError \
   -Dlogback.configurationFile=/etc/zookeeper/logback.xml -Djava.security.auth.login.config=/etc/zookeeper/jaas.conf \
   -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.server.quorum.QuorumPeerMain "$home/zoo.cfg"

@@ -7,19 +7,23 @@
 #   describe        prints its release and role
 #   joined          makes the declared members the voters
 #   leave HOST...   takes the votes of these hosts away; exits 3 when they have to stay
-#   accept-loss     lets it vote although its disk is empty
+#   accept-loss [HOST]...   lets it vote although its disk is empty, and gives up these silent hosts
 #   client WORD...  runs a command of ZooKeeper's shell, with all rights
 import argparse
 import os
 import subprocess
+import time
 from collections.abc import Callable
 
+import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 from node_command import NOT_YET, UNCHANGED, Trouble, main, until
 from zookeeper_ensemble import MY_ID, WAITING, Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
 CHANGE_SECONDS = 90
+# Java makes this file when it ends for lack of heap. Another heap has another one.
+OUT_OF_HEAP = ensemble.HOME / f"out-of-heap-{os.environ['HEAP_MIB']}"
 
 
 def own_state() -> str:
@@ -28,14 +32,34 @@ def own_state() -> str:
     except FileNotFoundError:
         state = ensemble.ask_myself("srvr")
     if not state:
-        raise Trouble("the server does not answer")
+        raise Trouble(load_trouble() or f"the server does not answer{heap_trouble()}")
     if not ensemble.value_in(state, "Mode"):
-        raise Trouble("this member has no leader")
+        raise Trouble(load_trouble() or f"this member has no leader{heap_trouble()}")
     return state
+
+
+def load_trouble() -> str:
+    cause = disk.load_failure(seconds=30)
+    if not cause:
+        return ""
+    way = ": deploy a jute.maxbuffer.extrasize above that" if "Unreasonable length" in cause else ""
+    return f"cannot load its data: {cause}{way}"
+
+
+def heap_trouble() -> str:
+    if not OUT_OF_HEAP.exists():
+        return ""
+    when = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(OUT_OF_HEAP.stat().st_mtime))
+    return f", RAN OUT OF HEAP at {when}: raise memoryMiB"
 
 
 def membership() -> Membership:
     return ensemble.membership_in(ensemble.ask_myself("conf"))
+
+
+def assert_serving() -> None:
+    disk.assert_room()
+    own_state()
 
 
 def ready(*words: str) -> None:
@@ -44,7 +68,7 @@ def ready(*words: str) -> None:
     parser.add_argument("--explain", action="store_true")
     # A member without a leader counts as broken, whoever is to blame. A deploy may then change it at once.
     parser.add_argument("--without", action="append")
-    until(parser.parse_args(words).wait, own_state)
+    until(parser.parse_args(words).wait, assert_serving)
 
 
 def leads() -> None:
@@ -57,12 +81,13 @@ def describe() -> None:
     release = ensemble.value_in(state, "Zookeeper version").split("-")[0]
     role = ensemble.value_in(state, "Mode") + ("" if MY_ID in voters else " without a vote")
     nodes = ensemble.value_in(state, "Node count")
-    print(f"ZooKeeper {release}, server {MY_ID}, {role}, {len(voters)} voters, {nodes} znodes")
+    notes = "".join(f", NOT LOADED: {path}" for path in sorted(disk.ASIDE.glob("*"))) + heap_trouble()
+    print(f"ZooKeeper {release}, server {MY_ID}, {role}, {len(voters)} voters, {nodes} znodes{notes}")
 
 
 def may_stop() -> None:
-    # A member that does not serve is part of no majority.
-    if not ensemble.members_in(ensemble.ask_myself("conf")):
+    # A member that does not serve is part of no majority, and one with a full disk acknowledges nothing.
+    if disk.is_full() or not ensemble.members_in(ensemble.ask_myself("conf")):
         return
     try:
         # Members that came earlier in this deploy must count before the next one stops.
@@ -121,14 +146,11 @@ def change(wanted_of: Callable[[Members], Members]) -> None:
 
 
 def shell(*words: str) -> list[str]:
-    return [
-        *["java", "-Xmx64m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/zookeeper/lib/*"],
-        "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
-        "-Dslf4j.internal.verbosity=ERROR",
+    return ensemble.java(
         "-Djava.security.auth.login.config=/etc/zookeeper/jaas.conf",
         "-Dzookeeper.fips-mode=false",
         *["org.apache.zookeeper.ZooKeeperMain", "-server", f"127.0.0.1:{ensemble.local_port()}", *words],
-    ]
+    )
 
 
 def client(*words: str) -> None:
@@ -136,9 +158,21 @@ def client(*words: str) -> None:
     os.execvp("java", shell(*words))
 
 
-def accept_loss() -> None:
-    if not WAITING.exists():
+def accept_loss(*gone: str) -> None:
+    """Adds the vote of an empty member only while the best disk must win the election."""
+    if not WAITING.exists() or disk.has_data():
         raise Trouble("this member does not wait with an empty disk")
+    declared, roll = ensemble.declared(), ensemble.call_roll()
+    if not roll.running:
+        raise Trouble("no member with data runs, so all data would be lost: start one")
+    if not roll.lacks_vote():
+        raise Trouble("the members that run are a majority, and need no empty one: wait for their election")
+    if not {declared.hosts[each] for each in roll.silent} <= set(gone):
+        names = declared.names(roll.silent)
+        raise Trouble(
+            f"writes that only {names} has would be lost: start it, or give it up by "
+            f"accept-loss {names.replace(',', '')}"
+        )
     ensemble.replace(ensemble.MAY_VOTE, "")
 
 

@@ -7,28 +7,19 @@
 # Only when every other member says that its disk is empty too, it becomes a founder, which may vote.
 # Founders start once all are founders, so that none waits for the word of one that has gone on.
 import contextlib
-import shutil
 import socket
 import threading
 import time
+from collections.abc import Callable
 from pathlib import Path
 
+import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
-from node_command import Trouble, main
+from node_command import Answer, Trouble, main
 from zookeeper_ensemble import MAY_VOTE, MY_ID, RUNNING, WAITING, Members
 
-DATA = ensemble.HOME / "data"
-STORE = DATA / "version-2"
 # The server reads the version of a membership from the end of its file name. This one yields to any other.
 UNVERSIONED = RUNNING.with_name("zoo.cfg.dynamic")
-
-
-def has_data() -> bool:
-    epoch = STORE / "currentEpoch"
-    # The epoch stays -1 until the first copy of the leader's data is whole.
-    if epoch.exists() and epoch.read_text().strip() == "-1":
-        return False
-    return any(STORE.glob("snapshot.*")) or any(STORE.glob("log.*"))
 
 
 def tell_state(listener: socket.socket) -> None:
@@ -39,36 +30,41 @@ def tell_state(listener: socket.socket) -> None:
 
 def first_members() -> Members:
     """Returns the members with which an empty server may start now."""
-    declared = ensemble.declared()
-    others = {each: address for each, address in declared.members.items() if each != MY_ID}
-    states = ensemble.from_each(others, lambda to: ensemble.exchange(to, declared.ports["founding"], ""))
-    silent = {each: address for each, address in others.items() if not states[each]}
-    answers = ensemble.from_each(silent, lambda address: ensemble.ask(address, "conf")).values()
-    for conf in answers:
-        if voters := ensemble.members_in(conf):
-            return voters
-    if not silent:
+    declared, roll = ensemble.declared(), ensemble.call_roll()
+    if voters := roll.voters():
+        MAY_VOTE.unlink(missing_ok=True)
+        return voters
+    if not roll.running and not roll.silent:
         MAY_VOTE.touch()
-    if MAY_VOTE.exists() and (any(answers) or all(state == "founder" for state in states.values())):
+    if MAY_VOTE.exists() and (roll.running or (not roll.silent and roll.founders == roll.empty)):
         return declared.members
-    if not silent:
+    if not roll.running and not roll.silent:
         raise Trouble("the members agree on a new ensemble")
-    raise Trouble(f"its disk is empty, so it waits for {declared.names(silent)} to serve, or to be empty too")
+    others = declared.names(roll.silent | roll.running.keys())
+    sentence = f"its disk is empty, so it waits for {others} to serve, or to be empty too"
+    if roll.lacks_vote() and not roll.silent and min(roll.empty - roll.founders | {MY_ID}) == MY_ID:
+        sentence += ". No other disk has data, so run /opt/brokers/bin/zookeeper-node accept-loss"
+    raise Trouble(sentence)
 
 
-def await_members() -> Members:
-    listener = socket.create_server(("", ensemble.declared().ports["founding"]))
-    threading.Thread(target=tell_state, args=[listener], daemon=True).start()
+def awaited(attempt: Callable[[], Answer]) -> Answer:
+    """Repeats an attempt while it has trouble, and tells `ready` and the log of each new one."""
     told = ""
     while True:
         try:
-            return first_members()
+            return attempt()
         except Trouble as trouble:
             if str(trouble) != told:
                 told = str(trouble)
                 ensemble.replace(WAITING, told)
                 print(told, flush=True)
         time.sleep(0.5)
+
+
+def await_members() -> Members:
+    listener = socket.create_server(("", ensemble.declared().ports["founding"]))
+    threading.Thread(target=tell_state, args=[listener], daemon=True).start()
+    return awaited(first_members)
 
 
 def last_membership() -> tuple[Path, Members]:
@@ -81,21 +77,25 @@ def last_membership() -> tuple[Path, Members]:
 
 def start() -> None:
     WAITING.unlink(missing_ok=True)
-    DATA.mkdir(exist_ok=True)
-    if has_data():
+    if disk.is_full():
+        disk.purge()
+    awaited(disk.assert_room)
+    disk.DATA.mkdir(exist_ok=True)
+    # An ensemble that serves has all that this member has acknowledged.
+    if disk.load_failure() and disk.has_data() and ensemble.call_roll().voters():
+        disk.set_aside()
+    disk.ERRORS.unlink(missing_ok=True)
+    if disk.has_data():
+        MAY_VOTE.unlink(missing_ok=True)
         path, members = last_membership()
     else:
-        if STORE.exists():
-            # The epoch goes last, since a part of a copy would count as data without it.
-            for part in [*STORE.glob("snapshot.*"), *STORE.glob("log.*")]:
-                part.unlink()
-            shutil.rmtree(STORE)
+        disk.remove_partial_copy()
         path, members = UNVERSIONED, await_members()
     if MY_ID not in members:
         # A server starts only if it is listed. It follows without a vote until a deploy adds it.
         path, members = UNVERSIONED, members | {MY_ID: ensemble.declared().members[MY_ID]}
     ensemble.replace(path, "\n".join(ensemble.server_lines(members)))
-    ensemble.replace(DATA / "myid", f"{MY_ID}\n")
+    ensemble.replace(disk.DATA / "myid", f"{MY_ID}\n")
     ensemble.replace(RUNNING, f"{ensemble.SETTINGS.read_text()}dynamicConfigFile={path}\n")
     WAITING.unlink(missing_ok=True)
 

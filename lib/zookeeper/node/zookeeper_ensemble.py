@@ -16,6 +16,7 @@ HOME = Path("/var/lib/zookeeper")
 # The delivered settings, and the copy that the server runs with and rewrites.
 SETTINGS = Path("/etc/zookeeper/zoo.cfg")
 RUNNING = HOME / "zoo.cfg"
+DECLARED = Path("/etc/zookeeper/ensemble.json")
 # Lets a server with an empty disk vote. The server removes it.
 MAY_VOTE = HOME / "data/initialize"
 # Says why the server has not been started yet.
@@ -43,10 +44,20 @@ class Membership(NamedTuple):
 
 def declared() -> Declared:
     """Reads the file anew, since a deploy replaces it beside running scripts."""
-    told = json.loads(Path("/etc/zookeeper/ensemble.json").read_text())
+    told = json.loads(DECLARED.read_text())
     members = told["members"]
     addresses = {each["id"]: each["address"] for each in members}
     return Declared(addresses, {each["id"]: each["host"] for each in members}, told["ports"])
+
+
+def java(*words: str) -> list[str]:
+    """Returns the command that runs one of ZooKeeper's tools without a log."""
+    return [
+        *["java", "-Xmx64m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/zookeeper/lib/*"],
+        "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+        "-Dslf4j.internal.verbosity=ERROR",
+        *words,
+    ]
 
 
 def server_lines(members: Members) -> list[str]:
@@ -113,6 +124,40 @@ def serving(members: Members) -> Members:
     """Keeps those that lead, or that have the leader's data and follow it."""
     modes = from_each(members, lambda address: value_in(ask(address, "srvr"), "Mode"))
     return {each: address for each, address in members.items() if modes[each] in ("leader", "follower")}
+
+
+class Roll(NamedTuple):
+    """Sorts the other declared members by what they tell."""
+
+    # Those that wait with an empty disk, and those among them that may vote.
+    empty: set[int]
+    founders: set[int]
+    # The answers to `conf` of those whose server runs.
+    running: dict[int, str]
+    silent: set[int]
+
+    def voters(self) -> Members:
+        """Returns the voters of the ensemble, if a member serves."""
+        return next(filter(None, map(members_in, self.running.values())), {})
+
+    def lacks_vote(self) -> bool:
+        """Tells whether the members with data are no majority without an empty one."""
+        members = len(self.empty) + len(self.running) + len(self.silent) + 1
+        return bool(self.running) and 2 * (len(self.running) + len(self.founders)) <= members
+
+
+def call_roll() -> Roll:
+    told = declared()
+    others = {each: address for each, address in told.members.items() if each != MY_ID}
+    states = from_each(others, lambda address: exchange(address, told.ports["founding"], ""))
+    rest = {each: address for each, address in others.items() if not states[each]}
+    answers = from_each(rest, lambda address: ask(address, "conf"))
+    return Roll(
+        empty=others.keys() - rest.keys(),
+        founders={each for each, state in states.items() if state == "founder"},
+        running={each: conf for each, conf in answers.items() if conf},
+        silent={each for each, conf in answers.items() if not conf},
+    )
 
 
 def membership_in(conf: str) -> Membership:

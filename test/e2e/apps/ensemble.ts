@@ -1,6 +1,7 @@
 import { App, Fn } from 'cdktf';
 import { Images, Secret, ZooKeeperEnsemble, ZooKeeperEnsembleProps } from '../../../lib';
 import { defined } from '../../../lib/core/model/options';
+import { useMemoryDisks } from './memory-disks';
 import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 
 /** Settings of an ensemble that a test changes from deploy to deploy. */
@@ -14,20 +15,25 @@ export interface EnsembleSettings
   /** Paths of the certificate and its key. Terraform reads both, so that only the nodes can check them. */
   readonly pair?: { readonly certificate: string; readonly key: string } | undefined;
   readonly allowPlaintext?: boolean;
+  /** @default false: members have the least memory */
+  readonly defaultMemory?: boolean;
+  /** Size of each volume, which is then in memory. */
+  readonly diskMiB?: number;
 }
 
 export function declare(app: App, all: EnsembleSettings): void {
-  const { prefix, subnet, image, users = [], guestPassword, pair, allowPlaintext, ...settings } = all;
+  const { prefix, subnet, image, users = [], guestPassword, pair, allowPlaintext, ...rest } = all;
+  const { defaultMemory = false, diskMiB, ...settings } = rest;
   const { stack, platform } = dockerStack(app, { prefix, subnet }, Images.onEngine({ zookeeper: image }));
   const tls = pair && { ...unreadPair(pair), ...defined({ allowPlaintext }) };
   const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', {
     platform,
     name: `${prefix}-zookeeper`,
     readyTimeoutSeconds: 300,
-    memoryMiB: 256,
-    ...defined({ tls }),
+    ...defined({ tls, memoryMiB: defaultMemory ? undefined : 256 }),
     ...settings,
   });
+  useMemoryDisks(stack, diskMiB);
   if (guestPassword !== undefined) {
     const password = Secret.of(Fn.base64decode(Buffer.from(guestPassword).toString('base64')));
     ensemble.addUser('guest', { password });

@@ -1,5 +1,5 @@
 import { testRecovery } from './scenario';
 
-const SUBNET = '172.31.84.0/24';
+const SUBNET = '172.31.36.0/24';
 
 testRecovery('zookeeper', SUBNET);

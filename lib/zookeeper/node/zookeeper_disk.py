@@ -1,0 +1,76 @@
+"""Examines the disk of the member in this container."""
+
+import contextlib
+import re
+import shutil
+import subprocess
+import time
+
+import zookeeper_ensemble as ensemble
+from node_command import Trouble
+from zookeeper_ensemble import HOME
+
+DATA = HOME / "data"
+STORE = DATA / "version-2"
+# Holds stores that the server could not load, until somebody deletes them.
+ASIDE = HOME / "set-aside"
+# The server logs the errors of its quorum here.
+ERRORS = HOME / "errors.log"
+# A disk with less room counts as full.
+LEAST_FREE_MIB = 4
+
+
+def has_data() -> bool:
+    epoch = STORE / "currentEpoch"
+    # The epoch stays -1 until the first copy of the leader's data is whole.
+    if epoch.exists() and epoch.read_text(errors="replace").strip() == "-1":
+        return False
+    return any(STORE.glob("snapshot.*")) or any(STORE.glob("log.*"))
+
+
+def remove_partial_copy() -> None:
+    if not STORE.exists():
+        return
+    # The epoch goes last, since a part of a copy would count as data without it.
+    for part in [*STORE.glob("snapshot.*"), *STORE.glob("log.*")]:
+        part.unlink()
+    shutil.rmtree(STORE)
+
+
+def load_failure(seconds: float = float("inf")) -> str:
+    """Returns the root cause with which the server has failed to load its data, in so many last seconds."""
+    if not ERRORS.exists() or time.time() - ERRORS.stat().st_mtime > seconds:
+        return ""
+    entries = re.split(r"(?m)^\[.*\n", ERRORS.read_text(errors="replace"))
+    failures = [entry for entry in entries if ".loadDataBase(" in entry]
+    causes = re.findall(r"(?m)^(?:Caused by: )?(\S.*)$", failures[-1]) if failures else [""]
+    return str(causes[-1])
+
+
+def set_aside() -> None:
+    ASIDE.mkdir(exist_ok=True)
+    target = ASIDE / f"{STORE.name}-{time.strftime('%Y%m%dT%H%M%S')}"
+    STORE.rename(target)
+    print(f"keeps {STORE} as {target}: it cannot be loaded, and the others have the data", flush=True)
+
+
+def is_full() -> bool:
+    return shutil.disk_usage(HOME).free < LEAST_FREE_MIB << 20
+
+
+def assert_room() -> None:
+    if is_full():
+        aside = f", delete {ASIDE}" if ASIDE.exists() else ""
+        ways = f"enlarge it{aside}, or deploy a lower autopurge.snapRetainCount"
+        raise Trouble(f"its disk is full, with less than {LEAST_FREE_MIB} MiB free: {ways}")
+
+
+def purge() -> None:
+    """Deletes the old snapshots and logs that the server would delete at its start."""
+    settings = ensemble.SETTINGS.read_text()
+    if not STORE.exists() or int(ensemble.value_in(settings, "autopurge.purgeInterval")) == 0:
+        return
+    kept = ensemble.value_in(settings, "autopurge.snapRetainCount").strip()
+    command = ensemble.java("org.apache.zookeeper.server.PurgeTxnLog", str(DATA), "-n", kept)
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        subprocess.run(command, timeout=300, check=False)
