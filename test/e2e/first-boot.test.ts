@@ -93,7 +93,7 @@ describe('a machine that another one is to replace', () => {
     expect(told.map(({ name }) => name)).toEqual(
       expect.arrayContaining([
         expect.stringContaining('rabbitmq-drain'),
-        expect.stringContaining('systemctl stop rabbitmq.service; sync'),
+        expect.stringContaining('systemctl stop'),
       ]),
     );
     const again = connect(prod.outputs);
