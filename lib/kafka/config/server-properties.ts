@@ -53,6 +53,8 @@ const WAYS: Ways = {
   'process.roles': 'leave it out, brokers and controllers are processes of their own',
   'sasl.enabled.mechanisms': LOGINS,
   'security.inter.broker.protocol': LISTENERS,
+  'share.coordinator.state.topic.min.isr': COPIES,
+  'share.coordinator.state.topic.replication.factor': COPIES,
   'super.users': 'use administrator, or addAcl',
   'transaction.state.log.min.isr': COPIES,
   'transaction.state.log.replication.factor': COPIES,
@@ -123,20 +125,19 @@ export function refuseProperties(
 /** @throws ValidationError unless `property` is left to the user, or says the same as all `files` */
 function assertAllowed(subject: ErrorSubject, files: readonly Properties[], property: GivenProperty): void {
   const { name, value, source } = property;
-  if (SECRET.test(name) && files.some((file) => file[name] !== value.trim())) {
+  const differs = files.some((file) => String(file[name]) !== value.trim());
+  if (differs && SECRET.test(name)) {
     throw new ValidationError(
       subject,
       `${source} must not hold a secret, which would show in every plan, got ${name}: use tls or addUser`,
     );
   }
-  for (const file of files) {
-    if (Object.hasOwn(WAYS, name) && !Object.hasOwn(file, name))
-      throw new ValidationError(
-        subject,
-        `${source} must not set ${name}, got ${quoted(property)}: ${WAYS[name]}`,
-      );
-    additionsTo(subject, file, [property], WAYS);
-  }
+  const way = Object.hasOwn(WAYS, name) ? WAYS[name] : undefined;
+  // Our value is worth quoting only if all servers have the same.
+  const isQuoted = way !== PLACEMENT && way !== LISTENERS && files.every((file) => Object.hasOwn(file, name));
+  if (differs && way !== undefined && !isQuoted)
+    throw new ValidationError(subject, `${source} must not set ${name}, got ${quoted(property)}: ${way}`);
+  for (const file of files) additionsTo(subject, file, [property], WAYS);
 }
 
 /** Lists what the properties `fixed` say under other names. */
