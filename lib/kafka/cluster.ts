@@ -152,9 +152,10 @@ export class KafkaCluster extends HostGroup implements IListenerTarget, ITopolog
    */
   public addTopic(name: string, options: KafkaTopicOptions = {}): KafkaTopic {
     const topic = topicDeclaration(this, name, options, this.#servers.settings);
+    const { replicas } = this.#declared;
     this.#declared.addTopic(topic);
     this.specChanged();
-    this.#warn(topicWarnings(topic, this.#servers.settings));
+    this.#warn(topicWarnings(topic, replicas, this.#servers.settings));
     return topicHandle(name, (user, rule) => {
       this.addAcl(user, rule);
     });

@@ -1,11 +1,11 @@
 import { dateWarningOf } from '../core/model/certificate';
 import { newerSeriesWarning } from '../core/model/series';
 import { KafkaClusterProps } from './cluster-props';
-import { heapLimitsOf, heapWarning, messageSizeWarning } from './config/heap';
+import { heapLimitsOf, heapWarning, messageSizeWarning, replicasWarning } from './config/heap';
 import { timeoutWarnings } from './config/timeouts';
 import { unknownConfigsWarning, unknownPropertiesWarning } from './config/unknown-names';
 import { KafkaAclOptions } from './declarations/acl';
-import { availabilityWarning, TopicDeclaration } from './declarations/topic';
+import { availabilityWarning, replicasOf, TopicDeclaration } from './declarations/topic';
 import { heapMiBOf } from './services';
 import { KafkaSettings } from './settings';
 import { NEWEST_SERIES } from './version';
@@ -28,14 +28,21 @@ export function clusterWarnings(settings: KafkaSettings, props: KafkaClusterProp
   ];
 }
 
-/** Lists the warnings of a topic. */
-export function topicWarnings(topic: TopicDeclaration, settings: KafkaSettings): Warnings {
+/** Lists the warnings of a topic, which joins topics with `otherReplicas` in all. */
+export function topicWarnings(
+  topic: TopicDeclaration,
+  otherReplicas: number,
+  settings: KafkaSettings,
+): Warnings {
   const { name, config = {} } = topic;
-  const limits = heapLimitsOf(heapMiBOf(settings.memoryMiB.broker), settings.properties.broker);
+  const heapMiB = heapMiBOf(settings.memoryMiB.broker);
+  const limits = heapLimitsOf(heapMiB, settings.properties.broker);
+  const replicas = otherReplicas + replicasOf(topic, settings);
   return [
     availabilityWarning(topic, settings),
     unknownConfigsWarning(name, Object.keys(config), settings.version),
     messageSizeWarning(name, Number(config['max.message.bytes']), limits),
+    replicasWarning(heapMiB, otherReplicas / settings.brokers, replicas / settings.brokers),
   ];
 }
 

@@ -197,6 +197,14 @@ describe("a broker's heap", () => {
     ]);
   });
 
+  it('gets one warning for too many partitions', () => {
+    const { cluster, warnings } = made();
+    cluster.addTopic('a', { partitions: 2048 });
+    expect(warnings()).toEqual([]);
+    for (const name of ['b', 'c']) cluster.addTopic(name);
+    expect(warnings()).toEqual([expect.stringContaining('each broker more than 2048 replicas')]);
+  });
+
   it('gets a warning for limits that do not fit, and for messages that no request holds', () => {
     const { cluster, warnings } = made({ brokerProperties: { 'log.cleaner.dedupe.buffer.size': 500 * MIB } });
     cluster.addTopic('films', { config: { 'max.message.bytes': 200 * MIB } });

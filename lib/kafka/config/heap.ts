@@ -8,6 +8,9 @@ const QUEUE = 'queued.max.request.bytes';
 /** Kafka's own values, which it uses however small the heap is. Its queue has no limit. */
 const KAFKAS = { [CLEANER]: 128 * MIB, [REQUEST]: 100 * MIB };
 
+/** Counts the replicas that fit beside the cleaner and the requests, for each MiB of the heap. */
+const REPLICAS_PER_MIB = 4;
+
 /** Holds the limits of a broker's heap in bytes, under Kafka's names. */
 export type HeapLimits = Readonly<Record<typeof CLEANER | typeof REQUEST | typeof QUEUE, number>>;
 
@@ -49,5 +52,15 @@ export function messageSizeWarning(topic: string, bytes: number, limits: HeapLim
   return (
     `topic ${topic} has max.message.bytes=${bytes}, but brokers read requests of up to ${limits[REQUEST]} ` +
     `bytes: raise ${REQUEST} in brokerProperties, and memoryMiB.broker with it`
+  );
+}
+
+/** Warns once, when the replicas of a broker grow from `before` to more than its heap holds. */
+export function replicasWarning(heapMiB: number, before: number, after: number): string | undefined {
+  const most = heapMiB * REPLICAS_PER_MIB;
+  if (before > most || after <= most) return undefined;
+  return (
+    `the topics give each broker more than ${most} replicas, which crowd its heap of ${heapMiB} MiB: ` +
+    `add 1 MiB to memoryMiB.broker for each ${REPLICAS_PER_MIB / 2} more, or add hosts`
   );
 }

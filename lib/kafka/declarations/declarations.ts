@@ -3,7 +3,7 @@ import { nearest } from '../../core/model/nearest';
 import { NamedSecret } from '../../core/model/secret';
 import { KafkaSettings } from '../settings';
 import { AclRule } from './acl';
-import { DEFAULT_PARTITIONS, TopicDeclaration } from './topic';
+import { DEFAULT_PARTITIONS, replicasOf, TopicDeclaration } from './topic';
 import {
   KafkaQuota,
   KafkaUser,
@@ -20,6 +20,8 @@ interface UserDeclaration extends KafkaUser {
 
 /** Collects the declarations of a cluster, in the order in which they are added. */
 export class KafkaDeclarations {
+  /** Counts the replicas of all topics. */
+  public replicas = 0;
   /** Topics by their names with underscores for dots. Kafka's metrics cannot tell the two apart. */
   private readonly topics = new Map<string, TopicDeclaration>();
   private readonly users = new Map<string, UserDeclaration>();
@@ -46,6 +48,7 @@ export class KafkaDeclarations {
       );
     }
     this.topics.set(key, topic);
+    this.replicas += replicasOf(topic, this.settings);
   }
 
   /** @throws ValidationError for a bad quota, a name that is taken, or PLAIN without TLS */

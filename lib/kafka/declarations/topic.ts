@@ -75,6 +75,11 @@ export function topicDeclaration(
   return { name, ...defined({ partitions, replicationFactor, config: options.config && config }) };
 }
 
+/** Counts the replicas of all partitions of a topic, if it is new. */
+export function replicasOf(topic: TopicDeclaration, limits: TopicLimits): number {
+  return (topic.partitions ?? DEFAULT_PARTITIONS) * (topic.replicationFactor ?? limits.replicationFactor);
+}
+
 /** Warns of a topic that takes no messages while one of its brokers restarts. */
 export function availabilityWarning(topic: TopicDeclaration, limits: TopicLimits): string | undefined {
   const { name, replicationFactor = limits.replicationFactor, config = {} } = topic;
