@@ -242,7 +242,10 @@ export const TABLE = [
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...ZOOKEEPER, ...DOCKER],
-    files: [...e2e('zookeeper/day-two', 'recovery/zookeeper'), ...architectures('zookeeper')],
+    files: [
+      ...e2e('zookeeper/day-two', 'zookeeper/disks', 'zookeeper/limits', 'recovery/zookeeper'),
+      ...architectures('zookeeper'),
+    ],
   },
   { suite: 'scenario', runs: 'alone', affectedBy: [...ZOOKEEPER, ...ECS], files: e2e('zookeeper-machines') },
   {
@@ -251,6 +254,7 @@ export const TABLE = [
     affectedBy: [...VALKEY, ...DOCKER],
     files: [
       ...e2e('valkey-clients', 'valkey/day-two', 'valkey/restarts', 'valkey/series', 'recovery/valkey'),
+      ...e2e('valkey/disks', 'valkey/programs', 'valkey/settings'),
       ...architectures('valkey'),
     ],
   },

@@ -1,5 +1,5 @@
 import { testRecovery } from './scenario';
 
-const SUBNET = '172.31.80.0/24';
+const SUBNET = '172.31.91.0/24';
 
 testRecovery('kafka', SUBNET);

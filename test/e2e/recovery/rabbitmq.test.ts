@@ -1,5 +1,5 @@
 import { testRecovery } from './scenario';
 
-const SUBNET = '172.31.82.0/24';
+const SUBNET = '172.31.93.0/24';
 
 testRecovery('rabbitmq', SUBNET);

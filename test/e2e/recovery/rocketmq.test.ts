@@ -1,5 +1,5 @@
 import { testRecovery } from './scenario';
 
-const SUBNET = '172.31.81.0/24';
+const SUBNET = '172.31.92.0/24';
 
 testRecovery('rocketmq', SUBNET);

@@ -1,5 +1,5 @@
 import { testRecovery } from './scenario';
 
-const SUBNET = '172.31.83.0/24';
+const SUBNET = '172.31.94.0/24';
 
 testRecovery('valkey', SUBNET);
