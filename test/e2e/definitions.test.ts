@@ -85,11 +85,17 @@ describe('an imported file', () => {
       EXPORTED.policies[2],
     ]);
     const [cap, ...links] = EXPORTED.parameters;
-    same(file.parameters, [
-      { ...cap, value: { ...cap?.value, definition: { 'max-length-bytes': 1_000_000 } } },
-      ...links,
-      { component: 'vhost-limits', value: { 'max-queues': 50 } },
-    ]);
+    const isKeeper = ({ name }: { name: string }): boolean => name.startsWith('kept-for-');
+    // The quorum queues and the stream ignored the operator policy for its `ha-mode`.
+    expect(file.parameters.filter(isKeeper)).toHaveLength(2);
+    same(
+      file.parameters.filter((parameter) => !isKeeper(parameter)),
+      [
+        { ...cap, value: { ...cap?.value, definition: { 'max-length-bytes': 1_000_000 } } },
+        ...links,
+        { component: 'vhost-limits', value: { 'max-queues': 50 } },
+      ],
+    );
     const queues = own(file.queues).filter(({ name }) => !name.startsWith('federation:'));
     expect(Object.fromEntries(queues.map((queue) => [queue.name, queue.arguments]))).toEqual({
       'invoices.new': {

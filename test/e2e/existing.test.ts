@@ -108,7 +108,7 @@ describe('a broker that something else runs', () => {
       vhosts: [{ name: '/', metadata: { description: 'Theirs', tags: [] } }, { name: 'rented' }],
       users: [
         { ...administrator, tags: ['administrator'] },
-        { name: 'tenant', password: 'rent', tags: ['management'] },
+        { name: 'tenant', password: 'rent', tags: ['policymaker'] },
       ],
       permissions: [
         { user: administrator.name, vhost: '/', ...all },
@@ -214,6 +214,18 @@ describe('a broker that something else runs', () => {
     await expect(declareNow({ vhosts: [{ name: 'more' }] }, tenant)).rejects.toThrow(
       /could not declare vhosts.*HTTP 401.*give management.user the tag administrator/,
     );
+  });
+
+  it('refuses a policy that would take an overflow away, before any change', async () => {
+    const tenant = { user: 'tenant', password: 'rent' };
+    const bounded = { vhost: 'rented', name: 'b', pattern: '^mine$', priority: 0, 'apply-to': 'queues' };
+    const policy = (definition: object): object => ({ policies: [{ ...bounded, definition }] });
+    const kept = { 'max-length': 5, overflow: 'reject-publish' };
+    await declareNow(policy(kept), tenant);
+    await expect(declareNow(policy({ 'max-length': 4 }), tenant)).rejects.toThrow(
+      `queue "mine" in vhost "rented" would lose a key: add 'overflow': "reject-publish" to policy b`,
+    );
+    expect(await read('policies', 'rented', 'b')).toMatchObject({ definition: kept });
   });
 
   it('fails for a queue that exists with other settings', async () => {

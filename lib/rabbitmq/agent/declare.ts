@@ -3,7 +3,8 @@ import { secretPlaceholder } from '../../core/model/secret';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
-import { Call, send, Unreachable } from './management-api';
+import { send, Unreachable } from './management-api';
+import { assertNoOmissions } from './omissions';
 import { ManagementRequest } from './request';
 
 /** A node that does not answer a login in this time leaves the turn to the next one. */
@@ -17,10 +18,10 @@ const RETRY_MILLISECONDS = 1000;
  * @throws AgentError for a refusal, or when no URL answers in time. The message has no secret.
  */
 export async function declare(request: ManagementRequest, io: RollOutIo): Promise<void> {
-  const calls = declaringCalls(JSON.parse(withSecrets(request)) as DefinitionsDocument);
-  if (calls.length === 0) return;
+  const document = JSON.parse(withSecrets(request)) as DefinitionsDocument;
+  if (declaringCalls(document).length === 0) return;
   try {
-    io.print(`${request.name}: declared at ${await sendSomewhere(request, calls, io)}`);
+    io.print(`${request.name}: declared at ${await sendSomewhere(request, document, io)}`);
   } catch (error) {
     throw error instanceof AgentError
       ? new AgentError(`${request.name}: ${masked(error.message, request)}`)
@@ -31,7 +32,7 @@ export async function declare(request: ManagementRequest, io: RollOutIo): Promis
 /** Returns the URL that took all calls. */
 async function sendSomewhere(
   request: ManagementRequest,
-  calls: readonly Call[],
+  document: DefinitionsDocument,
   io: RollOutIo,
 ): Promise<string> {
   const { urls, user, timeoutSeconds } = request;
@@ -41,7 +42,8 @@ async function sendSomewhere(
     for (const url of urls) {
       try {
         await send(request, url, loginCall(user), LOGIN_SECONDS);
-        for (const call of calls) await send(request, url, call, CALL_SECONDS);
+        await assertNoOmissions(document, (call) => send(request, url, call, CALL_SECONDS));
+        for (const call of declaringCalls(document)) await send(request, url, call, CALL_SECONDS);
         return url;
       } catch (error) {
         if (!(error instanceof Unreachable)) throw error;

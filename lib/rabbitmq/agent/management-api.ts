@@ -21,13 +21,18 @@ export interface Call {
   readonly method: 'GET' | 'PUT' | 'POST';
   /** Parts of the path below `/api`, not encoded. */
   readonly path: readonly string[];
+  /** Encoded query. @default none */
+  readonly query?: string;
   readonly body?: object;
+  /** Statuses that are no failure, and have no answer. @default none */
+  readonly passes?: readonly number[];
   /** Gives the way out for each status that the broker may answer with. */
   readonly ways?: Readonly<Record<number, string>>;
 }
 
 /**
  * Sends `call` to the API of the pages at `url`. Follows no redirection, which could leak the login.
+ * @returns the answer, if it is JSON
  * @throws Unreachable without an answer within `limitSeconds`
  * @throws AgentError with the broker's reason for a refusal, which may repeat a secret
  */
@@ -36,7 +41,7 @@ export async function send(
   url: string,
   call: Call,
   limitSeconds: number,
-): Promise<void> {
+): Promise<unknown> {
   const { status, answer } = await exchange(access, url, call, limitSeconds).catch((error: unknown) => {
     const { code = '', message } = error as NodeJS.ErrnoException;
     const reason = code === 'ABORT_ERR' ? `no answer in ${limitSeconds} s` : message.trim() || code;
@@ -44,9 +49,11 @@ export async function send(
     throw new AgentError(`${url}: ${reason}: check the URL, and for https the authority and the server name`);
   });
   if (UNAVAILABLE.includes(status)) throw new Unreachable(`${url}: HTTP ${status}`);
-  const { reason } = parsed(answer) ?? {};
+  if (call.passes?.includes(status) === true) return undefined;
+  const json = parsed(answer);
+  const { reason } = json ?? {};
   // Other web servers answer any GET with a page.
-  if (status < 300 && (call.method !== 'GET' || parsed(answer) !== undefined)) return;
+  if (status < 300 && (call.method !== 'GET' || json !== undefined)) return json;
   const said = typeof reason === 'string' ? ` (${reason.trim()})` : '';
   const way = call.ways?.[status] ?? (said === '' ? 'check the URL and the log of the broker' : undefined);
   throw new AgentError(
@@ -57,13 +64,14 @@ export async function send(
 async function exchange(
   access: ManagementRequest,
   url: string,
-  { method, path, body }: Call,
+  { method, path, query, body }: Call,
   limitSeconds: number,
 ): Promise<{ readonly status: number; readonly answer: string }> {
   const base = new URL(url);
+  const parts = [base.pathname.replace(/\/$/, ''), 'api', ...path.map(encodeURIComponent)];
   const options = {
     method,
-    path: [base.pathname.replace(/\/$/, ''), 'api', ...path.map(encodeURIComponent)].join('/'),
+    path: parts.join('/') + (query === undefined ? '' : `?${query}`),
     auth: `${access.user}:${access.password}`,
     headers: { 'content-type': 'application/json' },
     signal: AbortSignal.timeout(limitSeconds * 1000),

@@ -3,6 +3,7 @@ import { ValidationError } from '../../core/model/errors';
 
 /** No deploy takes this many, however short their names. The limit makes a runaway loop fail at once. */
 const MOST_OF_A_KIND = 50_000;
+const MOST_NAMES = 10;
 
 /** Adds `item` under `id`. @throws ValidationError for a repeated id, or too many items */
 export function add<T>(subject: string, declared: Map<string, T>, id: string, item: T): void {
@@ -23,7 +24,9 @@ export function key(...names: readonly string[]): string {
   return JSON.stringify(names);
 }
 
-/** Lists names for an error message. */
+/** Lists the first names for an error message, and counts the others. */
 export function quoted(names: Iterable<string>): string {
-  return [...names].map((name) => `"${name}"`).join(', ');
+  const all = [...names];
+  const shown = all.slice(0, MOST_NAMES).map((name) => `"${name}"`);
+  return shown.join(', ') + (all.length > MOST_NAMES ? ` and ${all.length - MOST_NAMES} more` : '');
 }

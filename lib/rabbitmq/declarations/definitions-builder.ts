@@ -21,7 +21,7 @@ import { DeadLetters, withDeadLetters } from './dead-letters';
 import { add, key, quoted } from './declared-items';
 import { exchangeReferences } from './exchange-references';
 import { Parameters } from './parameters';
-import { patternMatches } from './pattern';
+import { needsPcre, patternMatches } from './pattern';
 import { policyDefinition, PolicyOptions } from './policy';
 import { assertApplied, assertMirrorable } from './policy-match';
 import { queueDefinition, QueueOptions } from './queue';
@@ -36,6 +36,7 @@ import {
   vhostDefinition,
   VhostOptions,
   withDefaultQueueType,
+  withDefaultVhost,
 } from './vhost';
 import { isUnresolved } from '../../core/model/unresolved';
 
@@ -78,6 +79,10 @@ export class DefinitionsBuilder implements Declarations {
   );
   /** The global parameters, and the runtime parameters of imported files. */
   public readonly parameters = new Parameters((kind, name) => this.subject(kind, name));
+  /** The exchanges, queues and policies of files. */
+  public readonly imported = new Set<object>();
+  /** The imported items that name an exchange which their brokers lacked too. */
+  public readonly dangling = new Set<object>();
   private readonly vhosts = new Map<string, VhostDefinition>();
   private readonly policies = new Map<string, PolicyDefinition>();
   private readonly exchanges = new Map<string, ExchangeDefinition>();
@@ -247,7 +252,8 @@ export class DefinitionsBuilder implements Declarations {
     const permission = this.users.permission(user, vhost);
     if (permission === undefined) return false;
     return [permission.configure, permission.write, permission.read].some(
-      (pattern) => isUnresolved(pattern) || isUnresolved(name) || patternMatches(pattern, name),
+      (pattern) =>
+        isUnresolved(pattern) || isUnresolved(name) || needsPcre(pattern) || patternMatches(pattern, name),
     );
   }
 
@@ -280,13 +286,13 @@ export class DefinitionsBuilder implements Declarations {
     parameters: readonly ParameterDefinition[] = [],
   ): DefinitionsDocument {
     this.users.assertAdministrator(this.subject('administrator', administrator.name), administrator.name);
-    for (const { kind, name, vhost, prop, exchange } of exchangeReferences(this))
-      this.assertExchange(this.subject(kind, name), prop, vhost, exchange);
-    assertMirrorable(this, this.version, ({ name }) => this.subject('policy', name));
-    assertApplied(this, this.version, ({ name }) => this.subject('policy', name));
-    const vhosts = [...this.vhosts.values()];
+    for (const { kind, name, vhost, item, prop, exchange } of exchangeReferences(this))
+      if (!this.dangling.has(item)) this.assertExchange(this.subject(kind, name), prop, vhost, exchange);
+    for (const check of [assertMirrorable, assertApplied])
+      check(this, this.version, ({ name }) => this.subject('policy', name), this.imported);
     const all = '.*';
     const { extraLines, defaultQueueType } = this.options;
+    const vhosts = withDefaultVhost([...this.vhosts.values()], extraLines);
     const type =
       defaultQueueType ?? (this.version.relaxesByVhostDefault ? brokerQueueType(extraLines) : undefined);
     const topicPermissions = this.users.topicPermissionList();

@@ -7,6 +7,7 @@ export interface ExchangeReference {
   readonly kind: string;
   readonly vhost: string;
   readonly name: string;
+  readonly item: object;
   readonly prop: string;
   readonly exchange: string;
 }
@@ -15,11 +16,13 @@ export interface ExchangeReference {
 export function exchangeReferences(declarations: Declarations): readonly ExchangeReference[] {
   const reference = (
     kind: string,
-    { vhost, name }: Pick<ExchangeReference, 'vhost' | 'name'>,
+    item: Pick<ExchangeReference, 'vhost' | 'name'>,
     prop: string,
     exchange: DefinitionValue | undefined,
   ): ExchangeReference[] =>
-    typeof exchange === 'string' && exchange !== '' ? [{ kind, vhost, name, prop, exchange }] : [];
+    typeof exchange === 'string' && exchange !== ''
+      ? [{ kind, vhost: item.vhost, name: item.name, item, prop, exchange }]
+      : [];
   return [
     ...declarations
       .exchangeList()

@@ -9,6 +9,7 @@ export const BROKER_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['cluster_name', 'the cluster has a name of its own'],
   ['internal_cluster_id', 'each cluster makes its own id'],
   ['imported_definition_hash_value', 'the broker notes its last import there'],
+  ['cdktf_brokers_imported', 'a deploy notes its last import there'],
 ]);
 
 /**

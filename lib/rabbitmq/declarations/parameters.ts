@@ -51,6 +51,11 @@ export class Parameters {
       );
   }
 
+  /** Lists the runtime parameters of imported files. */
+  public list(): readonly ParameterDefinition[] {
+    return [...this.imported.values()];
+  }
+
   public secrets(): readonly NamedSecret[] {
     return [...this.named];
   }

@@ -12,6 +12,12 @@ import { isUnresolved } from '../../core/model/unresolved';
  */
 export const MAX_COMPILED_CHARACTERS = 7000;
 const MAX_LENGTH = 1000;
+/** RabbitMQ 4.3 refuses a longer pattern; see `rabbit_re` in rabbitmq-server. */
+export const MAX_PATTERN_BYTES = 1024;
+/** The one inline option that is read here: it makes PCRE ignore case. */
+const IGNORE_CASE = /^\(\?i\)/;
+/** Inline options, atomic groups, possessive quantifiers, POSIX classes and escapes that only PCRE has. */
+const OF_PCRE = /\(\?[a-zP>#-]|[*+?}]\+|\[\[:|\\[AzZQpPhx]/;
 /** PCRE refuses more than 250 groups within each other. */
 const MAX_GROUPS = 100;
 /** Letters and digits that mean the same after a backslash in PCRE and in JavaScript. */
@@ -99,6 +105,21 @@ function firstUnsharedEscape(pattern: string): string | undefined {
   return undefined;
 }
 
+/** Tells whether a broker's own pattern can be matched here. */
+export function isReadable(pattern: string): boolean {
+  return patternProblem(caseSensitive(pattern)) === undefined;
+}
+
+/** Tells whether a pattern has syntax that only a broker can check. */
+export function needsPcre(pattern: string): boolean {
+  return OF_PCRE.test(pattern);
+}
+
+/** Removes a leading `(?i)`. */
+export function caseSensitive(pattern: string): string {
+  return pattern.replace(IGNORE_CASE, '');
+}
+
 /** Tells whether an accepted pattern matches anywhere in `name`, as the broker would. */
 export function patternMatches(pattern: string, name: string): boolean {
   return matcherOf(pattern)(name);
@@ -106,16 +127,16 @@ export function patternMatches(pattern: string, name: string): boolean {
 
 /** Compiles a pattern once, to match many names. */
 export function matcherOf(pattern: string): (name: string) => boolean {
-  const expression = compile(pattern);
+  const expression = compile(caseSensitive(pattern), IGNORE_CASE.test(pattern) ? 'i' : '');
   return (name) => expression.test(name);
 }
 
-function compile(pattern: string): RegExp {
+function compile(pattern: string, flags = ''): RegExp {
   // JavaScript's strict mode refuses needless escapes that PCRE allows: `\_`, `\:`, `\-` outside a class.
   const strict = pattern.replace(/\\(.)/gs, (whole, letter: string) =>
     /[A-Za-z0-9]/.test(letter) ? whole : `\\x${letter.charCodeAt(0).toString(16)}`,
   );
-  return new RegExp(strict, 'u');
+  return new RegExp(strict, `u${flags}`);
 }
 
 function syntaxProblem(pattern: string): string | undefined {

@@ -28,6 +28,7 @@ const MIRRORING = [
   'ha-promote-on-failure',
   'queue-master-locator',
 ];
+const IN_MEMORY = ['max-in-memory-length', 'max-in-memory-bytes'];
 const OF_STREAMS = ['max-age', 'stream-max-segment-size-bytes', 'initial-cluster-size'];
 /**
  * Keys that make a broker ignore a whole policy for a type of queue. This holds in each series that does not
@@ -45,6 +46,7 @@ const UNSUPPORTED: Readonly<Record<QueueType, readonly string[]>> = {
   quorum: [...OF_STREAMS, ...MIRRORING, 'queue-mode'],
   stream: [
     ...MIRRORING,
+    ...IN_MEMORY,
     'expires',
     'message-ttl',
     'dead-letter-exchange',
@@ -70,7 +72,11 @@ export function declaredIn(declarations: Declarations): readonly Declared[] {
   ];
 }
 
-function declaredQueue({ vhost, name, arguments: values }: QueueDefinition): Declared {
+export function declaredQueue({
+  vhost,
+  name,
+  arguments: values,
+}: Pick<QueueDefinition, 'vhost' | 'name' | 'arguments'>): Declared {
   const type = values['x-queue-type'] as QueueType;
   const own = type === 'stream' ? 'streams' : `${type}_queues`;
   return { kind: 'queue', vhost, name, scopes: ['all', 'queues', own], type };
@@ -79,27 +85,45 @@ function declaredQueue({ vhost, name, arguments: values }: QueueDefinition): Dec
 /**
  * Checks that the policies take effect on every exchange and queue that they match.
  * @param subjectOf names a policy in an error
+ * @param imported the items of files. Brokers have run with them, so they are not checked against each other
  * @throws ValidationError when two policies of one priority match the same exchange or queue
- * @throws ValidationError when a key would make the broker ignore a policy for a queue
+ * @throws ValidationError when a key would make the broker ignore a policy for a queue, or its overflow
  */
 export function assertApplied(
   declarations: Declarations,
   version: RabbitMqVersion,
   subjectOf: (policy: PolicyDefinition) => ErrorSubject,
+  imported: ReadonlySet<object>,
 ): void {
   const policies = new Policies(declarations.policyList());
   for (const item of declaredIn(declarations)) {
     const [first, second] = policies.matching(item).filter((policy) => hasEffect(policy, item, version));
     if (first === undefined) continue;
-    if (second?.priority === first.priority) {
+    if (second?.priority === first.priority && !(imported.has(first) && imported.has(second))) {
       throw new ValidationError(
         subjectOf(second),
         `priority must differ from that of policy "${first.name}", got ${first.priority} for both, which match ${item.kind} ` +
           `"${item.name}": it follows one of them only, so give that a higher one or join the two`,
       );
     }
+    if (imported.has(first) && imported.has(declarations.queue(item.vhost, item.name) ?? {})) continue;
     assertNotLeftOut(subjectOf(first), first, item, version);
+    assertRejects(subjectOf(first), first, item);
   }
+}
+
+/** Refuses an overflow that a quorum queue replaces by dropping its oldest message. */
+function assertRejects(
+  subject: ErrorSubject,
+  { definition }: PolicyDefinition,
+  { type, name }: Declared,
+): void {
+  if (type !== 'quorum' || definition['overflow'] !== 'reject-publish-dlx') return;
+  throw new ValidationError(
+    subject,
+    `overflow reject-publish-dlx is for classic queues only, got the quorum queue "${name}", which would drop ` +
+      'its oldest messages: use reject-publish, or a pattern without that queue',
+  );
 }
 
 /** A policy with its position among all policies. */
@@ -152,7 +176,8 @@ function hasEffect({ definition }: PolicyDefinition, { type }: Declared, version
 }
 
 /** Tells whether `key` makes a broker leave out the whole policy. */
-function isUnsupported(key: string, type: QueueType, version: RabbitMqVersion): boolean {
+export function isUnsupported(key: string, type: QueueType, version: RabbitMqVersion): boolean {
+  if (type === 'classic' && IN_MEMORY.includes(key)) return version.isAtLeast(3, 12);
   return UNSUPPORTED[type].includes(key) && !policyTargets(key, version).includes(type);
 }
 
@@ -179,10 +204,12 @@ export function assertMirrorable(
   declarations: Declarations,
   version: RabbitMqVersion,
   subjectOf: (policy: PolicyDefinition) => ErrorSubject,
+  imported: ReadonlySet<object>,
 ): void {
   const queues = declarations.queueList();
+  const own = queues.filter((queue) => !imported.has(queue));
   for (const policy of declarations.policyList()) {
-    const queue = wronglyMirrored(policy, queues);
+    const queue = wronglyMirrored(policy, imported.has(policy) ? own : queues);
     if (queue === undefined) continue;
     const type = queue.arguments['x-queue-type'] as QueueType;
     const way = version.policiesByQueueType

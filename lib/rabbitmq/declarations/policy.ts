@@ -43,6 +43,7 @@ const TARGETS: Readonly<Record<PolicyScope, readonly PolicyTarget[]>> = {
 /**
  * Checks a policy and returns its definition.
  * @param unchecked further keys, which pass as they are
+ * @param doubt runs each check of something that a broker takes, but that misses its aim
  * @throws ValidationError for a bad pattern, or a key that this broker does not know
  */
 export function policyDefinition(
@@ -51,6 +52,9 @@ export function policyDefinition(
   name: string,
   options: PolicyOptions,
   unchecked: DefinitionValues = {},
+  doubt = (check: () => void): void => {
+    check();
+  },
 ): PolicyDefinition {
   assertOptions(subject, options, OPTIONS.PolicyOptions);
   const { vhost = DEFAULT_VHOST, applyTo = 'all', definition, priority = 0 } = options;
@@ -62,10 +66,19 @@ export function policyDefinition(
   if (entries.length + Object.keys(unchecked).length === 0) {
     throw new ValidationError(subject, 'definition must set something, got {}: name at least one key');
   }
-  for (const [key, value] of entries) assertKey(subject, host, applyTo, key, value);
-  assertMirroring(subject, host, definition);
-  assertDeadLettering(subject, definition);
-  assertOverflow(subject, applyTo, definition);
+  for (const [key, value] of entries) {
+    assertKey(subject, host, key, value);
+    doubt(() => {
+      assertTarget(subject, host.version, applyTo, key);
+    });
+  }
+  assertMirroring(subject, definition);
+  doubt(() => {
+    const copies = definition['ha-params'];
+    if (typeof copies === 'number') assertCount(subject, 'ha-params', copies, 1, host.nodes);
+    assertDeadLettering(subject, definition);
+    assertOverflow(subject, applyTo, definition);
+  });
   return { vhost, name, pattern, 'apply-to': applyTo, definition: { ...definition, ...unchecked }, priority };
 }
 
@@ -82,7 +95,6 @@ function assertScope(subject: ErrorSubject, version: RabbitMqVersion, applyTo: s
 function assertKey(
   subject: ErrorSubject,
   { version, plugins }: DeclarationHost,
-  applyTo: PolicyScope,
   key: string,
   value: DefinitionValue,
 ): void {
@@ -103,6 +115,15 @@ function assertKey(
       `${key} needs the plugin ${rule.plugins.join(' or ')}: add it to plugins`,
     );
   }
+  rule.check(subject, key, value, version);
+}
+
+function assertTarget(
+  subject: ErrorSubject,
+  version: RabbitMqVersion,
+  applyTo: PolicyScope,
+  key: string,
+): void {
   const targets = policyTargets(key, version);
   if (!TARGETS[applyTo].some((target) => targets.includes(target))) {
     throw new ValidationError(
@@ -110,28 +131,20 @@ function assertKey(
       `${key} has no effect with applyTo ${applyTo}: it is for ${targets.join(', ')}`,
     );
   }
-  rule.check(subject, key, value, version);
 }
 
 /** Checks `ha-params`, which is a number of nodes or a list of names, depending on `ha-mode`. */
-function assertMirroring(
-  subject: ErrorSubject,
-  { nodes }: DeclarationHost,
-  definition: DefinitionValues,
-): void {
+function assertMirroring(subject: ErrorSubject, definition: DefinitionValues): void {
   const mode = definition['ha-mode'];
   const params = definition['ha-params'];
   if (mode === undefined && Object.keys(definition).some((key) => key.startsWith('ha-'))) {
     throw new ValidationError(subject, 'ha- keys need ha-mode, got none: add all or exactly');
   }
-  if (mode === 'exactly') {
-    if (typeof params !== 'number') {
-      throw new ValidationError(
-        subject,
-        `ha-mode exactly needs ha-params, got ${JSON.stringify(params)}: a number of nodes`,
-      );
-    }
-    assertCount(subject, 'ha-params', params, 1, nodes);
+  if (mode === 'exactly' && typeof params !== 'number') {
+    throw new ValidationError(
+      subject,
+      `ha-mode exactly needs ha-params, got ${JSON.stringify(params)}: a number of nodes`,
+    );
   }
   if (mode === 'all' && params !== undefined) {
     throw new ValidationError(subject, `ha-mode all takes no ha-params, got ${params}: leave it out`);

@@ -68,7 +68,7 @@ export interface QueueOptions {
   readonly leaderLocator?: 'client-local' | 'balanced';
   /**
    * Initial number of copies, at most the number of nodes; quorum and stream. A client that also declares the
-   * queue must pass the same number.
+   * queue must pass the same number. A deploy then gives a quorum queue a copy on every node.
    * @default all nodes
    */
   readonly initialGroupSize?: number;
@@ -229,7 +229,7 @@ export function queueDefinition(
   assertOneOf(subject, 'type', type, QUEUE_TYPES);
   assertLifetime(subject, host.version, type, durable, autoDelete);
   assertArguments(subject, options.arguments ?? {}, OPTION_OF_ARGUMENT);
-  assertStorage(subject, host.version, options.arguments ?? {});
+  assertStorage(subject, host.version, type, options.arguments ?? {});
   const values: Record<string, DefinitionValue> = { ...options.arguments, 'x-queue-type': type };
   for (const option of ARGUMENT_OPTIONS) {
     const value = options[option];
@@ -290,8 +290,19 @@ function assertLifetime(
 }
 
 /** Refuses storage that the version lacks. A broker does not start with a queue that it cannot make. */
-function assertStorage(subject: ErrorSubject, version: RabbitMqVersion, values: DefinitionValues): void {
+function assertStorage(
+  subject: ErrorSubject,
+  version: RabbitMqVersion,
+  type: QueueType,
+  values: DefinitionValues,
+): void {
   const storage = values['x-queue-version'];
+  if (storage !== undefined && type !== 'classic' && version.isAtLeast(4, 0)) {
+    throw new ValidationError(
+      subject,
+      `argument x-queue-version is for classic queues, got type ${type}: leave it out`,
+    );
+  }
   if (storage === undefined || version.classicQueueVersions.some((known) => known === storage)) return;
   throw new ValidationError(
     subject,

@@ -4,7 +4,7 @@ import { exactPattern } from '../../core/model/regular-expression';
 import { assertSecret, ISecret, NamedSecret } from '../../core/model/secret';
 import { add, key } from './declared-items';
 import { assertKnownText } from './entity-name';
-import { MAX_COMPILED_CHARACTERS } from './pattern';
+import { MAX_COMPILED_CHARACTERS, needsPcre } from './pattern';
 import {
   AddUserOptions,
   assertUserName,
@@ -183,5 +183,7 @@ function withGrants({ declared, write, read }: Permission): PermissionDefinition
 function widened(pattern: string, names: ReadonlySet<string>): string {
   if (names.size === 0) return pattern;
   const exact = exactPattern([...names].sort());
-  return pattern === NOTHING || pattern === '' ? exact : `${pattern}|${exact}`;
+  if (pattern === NOTHING || pattern === '') return exact;
+  // An inline option such as `(?i)` ends with its group.
+  return needsPcre(pattern) ? `(?:${pattern})|${exact}` : `${pattern}|${exact}`;
 }

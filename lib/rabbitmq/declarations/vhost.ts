@@ -42,6 +42,16 @@ export function brokerQueueType(extraLines: readonly string[] = []): string {
   return settingsOf(extraLines).get('default_queue_type') ?? 'classic';
 }
 
+/** Adds the vhost of the line `default_vhost`. A broker that has definitions does not make it. */
+export function withDefaultVhost(
+  vhosts: readonly VhostDefinition[],
+  extraLines: readonly string[] = [],
+): readonly VhostDefinition[] {
+  const name = settingsOf(extraLines).get('default_vhost') ?? DEFAULT_VHOST;
+  if (vhosts.some((vhost) => vhost.name === name)) return vhosts;
+  return [...vhosts, vhostDefinition('default_vhost', name, {})];
+}
+
 /** Fills in the default queue type where a vhost has none. */
 export function withDefaultQueueType(
   vhosts: readonly VhostDefinition[],

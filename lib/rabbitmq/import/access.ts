@@ -2,6 +2,7 @@
 import { ValidationError } from '../../core/model/errors';
 import { defined } from '../../core/model/options';
 import { secretPlaceholder } from '../../core/model/secret';
+import { needsPcre } from '../declarations/pattern';
 import {
   permissionDefinitions,
   topicPermissionDefinition,
@@ -13,8 +14,11 @@ import { filtered, tableOf, tagsOf, textOf, unchanged } from './fields';
 import { Item } from './item';
 
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
-/** Releases that hashed with MD5, and exported no algorithm. Source: "Credentials and Passwords". */
-const MD5_RELEASES = /^3\.[0-5]\./;
+/** Releases that exported no algorithm, and the one that they used. Source: "Credentials and Passwords". */
+const FORMER_HASHES = [
+  [/^3\.[0-5]\./, 'rabbit_password_hashing_md5'],
+  [/^3\.6\.0$/, 'rabbit_password_hashing_sha256'],
+] as const;
 
 export function importVhost({ entry, label, name, builder, report }: Item): void {
   if (builder.hasVhostOptions(name)) {
@@ -63,10 +67,16 @@ export function importUser({ entry, label, name, builder, secrets }: Item, versi
   } else if (hash === '') {
     builder.users.keep({ name, password_hash: '', ...rest }, undefined);
   } else {
-    const fallback = `rabbit_password_hashing_${MD5_RELEASES.test(version) ? 'md5' : 'sha256'}`;
-    const hashing_algorithm = textOf(label, entry, 'hashing_algorithm', fallback);
+    // Without an algorithm, a broker takes that of its setting `password_hashing_module`.
+    const fallback = FORMER_HASHES.find(([releases]) => releases.test(version))?.[1] ?? '';
+    const algorithm = textOf(label, entry, 'hashing_algorithm', fallback);
     builder.users.keep(
-      { name, password_hash: placeholder, hashing_algorithm, ...rest },
+      {
+        name,
+        password_hash: placeholder,
+        ...(algorithm === '' ? {} : { hashing_algorithm: algorithm }),
+        ...rest,
+      },
       secrets.ofUser(name, 'password_hash'),
     );
   }
@@ -78,8 +88,9 @@ export function importPermission(item: Item): void {
   const [configure = '', write = '', read = ''] = ['configure', 'write', 'read'].map((right) =>
     textOf(label, entry, right),
   );
-  for (const permission of permissionDefinitions(label, name, [{ vhost, configure, write, read }]))
-    builder.users.addPermission(permission);
+  const checked = { vhost, configure: checkable(configure), write: checkable(write), read: checkable(read) };
+  for (const permission of permissionDefinitions(label, name, [checked]))
+    builder.users.addPermission({ ...permission, configure, write, read });
 }
 
 export function importTopicPermission(item: Item): void {
@@ -90,10 +101,15 @@ export function importTopicPermission(item: Item): void {
   );
   // The management pages offer the default exchange first, so many exports have it.
   if (exchange === '') report.skip(label, 'the default exchange is no topic exchange, so it has no effect');
-  else
-    builder.users.addTopicPermission(
-      topicPermissionDefinition(label, name, { vhost, exchange, write, read }),
-    );
+  else {
+    const checked = { vhost, exchange, write: checkable(write), read: checkable(read) };
+    builder.users.addTopicPermission({ ...topicPermissionDefinition(label, name, checked), write, read });
+  }
+}
+
+/** Leaves the check of a pattern to the broker where only that reads it. */
+function checkable(pattern: string): string {
+  return needsPcre(pattern) ? '' : pattern;
 }
 
 function assertUser({ label, name, builder }: Item): void {

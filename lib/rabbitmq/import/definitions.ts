@@ -70,6 +70,18 @@ export class Definitions {
     return typeof version === 'string' ? version : undefined;
   }
 
+  /** Name and default queue type of the vhost whose export this is, if it says so. */
+  public get exportedVhost(): {
+    readonly name: JsonValue | undefined;
+    readonly queueType: JsonValue | undefined;
+  } {
+    const { metadata, original_vhost_name: name } = this.#content;
+    return {
+      name,
+      queueType: OBJECT.matches(metadata) ? (metadata as Entry)['default_queue_type'] : undefined,
+    };
+  }
+
   /** Names of the file's lists that no broker imports. */
   public get unknownSections(): readonly string[] {
     const isUnknown = ([name, value]: [string, unknown]): boolean =>

@@ -2,6 +2,7 @@ import { problemsIn } from '../../core/model/problems';
 import { assertNoPlaceholder } from '../../core/model/secret';
 import { key } from '../declarations/declared-items';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
+import { exchangeReferences } from '../declarations/exchange-references';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { DeclarationOwner } from '../handles/handle';
 import { RabbitMqPlugin } from '../plugins';
@@ -9,7 +10,9 @@ import { importPermission, importTopicPermission, importUser, importVhost } from
 import { Definitions, Entry, Section, SECTIONS } from './definitions';
 import { tableOf, textOf } from './fields';
 import { FileSecrets } from './file-secrets';
+import { FormerPolicies } from './former-policies';
 import { Item } from './item';
+import { KeptLifetimes } from './kept-lifetimes';
 import { AddDefinitionsOptions } from './options';
 import { importGlobalParameter, importParameter } from './parameter';
 import { importPolicy } from './policy';
@@ -33,6 +36,7 @@ interface Rule {
 /** Takes the items of one file in the order of `SECTIONS`, in which none refers to a later one. */
 export class FileImport {
   public readonly report = new Report();
+  public readonly lifetimes: KeptLifetimes;
   private readonly without: Without;
   private readonly secrets: FileSecrets;
   /** Ids of the items that the file has, by kind, vhost and name. */
@@ -46,11 +50,14 @@ export class FileImport {
   ) {
     this.without = new Without(owner.brokers, options.without);
     this.secrets = new FileSecrets(owner.brokers, definitions);
+    const former = FormerPolicies.of(definitions, options.vhost ?? DEFAULT_VHOST, builder.host().version);
+    this.lifetimes = new KeptLifetimes(builder, former, this.report, options.classicToQuorum ?? false);
   }
 
   /** Declares the items. `report` then has the problems, the warnings and what was left out. */
   public run(): void {
     const rules = this.rules();
+    const others = new Set(this.builder.imported);
     for (const section of SECTIONS) {
       const limits = section === 'parameters' ? this.vhostLimits() : [];
       for (const entry of [...this.definitions.entries(section), ...limits]) this.take(rules[section], entry);
@@ -58,6 +65,41 @@ export class FileImport {
     for (const section of this.definitions.unknownSections)
       this.report.lose(`list "${section}"`, 'no broker imports it');
     this.report.warnings.push(...this.without.warnings());
+    if (this.report.problems.length > 0) return;
+    this.lifetimes.keep();
+    this.noteExportedVhost();
+    this.noteDangling((item) => this.builder.imported.has(item) && !others.has(item));
+  }
+
+  /** Warns where the export of one vhost goes elsewhere, or into a vhost with another default type. */
+  private noteExportedVhost(): void {
+    const { name, queueType } = this.definitions.exportedVhost;
+    const { vhost = DEFAULT_VHOST } = this.options;
+    if (typeof name === 'string' && name !== vhost && this.options.vhost === undefined) {
+      this.report.warnings.push(
+        `the export of vhost "${name}" goes into "/": to keep the name, call addVhost and pass it as the option vhost`,
+      );
+    }
+    const type = this.builder.defaultQueueType(vhost) ?? 'classic';
+    if (typeof queueType === 'string' && queueType !== 'undefined' && queueType !== type)
+      this.report.lose(
+        `default_queue_type ${queueType}`,
+        `pass it to addVhost('${vhost}') as defaultQueueType`,
+      );
+  }
+
+  /** Lets the items of this file name an exchange that their brokers lacked too, and warns. */
+  private noteDangling(isOwn: (item: object) => boolean): void {
+    const { builder } = this;
+    for (const { kind, name, vhost, item, exchange } of exchangeReferences(builder)) {
+      if (!isOwn(item) || builder.hasExchange(vhost, exchange)) continue;
+      if (this.inFile.has(key('exchanges', vhost, exchange))) continue;
+      builder.dangling.add(item);
+      this.report.warnings.push(
+        `${kind} "${name}" in vhost "${vhost}" names the exchange "${exchange}", which the file lacks: ` +
+          'messages for it are dropped until it exists',
+      );
+    }
   }
 
   private rules(): Readonly<Record<Section, Rule>> {
@@ -85,7 +127,7 @@ export class FileImport {
         take: importGlobalParameter,
       },
       parameters: { noun: 'parameter', kind: 'parameters', take: importParameter },
-      policies: { noun: 'policy', kind: 'policies', take: given(importPolicy, classicToQuorum) },
+      policies: { noun: 'policy', kind: 'policies', take: importPolicy },
       exchanges: { noun: 'exchange', kind: 'exchanges', take: importExchange },
       queues: { noun: 'queue', kind: 'queues', take: given(importQueue, classicToQuorum) },
       bindings: { noun: 'binding of', field: 'destination', take: given(importBinding, bindings) },
@@ -93,7 +135,7 @@ export class FileImport {
   }
 
   private take(rule: Rule, entry: Entry): void {
-    const { owner, builder, secrets, report } = this;
+    const { owner, builder, secrets, report, lifetimes } = this;
     const enable = (plugin: RabbitMqPlugin): void => {
       if (owner.addPlugin === undefined) builder.usePlugins([...builder.host().plugins, plugin]);
       else owner.addPlugin(plugin);
@@ -104,7 +146,7 @@ export class FileImport {
       const vhost = isGlobal ? '' : textOf(noun, entry, 'vhost', this.options.vhost ?? DEFAULT_VHOST);
       const source = field === 'destination' ? ` to ${JSON.stringify(entry['source'] ?? null)}` : '';
       const label = `${noun} ${JSON.stringify(name)}${source}${isGlobal ? '' : ` in vhost ${JSON.stringify(vhost)}`}`;
-      const item = { entry, label, name, vhost, builder, secrets, report, enable };
+      const item = { entry, label, name, vhost, builder, secrets, report, lifetimes, enable };
       if (kind !== undefined) this.inFile.add(key(kind, vhost, name));
       const isNamed = kind !== undefined && this.without.has(kind, name, vhost);
       const reason = isNamed ? `without.${kind} names it` : this.missingFor(rule, item);
@@ -136,9 +178,14 @@ export class FileImport {
     const exchanges = [textOf('binding', entry, 'source'), ...(toExchange ? [name] : [])];
     if (exchanges.some((each) => isGone('exchanges', vhost, each, builder.hasExchange(vhost, each))))
       return 'its exchange is left out';
-    const isQueueGone =
-      !toExchange && isGone('queues', vhost, name, builder.queue(vhost, name) !== undefined);
-    return isQueueGone ? 'its queue is left out' : undefined;
+    // Exports lack the exchanges of federation links, which are internal.
+    if (exchanges.some((each) => each.startsWith('federation: ') && !builder.hasExchange(vhost, each)))
+      return 'a federation link makes it';
+    if (toExchange || builder.queue(vhost, name) !== undefined) return undefined;
+    if (isGone('queues', vhost, name, false)) return 'its queue is left out';
+    // Exports have the bindings of exclusive queues, but not the queues.
+    const isExclusive = name.startsWith('amq.') || this.definitions.version !== undefined;
+    return isExclusive ? 'its queue is not in the file, as an exclusive one is not' : undefined;
   }
 
   /** Makes parameters of the limits that stand only beside a vhost, where a broker would ignore them. */

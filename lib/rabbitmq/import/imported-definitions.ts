@@ -56,6 +56,13 @@ export function importDefinitions(
         `e.g. { without: { users: ['guest'] } }${listed(problems)}`,
     );
   }
+  // The stack may still declare a policy in the place of one that it leaves out.
+  brokers.node.addValidation({
+    validate: () => {
+      const shortened = work.lifetimes.problems();
+      return shortened.length === 0 ? [] : [`${file} would lose messages:${listed(shortened)}`];
+    },
+  });
   if (warnings.length > 0) Annotations.of(brokers).addWarning(`${file}:${listed(warnings)}`);
   const declared = (kind: string, name: string, exists: boolean): string => {
     if (exists) return name;

@@ -2,6 +2,7 @@ import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import { RabbitMqPlugin } from '../plugins';
 import { Entry } from './definitions';
 import { FileSecrets } from './file-secrets';
+import { KeptLifetimes } from './kept-lifetimes';
 import { Report } from './report';
 
 /** One object of a file, and where it goes. */
@@ -14,6 +15,7 @@ export interface Item {
   readonly builder: DefinitionsBuilder;
   readonly secrets: FileSecrets;
   readonly report: Report;
+  readonly lifetimes: KeptLifetimes;
   /** Turns on a plugin that the item needs. */
   readonly enable: (plugin: RabbitMqPlugin) => void;
 }

@@ -33,7 +33,7 @@ export interface AddDefinitionsOptions {
   readonly vhost?: string;
   /**
    * Makes quorum queues of the classic ones, which replaces mirroring. A queue stays classic if it is
-   * transient, deletes itself, has priorities or overflows by `reject-publish-dlx`. @default false
+   * transient, deletes itself, has priorities, or would drop messages that it now refuses. @default false
    */
   readonly classicToQuorum?: boolean;
 }

@@ -1,10 +1,13 @@
 /** Imports runtime parameters and global parameters. */
 import { ValidationError } from '../../core/model/errors';
-import { ParameterValue } from '../config/definitions';
+import { OBJECT } from '../../core/model/option-kinds';
+import { JsonValue, ParameterValue } from '../config/definitions';
 import { assertEntityName } from '../declarations/entity-name';
 import { BROKER_PARAMETERS } from '../declarations/global-parameter';
+import { isReadable } from '../declarations/pattern';
+import { OPERATOR_POLICY, operatorPolicies } from '../declarations/policy-entries';
 import { RabbitMqPlugin } from '../plugins';
-import { tableOf, textOf } from './fields';
+import { filtered, Table, tableOf, textOf } from './fields';
 import { Item } from './item';
 import { availableKeys } from './policy';
 
@@ -17,8 +20,12 @@ const PLUGINS: ReadonlyMap<string, Plugins> = new Map([
   ['federation-upstream-set', FEDERATION],
 ]);
 
+/** Matches a URI of the broker's own host, with its user. Without a user it logs in as `guest`. */
+const LOCAL_URI = /"amqps?:\/\/(?:([^:@"/]+)(?::[^@"]*)?@)?(?:localhost|127\.0\.0\.1)[:/?"]/g;
+const FILE_IN_URI = /[?&](?:cacertfile|certfile|keyfile)=([^&"]+)/g;
+
 export function importParameter(item: Item): void {
-  const { entry, label, name, vhost, builder, secrets, enable } = item;
+  const { entry, label, name, vhost, builder, secrets, lifetimes, enable } = item;
   const component = textOf(label, entry, 'component');
   assertEntityName(label, 'name', name);
   if (!builder.hasVhost(vhost))
@@ -33,16 +40,55 @@ export function importParameter(item: Item): void {
       label,
       `value must be an object or a list, got ${value === null ? 'nothing' : typeof value}`,
     );
-  if (component === 'operator_policy') {
+  if (component === OPERATOR_POLICY) {
     const policy = tableOf(label, { value }, 'value');
     const definition = availableKeys(item, tableOf(label, policy, 'definition'));
-    if (definition === undefined) return;
+    if (definition === undefined) {
+      lifetimes.addEmptied(1, vhost, name);
+      return;
+    }
     value = { ...policy, definition };
   }
-  builder.parameters.keep({ vhost, component, name, value: value as ParameterValue }, hidden.secrets);
+  if (PLUGINS.get(component) === FEDERATION) value = withoutMirroring(item, value);
+  if (PLUGINS.has(component)) warnOfUris(item);
+  const parameter = { vhost, component, name, value: value as ParameterValue };
+  builder.parameters.keep(parameter, hidden.secrets);
+  for (const policy of operatorPolicies([parameter])) {
+    if (isReadable(policy.pattern)) lifetimes.addPolicy(1, policy);
+    else
+      item.report.warnings.push(
+        `${label} has a pattern that only brokers read: check which queues follow it`,
+      );
+  }
   const [plugin, pages] = PLUGINS.get(component) ?? [];
   if (plugin !== undefined) enable(plugin);
   if (pages !== undefined && builder.host().plugins.includes('rabbitmq_management')) enable(pages);
+}
+
+/** Leaves out the field of an upstream, or of the members of a set, that RabbitMQ 4 refuses. */
+function withoutMirroring(item: Item, value: JsonValue): JsonValue {
+  if (Array.isArray(value))
+    return (value as readonly JsonValue[]).map((each) => withoutMirroring(item, each));
+  const { label, builder, report } = item;
+  if (!OBJECT.matches(value) || builder.host().version.mirroredClassicQueues) return value;
+  return filtered(value as Table, (field) => {
+    if (field === 'ha-policy') report.lose(`ha-policy of ${label}`, 'it was removed in RabbitMQ 4.0');
+    return field !== 'ha-policy';
+  });
+}
+
+/** Warns of logins and files that a link had on its former brokers. Quotes no URI, which has a password. */
+function warnOfUris({ entry, label, builder, report }: Item): void {
+  const text = JSON.stringify(entry['value']);
+  const users = [...text.matchAll(LOCAL_URI)].map(([, user = 'guest']) => user);
+  for (const user of new Set(users)) {
+    if (builder.users.has(user)) continue;
+    report.warnings.push(
+      `${label} logs in here as "${user}", who is not declared: call addUser, or change the URI`,
+    );
+  }
+  for (const path of new Set([...text.matchAll(FILE_IN_URI)].map(([, found = '']) => found)))
+    report.warnings.push(`${label} reads the file "${path}": put it on the nodes with addFile`);
 }
 
 export function importGlobalParameter({ entry, label, name, builder, secrets, report }: Item): void {

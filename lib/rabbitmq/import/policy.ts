@@ -1,5 +1,7 @@
 import { defined } from '../../core/model/options';
+import { problemsIn } from '../../core/model/problems';
 import { JsonValue } from '../config/definitions';
+import { caseSensitive } from '../declarations/pattern';
 import { policyDefinition, PolicyOptions } from '../declarations/policy';
 import { POLICY_KEYS } from '../declarations/policy-keys';
 import { RabbitMqVersion } from '../version';
@@ -7,10 +9,14 @@ import { filtered, Table, tableOf, textOf, unchanged } from './fields';
 import { Item } from './item';
 import { FORMER_LOCATORS } from './queue';
 
-export function importPolicy(item: Item, classicToQuorum: boolean): void {
-  const { entry, label, name, vhost, builder, report, enable } = item;
-  const definition = availableKeys(item, tableOf(label, entry, 'definition'));
-  if (definition === undefined) return;
+export function importPolicy(item: Item): void {
+  const { entry, label, name, vhost, builder, report, lifetimes, enable } = item;
+  const definition = availableKeys(item, withoutNodeNames(item, tableOf(label, entry, 'definition')));
+  if (definition === undefined) {
+    lifetimes.addEmptied(0, vhost, name);
+    return;
+  }
+  const pattern = textOf(label, entry, 'pattern');
   // The stack may add the upstream after the import.
   if (Object.keys(definition).some((key) => key.startsWith('federation-upstream')))
     enable('rabbitmq_federation');
@@ -18,22 +24,38 @@ export function importPolicy(item: Item, classicToQuorum: boolean): void {
     POLICY_KEYS.has(key) && !(key === 'queue-leader-locator' && FORMER_LOCATORS.includes(value));
   const options = defined({
     vhost,
-    pattern: textOf(label, entry, 'pattern'),
+    pattern: caseSensitive(pattern),
     applyTo: entry['apply-to'],
     priority: entry['priority'],
     definition: filtered(definition, isChecked),
   }) as PolicyOptions;
   const others = filtered(definition, (key, value) => !isChecked(key, value));
-  builder.keepPolicy(policyDefinition(label, builder.host(), name, options, unchanged(others)));
-  if (classicToQuorum && options.applyTo === 'classic_queues')
-    report.warnings.push(`${label} is for classic queues: those that become quorum queues do not follow it`);
+  const doubt = (check: () => void): void => {
+    report.warnings.push(...problemsIn(check));
+  };
+  const checked = policyDefinition(label, builder.host(), name, options, unchanged(others), doubt);
+  const policy = { ...checked, pattern };
+  builder.keepPolicy(policy);
+  builder.imported.add(policy);
+  lifetimes.addPolicy(0, policy);
+}
+
+/** Mirrors on as many nodes as `ha-mode: nodes` names, since the nodes here have other names. */
+function withoutNodeNames({ label, builder, report }: Item, definition: Table): Table {
+  const { version, nodes } = builder.host();
+  const names = definition['ha-params'];
+  if (definition['ha-mode'] !== 'nodes' || !Array.isArray(names) || !version.mirroredClassicQueues)
+    return definition;
+  const copies = Math.min(names.length, nodes);
+  report.lose(`the list of nodes of ${label}`, `the nodes have other names: it mirrors on any ${copies}`);
+  return { ...definition, 'ha-mode': 'exactly', 'ha-params': copies };
 }
 
 /** Leaves out the keys that the version lacks. Returns undefined when that leaves nothing of a policy. */
 export function availableKeys({ label, builder, report }: Item, definition: Table): Table | undefined {
   const { version } = builder.host();
   const kept = filtered(definition, (key, value) => {
-    const reason = lacking(version, key, value);
+    const reason = lackingKey(version, key, value);
     if (reason !== undefined) report.lose(`${key} of ${label}`, `it ${reason}`);
     return reason === undefined;
   });
@@ -42,7 +64,8 @@ export function availableKeys({ label, builder, report }: Item, definition: Tabl
   return undefined;
 }
 
-function lacking(version: RabbitMqVersion, key: string, value: JsonValue): string | undefined {
+/** Tells why a version cannot have a key of a policy. Returns undefined if it can. */
+export function lackingKey(version: RabbitMqVersion, key: string, value: JsonValue): string | undefined {
   if (key === 'queue-version' && value === 1 && !version.classicQueueVersions.includes(1))
     return `can only be 2 in RabbitMQ ${version.line}`;
   return POLICY_KEYS.get(key)?.unavailable?.(version);

@@ -1,6 +1,7 @@
 import { defined } from '../../core/model/options';
 import { JsonValue } from '../config/definitions';
 import { DeclarationHost } from '../declarations/declarations';
+import { QueueFacts } from '../declarations/lifetime';
 import { POLICY_KEYS } from '../declarations/policy-keys';
 import { OPTION_OF_ARGUMENT, queueDefinition, QueueOptions } from '../declarations/queue';
 import { filtered, Table, tableOf, unchanged } from './fields';
@@ -13,7 +14,7 @@ export const FORMER_LOCATORS: readonly JsonValue[] = ['random', 'least-leaders']
 
 /** Imports a queue with its arguments as they are spelt, since clients that declare it must match them. */
 export function importQueue(item: Item, classicToQuorum: boolean): void {
-  const { entry, label, name, vhost, builder, report } = item;
+  const { entry, label, name, vhost, builder, report, lifetimes } = item;
   const host = builder.host();
   if (name.startsWith('amq.')) {
     report.skip(label, 'the broker named it for one client');
@@ -32,7 +33,8 @@ export function importQueue(item: Item, classicToQuorum: boolean): void {
     return;
   }
   const former = typeOf(item, given);
-  const converts = classicToQuorum && former === 'classic' && canBeQuorum(item, given);
+  const before = { vhost, name, arguments: unchanged({ ...given, 'x-queue-type': former }) };
+  const converts = classicToQuorum && former === 'classic' && canBeQuorum(item, before);
   const type = converts ? 'quorum' : former;
   const values = filtered({ ...given, 'x-queue-type': type }, (argument, value) => {
     const isClassic = converts && CLASSIC_ONLY.includes(argument);
@@ -48,7 +50,10 @@ export function importQueue(item: Item, classicToQuorum: boolean): void {
     ...lifetime,
     vhost,
   } as QueueOptions);
-  builder.keepQueue({ ...queue, arguments: unchanged(values) });
+  const kept = { ...queue, arguments: unchanged(values) };
+  builder.keepQueue(kept);
+  builder.imported.add(kept);
+  lifetimes.addQueue(before, kept);
 }
 
 /** Finds the type that the queue had. The cluster's own default does not count: it is classic elsewhere. */
@@ -60,16 +65,22 @@ function typeOf({ entry, vhost, builder }: Item, values: Table): JsonValue {
   return named ?? (lasts ? builder.ownQueueType(vhost) : undefined) ?? 'classic';
 }
 
-function canBeQuorum({ entry, label, report }: Item, values: Table): boolean {
+function canBeQuorum({ entry, label, report, lifetimes }: Item, queue: QueueFacts): boolean {
+  const values = queue.arguments;
+  const overflow = lifetimes.overflowsOtherwise(queue);
   const obstacles = {
     'is transient': entry['durable'] === false,
     'deletes itself': entry['auto_delete'] === true,
     'has x-max-priority': values['x-max-priority'] !== undefined,
     'overflows by reject-publish-dlx': values['x-overflow'] === 'reject-publish-dlx',
+    [`overflows by ${overflow}, and its policy would make a quorum queue drop messages`]:
+      overflow !== undefined,
   };
   const obstacle = Object.entries(obstacles).find(([, holds]) => holds)?.[0];
-  if (obstacle !== undefined) report.warnings.push(`${label} stays classic, with one copy: it ${obstacle}`);
-  return obstacle === undefined;
+  if (obstacle === undefined) return true;
+  report.skip(`the type quorum of ${label}`, `it ${obstacle}`);
+  report.warnings.push(`${label} stays classic, with one copy: it ${obstacle}`);
+  return false;
 }
 
 /** Tells why the brokers cannot have an argument. Returns undefined if they can. */
@@ -84,7 +95,10 @@ function lacking(
     case 'x-queue-mode':
     case 'x-queue-master-locator':
       return version.isAtLeast(4, 3) ? none : undefined;
+    case 'x-max-priority':
+      return type === 'classic' ? undefined : 'it has an effect on classic queues only';
     case 'x-queue-version':
+      if (type !== 'classic') return 'it has an effect on classic queues only';
       return value === 1 && !version.classicQueueVersions.includes(1)
         ? `RabbitMQ ${version.line} has only version 2`
         : undefined;
@@ -107,6 +121,9 @@ function optionsOf(values: Table): Table {
     (argument, value) =>
       Object.hasOwn(OPTION_OF_ARGUMENT, argument) &&
       !['x-queue-mode', 'x-max-age'].includes(argument) &&
+      !(argument === 'x-max-priority' && value === 0) &&
+      // A broker takes this strategy without the settings that it needs.
+      !(argument === 'x-dead-letter-strategy' && value === 'at-least-once') &&
       !(argument === 'x-queue-leader-locator' && FORMER_LOCATORS.includes(value)),
   );
   return {

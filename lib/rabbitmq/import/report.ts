@@ -7,7 +7,9 @@ export interface LeftOut {
 }
 
 /** Most lines of an error or a warning. */
-const MOST_LINES = 20;
+const MOST_LINES = 30;
+/** Matches the names and numbers by which lines of one kind differ. */
+const PARTICULARS = /"(?:[^"\\]|\\.)*"|\d+/g;
 
 /** Collects what an import has to tell. */
 export class Report {
@@ -27,8 +29,20 @@ export class Report {
   }
 }
 
-/** Formats the first lines as a list. */
+/** Formats lines as a list. Of too many, keeps the first ones of each kind, so that no kind hides another. */
 export function listed(lines: readonly string[]): string {
+  const counts = new Map<string, number>();
+  const ranked = lines.map((line, place) => {
+    const kind = line.replace(PARTICULARS, '');
+    const rank = counts.get(kind) ?? 0;
+    counts.set(kind, rank + 1);
+    return { line, place, rank };
+  });
+  const shown = ranked
+    .sort((one, other) => one.rank - other.rank)
+    .slice(0, MOST_LINES)
+    .sort((one, other) => one.place - other.place)
+    .map(({ line }) => line);
   const rest = lines.length > MOST_LINES ? [`and ${lines.length - MOST_LINES} more`] : [];
-  return [...lines.slice(0, MOST_LINES), ...rest].map((line) => `\n  - ${line}`).join('');
+  return [...shown, ...rest].map((line) => `\n  - ${line}`).join('');
 }

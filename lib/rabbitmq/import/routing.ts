@@ -1,4 +1,5 @@
 /** Imports exchanges and bindings. */
+import { ValidationError } from '../../core/model/errors';
 import { defined } from '../../core/model/options';
 import { bindingDefinition, BindingOptions, bindingKey } from '../declarations/binding';
 import { exchangeDefinition, ExchangeOptions } from '../declarations/exchange';
@@ -38,7 +39,9 @@ export function importExchange({ entry, label, name, vhost, builder, report }: I
     name,
     options,
   );
-  builder.keepExchange({ ...exchange, arguments: unchanged(values) });
+  const kept = { ...exchange, arguments: unchanged(values) };
+  builder.keepExchange(kept);
+  builder.imported.add(kept);
 }
 
 /** @param seen ids of the file's bindings so far. A broker takes a repeated binding once */
@@ -58,6 +61,16 @@ export function importBinding({ entry, label, vhost, builder, report }: Item, se
     ...bindingDefinition(label, options),
     arguments: unchanged(tableOf(label, entry, 'arguments')),
   };
+  const rounded = Object.entries(binding.arguments).find(
+    ([, value]) => Number.isInteger(value) && !Number.isSafeInteger(value),
+  );
+  if (rounded !== undefined) {
+    throw new ValidationError(
+      label,
+      `argument ${rounded[0]} must be below 2^53, got a number that would be rounded and match no message: ` +
+        'take the binding out of the file, and let a client make it',
+    );
+  }
   if (!seen.has(bindingKey(binding))) builder.keepBinding(binding);
   seen.add(bindingKey(binding));
 }

@@ -225,7 +225,8 @@ describe('addDefinitions', () => {
   it('names the hashing algorithm that the release of the file used', () => {
     const users = [{ name: 'u', password_hash: HASHES.legacy }];
     expect(imported({ rabbit_version: '3.5.7', users }).users[1]?.hashing_algorithm).toMatch(/md5$/);
-    expect(imported({ rabbit_version: '3.12.0', users }).users[1]?.hashing_algorithm).toMatch(/sha256$/);
+    expect(imported({ rabbit_version: '3.6.0', users }).users[1]?.hashing_algorithm).toMatch(/sha256$/);
+    expect(imported({ rabbit_version: '3.12.0', users }).users[1]).not.toHaveProperty('hashing_algorithm');
   });
 
   it('puts the export of one vhost into the given one, whose default type counts', () => {

@@ -1,0 +1,40 @@
+import { ParameterDefinition, PolicyDefinition } from '../config/definitions';
+import { ByLevel, PolicyLevels } from '../declarations/lifetime';
+import { isReadable } from '../declarations/pattern';
+import { operatorPolicies, policiesIn } from '../declarations/policy-entries';
+import { RabbitMqVersion } from '../version';
+import { Definitions, Entry } from './definitions';
+
+/** The policies of a file as its brokers applied them, before anything is left out. */
+export class FormerPolicies extends PolicyLevels {
+  /**
+   * @param vhost where items without a vhost go
+   * @param version stands in for a release that the file does not name
+   */
+  public static of(definitions: Definitions, vhost: string, version: RabbitMqVersion): FormerPolicies {
+    const placed = (entries: readonly Entry[]): readonly Entry[] =>
+      entries.map((entry) => ({ ...entry, vhost: entry['vhost'] ?? vhost }));
+    const readable = (policies: readonly PolicyDefinition[]): readonly PolicyDefinition[] =>
+      policies.filter(({ pattern }) => isReadable(pattern));
+    const parameters = placed(definitions.entries('parameters')) as unknown as readonly ParameterDefinition[];
+    return new FormerPolicies(
+      [readable(policiesIn(placed(definitions.entries('policies')))), readable(operatorPolicies(parameters))],
+      seriesOf(definitions.version) ?? version,
+    );
+  }
+
+  private constructor(
+    public readonly all: ByLevel<readonly PolicyDefinition[]>,
+    version: RabbitMqVersion,
+  ) {
+    super(all, version);
+  }
+}
+
+/** Finds the known series that treats policies as `release` does. */
+function seriesOf(release = ''): RabbitMqVersion | undefined {
+  const [major = 0, minor = 0] = release.split('.').map(Number);
+  if (major >= 4) return RabbitMqVersion.NEWEST;
+  if (major !== 3) return undefined;
+  return minor >= 12 ? RabbitMqVersion.V3_13 : RabbitMqVersion.V3_10;
+}

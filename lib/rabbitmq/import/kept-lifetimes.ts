@@ -1,0 +1,233 @@
+import { exactPattern } from '../../core/model/regular-expression';
+import { DefinitionValues, PolicyDefinition } from '../config/definitions';
+import { DefinitionsBuilder } from '../declarations/definitions-builder';
+import {
+  ByLevel,
+  LIFETIME_KEYS,
+  lifetimeOf,
+  LIMIT_KEYS,
+  namedQueues,
+  PolicyLevels,
+  QueueFacts,
+  queuesBy,
+  shortenings,
+  typeOfQueue,
+} from '../declarations/lifetime';
+import { MAX_PATTERN_BYTES } from '../declarations/pattern';
+import { OPERATOR_POLICY, operatorPolicies } from '../declarations/policy-entries';
+import { isUnsupported } from '../declarations/policy-match';
+import { FormerPolicies } from './former-policies';
+import { lackingKey } from './policy';
+import { Report } from './report';
+
+/** A policy needs a key. Both levels and all types of queues take this one, and no queue reaches it. */
+const NO_LIMIT: DefinitionValues = { 'max-length-bytes': Number.MAX_SAFE_INTEGER };
+const NO_DELIVERY_LIMIT: DefinitionValues = { 'delivery-limit': -1 };
+/** A broker tries each policy on each queue. Beyond this many queues, one policy serves their whole vhost. */
+const MOST_NAMED_QUEUES = 500;
+const LOWEST_PRIORITY = -2_147_483_648;
+
+type Level = 0 | 1;
+const LEVELS: ByLevel<Level> = [0, 1];
+const NOUNS: ByLevel<string> = ['policy', 'operator policy'];
+
+/** A queue as the file has it, and as it is declared. */
+interface Move {
+  readonly former: QueueFacts;
+  readonly queue: QueueFacts;
+}
+
+/** A policy that some queues need, without their names. */
+type Need = Pick<PolicyDefinition, 'vhost' | 'priority' | 'definition'> & { readonly level: Level };
+
+/**
+ * Compares the effective settings of each imported queue with those that it had, and adds the policies that
+ * keep them. They differ where keys are left out, where a queue changes its type, and by new defaults.
+ */
+export class KeptLifetimes {
+  private readonly moves: Move[] = [];
+  /** The policies of this import. */
+  private readonly taken: ByLevel<PolicyDefinition[]> = [[], []];
+  /** Ids of the policies that the import has taken or emptied. The user has left the others out. */
+  private readonly wanted = new Set<string>();
+  private readonly emptied: (readonly [Level, string])[] = [];
+
+  public constructor(
+    private readonly builder: DefinitionsBuilder,
+    private readonly former: FormerPolicies,
+    private readonly report: Report,
+    private readonly classicToQuorum: boolean,
+  ) {}
+
+  /** Notes an imported policy. */
+  public addPolicy(level: Level, policy: PolicyDefinition): void {
+    this.taken[level].push(policy);
+    this.wanted.add(idOf(level, policy));
+  }
+
+  /** Notes a policy of which no key is left. */
+  public addEmptied(level: Level, vhost: string, name: string): void {
+    const id = idOf(level, { vhost, name });
+    this.emptied.push([level, id]);
+    this.wanted.add(id);
+  }
+
+  public addQueue(former: QueueFacts, queue: QueueFacts): void {
+    this.moves.push({ former, queue });
+  }
+
+  /** Names the overflow of a classic queue that would drop messages as a quorum queue. */
+  public overflowsOtherwise(former: QueueFacts): string | undefined {
+    const followed = this.former.followedBy(former);
+    const before = this.former.lifetimeOf(former);
+    const quorum = { ...former, arguments: { ...former.arguments, 'x-queue-type': 'quorum' } };
+    const after = lifetimeOf(quorum, followed, this.former.version);
+    return shortenings(before, after).includes('overflow') ? String(before['overflow']) : undefined;
+  }
+
+  /** Declares the policies that keep the settings, and warns of each. */
+  public keep(): void {
+    for (const [level, id] of this.emptied) this.keepShield(level, id);
+    const now = this.levels(this.taken);
+    const needs = this.moves.flatMap((move) =>
+      this.needsOf(move, now).map((need) => [JSON.stringify(need), move.queue] as const),
+    );
+    for (const [need, queues] of queuesBy(needs)) this.keepFor(JSON.parse(need) as Need, queues);
+    const kept = this.levels(this.taken);
+    const limited = this.moves.filter(({ former, queue }) => {
+      const after = kept.lifetimeOf(queue);
+      return shortenings(this.former.lifetimeOf(former), after).includes('delivery-limit');
+    });
+    if (limited.length === 0) return;
+    this.report.warnings.push(
+      `${namedQueues(limited.map(({ queue }) => queue))}: a message goes to the dead letter exchange at the ` +
+        'delivery limit, which is new: set delivery-limit in a policy to choose it',
+    );
+  }
+
+  /** Lists the queues whose messages would go sooner since `without` names a policy. Asks at synth. */
+  public problems(): readonly string[] {
+    const all = [this.builder.policyList(), operatorPolicies(this.builder.parameters.list())] as const;
+    const leftOut = LEVELS.some((level) => this.former.all[level].some((each) => !this.wants(level, each)));
+    if (!leftOut) return [];
+    const now = this.levels(all);
+    const found = this.moves.flatMap(({ former, queue }) => {
+      const followed = this.former.followedBy(former);
+      const gone = LEVELS.map((level) => (this.wants(level, followed[level]) ? undefined : followed[level]));
+      const [winner] = now.followedBy(queue);
+      const policy = gone.find((each) => each !== undefined);
+      // A policy of the stack says in the code what the queue gets.
+      if (policy === undefined || (winner !== undefined && !this.builder.imported.has(winner))) return [];
+      const after = now.lifetimeOf(queue);
+      const lines = shortenings(this.former.lifetimeOf(former), after)
+        .filter((key) => key === 'overflow' || LIMIT_KEYS.includes(key))
+        .map((key) => `${key} ${JSON.stringify(after[key])}`);
+      const text = `would get ${lines.join(', ')} without policy "${policy.name}"`;
+      return lines.length === 0 ? [] : [[text, queue] as const];
+    });
+    return [...queuesBy(found)].map(
+      ([text, queues]) => `${namedQueues(queues)} ${text}: take that policy, or declare another by addPolicy`,
+    );
+  }
+
+  private wants(level: Level, policy: PolicyDefinition | undefined): boolean {
+    return policy === undefined || this.wanted.has(idOf(level, policy));
+  }
+
+  private levels(policies: ByLevel<readonly PolicyDefinition[]>): PolicyLevels {
+    return new PolicyLevels(policies, this.builder.host().version);
+  }
+
+  /** Keeps an emptied policy that may shield queues from limits. Clients may declare such queues later. */
+  private keepShield(level: Level, id: string): void {
+    const policy = this.former.all[level].find((each) => idOf(level, each) === id);
+    if (policy === undefined || policy['apply-to'] === 'exchanges') return;
+    const lower = this.taken[level].find(
+      (other) =>
+        other.vhost === policy.vhost &&
+        other.priority < policy.priority &&
+        LIMIT_KEYS.some((key) => key in other.definition),
+    );
+    if (lower === undefined) return;
+    const isForClassic =
+      !this.classicToQuorum &&
+      this.builder.host().version.policiesByQueueType &&
+      Object.keys(policy.definition).some((key) => isUnsupported(key, 'quorum', this.former.version));
+    const scope = isForClassic ? 'classic_queues' : 'queues';
+    this.declare(level, { ...policy, 'apply-to': scope, definition: NO_LIMIT });
+    this.report.warnings.push(
+      `${NOUNS[level]} "${policy.name}" in vhost "${policy.vhost}" stays without an effect of its own: ` +
+        `it shields its queues from the limits of "${lower.name}"`,
+    );
+  }
+
+  /** Lists the policies by which a queue gets back what it had. */
+  private needsOf({ former, queue }: Move, now: PolicyLevels): readonly Need[] {
+    const { version } = now;
+    const [before, after] = [this.former.followedBy(former), now.followedBy(queue)];
+    const usable = (level: Level): DefinitionValues => {
+      const policy = this.wants(level, before[level]) ? before[level] : after[level];
+      const entries = Object.entries({ ...policy?.definition }).filter(
+        ([key, value]) =>
+          lackingKey(version, key, value) === undefined && !isUnsupported(key, typeOfQueue(queue), version),
+      );
+      return Object.fromEntries(entries);
+    };
+    const [policy, operator] = [usable(0), usable(1)];
+    const kept = lifetimeOf(queue, [{ definition: policy }, { definition: operator }], version);
+    const drops =
+      shortenings(this.former.lifetimeOf(former), kept).includes('delivery-limit') &&
+      kept['dead-letter-exchange'] === undefined;
+    const wanted = [policy, drops ? { ...NO_DELIVERY_LIMIT, ...operator } : operator] as const;
+    return LEVELS.flatMap((level) => {
+      const winner = after[level];
+      const has = winner?.definition === NO_LIMIT ? {} : { ...winner?.definition };
+      if (LIFETIME_KEYS.every((key) => has[key] === wanted[level][key])) return [];
+      const priority = winner === undefined ? (before[level]?.priority ?? 0) : winner.priority + 1;
+      return [{ level, vhost: queue.vhost, priority, definition: wanted[level] }];
+    });
+  }
+
+  private keepFor({ level, ...need }: Need, queues: readonly QueueFacts[]): void {
+    const definition = Object.keys(need.definition).length === 0 ? NO_LIMIT : need.definition;
+    const isPlain = JSON.stringify(definition) === JSON.stringify(NO_DELIVERY_LIMIT) && need.priority === 0;
+    const policies =
+      isPlain && queues.length > MOST_NAMED_QUEUES
+        ? [{ name: 'kept-for-all', pattern: '.*', 'apply-to': 'quorum_queues', priority: LOWEST_PRIORITY }]
+        : chunks(queues.map(({ name }) => name)).map((names) => ({
+            name: `kept-for-${names[0]}`,
+            pattern: exactPattern(names),
+            'apply-to': 'queues',
+          }));
+    for (const policy of policies) this.declare(level, { ...need, definition, ...policy });
+    const what = definition === NO_LIMIT ? 'no limit' : JSON.stringify(definition);
+    this.report.warnings.push(
+      `${namedQueues(queues)} would get other settings than before: ` +
+        `the added ${NOUNS[level]} "${policies[0]?.name}" keeps ${what}`,
+    );
+  }
+
+  private declare(level: Level, policy: PolicyDefinition): void {
+    const { vhost, name, ...value } = policy;
+    this.taken[level].push(policy);
+    this.builder.imported.add(policy);
+    if (level === 0) this.builder.keepPolicy(policy);
+    else this.builder.parameters.keep({ vhost, component: OPERATOR_POLICY, name, value: value as never }, []);
+  }
+}
+
+function idOf(level: Level, { vhost, name }: Pick<PolicyDefinition, 'vhost' | 'name'>): string {
+  return JSON.stringify([level, vhost, name]);
+}
+
+/** Splits names so that each part fits into one pattern. */
+function chunks(names: readonly string[]): readonly (readonly string[])[] {
+  const parts: string[][] = [];
+  for (const name of names) {
+    const last = parts.at(-1);
+    const fits = last !== undefined && Buffer.byteLength(exactPattern([...last, name])) <= MAX_PATTERN_BYTES;
+    if (fits) last.push(name);
+    else parts.push([name]);
+  }
+  return parts;
+}
