@@ -152,7 +152,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
       settleCommand: nodeCommand('settle'),
       commandService: RABBITMQ_KIND,
       // Somewhat more than the limits within the commands.
-      limitSeconds: { joined: 1200, settle: 1200, leave: 3600 },
+      limitSeconds: { joined: 2400, settle: 1200, leave: 3600 },
     };
   }
 }

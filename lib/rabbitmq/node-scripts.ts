@@ -13,20 +13,23 @@ const ACTIONS = {
   drain: ['rabbitmq_leaders'],
   settle: ['rabbitmq_leaders'],
   describe: ['rabbitmq_leaders'],
-  reload: ['rabbitmq_reload'],
+  reload: ['rabbitmq_reload', 'rabbitmq-declare'],
+  declare: ['rabbitmq_declare', 'rabbitmq_omissions'],
   members: ['rabbitmq_members'],
   streams: ['rabbitmq_streams'],
-  joined: ['rabbitmq_joined', 'rabbitmq-members', 'rabbitmq-streams'],
+  joined: ['rabbitmq_joined', 'rabbitmq-declare', 'rabbitmq-members', 'rabbitmq-streams', 'rabbitmq-recover'],
   leave: ['rabbitmq_leave', 'rabbitmq-members', 'rabbitmq-streams'],
 } as const;
 
 const SHELL_SCRIPTS = [
+  'admission',
   'check',
   'cli',
   'declared',
   'entrypoint',
   'eval',
   'health',
+  'peers',
   'redact',
   'release',
   'restart-cause',
@@ -44,16 +47,18 @@ export function brokerScripts(): readonly ScriptSpec[] {
     nodeScript('install-files'),
     ...SHELL_SCRIPTS.map((name) => nodeScript(`rabbitmq-${name}`)),
     ...Object.entries(ACTIONS).map(([action, needs]) => needing(alias(action), needs)),
+    ...scriptWithModule('rabbitmq-policy-check', 'rabbitmq_omissions'),
+    ...scriptWithModule('rabbitmq-recover', 'rabbitmq_survivor'),
     ...scriptWithModule('rabbitmq-upgrade-check', 'rabbitmq_upgrade'),
     ...scriptWithModule('rabbitmq-node', 'rabbitmq_node'),
-    erlangScript('rabbitmq_loader', 'script'),
+    ...['rabbitmq_loader', 'rabbitmq_dismiss'].map((name) => erlangScript(name, 'script')),
     ...['rabbitmq_check', ...modules].map((module) => erlangScript(module)),
   ];
 }
 
 /** Tells whether a script only changes the members of a cluster. */
 export function changesMembers({ name }: ScriptSpec): boolean {
-  return /^rabbitmq[-_](?:joined|leave|members|streams)$/.test(name);
+  return /^rabbitmq[-_](?:joined|leave|members|streams|recover|survivor)$/.test(name);
 }
 
 /** Returns a shell script and the Erlang module that it has the broker run. */

@@ -41,8 +41,13 @@ async function start(
   const root = mkdtempSync(join(tmpdir(), 'brokers-entry-point-'));
   const scripts = [
     'install-files',
+    'rabbitmq-admission',
+    'rabbitmq-cli',
     'rabbitmq-declared',
     'rabbitmq-entrypoint',
+    'rabbitmq-health',
+    'rabbitmq-node',
+    'rabbitmq-peers',
     'rabbitmq-redact',
     'warren-standby',
     'warren-store',
@@ -122,6 +127,28 @@ describe('a stop of a broker', () => {
     expect(await stop()).toBe('0');
     expect(await logs()).not.toContain('serves');
   });
+});
+
+describe('a node without data', () => {
+  const cluster = 'khepri\nrabbit@n-1\nrabbit@n-2\nrabbit@n-3\n';
+  const node = (...words: string[]): ReturnType<typeof run> =>
+    run('docker', ['exec', NAME, `${BIN}/rabbitmq-node`, ...words]);
+
+  it('founds no cluster while others do not answer, whatever folders it has, until it is told to', async () => {
+    const files = { '/var/lib/rabbitmq/mnesia/rabbit@n-1/rabbit_serial': '' };
+    await start('rabbitmq-entrypoint', 'waits for n-2 n-3, which may have the messages', { cluster, files });
+    expect((await node('ready', '--explain')).output).toMatch(/^has no data, and waits for n-2 n-3/);
+    expect((await node('begin')).output).toContain('gives up all messages on the nodes that do not answer');
+    expect(await logs()).not.toContain('serves');
+    await node('begin', '--without-their-data');
+    await until('it starts', 15, async () => (await logs()).includes('serves'));
+  });
+});
+
+it('a broker stands by although somebody has removed the lock file of the store', async () => {
+  const hold = HOLD.replace('mnesia/.lock', 'mnesia');
+  await start('hold', 'standing by', { files: { [`${BIN}/hold`]: hold } });
+  expect(await logs()).not.toContain('serves');
 });
 
 describe('data of an earlier series', () => {

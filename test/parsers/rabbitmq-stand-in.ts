@@ -63,6 +63,9 @@ export class StandIn {
     await this.put({
       ...Object.fromEntries(hurried),
       [streams]: SCRIPT_FILES[streams]?.replace('120', '0') ?? '',
+      // Real brokers test the import; see test/e2e/rabbitmq/declared.test.ts.
+      [`${BIN}/rabbitmq_declare`]:
+        '-module(rabbitmq_declare).\n-export([declare/2]).\ndeclare(_, _) -> ok.\n',
       [`${BIN}/rabbitmq-cli`]: CLI,
       [`${BIN}/rabbitmq-health`]: '#!/bin/bash\n[[ -v ACCEPTS ]] || exec test "$1" = n-1\neval "$ACCEPTS"\n',
       '/etc/brokers/cluster': 'khepri\nrabbit@n-1\nrabbit@n-2\nrabbit@n-3\n',

@@ -19,6 +19,7 @@ let broker: Broker;
 async function start(image: string, ...options: readonly string[]): Promise<void> {
   const files = {
     '/etc/brokers/cluster': 'mnesia\nrabbit@broker-1\n',
+    '/etc/rabbitmq/definitions.json': '{}',
     '/etc/rabbitmq/enabled_plugins': '[rabbitmq_management].\n',
   };
   broker = await Broker.start(

@@ -49,9 +49,9 @@ describe('a broker as a service', () => {
         .join(' ');
     const pair = new FakePlatform();
     new Warren(stack, 'mail', { platform: pair });
-    expect(modules(forFirstBoot(platform.group))).toBe('');
-    expect(modules(withoutUnused(platform.group))).toBe('leave loader members node ready streams');
-    expect(modules(forFirstBoot(pair.group))).toBe('hand_back loader node');
+    expect(modules(forFirstBoot(platform.group))).toBe('dismiss');
+    expect(modules(withoutUnused(platform.group))).toBe('dismiss leave loader members node ready streams');
+    expect(modules(forFirstBoot(pair.group))).toBe('dismiss hand_back loader node');
   });
 
   it('asks before it stops, drains, and spreads leaders over the nodes at the end', () => {

@@ -28,9 +28,21 @@ if [[ -e $flags && $(<"$flags") != *"${REQUIRED_FLAG:-}"* &&
     'declare the version that it had and upgrade from there' >&2
   exit 1
 fi
-echo "${DECLARED_VERSION:-}" >"$begun"
+# Writes only a change, so that neither a full disk nor a power cut empties the file.
+if [[ $(cat "$begun" 2>/dev/null) != "${DECLARED_VERSION:-}" ]]; then
+  echo "${DECLARED_VERSION:-}" >"$begun"
+  sync "$begun"
+fi
 [[ ! -e /etc/rabbitmq/tls/names ]] || /opt/brokers/bin/rabbitmq-certificates
 cat /etc/brokers/amqp-port >>/var/lib/rabbitmq/amqp-ports 2>/dev/null || true
+
+export HOME=/var/lib/rabbitmq
+cd "$HOME"
+# A node that has left is unknown to the others, so it joins as a new node.
+[[ ! -e forgotten ]] || rm -rf mnesia forgotten
+# Waits in the background, since a shell handles no signal during a foreground command.
+/opt/brokers/bin/rabbitmq-admission &
+wait $!
 
 # A RAM node needs another node for its metadata. Alone, it would start its own cluster as a disc node.
 # shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
@@ -49,14 +61,6 @@ fi
 # Skips Debian's wrapper on the path, which loses SIGTERM and hides the log.
 server=/usr/lib/rabbitmq/bin/rabbitmq-server
 [[ -x $server ]] || server=rabbitmq-server
-export HOME=/var/lib/rabbitmq
-cd "$HOME"
-# A node that has left is unknown to the others, so it joins as a new node.
-[[ ! -e forgotten ]] || rm -rf mnesia forgotten
-# A node that has lost its disk is still a member. The others must forget it before it can join again.
-[[ -d mnesia ]] || ! another_serves ||
-  /opt/brokers/bin/rabbitmq-cli rabbitmqctl --node "$node" forget_cluster_node "$RABBITMQ_NODENAME" \
-    &>/dev/null || true
 # Crash dumps go to the data volume, since the log folder ends with the container.
 export ERL_CRASH_DUMP=$HOME/erl_crash.dump ERL_CRASH_DUMP_BYTES=100000000
 run=(setpriv --reuid=rabbitmq --regid=rabbitmq --init-groups "$server")

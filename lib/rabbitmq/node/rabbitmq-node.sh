@@ -10,7 +10,12 @@
 #   settle                    spreads the leaders of queues over all nodes
 #   describe                  prints the release and how many queues this node leads
 #   reload                    applies a changed list of plugins, and imports the definitions again
-#   joined                    completes a change of members, or an upgrade
+#   declare                   makes all that is declared exist, or says why the broker refuses it
+#   omissions FILE            exits 3 when these definitions would shorten the life of messages unasked
+#   joined                    declares, then completes a change of members or an upgrade
+#   rejoin                    gives a node that had lost its data its copies of queues again
+#   recover                   on an empty node: lets the nodes with data serve without the empty ones
+#   begin --without-their-data   on an empty node: founds a new cluster although some nodes do not answer
 #   leave HOST [OTHER...]     takes HOST out of the cluster; exits 3 when HOST stays as it was
 #   members grow|shrink NODE...   adds or removes members of all quorum queues
 #   streams NODE...           adds the replicas that streams lack
@@ -78,6 +83,21 @@ why_missing() {
   fi
 }
 
+# Imports by function $1 of `module`. Codes 2 and 3 come with a whole sentence.
+import() {
+  if ask 900 "$1"; then
+    [[ -z $answer ]] || echo "$answer"
+    return
+  fi
+  ((code == 2 || code == 3)) || answer="the definitions are refused: $answer"
+  fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
+}
+
+# Fails with the reason why this node does not start, if it has noted one; see `rabbitmq-admission`.
+fail_if_waiting() {
+  ! answer=$(grep . /run/brokers/waiting 2>/dev/null) || fail "$answer"
+}
+
 ready() {
   local wait=0 explain='' without=()
   while shift; do
@@ -90,10 +110,11 @@ ready() {
   # The AMQP listener opens last in a boot. Asking Erlang earlier only slows the boot of all nodes down.
   for host in "${nodes[@]#*@}"; do
     until [[ $explain || " ${without[*]} " == *" $host "* ]] || $bin/rabbitmq-health "$host"; do
-      ((SECONDS < wait)) || fail "$host does not accept AMQP connections yet"
+      ((SECONDS < wait)) || { fail_if_waiting && fail "$host does not accept AMQP connections yet"; }
       sleep 0.25
     done
   done
+  fail_if_waiting
   # Nodes see each other some moments after they accept connections.
   until ask 30 ready "${without[@]}" || ((code != 75 || SECONDS >= wait)); do sleep 0.25; done
   ((code != 69)) || fail "the broker does not answer: $answer"
@@ -101,6 +122,10 @@ ready() {
     for node in $(tr -d , <<<"${answer#*, not }"); do answer+="; ${node#*@} $(why_missing "${node#*@}")"; done
   fi
   ((code == 0)) || fail "$answer"
+  # A deploy mends these two by `joined`, so only people are told.
+  [[ $explain ]] || return 0
+  [[ ! -e /var/lib/rabbitmq/rejoining ]] || fail 'had lost its data, and still lacks copies of queues'
+  ask 30 declared || ((code != 1)) || fail "$answer"
 }
 
 case $action in
@@ -122,19 +147,30 @@ case $action in
     module=rabbitmq_leaders ask 300 "$@" || fail "leaders of queues cannot be spread over the nodes: $answer"
     ;;
   describe) module=rabbitmq_leaders tell 90 "$@" ;;
-  reload)
-    ask 900 "$@" && exit
-    # Code 2 comes with a sentence about plugins.
-    ((code == 2)) || answer="the definitions are refused: $answer"
-    fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
-    ;;
+  reload | declare) import "$action" ;;
   joined)
+    module=rabbitmq_declare import declare
     hosts=$(tell 300 release_undeclared)
     for host in $hosts; do
       forget "$host"
       echo "$host was still a member without being declared: forgotten"
     done
     tell 1100 "$@"
+    ;;
+  rejoin)
+    module=rabbitmq_members tell 1100 members grow "$RABBITMQ_NODENAME"
+    serving=()
+    for node in "${nodes[@]}"; do ! $bin/rabbitmq-health "${node#*@}" || serving+=("$node"); done
+    module=rabbitmq_streams tell 1100 streams "${serving[@]}"
+    # The classic queues of this node were forgotten with it. Machines without a roll-out lack the module.
+    module=rabbitmq_declare
+    [[ ! -f $bin/$module ]] || (import declare) || true
+    rm -f /var/lib/rabbitmq/rejoining
+    ;;
+  begin)
+    [[ ${2:-} == --without-their-data ]] ||
+      fail 'a new cluster gives up all messages on the nodes that do not answer: add --without-their-data'
+    touch /run/brokers/begin
     ;;
   leave)
     host=${2:?name the host}
@@ -147,7 +183,7 @@ case $action in
     ask 20 mark_forgotten "$host" || true
     echo "$host has left the cluster"
     ;;
-  check | upgrade-check) exec "$bin/rabbitmq-$action" "${@:2}" ;;
+  check | upgrade-check | recover) exec "$bin/rabbitmq-$action" "${@:2}" ;;
   # The module is the whole action. Other scripts use this way for `upgrade`, `federation` and `hand-back`.
   *)
     [[ -f $bin/$module ]] || fail "there is no action '$action'"

@@ -12,6 +12,7 @@ set -euo pipefail
 
 to=$1
 shift
+[[ ! ${STAGED_FILES:-} ]] || "${0%/*}/rabbitmq-policy-check" "$STAGED_FILES"
 
 refuse() {
   echo "RabbitMQ $release cannot become $to: $*" >&2

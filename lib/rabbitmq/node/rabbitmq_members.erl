@@ -12,8 +12,12 @@ members([Action | Nodes], _) -> change(list_to_atom(Action), [list_to_atom(Node)
 %% A queue changes one member at a time and refuses more meanwhile, so it is asked again for a minute.
 -spec change(action(), [node()]) -> true.
 change(Action, Nodes) ->
-  Deadline = erlang:monotonic_time(second) + 60,
-  Left = retry(Deadline, fun() -> [Why || Node <- Nodes, Why <- refusals(Action, Node)] end),
+  Work = fun() ->
+    Deadline = erlang:monotonic_time(second) + 60,
+    retry(Deadline, fun() -> [Why || Node <- Nodes, Why <- refusals(Action, Node)] end)
+  end,
+  %% A node that rejoins may grow the queues while a deploy does.
+  Left = global:trans({?MODULE, self()}, Work),
   Left =:= [] orelse fail(1, "a minute was not enough to ~s all quorum queues: ~0tp", [Action, hd(Left)]).
 
 -spec refusals(action(), node()) -> [term()].

@@ -6,7 +6,7 @@
 %% 4. The node watches its memory, and runs the declared version.
 %% 5. Its members of streams run.
 -module(rabbitmq_ready).
--export([ready/2]).
+-export([ready/2, declared/2]).
 -import(rabbitmq_node, [fail/3, name_of/1, info/2, node_of/1, host_of/1]).
 
 %% Ignores `Hosts` and their troubles. Fails with 75 for missing nodes, which are worth waiting for.
@@ -31,6 +31,13 @@ ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
   check_version(Version),
   %% Streams come last: their members know of each other only in a whole cluster.
   check_streams(Ignored).
+
+%% Fails while the last import has not ended well; see `rabbitmq_declare`.
+-spec declared([], rabbitmq_node:context()) -> true.
+declared([], _) ->
+  rabbit_runtime_parameters:value_global(cdktf_brokers_imported) =/= <<"unfinished">> orelse
+    fail(1, "has not taken all definitions: to try again and see why, run ~s declare",
+      ["/opt/brokers/bin/rabbitmq-node"]).
 
 -spec check_nodes([node()], [node()]) -> ok.
 check_nodes(Nodes, Running) ->

@@ -4,7 +4,8 @@
 set -euo pipefail
 
 [[ ! -e /run/brokers/holds-store ]] || exec "$@"
-if flock --nonblock /var/lib/rabbitmq/mnesia/.lock true; then
+store=/var/lib/rabbitmq/mnesia
+if flock --nonblock $store flock --nonblock $store/.lock true; then
   echo 'no broker has the store yet' >&2
   exit 1
 fi

@@ -13,13 +13,15 @@ holding=/run/brokers/holds-store
 rm -f /run/brokers/unapplied "$holding"
 touch /run/brokers/started
 
-exec 8>>"$store/.lock"
-if ! flock --nonblock 8; then
+# Locks the folder, which nobody removes as a stale lock. Earlier releases lock only the file.
+exec 7<"$store" 8>>"$store/.lock"
+for lock in 7 8; do
+  ! flock --nonblock $lock || continue
   echo 'warren: another broker has the store: standing by' >&2
   # Waits in the background, since a shell handles no signal during a foreground command.
-  flock 8 &
+  flock $lock &
   wait $!
-fi
+done
 echo 'warren: has the store' >&2
 touch "$holding"
 exec /opt/brokers/bin/rabbitmq-entrypoint

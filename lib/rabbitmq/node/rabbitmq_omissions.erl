@@ -1,0 +1,107 @@
+%% Refuses definitions that would shorten the life of a queue's messages without saying so.
+%%
+%% A queue follows one policy, and an import replaces a policy whole. So the queue may lose a key that kept
+%% its messages, or fall to a policy with limits that nobody declared.
+%% agent/omissions.ts has the same rules.
+-module(rabbitmq_omissions).
+-export([omissions/2, check/1]).
+-import(rabbitmq_node, [fail/3, name_of/1]).
+
+-define(LIMITS, [<<"message-ttl">>, <<"expires">>, <<"max-length">>, <<"max-length-bytes">>, <<"max-age">>]).
+-define(MOST_TOLD, 5).
+
+-type policy() :: proplists:proplist().
+-type settings() :: #{binary() => term()}.
+
+%% Checks the definitions in the file `Path`.
+-spec omissions([string()], rabbitmq_node:context()) -> term().
+omissions([Path], _) ->
+  {ok, Text} = file:read_file(Path),
+  rabbit:is_running() andalso check(rabbit_json:decode(Text)).
+
+-spec check(map()) -> true.
+check(Definitions) ->
+  Declared = [policy(Item) || Item <- maps:get(<<"policies">>, Definitions, [])],
+  Operators = [policy(maps:merge(Item, Value))
+    || #{<<"component">> := <<"operator_policy">>, <<"value">> := Value} = Item
+         <- maps:get(<<"parameters">>, Definitions, [])],
+  Before = [rabbit_policy:list(), rabbit_policy:list_op()],
+  After = lists:zipwith(fun imported/2, Before, [Declared, Operators]),
+  Found = [{Problem, name_of(Queue)}
+    || After =/= Before, Queue <- rabbit_amqqueue:list(),
+       Problem <- problems(Queue, followed(Queue, Before), followed(Queue, After))],
+  Told = [told(Problem, proplists:get_all_values(Problem, Found))
+    || Problem <- lists:sublist(lists:usort([Each || {Each, _} <- Found]), ?MOST_TOLD)],
+  Told =:= [] orelse
+    fail(3, "the policies would shorten the life of messages by an omission: ~ts", [lists:join("; ", Told)]).
+
+-spec policy(map()) -> policy().
+policy(Item) ->
+  [{declared, true}, {definition, maps:to_list(maps:get(<<"definition">>, Item))},
+    {'apply-to', maps:get(<<"apply-to">>, Item, <<"all">>)}, {priority, maps:get(<<"priority">>, Item, 0)}
+    | [{Key, maps:get(atom_to_binary(Key), Item)} || Key <- [vhost, name, pattern]]].
+
+%% Keeps the order, which decides between policies of one priority.
+-spec imported([policy()], [policy()]) -> [policy()].
+imported(Live, Declared) ->
+  Id = fun(Policy) -> {proplists:get_value(vhost, Policy), name(Policy)} end,
+  ById = maps:from_list([{Id(Policy), Policy} || Policy <- Declared]),
+  [maps:get(Id(Policy), ById, Policy) || Policy <- Live] ++
+    maps:values(maps:without([Id(Policy) || Policy <- Live], ById)).
+
+%% Finds the policy and the operator policy of a queue. A missing one is empty.
+-spec followed(rabbitmq_node:queue(), [[policy()]]) -> [policy()].
+followed(Queue, Levels) -> [hd(rabbit_policy:match_all(Queue, Policies) ++ [[]]) || Policies <- Levels].
+
+-spec name(policy()) -> binary() | undefined.
+name(Policy) -> proplists:get_value(name, Policy).
+
+-spec settings([policy()]) -> settings().
+settings(Policies) ->
+  %% The broker keeps the definition of an imported operator policy as a map.
+  maps:from_list([Pair
+    || Policy <- Policies,
+       Pair <- rabbit_data_coercion:to_proplist(proplists:get_value(definition, Policy, []))]).
+
+-spec problems(rabbitmq_node:queue(), [policy()], [policy()]) -> [tuple()].
+problems(Queue, Before, After) ->
+  Arguments =
+    maps:from_list([{Key, Value} || {<<"x-", Key/binary>>, _, Value} <- amqqueue:get_arguments(Queue)]),
+  Next = maps:merge(Arguments, settings(After)),
+  Pairs = lists:zip(Before, After),
+  [{lost, Key, Value, name(case proplists:is_defined(declared, New) of true -> New; false -> Old end)}
+    || {Old, New} <- Pairs, {Key, Value} <- maps:to_list(settings([Old])),
+       not maps:is_key(Key, Next), keeps(Key, Value, Next, amqqueue:get_type(Queue))] ++
+  [{inherited, Key, Value, name(New)}
+    || {Old, New} <- Pairs, name(New) =/= name(Old), not proplists:is_defined(declared, New),
+       {Key, Value} <- maps:to_list(maps:with(?LIMITS, settings([New]))),
+       is_shorter(Value, maps:get(Key, settings(Before), none))].
+
+%% Tells whether the default of a key would drop messages that `Value` keeps.
+-spec keeps(binary(), term(), settings(), atom()) -> boolean().
+keeps(<<"overflow">>, Value, Next, _) ->
+  Value =/= <<"drop-head">> andalso
+    maps:with([<<"max-length">>, <<"max-length-bytes">>, <<"dead-letter-strategy">>], Next) =/= #{};
+keeps(<<"delivery-limit">>, Value, _, rabbit_quorum_queue) ->
+  (Value < 0 orelse Value > 20) andalso not lists:prefix("3.", rabbit_misc:version());
+keeps(<<"dead-letter-strategy">>, Value, _, _) -> Value =:= <<"at-least-once">>;
+keeps(Key, _, _, _) -> lists:member(Key, [<<"dead-letter-exchange">>, <<"dead-letter-routing-key">>]).
+
+-spec is_shorter(term(), term()) -> boolean().
+is_shorter(_, none) -> true;
+is_shorter(Age, Former) when is_binary(Age) ->
+  rabbit_amqqueue:check_max_age(Age) < rabbit_amqqueue:check_max_age(Former);
+is_shorter(Limit, Former) -> Limit < Former.
+
+-spec told(tuple(), [unicode:chardata(), ...]) -> unicode:chardata().
+told({Kind, Key, Value, Policy}, [Queue | Others]) ->
+  Line = [$', Key, "': ", rabbit_json:encode(Value)],
+  Queues = ["queue ", Queue | [[" and ", integer_to_list(length(Others)), " more"] || Others =/= []]],
+  case Kind of
+    lost ->
+      [Queues, " would lose a key: add ", Line, " to policy ", Policy,
+        ", or take the key away with rabbitmqctl set_policy first"];
+    inherited ->
+      [Queues, " would get ", Line, " from policy ", Policy,
+        ", which is not declared: declare it, or keep the pattern and priority that shield the queue"]
+  end.
