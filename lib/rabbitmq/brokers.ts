@@ -3,6 +3,7 @@ import { Construct } from 'constructs';
 import { assertLimits } from '../core/config/limits';
 import { RABBITMQ_HEARTBEAT_SECONDS, NodeType } from './config/rabbitmq-conf';
 import { settingsOf } from './config/extra-conf';
+import { idleSettings } from './config/idle-settings';
 import { ErrorSubject } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';
 import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
@@ -26,6 +27,7 @@ import { CommunityPlugins } from './community/community-plugins';
 import { Declarations } from './declarations/declarations';
 import { DefinitionsBuilder } from './declarations/definitions-builder';
 import { DeclaringGroup } from './declaring-group';
+import { listed } from './import/report';
 import { ILinkedCluster } from './links/link-endpoint';
 import { LinkGraph, withoutLinks } from './links/link-graph';
 import { managementPathOf } from './management-path';
@@ -124,7 +126,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     this.#setup = new NodeSetup(this, settings, this.version, this.brokers);
     this.amqpPort = this.#setup.amqpPort;
     this.tls = this.#setup.servedTls;
-    this.managementPath = managementPathOf(this, this.#setup.lines);
+    this.managementPath = managementPathOf(this.#setup.lines);
     this.#cookieName = settings.tls?.betweenNodes === undefined ? COOKIE_SECRET : COOKIE_OVER_TLS_SECRET;
     if (settings.tls?.betweenNodes !== undefined) Annotations.of(this).addInfo(FULL_STOP_NOTE);
     this.definitions = new DefinitionsBuilder(this.version, {
@@ -135,6 +137,19 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
       subject: this,
     });
     this.definitions.useExchangeTypes(this.#community.exchangeTypes);
+    // Plugins and files may be added until the synth.
+    this.node.addValidation({
+      validate: () => {
+        const context = {
+          version: this.version,
+          plugins: withRequired(this.plugins),
+          paths: this.#setup.paths,
+        };
+        const idle = idleSettings(this.#setup.lines, context);
+        if (idle.length > 0) Annotations.of(this).addWarning(`rabbitmq.conf:${listed(idle)}`);
+        return [];
+      },
+    });
   }
 
   /** The brokers in the order of their numbers. */
@@ -276,6 +291,10 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
         nodes: members,
         nodeType,
         staticShovels: additions.staticShovels,
+        administrator: this.administratorName,
+        check: (refusals, before) => {
+          this.#setup.check(refusals, before, withRequired(this.plugins));
+        },
       }),
       ...additions.files,
       definitionsFile(document),

@@ -1,5 +1,5 @@
 import { settingsOf } from './config/extra-conf';
-import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { Refusals } from '../core/model/refusals';
 import { ServedTls } from '../core/model/tls';
 import { AMQP } from './protocols';
 
@@ -15,24 +15,23 @@ const CACHE = ['cache', 'rabbit_auth_backend_cache'];
 
 /**
  * Checks that the configuration lets a standby log in to the active broker.
- * @throws ValidationError for lines that shut out internal users, passwords or plain AMQP connections
+ * Refuses lines that shut out internal users, passwords or plain AMQP connections
  */
 export function assertHandBack(
-  subject: ErrorSubject,
+  refusals: Refusals,
   lines: readonly string[],
   { amqpPort, tls }: { readonly amqpPort: number; readonly tls: ServedTls | undefined },
 ): void {
   const settings = settingsOf(lines);
   const values = (key: RegExp): string[] =>
     [...settings].filter(([name]) => key.test(name)).map(([, value]) => value);
-  const refuse = (got: string, way: string): never => {
-    throw new ValidationError(
-      subject,
+  const refuse = (got: string, way: string): void => {
+    refusals.add(
       `a standby must be able to log in to the active broker to hand messages back, got "${got}": ${way}, or use store 'moving'`,
     );
   };
   if (tls?.only === true) refuse('tls.plain: false', 'keep the plain port');
-  if (amqpPort !== AMQP.port) refuse(`AMQP on port ${amqpPort}`, `keep port ${AMQP.port}`);
+  else if (amqpPort !== AMQP.port) refuse(`AMQP on port ${amqpPort}`, `keep port ${AMQP.port}`);
   if (settings.get('proxy_protocol') === 'true') {
     refuse('proxy_protocol = true', 'leave the line out');
   }

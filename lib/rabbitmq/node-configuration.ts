@@ -5,6 +5,7 @@ import { ParameterDefinition } from './config/definitions';
 import { renderExtraConf, settingsOf } from './config/extra-conf';
 import { StaticShovelConfig } from './config/static-shovels';
 import { ErrorSubject } from '../core/model/errors';
+import { Refusals } from '../core/model/refusals';
 import { NamedSecret } from '../core/model/secret';
 import { ChangeEffect, FileSpec } from '../core/model/service';
 import { renderEnabledPlugins } from './plugins';
@@ -28,6 +29,10 @@ export interface NodeConfiguration extends RabbitMqConf, PeerDiscovery {
   readonly advancedEntries?: readonly AdvancedEntry[];
   /** Names of the plugins that do not come with RabbitMQ. @default none */
   readonly communityPlugins?: readonly string[];
+  /** Name of the administrator. @default unknown */
+  readonly administrator?: string;
+  /** Adds further refusals to the one error. Gets the texts of the configuration files. @default none */
+  readonly check?: (refusals: Refusals, files: readonly string[]) => void;
 }
 
 /**
@@ -40,19 +45,30 @@ const SECRET_FILE = { mode: '0400', owner: 'rabbitmq' };
 /**
  * Renders the configuration files, which are the same on every node of a type. The extra lines come last.
  * Only the list of peers depends on the number of nodes. A node that has joined ignores that list.
- * @throws ValidationError for a value out of range, or an extra line that contradicts ours
+ * @throws ValidationError for a value out of range, or with all lines that are refused
  */
 export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfiguration): readonly FileSpec[] {
   const { extraLines = [], settingLines = [], staticShovels = [], advancedEntries = [] } = node;
   const plugins = [...node.plugins, ...(node.communityPlugins ?? [])];
   const lines = [...extraLines, ...settingLines];
   const own = renderRabbitMqConf(subject, { ...node, extraLines: lines });
-  assertAdvancedEntries(subject, advancedEntries, {
-    tls: node.tls !== undefined,
-    staticShovels: staticShovels.length > 0,
+  const peers = renderPeerDiscovery(node);
+  // A broker with definitions makes no default user, so this line of the user's file says what they say.
+  const computed = [
+    own,
+    peers,
+    ...(node.administrator === undefined ? [] : [`default_user = ${node.administrator}`]),
+  ];
+  const extra = Refusals.gather(subject, (refusals) => {
+    const text = renderExtraConf(refusals, computed, extraLines);
+    assertAdvancedEntries(refusals, advancedEntries, {
+      tls: node.tls !== undefined,
+      staticShovels: staticShovels.length > 0,
+    });
+    node.check?.(refusals, [own, peers, text]);
+    return text;
   });
   const advanced = renderAdvancedConfig(staticShovels, advancedEntries, [...settingsOf(lines).keys()]);
-  const peers = renderPeerDiscovery(node);
   return [
     file('/etc/rabbitmq/enabled_plugins', renderEnabledPlugins(plugins), 'reload'),
     {
@@ -62,7 +78,7 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
     },
     file(`${CONF_PREFIX}-10-cdktf-brokers.conf`, own, 'restart'),
     file(`${CONF_PREFIX}-20-cluster.conf`, peers, 'none'),
-    file(`${CONF_PREFIX}-90-user.conf`, renderExtraConf(subject, [own, peers], extraLines), 'restart'),
+    file(`${CONF_PREFIX}-90-user.conf`, extra, 'restart'),
   ];
 }
 

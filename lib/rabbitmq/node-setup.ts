@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostAlias } from '../core/model/host';
 import { assertKind, defined } from '../core/model/options';
+import { Refusals } from '../core/model/refusals';
 import { renamedOption } from '../core/model/renamed-option';
 import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
@@ -10,6 +11,7 @@ import { RabbitMqBrokersOptions } from './brokers-props';
 import { AdvancedEntry, parseAdvancedTerms } from './config/advanced-terms';
 import { assertListeners, assertOwnAddresses, TlsConf } from './config/listeners';
 import { SettingLines } from './config/settings';
+import { assertManagementPath } from './management-path';
 import { settingsFile } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
 import { amqpPortAmong, portNamed, rabbitMqPorts } from './ports';
@@ -19,6 +21,8 @@ import { assertTls } from './tls-validation';
 import { RabbitMqVersion } from './version';
 import { REQUIRED_TEXT } from '../core/model/option-kinds';
 import { settingsOf, tidiedLines } from './config/extra-conf';
+
+const AUTHORITY_KEY = 'ssl_options.cacertfile';
 
 /** The user's configuration of a group's nodes: extra lines, settings, terms, certificates and files. */
 export class NodeSetup {
@@ -50,12 +54,11 @@ export class NodeSetup {
     this.advanced = terms.entries;
     this.parts = [{ files: [], secrets: [...this.settings.secrets, ...terms.secrets] }];
     if (tls !== undefined) {
-      assertTls(subject, tls, nodes, settingsOf(this.lines));
+      assertTls(subject, tls, nodes);
       const { plain = true, clientCertificates = tls.clientAuthority === undefined ? 'none' : 'asked' } = tls;
       this.tlsConf = { plain, clientCertificates };
       this.parts.push(tlsFiles(tls, nodes));
     }
-    for (const node of nodes) assertOwnAddresses(subject, this.linesOf(node), node, nodes.length);
     const ports = this.ports([]);
     this.amqpPort = amqpPortAmong(ports);
     this.servedTls = this.tlsConf && {
@@ -75,6 +78,11 @@ export class NodeSetup {
     return [...this.extraLines, ...this.settingLines];
   }
 
+  /** Paths of the certificates and the added files. */
+  public get paths(): readonly string[] {
+    return pathsOf(this.parts.flatMap(({ files }) => files));
+  }
+
   /** Lists the ports of every node. @param plugins the enabled plugins with their dependencies */
   public ports(plugins: readonly RabbitMqPlugin[]): readonly PortSpec[] {
     return rabbitMqPorts(plugins, this.lines, this.tlsConf);
@@ -83,8 +91,25 @@ export class NodeSetup {
   /** @throws ValidationError for a bad path or option, and for a path that is taken */
   public addFile(path: string, options: NodeFileOptions): void {
     const added = addedFile(this.subject, path, options);
-    assertDistinctPaths(this.subject, [...pathsOf(this.parts.flatMap(({ files }) => files)), path]);
+    assertDistinctPaths(this.subject, [...this.paths, path]);
     this.parts.push(added);
+  }
+
+  /**
+   * Adds what is wrong with the lines, besides what their renderer finds.
+   * @param before texts of the configuration files that the broker reads before the settings
+   */
+  public check(refusals: Refusals, before: readonly string[], plugins: readonly RabbitMqPlugin[]): void {
+    if (this.tlsConf?.clientCertificates === 'none' && settingsOf(this.lines).has(AUTHORITY_KEY))
+      refusals.add(
+        `${AUTHORITY_KEY} follows from tls, got a line for it: use tls.clientAuthority, or leave it out`,
+      );
+    assertManagementPath(refusals, this.lines);
+    assertOwnAddresses(refusals, this.nodes, (node) => this.linesOf(node));
+    refusals.each(this.nodes, (node) => {
+      this.settings.render(node, before, refusals);
+      assertListeners(this.subject, plugins, this.linesOf(node), this.tlsConf);
+    });
   }
 
   /**
@@ -97,7 +122,6 @@ export class NodeSetup {
     plugins: readonly RabbitMqPlugin[],
   ): NodeFiles {
     const lines = this.linesOf(node);
-    assertListeners(this.subject, plugins, lines, this.tlsConf);
     if (!isDeepStrictEqual(rabbitMqPorts(plugins, lines, this.tlsConf), this.ports(plugins))) {
       throw new ValidationError(
         this.subject,

@@ -24,22 +24,10 @@ const BOTH_ENDS = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
 
 /**
  * Checks what a synth can know of `tls`. Warns of dates. Nodes refuse those, and check issuers and the rest.
- * @param settings the user's lines of `rabbitmq.conf`
  * @throws ValidationError for text that is no certificate, a key that does not fit, or a missing name
  */
-export function assertTls(
-  subject: ErrorSubject,
-  tls: RabbitMqTls,
-  nodes: readonly HostAlias[],
-  settings: ReadonlyMap<string, string>,
-): void {
+export function assertTls(subject: ErrorSubject, tls: RabbitMqTls, nodes: readonly HostAlias[]): void {
   assertOptions(subject, tls, OPTIONS.RabbitMqTls, 'tls');
-  if (tls.clientAuthority === undefined && settings.has('ssl_options.cacertfile')) {
-    throw new ValidationError(
-      subject,
-      'ssl_options.cacertfile follows from tls, got a line for it: use tls.clientAuthority, or leave it out',
-    );
-  }
   const { serverName, clientAuthority, clientCertificates, betweenNodes } = tls;
   const certificate = pairOf(subject, 'tls', tls);
   if (clientAuthority !== undefined) firstCertificateOf(subject, 'tls.clientAuthority', clientAuthority);

@@ -220,6 +220,11 @@ export class RabbitMqVersion {
     return this.relaxedRedeclaration && !this.isAtLeast(4, 0);
   }
 
+  /** Whether the log of quorum queues ignores `raft.wal_max_*` for `quorum_queue.wal_max_*`. From 4.3. */
+  public get quorumLogSettings(): boolean {
+    return this.isAtLeast(4, 3);
+  }
+
   /** Whether clients may log in without a user unless `anonymous_login_user` is `none`. From 4.0. */
   public get anonymousLogin(): boolean {
     return this.isAtLeast(4, 0);

@@ -5,12 +5,13 @@ import { Command, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model
 import { assertOptions, OptionNames } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { Refusals } from '../core/model/refusals';
 import { renamedOption } from '../core/model/renamed-option';
 import { nodeScript } from '../core/node/script';
 import { RabbitMqBrokers, RabbitMqBrokersShape, RabbitMqNode } from './brokers';
 import { RABBITMQ_BROKERS_PROPS, RabbitMqBrokersOptions } from './brokers-props';
 import { assertHandBack, HAND_BACK_USER, PLUGINS_OF_HAND_BACK } from './hand-back';
-import { changesMembers, scriptWithModule } from './node-scripts';
+import { changesMembers, nodeCommand, scriptWithModule } from './node-scripts';
 import { RABBITMQ_PORTS } from './ports';
 import { QueueOptions } from './declarations/queue';
 import { UserOptions } from './declarations/user';
@@ -84,10 +85,12 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
       },
     );
     this.independentStores = store === 'independent';
-    if (this.independentStores) assertHandBack(this, this.configuredLines, this);
     this.reclaims = this.independentStores && props.handBack !== 'as-connections-end';
     this.backup = [this.pair[1].name];
-    this.place();
+    Refusals.gather(this, (refusals) => {
+      if (this.independentStores) assertHandBack(refusals, this.configuredLines, this);
+      this.place();
+    });
   }
 
   /** The broker that gets the clients while it lives. With a moving store either may: see `backup`. */
@@ -166,6 +169,10 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
       name: this.name,
       hosts: this.independentStores ? this.independent() : this.nodes.map((node) => this.sharing(node)),
       readyTimeoutSeconds: this.readyTimeoutSeconds,
+      joinedCommand: this.independentStores ? nodeCommand('declare') : ifActive(nodeCommand('declare')),
+      joinsEachHost: true,
+      // Somewhat more than the limit within the command.
+      limitSeconds: { joined: 960 },
     };
   }
 

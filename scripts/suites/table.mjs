@@ -181,6 +181,7 @@ export const TABLE = [
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
       ...e2e('roll-out', 'tls-cluster', 'recovery/rabbitmq'),
+      ...e2e('rabbitmq/declared', 'rabbitmq/full-disk', 'rabbitmq/lost-disks'),
       ...architectures('federation', 'mirrored', 'ordinary', 'ram-nodes', 'shovel', 'single'),
       ...architectures('warren', 'warren-moving-store'),
     ],

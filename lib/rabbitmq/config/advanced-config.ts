@@ -1,11 +1,15 @@
-import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { Refusals } from '../../core/model/refusals';
 import { AdvancedEntry } from './advanced-terms';
+import { isOnVolume } from './extra-conf';
 import { renderStaticShovels, StaticShovelConfig } from './static-shovels';
 
 /** All nodes: the largest cluster has seven, and the broker makes no more copies than there are nodes. */
 const QUORUM_GROUP_SIZE = 7;
 /** The setting of `rabbitmq.conf` for the same number. `advanced.config` would override it. */
 const GROUP_SIZE_KEY = 'quorum_queue.initial_cluster_size';
+
+/** Entries that say where messages and metadata lie. */
+const DATA_FOLDERS = /^(?:(?:rabbit|ra|osiris)\.data_dir|ra\.wal_data_dir|mnesia\.dir)$/;
 
 const AS_SETTINGS = 'write it as settings, which ports and proxies follow';
 const DECLARE = 'use addDefinitions';
@@ -54,10 +58,10 @@ export function renderAdvancedConfig(
 
 /**
  * Checks the user's entries against the computed configuration, which they would override.
- * @throws ValidationError with the option to use instead
+ * Each refusal names the option to use instead.
  */
 export function assertAdvancedEntries(
-  subject: ErrorSubject,
+  refusals: Refusals,
   given: readonly AdvancedEntry[],
   uses: { readonly tls: boolean; readonly staticShovels: boolean },
 ): void {
@@ -72,11 +76,15 @@ export function assertAdvancedEntries(
   ];
   for (const entry of given) {
     const way = computed.find(([names]) => names.test(nameOf(entry)))?.[1];
-    if (way === undefined) continue;
-    throw new ValidationError(
-      subject,
-      `advanced.${entry.application} must not override what the cluster computes, got ${entry.key}: ${way}`,
-    );
+    const got = `got ${entry.key}`;
+    if (way !== undefined)
+      refusals.add(
+        `advanced.${entry.application} must not override what the cluster computes, ${got}: ${way}`,
+      );
+    if (DATA_FOLDERS.test(nameOf(entry)) && !isOnVolume(/"([^"]*)"/.exec(entry.text)?.[1] ?? ''))
+      refusals.add(
+        `advanced.${entry.application} must keep data below /var/lib/rabbitmq, ${got}: leave it out`,
+      );
   }
 }
 

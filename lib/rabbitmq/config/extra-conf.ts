@@ -1,6 +1,9 @@
+import { posix } from 'node:path';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertExtraLines } from '../../core/config/extra-lines';
+import { Refusals } from '../../core/model/refusals';
 import { isUnresolved } from '../../core/model/unresolved';
+import { isSameValue } from './same-value';
 
 /** One setting of `rabbitmq.conf`. */
 export interface RabbitMqSetting {
@@ -48,6 +51,28 @@ const WAYS: Readonly<Record<string, string>> = {
   'raft.wal_max_size_bytes': 'it follows from memoryMiB, change that',
 };
 
+/** Lines that say what every cluster does without a line of its own. */
+const IMPLIED: ReadonlyMap<string, string> = new Map([
+  ['cluster_formation.node_type', 'disc'],
+  // Khepri stops a minority by itself.
+  ['cluster_partition_handling', 'pause_minority'],
+  ['default_permissions.configure', '.*'],
+  ['default_permissions.read', '.*'],
+  ['default_permissions.write', '.*'],
+  ['default_user_tags.administrator', 'true'],
+  ['management.listener.ssl', 'false'],
+]);
+/** Former keys, and the computed ones that they stand for. */
+const FORMER_KEYS: ReadonlyMap<string, string> = new Map([
+  ['management.listener.port', 'management.tcp.port'],
+]);
+const PEER_KEY = /^cluster_formation\.classic_config\.nodes\./;
+
+/** The folder that outlives a container. */
+const DATA_FOLDER = '/var/lib/rabbitmq';
+const DATA_KEY = /^(?:raft|stream)\.data_dir$/;
+const LOOPBACK = /^(?:127\.|localhost$|::1$)/;
+
 /** Keys of computed lines that follow from the option `tls`. */
 const TLS_KEY = /^(?:ssl_options|\w+\.ssl)\./;
 /** Keys whose values end with a listener's port, e.g. `listeners.ssl.default` or `management.ssl.port`. */
@@ -84,39 +109,65 @@ export function parseSetting(line: string): RabbitMqSetting | undefined {
  * a computed one. Keeps comments.
  * @param own texts of the computed files
  * @param what names the lines in messages
- * @throws ValidationError for a malformed line, or a password in plain text
- * @throws ValidationError for a line that contradicts another, or takes the port of a computed listener
+ * @throws ValidationError that lists each line which is malformed, has a password in plain text, contradicts
+ *   another, takes the port of a computed listener, or would cost the data
  */
 export function renderExtraConf(
-  subject: ErrorSubject,
+  within: ErrorSubject | Refusals,
   own: readonly string[],
   extra: readonly string[],
   what: LineKind = 'extra line',
 ): string {
-  assertExtraLines(subject, extra, (line) =>
-    isComment(line) || parseSetting(line) !== undefined
-      ? undefined
-      : `extra line must read "key = value" or be a comment, got ${JSON.stringify(line)}`,
-  );
   const computed = settingsOf(own.flatMap((text) => text.split('\n')));
   const seen = new Map<string, string>();
-  const kept = extra.filter((line) => {
+  const rendered = (subject: ErrorSubject, line: string): string => {
+    assertExtraLines(subject, [line], malformed);
     const setting = isComment(line) ? undefined : parseSetting(line);
-    if (setting === undefined) return true;
+    if (setting === undefined) return `${line.trim()}\n`;
     assertNoPassword(subject, what, setting);
-    if (repeats(subject, what, computed, setting)) return false;
+    assertWorkable(subject, setting);
+    if (repeats(subject, what, computed, setting)) return '';
     const before = seen.get(setting.key);
-    if (before !== undefined) {
-      if (before === setting.value) return false;
-      throw new ValidationError(
-        subject,
-        `extra lines must not contradict each other, got "${setting.key} = ${before}" and "${line.trim()}": remove one`,
-      );
+    if (before === undefined) {
+      seen.set(setting.key, setting.value);
+      return `${line.trim()}\n`;
     }
-    seen.set(setting.key, setting.value);
-    return true;
-  });
-  return kept.map((line) => `${line.trim()}\n`).join('');
+    if (isSameValue(before, setting.value)) return '';
+    throw new ValidationError(
+      subject,
+      `extra lines must not contradict each other, got "${setting.key} = ${before}" and "${line.trim()}": remove one`,
+    );
+  };
+  return Refusals.gather(within, (refusals) =>
+    refusals.each(extra, (line) => rendered(refusals.subject, line)).join(''),
+  );
+}
+
+function malformed(line: string): string | undefined {
+  if (isComment(line) || parseSetting(line) !== undefined) return undefined;
+  return `extra line must read "key = value" or be a comment, got ${JSON.stringify(line)}`;
+}
+
+/** Tells whether a folder is on the volume of a broker. */
+export function isOnVolume(path: string): boolean {
+  return `${posix.normalize(path)}/`.startsWith(`${DATA_FOLDER}/`);
+}
+
+/** Refuses a value that deploys and volumes cannot work with. */
+function assertWorkable(subject: ErrorSubject, { key, value }: RabbitMqSetting): void {
+  if (DATA_KEY.test(key) && !isOnVolume(value)) {
+    throw new ValidationError(
+      subject,
+      `${key} must be below ${DATA_FOLDER}, got ${value}: messages there would end with the container; ` +
+        'leave it out',
+    );
+  }
+  if (key !== 'distribution.listener.interface' || !LOOPBACK.test(value)) return;
+  throw new ValidationError(
+    subject,
+    `${key} must be an address that the host's name has, got ${value}: no deploy would reach the broker; ` +
+      'leave it out',
+  );
 }
 
 /** Drops blank lines, a byte order mark and carriage returns, which editors save. Makes tabs blanks. */
@@ -148,7 +199,10 @@ function repeats(
   const { key, value } = setting;
   const family = FAMILIES.find(({ keys }) => keys.test(key));
   const ours = computed.get(key);
-  if (ours === value) return true;
+  const meant = ours ?? computed.get(FORMER_KEYS.get(key) ?? '') ?? IMPLIED.get(key);
+  if (meant !== undefined && isSameValue(meant, value)) return true;
+  if (PEER_KEY.test(key) && [...computed].some(([name, node]) => PEER_KEY.test(name) && node === value))
+    return true;
   if (ours === undefined) assertFreePort(subject, what, computed, setting);
   if (ours === undefined && family === undefined) return false;
   const same = ours === undefined ? [...computed].find(([name]) => family?.keys.test(name)) : [key, ours];

@@ -1,4 +1,6 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { HostAlias } from '../../core/model/host';
+import { Refusals } from '../../core/model/refusals';
 import { ClientCertificates } from '../../core/model/tls';
 import { RabbitMqPlugin } from '../plugins';
 import { AMQP, Listener, Protocol, protocolsOf } from '../protocols';
@@ -110,24 +112,26 @@ export function assertListeners(
 }
 
 /**
- * Checks that one of several brokers has each address that its lines listen on.
- * @throws ValidationError for another IPv4 address, with which the broker would not start
+ * Checks that each of several brokers has the addresses that its lines listen on. Refuses another IPv4
+ * address once for each key: the broker would not start.
  */
 export function assertOwnAddresses(
-  subject: ErrorSubject,
-  lines: readonly string[],
-  node: { readonly name: string; readonly address: string },
-  brokers: number,
+  refusals: Refusals,
+  nodes: readonly HostAlias[],
+  linesOf: (node: HostAlias) => readonly string[],
 ): void {
-  for (const { key, value } of parseSettings(lines)) {
-    const [, host, port = ''] = /^(\d+(?:\.\d+){3})(:\d+)?$/.exec(value) ?? [];
-    if (host === undefined || !ADDRESS_KEY.test(key)) continue;
-    if (brokers === 1 || host === node.address || LOOPBACK.test(host) || EVERYWHERE.test(host)) continue;
-    throw new ValidationError(
-      subject,
-      `${key} must suit all ${brokers} brokers, got ${host}, which ${node.name} lacks: it would not start; ` +
-        `write settings: { '${key}': (node) => \`\${node.address}${port}\` }, use 127.0.0.1, or leave the line out`,
-    );
+  const refused = new Set<string>();
+  for (const node of nodes.length === 1 ? [] : nodes) {
+    for (const { key, value } of parseSettings(linesOf(node))) {
+      const [, host, port = ''] = /^(\d+(?:\.\d+){3})(:\d+)?$/.exec(value) ?? [];
+      if (host === undefined || !ADDRESS_KEY.test(key) || refused.has(key)) continue;
+      if (host === node.address || LOOPBACK.test(host) || EVERYWHERE.test(host)) continue;
+      refused.add(key);
+      refusals.add(
+        `${key} must suit all ${nodes.length} brokers, got ${host}, which ${node.name} lacks: it would not start; ` +
+          `write settings: { '${key}': (node) => \`\${node.address}${port}\` }, use 127.0.0.1, or leave the line out`,
+      );
+    }
   }
 }
 

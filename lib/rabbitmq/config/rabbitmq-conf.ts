@@ -100,6 +100,10 @@ const STATISTICS_KEY = 'management_agent.disable_metrics_collector';
 /** The setting that keeps the statistics in a series that deprecates them. */
 const PERMIT_STATISTICS_KEY = 'deprecated_features.permit.management_metrics_collection';
 
+/** The setting of the write-ahead log's size, from 4.3. */
+const LOG_SIZE_KEY = 'quorum_queue.wal_max_size_bytes';
+const WATERMARK = 0.6;
+
 /** Two octets, see connection.tune in the specification of AMQP 0-9-1. */
 const MAX_HEARTBEAT_SECONDS = 65_535;
 const LOG_LEVELS: readonly LogLevel[] = ['debug', 'info', 'warning', 'error', 'critical', 'none'];
@@ -125,6 +129,9 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
   const extra = settingsOf(extraLines);
   const unlessSet = (key: string, value: number | boolean): string =>
     extra.has(key) ? '' : `${key} = ${value}`;
+  const logBytes = writeAheadLogBytes(conf);
+  const logLine = (bytes: number): string =>
+    version.quorumLogSettings ? unlessSet(LOG_SIZE_KEY, bytes) : `raft.wal_max_size_bytes = ${bytes}`;
   const management = plugins.includes('rabbitmq_management');
   // The official image has a file that switches the statistics off.
   const statistics = management && !extra.has(STATISTICS_KEY) && !extra.has(PERMIT_STATISTICS_KEY);
@@ -141,11 +148,11 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
       subject,
       'vm_memory_high_watermark',
       'memoryWatermark',
-      conf.memoryWatermark ?? { relative: 0.6 },
+      conf.memoryWatermark ?? { relative: WATERMARK },
       0.9,
     ),
     limit(subject, 'disk_free_limit', 'diskFreeLimit', conf.diskFreeLimit ?? { relative: 1 }, 10),
-    writeAheadLog(memoryMiB),
+    logBytes === undefined ? '' : logLine(logBytes),
     version.partitionHandling ? 'cluster_partition_handling = pause_minority' : '',
     `net_ticktime = ${netTickTimeSeconds}`,
     version.consumerDisconnectedTimeout
@@ -188,9 +195,13 @@ export function renderPeerDiscovery({ nodes, nodeType }: PeerDiscovery): string 
  * Measured with 500 MB of messages on a broker of 1 GiB: the default raises an alarm at 634 MiB. With a log
  * of 64 MiB the broker needs 266 MiB.
  */
-function writeAheadLog(memoryMiB: number | undefined): string {
-  if (memoryMiB === undefined || memoryMiB >= 8192) return '';
-  return `raft.wal_max_size_bytes = ${Math.max(Math.floor(memoryMiB / 16), 16) * 1024 * 1024}`;
+function writeAheadLogBytes({ memoryMiB = Infinity, memoryWatermark }: RabbitMqConf): number | undefined {
+  const { relative = WATERMARK, absoluteMiB = memoryMiB * relative } = { ...memoryWatermark } as Partial<
+    Record<'relative' | 'absoluteMiB', number>
+  >;
+  // A lower watermark counts as less memory. An alarm before the log is full would never end.
+  const usableMiB = Math.min(memoryMiB, Math.round(absoluteMiB / WATERMARK));
+  return usableMiB < 8192 ? Math.max(Math.floor(usableMiB / 16), 16) * 1024 * 1024 : undefined;
 }
 
 function limit(subject: ErrorSubject, key: string, prop: string, value: ResourceLimit, max: number): string {

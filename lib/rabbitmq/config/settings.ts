@@ -1,6 +1,7 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { HostAlias } from '../../core/model/host';
 import { has, kindOf } from '../../core/model/option-kinds';
+import { Refusals } from '../../core/model/refusals';
 import { assertSecret, ISecret, NamedSecret, secretPlaceholder } from '../../core/model/secret';
 import { SecretForm } from '../../core/model/secret-form';
 import { secretNameOf } from '../../core/model/secret-name';
@@ -46,12 +47,14 @@ export class SettingLines {
       .flatMap(([key, value]) => (value === undefined ? [] : [[key, value] as const]))
       .sort(([one], [other]) => (one < other ? -1 : 1));
     const extra = settingsOf(extraLines);
-    for (const [key] of this.entries) {
-      if (!KEY.test(key))
-        this.refuse(`a key of settings must be words with dots between them, got ${JSON.stringify(key)}`);
-      if (extra.has(key))
-        this.refuse(`${key} must be set once, got it in settings and extraLines: remove one`);
-    }
+    Refusals.gather(subject, (refusals) => {
+      for (const [key] of this.entries) {
+        if (!KEY.test(key))
+          refusals.add(`a key of settings must be words with dots between them, got ${JSON.stringify(key)}`);
+        if (extra.has(key))
+          refusals.add(`${key} must be set once, got it in settings and extraLines: remove one`);
+      }
+    });
     const form = version.quotedSettings ? QUOTED_FORM : UNQUOTED_FORM;
     this.secrets = this.entries.flatMap(([key, secret]) => {
       if (!isSecret(secret)) return [];
@@ -65,10 +68,12 @@ export class SettingLines {
    * @throws ValidationError for a value that the format cannot hold
    */
   public linesOf(node: HostAlias): readonly string[] {
-    return this.entries.map(([key, value]) => {
-      if (isSecret(value)) return `${key} = ${HIDDEN}`;
-      return `${key} = ${this.written(key, typeof value === 'function' ? value(node) : value)}`;
-    });
+    return Refusals.gather(this.subject, (refusals) =>
+      refusals.each(this.entries, ([key, value]) => {
+        if (isSecret(value)) return `${key} = ${HIDDEN}`;
+        return `${key} = ${this.written(key, typeof value === 'function' ? value(node) : value)}`;
+      }),
+    );
   }
 
   /**
@@ -76,10 +81,14 @@ export class SettingLines {
    * @param before texts of the files that the broker reads earlier
    * @throws ValidationError as for extra lines
    */
-  public render(node: HostAlias, before: readonly string[]): string {
+  public render(
+    node: HostAlias,
+    before: readonly string[],
+    within: ErrorSubject | Refusals = this.subject,
+  ): string {
     const quote = this.version.quotedSettings ? "'" : '';
     const secretKeys = this.entries.flatMap(([key, value]) => (isSecret(value) ? [key] : []));
-    return renderExtraConf(this.subject, before, this.linesOf(node), 'setting').replace(
+    return renderExtraConf(within, before, this.linesOf(node), 'setting').replace(
       /^(\S+) = .*$/gm,
       (line, key: string) =>
         secretKeys.includes(key)

@@ -45,7 +45,7 @@ describe('renderRabbitMqConf', () => {
     [{ memoryMiB: 8192 }, undefined],
     [{}, undefined],
   ])('gives the write-ahead log of quorum queues a share of the memory: %j', (change, mebibytes) => {
-    const line = /^raft\.wal_max_size_bytes = (\d+)$/m.exec(
+    const line = /^quorum_queue\.wal_max_size_bytes = (\d+)$/m.exec(
       renderRabbitMqConf(SUBJECT, { ...TYPICAL, ...change }),
     )?.[1];
     expect(line).toBe(mebibytes === undefined ? undefined : String(mebibytes * 1024 * 1024));
