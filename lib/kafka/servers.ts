@@ -19,7 +19,7 @@ export interface KafkaServers {
 }
 
 /**
- * Describes the service of a controller. Only its scripts know the brokers, so a broker more restarts nothing.
+ * Describes the service of a controller. Only its scripts know the brokers, so one more restarts nothing.
  * @throws ValidationError for a property that cannot be rendered
  */
 export function controllerService(

@@ -91,6 +91,17 @@ describe('the disk of a Kafka server', () => {
     expect(evaluated('[vanished_from(data), is_empty(data)]', files)).toEqual([['a.b-1', 'a.b-2'], false]);
   });
 
+  it('misses a log that ends before what was synced, but not one that a power cut has shortened', () => {
+    const files = {
+      'recovery-point-offset-checkpoint': '0\n3\na 0 5\na 1 5\na 2 6\n',
+      'replication-offset-checkpoint': '0\n3\na 0 9\na 1 9\na 2 9\n',
+      [`a-0/${FIRST}.log`]: batch(1, 0, 5),
+      [`a-1/${FIRST}.log`]: '',
+      [`a-2/${FIRST}.log`]: batch(1, 0, 5),
+    };
+    expect(evaluated('vanished_from(data)', files)).toEqual(['a-1', 'a-2']);
+  });
+
   it('misses nothing on a broker whose last partition was deleted', () => {
     const files = {
       'replication-offset-checkpoint': '0\n1\na 0 5\n',

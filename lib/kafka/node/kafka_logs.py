@@ -30,7 +30,12 @@ def files_in(folder: Path, pattern: str) -> list[Path]:
 def last_indexed(segment: Path) -> int:
     """Returns the position of a late batch. The index of the active segment ends in zeros."""
     index = segment.with_suffix(".index")
-    entries = index.read_bytes() if index.exists() else b""
+    if not index.exists():
+        return 0
+    with index.open("rb") as file:
+        file.seek(max(index.stat().st_size - 8, 0))
+        last = file.read()
+    entries = last if any(last) else index.read_bytes()
     length = -(-len(entries.rstrip(b"\0")) // 8) * 8
     return int.from_bytes(entries[length - 4 : length]) if length else 0
 
@@ -60,7 +65,7 @@ def log_end(folder: Path) -> End | None:
     segments = files_in(folder, SEGMENT)
     for segment in reversed(segments):
         if end := last_batch(segment)[0]:
-            return end
+            return end._replace(offset=max(end.offset, int(segments[-1].stem)))
     return End(NO_EPOCH, int(segments[-1].stem)) if segments else None
 
 
@@ -94,14 +99,20 @@ def is_empty(data: Path) -> bool:
     return not (data / "recovery-point-offset-checkpoint").exists() and not partitions_on(data)
 
 
+def offsets_in(checkpoint: Path) -> dict[str, int]:
+    rows = [line.split() for line in checkpoint.read_text().splitlines()[2:]] if checkpoint.exists() else []
+    return {f"{row[0]}-{row[1]}": int(row[2]) for row in rows if len(row) == 3 and row[2].isdecimal()}
+
+
 def vanished_from(data: Path) -> set[str]:
-    """Lists the partitions that the broker had when it last ran, and whose segments are gone."""
+    """Lists the partitions that the broker had when it last ran, and that are gone or cut short."""
     lists = [data / f"{name}-offset-checkpoint" for name in ("replication", "recovery-point")]
     # Kafka does not rewrite the first list once it has no partition left.
-    latest = max(filter(Path.exists, lists), key=lambda each: each.stat().st_mtime_ns, default=None)
-    rows = [line.split() for line in latest.read_text().splitlines()[2:]] if latest else []
+    latest = max(lists, key=lambda each: each.stat().st_mtime_ns if each.exists() else -1)
     removed = {each.stem for each in data.glob("*") if each.suffix.endswith(("-delete", "-stray"))}
-    return {f"{row[0]}-{row[1]}" for row in rows if len(row) == 3} - removed - partitions_on(data)
+    ends = {name: log_end(data / name) for name in offsets_in(latest).keys() - removed}
+    synced = offsets_in(lists[1])
+    return {name for name, end in ends.items() if end is None or end.offset < synced.get(name, 0)}
 
 
 def properties_of(data: Path) -> dict[str, str]:

@@ -50,6 +50,12 @@ def another_broker() -> Connection:
     return cluster.first_answer(others(), lambda connection: connection, "no other broker serves")
 
 
+def without_copy(name: str) -> str:
+    """Tells what a partition loses that no other broker has. A log that is cut short keeps its beginning."""
+    end = logs.log_end(DATA / name)
+    return ALL if end is None or end.epoch == logs.NO_EPOCH else NEWEST
+
+
 def plan() -> Plan:
     """Changes nothing. Raises Trouble while a broker that may have a copy cannot tell."""
     me, vanished = cluster.myself(), None if logs.is_empty(DATA) else logs.vanished_from(DATA)
@@ -72,7 +78,7 @@ def plan_alone(me: Member, vanished: set[str] | None) -> Plan:
     for other, told in watchers.answers_of_all(others(), "its partitions", "partitions").items():
         if any(vanished is None or name in vanished for name in told["partitions"]):
             raise Trouble(f"{other} has partitions, but does not serve yet")
-    return Plan([], dict.fromkeys(sorted(vanished or [EVERYTHING]), ALL))
+    return Plan([], {name: without_copy(name) for name in sorted(vanished or [EVERYTHING])})
 
 
 def plan_elections(broker: Connection, orphans: list[Partition]) -> Plan:
@@ -88,7 +94,7 @@ def plan_elections(broker: Connection, orphans: list[Partition]) -> Plan:
         ends = {one.id: ends[str(each)] for one, ends in told.items() if one.id in each.replicas}
         copies = {number: End(*ends[number]) for number in each.replicas if ends.get(number)}
         if not copies:
-            found.losses[str(each)] = ALL
+            found.losses[str(each)] = without_copy(str(each))
             continue
         best = logs.newest(copies.values())
         found.leaders.append((each, next(number for number, end in copies.items() if end == best)))

@@ -88,14 +88,14 @@ it('gives up only what no other broker has, and names that first', async ({ onTe
   expect(replicasOf((await admin.state()).partitions)).toEqual(replicasOf(partitions));
 });
 
-it('copies a partition again whose folder is gone from the last leader', async () => {
+it('copies a partition again whose files are gone or empty on the last leader', async () => {
   const traffic = await startTraffic();
   await takeDown(traffic, [1, 2, 3], 'stop');
-  await changeDisk(IMAGE, broker(3), 'rm -r orders-0 orders-1/*');
+  await changeDisk(IMAGE, broker(3), 'rm -r orders-0 orders-1/*; truncate --size=0 orders-2/*.log');
   await must('docker', 'start', ...BROKERS);
   await hosts.recover(120);
   expect((await traffic.stop()).lost).toEqual([]);
-  expect(await must('docker', 'logs', broker(3))).toMatch(/has lost orders-0, orders-1 and waits/);
+  expect(await must('docker', 'logs', broker(3))).toMatch(/has lost orders-0, orders-1, orders-2 and waits/);
   await whole();
 });
 
