@@ -59,6 +59,8 @@ def without_copy(name: str) -> str:
 def plan() -> Plan:
     """Changes nothing. Raises Trouble while a broker that may have a copy cannot tell."""
     me, vanished = cluster.myself(), None if logs.is_empty(DATA) else logs.vanished_from(DATA)
+    if vanished == set():
+        return Plan([], {})
     try:
         broker = another_broker()
     except NoAnswer:
@@ -76,8 +78,11 @@ def plan_alone(me: Member, vanished: set[str] | None) -> Plan:
     if vanished is None and not is_registered(me):
         return Plan([], {})
     for other, told in watchers.answers_of_all(others(), "its partitions", "partitions").items():
-        if any(vanished is None or name in vanished for name in told["partitions"]):
-            raise Trouble(f"{other} has partitions, but does not serve yet")
+        if held := [name for name in told["partitions"] if vanished is None or name in vanished]:
+            way = (
+                "" if vanished is None else ": if all brokers wait, stop this one and copy these folders here"
+            )
+            raise Trouble(f"{other} has {cluster.some(held)}, but does not serve yet{way}")
     return Plan([], {name: without_copy(name) for name in sorted(vanished or [EVERYTHING])})
 
 
