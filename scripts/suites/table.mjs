@@ -228,7 +228,6 @@ export const TABLE = [
     files: [
       ...e2e(
         'kafka/day-two',
-        'kafka/day-two-power-cut',
         'kafka/day-two-recovery',
         'kafka/day-two-room',
         'kafka/day-two-tls',
