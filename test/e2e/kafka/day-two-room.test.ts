@@ -16,6 +16,12 @@ const MIB = 1024 * 1024;
 const disks = mkdtempSync(join(tmpdir(), 'brokers-disks-'));
 const DISKS = [96, 32, 32].map((sizeMiB, index) => ({ sizeMiB, path: join(disks, String(index + 1)) }));
 const DISK = join(disks, '1');
+/** Begins a move as a deploy does, at 1,000 bytes a second. */
+const SLOW_MOVE = `
+import kafka_cluster, kafka_moves
+kafka_moves.MIB = 1000
+kafka_moves.throttle({("slow", 0): [1]}, {("slow", 0): [2]})
+kafka_cluster.reassign(kafka_moves.broker(), {("slow", 0): [2]})`;
 const topics = { orders: { partitions: 1 }, bulk: { partitions: 1 } };
 
 const cluster = new DayTwoCluster({
@@ -169,5 +175,14 @@ describe('a single host that grows to three', () => {
     expect(await roundTrip(await cluster.login('app'), 'orders')).toEqual({ sent: 6, read: 6 });
     rmSync(file);
     await serves(full);
+  });
+
+  it('tells of a slow move that a killed deploy has left, and does not wait for its end', async () => {
+    const creation = ['--create', '--topic', 'slow', '--replica-assignment', '1'];
+    await kafkaTool(await cluster.login('administrator'), 'TopicCommand', ...creation);
+    await send('administrator', 'slow', 15);
+    await must('docker', 'exec', '--workdir=/opt/brokers/bin', BROKER, 'python3', '-c', SLOW_MOVE);
+    const { output } = await run('docker', ['exec', BROKER, '/opt/brokers/bin/kafka-replicas', 'place']);
+    expect(output).toMatch(/^slow-0 must end an earlier move, with \d+ MiB to copy/);
   });
 });
