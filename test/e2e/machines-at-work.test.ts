@@ -22,7 +22,7 @@ class Assistant extends CloudAssistant {
   }
 
   public override async run(_instance: string, _name: string, script: string): Promise<Execution> {
-    return { status: 'Success', output: await machine.must(script), problem: '' };
+    return { status: 'Success', output: await machine.must(`set +e\n${script}`), problem: '' };
   }
 }
 
@@ -54,7 +54,7 @@ afterAll(async () => {
 
 async function state(): Promise<string> {
   const words = await machine.must(
-    `systemctl is-active broker; systemctl is-enabled broker; ! mountpoint -q ${DATA} || echo mounted`,
+    `set +e; systemctl is-active broker; systemctl is-enabled broker; ! mountpoint -q ${DATA} || echo mounted`,
   );
   return words.trim().split('\n').join(' ');
 }
