@@ -327,6 +327,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       instance,
       instanceId,
       waysIn,
+      hasPayment: payment['instance_charge_type'] !== undefined,
       instanceTraits: this.traitsOf(machine),
       userData,
       diskSerial,

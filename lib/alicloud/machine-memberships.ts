@@ -4,7 +4,7 @@ import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
-import { TerraformData } from '../core/terraform/terraform-data';
+import { TerraformData, TerraformDataConfig } from '../core/terraform/terraform-data';
 import { ProviderIdentity } from './agent/credentials';
 import { forceDeleteOf } from './machine-payment';
 import { AgentProgram } from '../rollout/delivery/agent-program';
@@ -14,6 +14,8 @@ import { RequestFile } from '../rollout/delivery/request-file';
 export interface MemberMachine {
   readonly host: string;
   readonly instance: Instance;
+  /** Whether overrides say how it is paid, so that it may be a subscription. */
+  readonly hasPayment: boolean;
   /** Depends on `waysIn`. */
   readonly diskAttachment?: EcsDiskAttachment;
   /** Lists the host's role, rules and places in front ends. Ask it at synth. */
@@ -47,12 +49,25 @@ export class MachineMemberships extends Construct {
   ) {
     super(scope, id);
     const { machines } = props;
-    const present = machines.map(({ host }) => host);
-    const names = [...new Set([...present, ...props.possibleHosts])];
+    const names = [...new Set([...machines.map(({ host }) => host), ...props.possibleHosts])];
     this.all = names.map((name) => {
-      const membership = this.createOne(name);
-      if (present.includes(name)) this.createDissolution(membership);
+      const machine = machines.find(({ host }) => host === name);
+      const membership = this.createOne(name, machine);
+      if (machine !== undefined) this.createDissolution(membership);
+      if (machine?.hasPayment === true) this.createDeletionCheck(membership, machine);
       return membership;
+    });
+  }
+
+  /**
+   * Refuses the deletion of a subscription, before `membership` ends.
+   * The membership cannot do so itself, since it also ends when only the disk is replaced.
+   */
+  private createDeletionCheck(membership: TerraformData, machine: MemberMachine): void {
+    new TerraformData(this, `${machine.host}-deletion`, {
+      triggersReplace: { instance: machine.instance.id },
+      dependsOn: [membership],
+      ...this.onRelease('check-deletion', machine.host, machine.instance),
     });
   }
 
@@ -67,28 +82,34 @@ export class MachineMemberships extends Construct {
     });
   }
 
-  private createOne(name: string): TerraformData {
-    const { machines, firewall, request, role } = this.props;
-    const machine = machines.find(({ host }) => host === name);
+  private createOne(name: string, machine: MemberMachine | undefined): TerraformData {
     const { instance, diskAttachment } = machine ?? {};
-    const ofMachine = defined({ forceDelete: instance === undefined ? undefined : forceDeleteOf(instance) });
     const membership = new TerraformData(this, name, {
       count: machine === undefined ? 0 : 1,
       triggersReplace: { instance: instance?.id ?? '', ...defined({ disk: diskAttachment?.id }) },
+      ...this.onRelease('release', name, instance),
+    });
+    if (machine !== undefined && diskAttachment === undefined) dependAtSynth(membership, machine.waysIn);
+    return membership;
+  }
+
+  /** Returns the arguments that run `action` when a resource ends, and keep its values in the state. */
+  private onRelease(action: string, host: string, instance: Instance | undefined): TerraformDataConfig {
+    const { firewall, agent, request, role } = this.props;
+    const forceDelete = instance === undefined ? undefined : forceDeleteOf(instance);
+    return {
       input: Lazy.anyValue({
-        produce: () => ({ host: name, firewall, ...ofMachine, ...defined({ role: role() }) }),
+        produce: () => ({ host, firewall, ...defined({ forceDelete, role: role() }) }),
       }),
       provisioners: [
-        this.props.agent.onDestroy(
-          'release',
+        agent.onDestroy(
+          action,
           request.withoutValues({
             BROKERS_RELEASED: '${jsonencode(merge(self.input, self.triggers_replace))}',
             BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
           }),
         ),
       ],
-    });
-    if (machine !== undefined && diskAttachment === undefined) dependAtSynth(membership, machine.waysIn);
-    return membership;
+    };
   }
 }

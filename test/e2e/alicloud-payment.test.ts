@@ -84,10 +84,16 @@ test('a subscription goes on serving when Terraform would not delete it', async 
   expect(await cloud.failingDeploy(kafka(paid, 4), 'kafka-2')).toContain(`kafka-2 ${sentence}`);
   expect(cloud.matching(HARM)).toEqual([]);
 
+  for (const { type, id } of cloud.provider.resources('alicloud_ecs_disk_attachment').slice(0, 1))
+    cloud.provider.remove(type, id);
+  await cloud.deploy(kafka(paid, 4));
+  expect(cloud.matching(/^create alicloud_ecs_disk_attachment/)).toHaveLength(1);
+
   const forced = { instance: { ...SUBSCRIPTION, force_delete: true } };
   await cloud.deploy(kafka(forced, 4));
   await cloud.deploy(kafka(forced));
   expect(machines('instance_name')).toEqual(['kafka-1', 'kafka-2', 'kafka-3']);
+  await cloud.destroy();
 });
 
 test('no machine stops for a type that it cannot get', async () => {

@@ -1,7 +1,7 @@
 import { AgentError } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
 import { findInstances, FoundInstance } from './instance';
-import { MachineAgentGroup, PlacedMachine } from './request';
+import { PlacedMachine } from './request';
 
 /**
  * Checks that Terraform can delete the machine of `host`, before its services end for that.
@@ -23,17 +23,15 @@ export function assertDeletable(host: string, found: FoundInstance, forceDelete:
 }
 
 /**
- * Checks the machines of the hosts that `group` no longer declares.
- * @param machines the machines before the change, by host
+ * Looks machines up, and checks those that exist.
+ * @param machines each with its host
  * @throws AgentError as `assertDeletable`
  */
-export async function assertFormerDeletable(
+export async function assertAllDeletable(
   api: IEcsApi,
-  group: MachineAgentGroup,
-  machines: Readonly<Record<string, PlacedMachine>>,
+  machines: readonly (readonly [string, Pick<PlacedMachine, 'instanceId' | 'forceDelete'>])[],
 ): Promise<void> {
-  for (const [host, { instanceId, forceDelete }] of Object.entries(machines)) {
-    if (group.hosts.some(({ name }) => name === host)) continue;
+  for (const [host, { instanceId, forceDelete }] of machines) {
     const [found] = (await findInstances(api, { InstanceIds: JSON.stringify([instanceId]) })).values();
     if (found !== undefined) assertDeletable(host, found, forceDelete);
   }

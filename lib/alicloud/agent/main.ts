@@ -12,7 +12,7 @@ import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, sideBySide } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
 import { provenCredentials, ProviderIdentity } from './credentials';
-import { assertFormerDeletable } from './deletion';
+import { assertAllDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { Instance } from './instance';
@@ -69,6 +69,11 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
       for (const line of removed) IO.print(`${group.name}: ${line}`);
       return;
     }
+    case 'check-deletion': {
+      const { host, instance, forceDelete = false } = stored('BROKERS_RELEASED') as ReleasedMachine;
+      await assertAllDeletable(api, [[host, { instanceId: instance, forceDelete }]]);
+      return;
+    }
     case 'release': {
       const released = stored('BROKERS_RELEASED') as ReleasedMachine;
       await release(api, assistant, group, released);
@@ -81,13 +86,17 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
         (host) => [host, several[host] ?? names] as const,
       );
       const machines = stored('BROKERS_MACHINES') as Record<string, PlacedMachine>;
-      await assertFormerDeletable(api, group, machines);
+      const isFormer = (host: string): boolean => !group.hosts.some(({ name }) => name === host);
+      await assertAllDeletable(
+        api,
+        Object.entries(machines).filter(([host]) => isFormer(host)),
+      );
       await leave(assistant, group, machines, Object.fromEntries(before));
       return;
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, status, leave, release or dissolve`,
+        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, status, leave, check-deletion, release or dissolve`,
       );
   }
 }

@@ -44,12 +44,14 @@ export async function release(
   { host, instance, firewall, forceDelete }: ReleasedMachine,
 ): Promise<void> {
   if (isDissolved(group.name)) return;
-  const found = await findInstances(api, { SecurityGroupId: firewall });
-  const own = found.get(host);
-  if (own?.id === instance) assertDeletable(host, own, forceDelete);
   const machine = new Machine(assistant, host, instance);
   if (!(await machine.answers(0))) return;
-  if (!group.hosts.some(({ name }) => name === host)) {
+  const found = await findInstances(api, { SecurityGroupId: firewall });
+  const own = found.get(host);
+  const isDeclared = group.hosts.some(({ name }) => name === host);
+  // A declared host may get only another disk, which a subscription allows.
+  if (own !== undefined) assertDeletable(host, own, isDeclared || forceDelete);
+  if (!isDeclared) {
     // A machine may have been silent while its host left.
     if (hasLeft(group.name, instance)) await stopMachine(machine, { forGood: true });
     else await takeOutUndeclared(assistant, group, machine, found);

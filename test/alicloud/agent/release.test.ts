@@ -144,25 +144,21 @@ describe('a machine that Terraform is about to take', () => {
     expect(leaves()).toBe(2);
   });
 
-  it.each([1, 3])(
-    'is asked nothing when it is a subscription that Terraform would keep: host %i',
-    async (host) => {
-      payment = 'PrePaid';
-      await expect(end(host, { forceDelete: false })).rejects.toThrow(`app-${host} is a subscription`);
-      machines.off.push(`i-${host}`);
-      await expect(end(host, { forceDelete: false })).rejects.toThrow(`app-${host} is a subscription`);
-      expect(machines.asked).toEqual([]);
-    },
-  );
+  it('does not leave when it is a subscription that Terraform would keep', async () => {
+    payment = 'PrePaid';
+    await expect(end(3, { forceDelete: false })).rejects.toThrow('app-3 is a subscription');
+    expect(machines.asked).toEqual([]);
+  });
 
-  it.each([{ forceDelete: true }, {}])(
-    'is stopped when it is a subscription with the state %j',
-    async (state) => {
-      payment = 'PrePaid';
-      await end(1, state);
-      expect(done()).toContain(`i-1: ${STOP}`);
-    },
-  );
+  it.each([
+    ['Terraform ends it', 3, { forceDelete: true }, LEAVE],
+    ['its state is of an earlier release', 3, {}, LEAVE],
+    ['it may get only another disk', 1, { forceDelete: false }, STOP],
+  ])('is stopped as a subscription when %s', async (_, host, state, command) => {
+    payment = 'PrePaid';
+    await end(host, state);
+    expect(done()).toContain(`i-${host}: ${command}`);
+  });
 
   it.each([1, 3])('stays when a service does not stop, or the disk is in use: host %i', async (host) => {
     machines.refuses = { [`i-${host} #`]: 'umount: target is busy' };
