@@ -252,7 +252,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       platform: props.platform,
       imageOf: props.imageOf,
       host: () => hostNamed(this.onMachines(props.spec()), host.name),
-      leanHost: () => hostNamed(forFirstBoot(props.spec()), host.name),
+      leanHost: () => hostNamed(forFirstBoot(this.onMachines(props.spec())), host.name),
       scripts,
       diskSerial,
     });
