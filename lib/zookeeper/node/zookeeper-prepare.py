@@ -85,8 +85,13 @@ def start() -> None:
     if disk.load_failure() and disk.has_data() and ensemble.call_roll().voters():
         disk.set_aside()
     disk.ERRORS.unlink(missing_ok=True)
+    settings = ensemble.SETTINGS.read_text()
     if disk.has_data():
         MAY_VOTE.unlink(missing_ok=True)
+        if disk.lacks_first_snapshot():
+            # The server replays its logs on the empty database, or votes with that if it has logged nothing.
+            settings += "snapshot.trust.empty=true\n"
+            MAY_VOTE.touch()
         path, members = last_membership()
     else:
         disk.remove_partial_copy()
@@ -96,7 +101,7 @@ def start() -> None:
         path, members = UNVERSIONED, members | {MY_ID: ensemble.declared().members[MY_ID]}
     ensemble.replace(path, "\n".join(ensemble.server_lines(members)))
     ensemble.replace(disk.DATA / "myid", f"{MY_ID}\n")
-    ensemble.replace(RUNNING, f"{ensemble.SETTINGS.read_text()}dynamicConfigFile={path}\n")
+    ensemble.replace(RUNNING, f"{settings}dynamicConfigFile={path}\n")
     WAITING.unlink(missing_ok=True)
 
 

@@ -28,6 +28,19 @@ def has_data() -> bool:
     return any(STORE.glob("snapshot.*")) or any(STORE.glob("log.*"))
 
 
+def lacks_first_snapshot() -> bool:
+    """Tells whether a loss of power has blanked the snapshot of the empty database, which is never flushed.
+
+    The logs then have all data, since a purge deletes that snapshot together with the first of them.
+    """
+    snapshots = list(STORE.glob("snapshot.*"))
+    for path in snapshots:
+        with path.open("rb") as file:
+            if any(file.read(8)):
+                return False
+    return any(path.name.split(".")[1] == "0" for path in snapshots)
+
+
 def remove_partial_copy() -> None:
     if not STORE.exists():
         return

@@ -30,6 +30,16 @@ afterAll(async () => {
 });
 
 describe('a ZooKeeper ensemble with the default limits', () => {
+  it('keeps its first write when a loss of power has emptied the snapshot of each member', async () => {
+    await ensemble.ask(1, 'client', 'create', '/first', 'kept');
+    const blank = 'truncate --size=0 /var/lib/zookeeper/data/version-2/snapshot.*';
+    for (const name of ensemble.names(...IDS)) await must('docker', 'exec', name, 'sh', '-c', blank);
+    for (const action of ['kill', 'start']) await must('docker', action, ...ensemble.names(...IDS));
+    await ensemble.leaderOf(...IDS);
+    expect(await ensemble.ask(2, 'client', 'get', '/first')).toContain('kept');
+    await ensemble.ask(2, 'client', 'delete', '/first');
+  });
+
   it('leaves kazoo its session when the leader is killed', async () => {
     const leader = await ensemble.leaderOf(...IDS);
     const held = kazoo([leader, ...IDS.filter((id) => id !== leader)], 'hold', 25);
@@ -56,6 +66,9 @@ describe('a ZooKeeper ensemble with the default limits', () => {
     const seconds = (Date.now() - began) / 1000;
     console.log(`repaired in ${seconds} s`);
     expect(seconds).toBeLessThan(READY_SECONDS);
+    await eventually('the end of the session', 60, async () =>
+      (await ensemble.ask(1, 'describe')).endsWith(' 6 znodes') ? true : undefined,
+    );
   });
 
   it('survives the end of a session with 2,500 long ephemeral znodes', async () => {
