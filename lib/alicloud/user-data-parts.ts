@@ -53,11 +53,16 @@ export function marginOf({ secret, form }: NamedSecret): number {
   return form === PRIVATE_KEY_FORM ? 4400 : 256;
 }
 
+/** Whether `path` is the program that fetches secrets, or one of several lists of their names. */
+function isOfFetching(path: string): boolean {
+  return path === FETCH_PATH || path.startsWith(`${HOST_DIRECTORY}/secrets-`);
+}
+
 /** Compresses both bundles and the machine's other files together, which saves what they have in common. */
 export function inOneBundle(parts: readonly Part[]): readonly Part[] {
   const bundles = parts.filter(({ path }) => path === BUNDLE_PATH || path === HOST_BUNDLE_PATH);
   const files = parts.filter(
-    ({ path, permissions }) => path === FETCH_PATH || (path.startsWith('/etc/') && permissions === '0644'),
+    ({ path, permissions }) => isOfFetching(path) || (path.startsWith('/etc/') && permissions === '0644'),
   );
   const text = [bundleOf(files), ...bundles.map((bundle) => bundle.text)].join('');
   const others = parts.filter((part) => !bundles.includes(part) && !files.includes(part));
