@@ -28,7 +28,11 @@ export const PRODUCTS: Readonly<Record<ProductName | 'rabbitmq', Product>> = {
     settings: ['version', 'queues', 'quorumQueues', 'heartbeatSeconds'],
     frontEnds: ONE_ADDRESS,
   },
-  rocketmq: { title: 'RocketMQ', settings: ['topics', 'groups', 'replication'], frontEnds: ONE_ADDRESS },
+  rocketmq: {
+    title: 'RocketMQ',
+    settings: ['topics', 'groups', 'replication', 'retentionHours'],
+    frontEnds: ONE_ADDRESS,
+  },
   kafka: {
     title: 'Kafka',
     settings: ['topics', 'version', 'metadataVersion', 'rebalance', ...Object.keys(KAFKA_SETTINGS)],

@@ -10,11 +10,11 @@ import { declareTopics, haproxyListenersOf, listenersOf } from './rocketmq-topic
 /** Makes a RocketMQ cluster on the machines of a site, puts in front of its proxies what the settings choose, and says how to reach it. */
 export function serveRocketMq(scope: Construct, site: EcsSite): void {
   const { settings } = site;
-  const { groups, replication, memoryMiB: broker } = settings;
+  const { groups, replication, retentionHours, memoryMiB: broker } = settings;
   const cluster = new RocketMqCluster(scope, 'rocketmq', {
     ...site.productProps(),
     memoryMiB: defined({ broker }),
-    ...defined({ groups, replication }),
+    ...defined({ groups, replication, retentionHours }),
   });
   const password = site.createAppPassword();
   declareTopics(cluster, settings.topics, password);

@@ -15,6 +15,7 @@ export interface RocketMqStackProps
       | 'hosts'
       | 'groups'
       | 'replication'
+      | 'retentionHours'
       | 'slaveActingMaster'
       | 'extraLines'
       | 'extraBrokerLines'

@@ -184,6 +184,8 @@ const entries = {
   groups: v.optional(whole(1)),
   /** Who is the master of a group: whom `controllers` elect, or a fixed one, which confirms by itself or with another copy. */
   replication: v.optional(oneOf('controllers', 'sync', 'async')),
+  /** Hours for which RocketMQ keeps messages; 48 for a new cluster when absent. */
+  retentionHours: v.optional(whole(1)),
   /** Series whose features Kafka uses. Raise it after an upgrade of `version`; there is no way back. */
   metadataVersion: v.optional(releaseSeries),
   /** Move replicas of Kafka's partitions to brokers that join; false when absent. */

@@ -88,7 +88,7 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   readonly groups?: number;
   /** Number of brokers in a group, each on a different host. @default 2, or 1 on a single host */
   readonly copies?: number;
-  /** @default 'controllers' */
+  /** A running cluster can change only between `sync` and `async`. @default 'controllers' */
   readonly replication?: RocketMqReplication;
   /**
    * Whether a slave stands in while its fixed master is gone.
@@ -99,6 +99,7 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   readonly slaveActingMaster?: boolean;
   /**
    * How long messages are kept, consumed or not, from 1 hour.
+   * Without it, a deploy refuses brokers that keep their messages for longer than the default.
    * @default the property `fileReservedTime`, or 48
    */
   readonly retentionHours?: number;
@@ -137,7 +138,8 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   /**
    * Properties of every broker, as `broker.conf` names them, e.g. `{ flushDiskType: 'SYNC_FLUSH' }`.
    * Those that name or place one broker, such as `brokerIP1`, are ignored with a warning.
-   * A property that contradicts an option or a fixed setting is refused.
+   * A property that contradicts an option or a fixed setting is refused, and so is an unreadable value.
+   * A name that RocketMQ does not know gets a warning.
    * @default none
    */
   readonly brokerProperties?: RocketMqProperties;

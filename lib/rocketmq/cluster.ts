@@ -10,6 +10,7 @@ import { MOST_HOSTS } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
 import { assertOptions, defined, withDefaults } from '../core/model/options';
+import { Refusals } from '../core/model/refusals';
 import { ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
@@ -31,7 +32,7 @@ import { ClusterHosts, RocketMqHost } from './hosts';
 import { placeGroups } from './placement';
 import { directPorts, ROCKETMQ_PORTS } from './ports';
 import { checkTls } from './proxy-certificate';
-import { ROCKETMQ_KIND } from './services';
+import { directMiB, ROCKETMQ_KIND } from './services';
 import { RocketMqVersion } from './version';
 import { renamedOption } from '../core/model/renamed-option';
 import { OPTIONS } from './options.generated';
@@ -100,8 +101,6 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     if (replication === 'sync' && copies === 1) {
       throw new ValidationError(this, "replication 'sync' needs copies 2 or more, got 1: use 'async'");
     }
-    const settings = serverSettings(this, props, { replication, copies });
-    this.warnOfSettings(settings);
     if (props.tls !== undefined) checkTls(this, props.tls);
     assertOptions(this, props.administrator, OPTIONS.RocketMqAdministrator, 'administrator');
     this.administratorName = props.administrator?.name ?? 'administrator';
@@ -111,25 +110,33 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
       'administrator-password',
       renamedOption(this, passwords, 'administrator.password', 'administratorPassword'),
     );
-    const brokerGroups = placement.map((group) => group.name);
-    const serversTopics = [name, `${name}_REPLY_TOPIC`, ...brokerGroups];
-    this.declared = new RocketMqDeclarations(this, serversTopics, settings.clientsMakeTopics);
-    this.declared.addUser(this.administratorName, { password: this.administratorPassword }, 'Super');
-    this.hosts = new ClusterHosts(this, {
-      name,
-      version: this.version,
-      hosts: this.reserveHosts({ count, kinds: [ROCKETMQ_KIND] }),
-      advertised: this.advertisedAddresses,
-      groups: placement,
-      replication,
-      slaveActingMaster: props.slaveActingMaster ?? true,
-      controllers: replication === 'controllers' ? CONTROLLERS : 0,
-      settings,
-      metrics: props.metrics ?? false,
-      memoryMiB: this.memory(),
-      innerPassword: this.secretOrGenerated('innerPassword', 'inner-password', props.innerPassword),
-      ...defined({ openFiles, tls: props.tls }),
+    const memoryMiB = this.memory();
+    const layout = { replication, copies, directMiB: directMiB(memoryMiB.broker) };
+    const { settings, hosts } = Refusals.gather(this, (refusals) => {
+      const combined = serverSettings(refusals, props, layout);
+      const all = new ClusterHosts(this, {
+        name,
+        version: this.version,
+        hosts: this.reserveHosts({ count, kinds: [ROCKETMQ_KIND] }),
+        advertised: this.advertisedAddresses,
+        groups: placement,
+        replication,
+        slaveActingMaster: props.slaveActingMaster ?? true,
+        controllers: replication === 'controllers' ? CONTROLLERS : 0,
+        settings: combined,
+        metrics: props.metrics ?? false,
+        memoryMiB,
+        innerPassword: this.secretOrGenerated('innerPassword', 'inner-password', props.innerPassword),
+        ...defined({ openFiles, tls: props.tls }),
+      });
+      all.checkProperties(refusals);
+      return { settings: combined, hosts: all };
     });
+    this.hosts = hosts;
+    this.warnOfSettings(settings);
+    const serversTopics = [name, `${name}_REPLY_TOPIC`, ...placement.map((group) => group.name)];
+    this.declared = new RocketMqDeclarations(this, serversTopics, settings);
+    this.declared.addUser(this.administratorName, { password: this.administratorPassword }, 'Super');
     this.place();
     Aspects.of(this).add({
       visit: (construct) => {
@@ -156,7 +163,10 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
     return this.nodes.map(({ address }) => `${address}:${ROCKETMQ_PORTS.nameServer}`);
   }
 
-  /** Declares a topic. @throws ValidationError for a bad name or option, or a repeated name */
+  /**
+   * Declares a topic. An existing topic keeps each setting that `options` leave out.
+   * @throws ValidationError for a bad name or option, or a repeated name
+   */
   public addTopic(name: string, options: RocketMqTopicOptions = {}): void {
     this.declared.addTopic(name, options);
     this.specChanged();
@@ -164,6 +174,7 @@ export class RocketMqCluster extends HostGroup implements IListenerTarget, ITopo
 
   /**
    * Declares a consumer group. Consumers can use declared groups only, unless `topics` says otherwise.
+   * An existing group keeps each setting that `options` leave out.
    * @throws ValidationError for a bad name or option, or a repeated name
    */
   public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions = {}): void {

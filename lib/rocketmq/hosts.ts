@@ -1,16 +1,18 @@
 import { renderBrokerConf, ReplicationConfig } from './config/broker-conf';
 import { renderNameServerConf } from './config/name-server-conf';
 import { renderProxyJson } from './config/proxy-json';
-import { quoted } from '../core/config/given-properties';
+import { quoted, valueOf } from '../core/config/given-properties';
 import { ServerSettings } from './config/server-settings';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';
-import { defined } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
+import { Refusals } from '../core/model/refusals';
 import { ISecret } from '../core/model/secret';
 import { ChangeEffect, FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
 import { TopologyLink } from '../core/model/topology';
+import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
+import { brokerGuards } from './broker-guards';
 import { RocketMqMemory, RocketMqReplication, RocketMqTls } from './cluster-props';
 import { RocketMqDeclarations } from './declarations/declarations';
 import { BrokerGroup } from './placement';
@@ -66,7 +68,7 @@ export class ClusterHosts {
   public specs(declared: RocketMqDeclarations): readonly HostSpec[] {
     const { hosts, groups } = this.props;
     const cluster = file('cluster.json', this.membership(), 'none');
-    const specs = hosts.map((host, index) => ({
+    return hosts.map((host, index) => ({
       ...host,
       services: [
         this.nameServer(host, cluster, declared),
@@ -77,8 +79,17 @@ export class ClusterHosts {
       ],
       aliases: hosts,
     }));
-    this.assertOwnPorts();
-    return specs;
+  }
+
+  /** Notes each given property that contradicts a server's own settings. */
+  public checkProperties(refusals: Refusals): void {
+    const { groups, settings } = this.props;
+    for (const [place, group] of groups.entries())
+      this.brokerConf(refusals, this.host(group.hosts[0]), group, place);
+    // The advertised address is known only at synth.
+    const advertised = valueOf(settings.proxyProperties, 'remotingAccessAddr') ?? this.host().address;
+    this.proxyJson(refusals, this.host(), advertised);
+    this.checkOwnPorts(refusals);
   }
 
   /**
@@ -103,15 +114,16 @@ export class ClusterHosts {
     );
   }
 
-  /** @throws ValidationError for a port that a host's brokers would share, so that only one could start */
-  private assertOwnPorts(): void {
+  /** Refuses a port that a host's brokers would share, so that only one could start. */
+  private checkOwnPorts(refusals: Refusals): void {
     const { hosts, groups, settings } = this.props;
-    // No broker reads fastListenPort, although many files have it.
-    const port = settings.brokerProperties.find(({ name }) => /^(?!fastListenPort)\w+Port$/.test(name));
+    // No broker reads fastListenPort, although many files have it. The two others are ours.
+    const port = settings.brokerProperties.find(({ name }) =>
+      /^(?!(?:fastL|haL|l)istenPort)\w+Port$/.test(name),
+    );
     const shared = hosts.find((_, index) => groups.filter((group) => group.hosts.includes(index)).length > 1);
     if (port === undefined || shared === undefined) return;
-    throw new ValidationError(
-      this.subject,
+    refusals.add(
       `${port.source} must not set a port, since several brokers are on ${shared.name}, got ${quoted(port)}: ` +
         (port.name.startsWith('metrics') ? 'use metrics' : 'leave it out, or use fewer groups'),
     );
@@ -190,15 +202,40 @@ export class ClusterHosts {
       memoryMiB: this.props.memoryMiB.nameServer,
       files: [file('name-server.conf', text), cluster, file('declared.json', declared.render(), 'none')],
       secrets: declared.secrets().map((secret) => ({ ...secret, onChange: 'none' })),
-      scripts: ['rocketmq-joined', 'rocketmq-leave'].map(pythonScript),
+      scripts: [
+        ...['rocketmq-joined', 'rocketmq-leave'].map(pythonScript),
+        ...(host.name in peers ? [pythonScript('rocketmq-controller'), pythonModule('rocketmq_peers')] : []),
+      ],
     });
   }
 
   private broker(host: RocketMqHost, group: BrokerGroup, place: number, cluster: FileSpec): ServiceSpec {
-    const { name, settings, metrics, memoryMiB } = this.props;
+    const { settings, metrics, memoryMiB, replication } = this.props;
     const port = brokerPort(place);
-    const metricsPort = metrics ? brokerMetricsPort(port) : undefined;
-    const text = renderBrokerConf(this.subject, {
+    const guards = brokerGuards(settings, replication === 'controllers');
+    return this.service(host, 'broker', {
+      group: group.name,
+      port,
+      ports: [...brokerPorts(port), ...metricsPorts(metrics ? brokerMetricsPort(port) : undefined)],
+      memoryMiB: memoryMiB.broker,
+      ...guards,
+      files: [
+        file('broker.conf', this.brokerConf(this.subject, host, group, place)),
+        cluster,
+        ...guards.files,
+      ],
+    });
+  }
+
+  private brokerConf(
+    within: ErrorSubject | Refusals,
+    host: RocketMqHost,
+    group: BrokerGroup,
+    place: number,
+  ): string {
+    const { name, settings, metrics } = this.props;
+    const port = brokerPort(place);
+    return renderBrokerConf(within, {
       cluster: name,
       group: group.name,
       address: host.address,
@@ -208,42 +245,30 @@ export class ClusterHosts {
       directory: `${DATA_DIRECTORY}/store`,
       ...settings,
       given: settings.brokerProperties,
-      ...defined({ metricsPort }),
-    });
-    return this.service(host, 'broker', {
-      group: group.name,
-      port,
-      ports: [...brokerPorts(port), ...metricsPorts(metricsPort)],
-      memoryMiB: memoryMiB.broker,
-      files: [file('broker.conf', text), cluster],
-      scripts: this.preparations(host, group).map(pythonScript),
+      ...(metrics ? { metricsPort: brokerMetricsPort(port) } : {}),
     });
   }
 
-  /** Names the scripts that prepare a broker's disk before it starts. */
-  private preparations(host: RocketMqHost, { hosts }: BrokerGroup): readonly string[] {
-    // A broker without copies gets them too. Otherwise its first copy would restart it for the script.
-    if (this.props.replication === 'controllers') return ['rocketmq-truncate', 'rocketmq-provision'];
-    // The first host always has the master.
-    const isMaster = hosts.length > 1 && this.host(hosts[0]) === host;
-    return [...(isMaster ? ['rocketmq-refill'] : []), 'rocketmq-provision'];
+  private proxyJson(within: ErrorSubject | Refusals, host: RocketMqHost, remotingAddress: string): string {
+    const { name, metrics, settings } = this.props;
+    return renderProxyJson(within, {
+      cluster: name,
+      address: host.address,
+      nameServers: this.nameServers(),
+      grpcPort: ROCKETMQ_PORTS.grpcProxy,
+      remotingPort: ROCKETMQ_PORTS.remotingProxy,
+      remotingAddress,
+      ...settings,
+      given: settings.proxyProperties,
+      ...(metrics ? { metricsPort: ROCKETMQ_PORTS.proxyMetrics } : {}),
+    });
   }
 
   private proxy(host: RocketMqHost, cluster: FileSpec): ServiceSpec {
     const { grpcProxy, remotingProxy, proxyMetrics } = ROCKETMQ_PORTS;
-    const { tls, metrics, settings } = this.props;
+    const { tls, metrics } = this.props;
     const metricsPort = metrics ? proxyMetrics : undefined;
-    const text = renderProxyJson(this.subject, {
-      cluster: this.props.name,
-      address: host.address,
-      nameServers: this.nameServers(),
-      grpcPort: grpcProxy,
-      remotingPort: remotingProxy,
-      remotingAddress: this.remotingAddress(host),
-      ...settings,
-      given: settings.proxyProperties,
-      ...defined({ metricsPort }),
-    });
+    const text = this.proxyJson(this.subject, host, this.remotingAddress(host));
     const certificate = tls === undefined ? undefined : certificateParts(tls);
     return this.service(host, 'proxy', {
       port: grpcProxy,

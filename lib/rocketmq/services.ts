@@ -29,6 +29,11 @@ const CONFIGURATION = '/run/rocketmq';
  */
 const SHARES = { heap: 0.45, direct: 0.3 } as const;
 
+/** Returns how much of a server's memory its buffers may take. */
+export function directMiB(memoryMiB: number): number {
+  return Math.floor(memoryMiB * SHARES.direct);
+}
+
 /** The role of a server in the cluster. */
 export type RocketMqRole = 'name-server' | 'broker' | 'proxy';
 
@@ -76,7 +81,7 @@ export interface RocketMqService {
   /** Scripts in addition to the common ones. @default none */
   readonly scripts?: readonly ScriptSpec[];
   /** Operations in addition to the common ones. @default none */
-  readonly operations?: Pick<ServiceOperations, 'check' | 'reload'>;
+  readonly operations?: Pick<ServiceOperations, 'check' | 'upgrade' | 'reload'>;
 }
 
 /** Describes the container of one server. */
@@ -100,7 +105,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       PORT: String(port),
       MAIN: main,
       HEAP_MIB: String(Math.floor(memoryMiB * SHARES.heap)),
-      DIRECT_MIB: String(Math.floor(memoryMiB * SHARES.direct)),
+      DIRECT_MIB: String(directMiB(memoryMiB)),
       ...defined({ BROKER_GROUP: group }),
     },
     // The entry point hands files to the server's user and then becomes it.

@@ -147,7 +147,12 @@ export const TABLE = [
       ...node('host/fetch-secrets', 'host/pull-image'),
     ],
   },
-  { suite: 'extended', runs: 'beside', affectedBy: ROCKETMQ, files: parsers('rocketmq-certificate') },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: ROCKETMQ,
+    files: parsers('rocketmq-certificate', 'rocketmq-properties', 'unpack'),
+  },
   {
     suite: 'extended',
     runs: 'beside',
@@ -216,7 +221,7 @@ export const TABLE = [
     affectedBy: [...ROCKETMQ, ...DOCKER],
     files: [
       ...e2e('rocketmq/hosts', 'rocketmq/message-types', 'rocketmq/moved', 'rocketmq/one-host'),
-      ...e2e('recovery/rocketmq'),
+      ...e2e('recovery/rocketmq', 'rocketmq/fixed-masters', 'rocketmq/kept-data', 'rocketmq/lost-disks'),
       ...architectures('rocketmq', 'rocketmq-2m-2s'),
     ],
   },

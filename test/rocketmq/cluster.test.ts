@@ -81,31 +81,6 @@ describe('a RocketMqCluster', () => {
     ]);
   });
 
-  it.each<[string, Partial<RocketMqClusterProps>, readonly string[]]>([
-    [
-      'fixed masters get',
-      { hosts: 2, replication: 'sync' },
-      ['mq-1 broker-a refill', 'mq-2 broker-b refill'],
-    ],
-    ['one without slaves does not get', { hosts: 2, replication: 'async', copies: 1 }, []],
-    [
-      'whoever may lead forgets before it gets',
-      { groups: 1 },
-      ['mq-1 broker-a truncate', 'mq-2 broker-a truncate'],
-    ],
-  ])('%s messages from others before the start', (_, props, expected) => {
-    const prepared = made(props)
-      .spec()
-      .hosts.flatMap(({ name, services }) =>
-        services.flatMap((service) =>
-          service.scripts
-            .filter((script) => /^rocketmq-(refill|truncate)$/.test(script.name))
-            .map((script) => `${name} ${service.name} ${script.name.replace('rocketmq-', '')}`),
-        ),
-      );
-    expect(prepared).toEqual(expected);
-  });
-
   it.each([
     [undefined, 'true'],
     [false, 'false'],
@@ -126,9 +101,10 @@ describe('a RocketMqCluster', () => {
     expect(hostNamed(after, 'mq-3').services.map(({ name }) => name)).toContain('broker-c');
   });
 
-  it('hands what is declared to the name servers, passwords apart', () => {
+  it('hands what is declared to the name servers, without defaults and passwords', () => {
     const { stack, cluster, spec } = made();
     cluster.addTopic('orders', { type: 'FIFO', queues: 4 });
+    cluster.addTopic('adopted');
     cluster.addConsumerGroup('billing', { ordered: true });
     cluster.addUser('app', { password: Secret.generate(stack, 'app') });
     cluster.addAcl('app', { topics: ['orders'], actions: ['Pub'] });
@@ -147,8 +123,8 @@ describe('a RocketMqCluster', () => {
           ],
         },
       ],
-      topics: [{ name: 'orders', type: 'FIFO', readQueues: 4, writeQueues: 4, permission: 6 }],
-      consumerGroups: [{ name: 'billing', retries: 16, ordered: true }],
+      topics: [{ name: 'orders', type: 'FIFO', readQueues: 4, writeQueues: 4 }, { name: 'adopted' }],
+      consumerGroups: [{ name: 'billing', ordered: true }],
     });
     const { secrets } = serviceNamed(hostNamed(spec(), 'mq-1'), 'name-server');
     expect(secrets.map(({ name }) => name)).toEqual(['inner-password', 'user-administrator', 'user-app']);

@@ -34,7 +34,7 @@ describe('the lines of a broker.conf', () => {
       'autoCreateTopicEnable = false',
     ];
     const same = { brokerProperties: { fileReservedTime: 48 }, proxyProperties: { grpcServerPort: 8081 } };
-    expect(synthesised({ extraLines, ...same })).toEqual(synthesised({}));
+    expect(synthesised({ extraLines, ...same })).toEqual(synthesised({ retentionHours: 48 }));
   });
 
   it('are ignored with one warning where they name or place a server', () => {

@@ -81,6 +81,13 @@ it('fits into the user data of its machines with four brokers on each and a hund
   expect(Math.max(...sizes)).toBeLessThan(USER_DATA_LIMIT_BYTES);
 });
 
+it.each([{}, { groups: 6 }, { secrets: 'kms', ramRole: 'brokers' }])(
+  'fits into the user data without a roll-out, with %j',
+  (changes) => {
+    expect(prod({ ...changes, rollOut: false }).resource).toHaveProperty('alicloud_instance');
+  },
+);
+
 it('is refused where the machine has less memory than its servers are given', () => {
   expect(() => prod({ memoryMiB: 8000, groups: 3 })).toThrow(
     /mq-rocketmq-1 gives its services 16768 MiB of memory, and ecs\.g8i\.large has 8192: use less memoryMiB/,

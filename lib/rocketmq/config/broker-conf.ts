@@ -1,4 +1,5 @@
 import { ErrorSubject } from '../../core/model/errors';
+import { Refusals } from '../../core/model/refusals';
 import { secretPlaceholder } from '../../core/model/secret';
 import { SecretForm } from '../../core/model/secret-form';
 import { GivenProperty, valueOf } from '../../core/config/given-properties';
@@ -87,7 +88,7 @@ export function metricsProperties(address: string, port: number | undefined): Pr
  * Renders a broker's configuration. Equal input gives equal bytes.
  * @throws ValidationError for a given property that contradicts ours
  */
-export function renderBrokerConf(subject: ErrorSubject, config: BrokerConfig): string {
+export function renderBrokerConf(within: ErrorSubject | Refusals, config: BrokerConfig): string {
   const { cluster, group, address, port, metricsPort, nameServers, directory, retentionHours } = config;
   const { given = [], clientsMakeTopics = false, clientsMakeGroups = false } = config;
   const properties: Properties = {
@@ -127,7 +128,7 @@ export function renderBrokerConf(subject: ErrorSubject, config: BrokerConfig): s
     ...replication(config),
     ...authentication(config),
   };
-  return renderProperties(subject, properties, given, WAYS);
+  return renderProperties(within, properties, given, WAYS);
 }
 
 /** Returns the `defaults` that are not given. */
@@ -135,7 +136,7 @@ function unlessSet(given: readonly GivenProperty[], defaults: Properties): Prope
   return Object.fromEntries(Object.entries(defaults).filter(([name]) => valueOf(given, name) === undefined));
 }
 
-function replication({ replication: how, directory }: BrokerConfig): Properties {
+function replication({ replication: how, directory, given = [] }: BrokerConfig): Properties {
   if ('controllers' in how) {
     return {
       brokerId: -1,
@@ -147,7 +148,7 @@ function replication({ replication: how, directory }: BrokerConfig): Properties 
       storePathEpochFile: `${directory}/epochFileCheckpoint`,
       // A message is confirmed once all in-sync brokers have it.
       allAckInSyncStateSet: true,
-      minInSyncReplicas: 1,
+      minInSyncReplicas: valueOf(given, 'minInSyncReplicas') ?? 1,
     };
   }
   const { id, copies, acknowledging, slaveActingMaster } = how;

@@ -1,4 +1,5 @@
 import { ErrorSubject } from '../../core/model/errors';
+import { Refusals } from '../../core/model/refusals';
 import { secretPlaceholder } from '../../core/model/secret';
 import { AUTHENTICATION_WAYS, INNER_PASSWORD, INNER_USER, metricsProperties } from './broker-conf';
 import { GivenProperty } from '../../core/config/given-properties';
@@ -37,7 +38,7 @@ const WAYS: Ways = {
  * Renders a proxy's configuration. Equal input gives equal bytes.
  * @throws ValidationError for a given property that contradicts ours
  */
-export function renderProxyJson(subject: ErrorSubject, config: RocketMqProxyConfig): string {
+export function renderProxyJson(within: ErrorSubject | Refusals, config: RocketMqProxyConfig): string {
   const { cluster, address, remotingAddress = address, nameServers, grpcPort, remotingPort } = config;
   const { authentication = true, clientsMakeTopics = false, given = [] } = config;
   const provider = (kind: string): string => `org.apache.rocketmq.proxy.auth.Proxy${kind}MetadataProvider`;
@@ -76,7 +77,7 @@ export function renderProxyJson(subject: ErrorSubject, config: RocketMqProxyConf
     authorizationMetadataProvider: provider('Authorization'),
     innerClientAuthenticationCredentials: JSON.stringify(credentials),
   };
-  const added = Object.fromEntries(additionsTo(subject, settings, given, WAYS).map(entryOf));
+  const added = Object.fromEntries(additionsTo(within, settings, given, WAYS).map(entryOf));
   return `${JSON.stringify({ ...settings, ...added }, null, 2)}\n`;
 }
 

@@ -1,13 +1,19 @@
 import { assertInteger, assertOneOf } from '../../core/config/values';
-import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { Refusals } from '../../core/model/refusals';
 import { renamedOption } from '../../core/model/renamed-option';
-import { RocketMqClusterProps, RocketMqReplication } from '../cluster-props';
+import { RocketMqClusterProps } from '../cluster-props';
 import { brokerPort } from '../ports';
-import { givenProperties, GivenProperty, quoted, valueOf } from '../../core/config/given-properties';
+import { givenProperties, GivenProperty, valueOf } from '../../core/config/given-properties';
+import { BROKER_PROPERTIES } from './broker-names';
+import { BrokerFacts, brokerWarnings, checkBrokerRules } from './broker-rules';
+import { PROXY_PROPERTIES } from './proxy-names';
+import { KnownProperties, trailerWarning } from './value-kinds';
 
 /** Joins the options and the properties of a cluster into its servers' settings. */
 export interface ServerSettings {
   readonly retentionHours: number;
+  /** Whether the code names the retention. A default never shortens that of a running cluster. */
+  readonly isRetentionGiven: boolean;
   readonly authentication: boolean;
   /** Whether a producer makes a topic by sending to it. */
   readonly clientsMakeTopics: boolean;
@@ -18,11 +24,9 @@ export interface ServerSettings {
   readonly warnings: readonly string[];
 }
 
-/** How the brokers of a group are arranged. */
-interface Layout {
-  readonly replication: RocketMqReplication;
-  readonly copies: number;
-}
+const BROKER = new KnownProperties('brokerProperties', BROKER_PROPERTIES);
+const PROXY = new KnownProperties('proxyProperties', PROXY_PROPERTIES);
+const RETENTION_HOURS = 48;
 
 /** Properties that name and place one server. The cluster gives each of its servers its own values. */
 const OF_ONE_BROKER: readonly string[] = [
@@ -41,22 +45,21 @@ const OF_ONE_ELECTED: readonly string[] = ['controllerAddr', 'storePathBrokerIde
 const OF_ONE_PROXY: readonly string[] = ['rocketMQClusterName', 'namesrvAddr'];
 /** The ports of the first group. They say nothing about the other groups. */
 const USUAL_PORTS = [`listenPort=${brokerPort(0)}`, `haListenPort=${brokerPort(0) + 1}`];
-/** Matches a number or a flag with a blank or a comment behind it. */
-const UNREADABLE = /^(?:-?[\d.]+|true|false) +(?:#.*)?$/;
 
 /**
  * Combines the options of a cluster with its properties. A property counts for an option that is not given.
- * @throws ValidationError for a bad value, and for a property that the cluster cannot follow
+ * @param refusals takes each bad value, and each property that the cluster cannot follow
  */
 export function serverSettings(
-  subject: ErrorSubject,
+  refusals: Refusals,
   props: Omit<RocketMqClusterProps, 'tls'>,
-  layout: Layout,
+  layout: Pick<BrokerFacts, 'replication' | 'copies' | 'directMiB'>,
 ): ServerSettings {
+  const { subject } = refusals;
   const lines = renamedOption(subject, props, 'extraLines', 'extraBrokerLines');
-  const broker = givenProperties(subject, 'brokerProperties', props.brokerProperties, lines);
+  const broker = givenProperties(refusals, 'brokerProperties', props.brokerProperties, lines);
   const proxy = givenProperties(
-    subject,
+    refusals,
     'proxyProperties',
     props.proxyProperties,
     props.extraProxyLines,
@@ -64,7 +67,9 @@ export function serverSettings(
   );
   const { authentication = true, topics } = props;
   if (topics !== undefined) assertOneOf(subject, 'topics', topics, ['declared', 'made-by-clients']);
-  assertFollowed(subject, broker, layout, authentication);
+  const hours = refusals.attempt(() => retentionOf(refusals, props.retentionHours, broker));
+  const facts = { ...layout, authentication, retentionHours: hours ?? RETENTION_HOURS };
+  checkBrokerRules(refusals, broker, facts);
   const own = [...OF_ONE_BROKER, ...(layout.replication === 'controllers' ? OF_ONE_ELECTED : [])];
   const leftOut = [
     ...broker.filter(({ name }) => own.includes(name)),
@@ -73,17 +78,31 @@ export function serverSettings(
   const brokerProperties = broker.filter(
     (each) => !leftOut.includes(each) && !USUAL_PORTS.includes(`${each.name}=${each.value.trim()}`),
   );
+  const proxyProperties = proxy.filter((each) => !leftOut.includes(each));
+  BROKER.checkValues(refusals, brokerProperties);
+  // A proxy reads JSON, where 0 and 1 are flags too.
+  PROXY.checkValues(
+    refusals,
+    proxyProperties.filter(({ value }) => value !== '0' && value !== '1'),
+  );
   const makes = (name: string): boolean | undefined =>
     topics === undefined ? flagOf(broker, name) : topics === 'made-by-clients';
   const clientsMakeTopics = makes('autoCreateTopicEnable') ?? false;
   return {
-    retentionHours: retentionOf(subject, props.retentionHours, broker),
+    retentionHours: facts.retentionHours,
+    isRetentionGiven: hours !== undefined,
     authentication,
     clientsMakeTopics,
     clientsMakeGroups: makes('autoCreateSubscriptionGroup') ?? clientsMakeTopics,
     brokerProperties,
-    proxyProperties: proxy.filter((each) => !leftOut.includes(each)),
-    warnings: [...leftOutWarning(leftOut), ...brokerProperties.flatMap(unreadableWarning)],
+    proxyProperties,
+    warnings: [
+      ...leftOutWarning(leftOut),
+      ...brokerProperties.flatMap(trailerWarning),
+      ...BROKER.warnings(brokerProperties, PROXY),
+      ...PROXY.warnings(proxyProperties, BROKER),
+      ...brokerWarnings(brokerProperties, facts),
+    ],
   };
 }
 
@@ -92,55 +111,22 @@ function flagOf(given: readonly GivenProperty[], name: string): boolean | undefi
   return value === undefined ? undefined : value.toLowerCase() === 'true';
 }
 
+/** Returns the retention that the code names. */
 function retentionOf(
-  subject: ErrorSubject,
+  { subject }: Refusals,
   option: number | undefined,
   given: readonly GivenProperty[],
-): number {
+): number | undefined {
   const said = valueOf(given, 'fileReservedTime') ?? '';
   const isSaid = option === undefined && /^\d+$/.test(said);
-  const hours = isSaid ? Number(said) : option === undefined ? 48 : option;
-  assertInteger(subject, isSaid ? 'fileReservedTime' : 'retentionHours', hours, 1, 100_000);
+  const hours = isSaid ? Number(said) : option;
+  if (hours !== undefined)
+    assertInteger(subject, isSaid ? 'fileReservedTime' : 'retentionHours', hours, 1, 100_000);
   return hours;
-}
-
-/** @throws ValidationError for a property that asks for a protection which the cluster would not give */
-function assertFollowed(
-  subject: ErrorSubject,
-  given: readonly GivenProperty[],
-  { replication, copies }: Layout,
-  authentication: boolean,
-): void {
-  const refuse = (name: string, value: string, rule: string, way: string): void => {
-    const found = given.find((each) => each.name === name && each.value.trim().toUpperCase() === value);
-    if (found === undefined) return;
-    throw new ValidationError(subject, `${found.source} must not ${rule}, got ${quoted(found)}: ${way}`);
-  };
-  if (replication === 'controllers' || copies > 1) {
-    refuse(
-      'enableDLegerCommitLog',
-      'TRUE',
-      "turn on DLedger, since a broker cannot run it beside the cluster's replication",
-      "leave it out, since replication 'controllers' elects masters too",
-    );
-  }
-  if (replication !== 'controllers')
-    refuse('enableControllerMode', 'TRUE', 'ask for controllers', "use replication 'controllers'");
-  if (replication === 'async')
-    refuse('brokerRole', 'SYNC_MASTER', "contradict replication 'async'", "use replication 'sync'");
-  if (!authentication)
-    refuse('aclEnable', 'TRUE', 'contradict authentication: false', 'leave out one of the two');
 }
 
 function leftOutWarning(leftOut: readonly GivenProperty[]): readonly string[] {
   if (leftOut.length === 0) return [];
   const names = [...new Set(leftOut.map(({ name }) => name))].join(', ');
   return [`the cluster names and places each server itself, and ignores ${names}: remove them`];
-}
-
-function unreadableWarning(property: GivenProperty): readonly string[] {
-  if (!UNREADABLE.test(property.value)) return [];
-  return [
-    `a broker may ignore a value with a blank or a comment behind it, got ${quoted(property)}: end the line with the value`,
-  ];
 }

@@ -1,10 +1,13 @@
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject } from '../../core/model/errors';
-import { assertOptions } from '../../core/model/options';
+import { assertOptions, defined } from '../../core/model/options';
 import { assertConsumerGroupName } from './names';
 import { OPTIONS } from '../options.generated';
 
-/** Settings of consumers that share the messages of topics. */
+/**
+ * Settings of consumers that share the messages of topics.
+ * The defaults hold for a new group; an existing one keeps what is left out.
+ */
 export interface RocketMqConsumerGroupOptions {
   /** How often a message is redelivered before it becomes a dead letter, 0 to 10,000. @default 16 */
   readonly retries?: number;
@@ -12,14 +15,12 @@ export interface RocketMqConsumerGroupOptions {
   readonly ordered?: boolean;
 }
 
-/** A consumer group as the nodes make it. */
-export interface ConsumerGroupDeclaration {
+/** A consumer group as the nodes get it, with only the options that the code names. */
+export interface ConsumerGroupDeclaration extends RocketMqConsumerGroupOptions {
   readonly name: string;
-  readonly retries: number;
-  readonly ordered: boolean;
 }
 
-/** Checks a consumer group and fills in its defaults. @throws ValidationError for a bad name or option */
+/** Checks a consumer group. @throws ValidationError for a bad name or option */
 export function consumerGroupDeclaration(
   subject: ErrorSubject,
   name: string,
@@ -27,7 +28,7 @@ export function consumerGroupDeclaration(
 ): ConsumerGroupDeclaration {
   assertOptions(subject, options, OPTIONS.RocketMqConsumerGroupOptions);
   assertConsumerGroupName(subject, name);
-  const { retries = 16, ordered = false } = options;
-  assertInteger(subject, `retries of consumer group ${name}`, retries, 0, 10_000);
-  return { name, retries, ordered };
+  const { retries, ordered } = options;
+  if (retries !== undefined) assertInteger(subject, `retries of consumer group ${name}`, retries, 0, 10_000);
+  return { name, ...defined({ retries, ordered }) };
 }

@@ -1,7 +1,9 @@
+import { valueOf } from '../../core/config/given-properties';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options';
 import { assertSecret, ISecret, NamedSecret } from '../../core/model/secret';
 import { secretNameOf } from '../../core/model/secret-name';
+import { ServerSettings } from '../config/server-settings';
 import { RocketMqAclOptions, AclRule, aclRules, withRouteOfNewTopics } from './acl';
 import {
   ConsumerGroupDeclaration,
@@ -31,19 +33,25 @@ export class RocketMqDeclarations {
   private readonly users = new Map<string, User>();
   private readonly rules: { readonly user: string; readonly rules: readonly AclRule[] }[] = [];
 
-  /**
-   * @param serversTopics topics that the brokers of the cluster make for themselves
-   * @param clientsMakeTopics whether producers may send to topics that do not exist yet
-   */
+  /** @param serversTopics topics that the brokers of the cluster make for themselves */
   public constructor(
     private readonly subject: ErrorSubject,
     private readonly serversTopics: readonly string[],
-    private readonly clientsMakeTopics: boolean,
+    private readonly settings: Pick<ServerSettings, 'clientsMakeTopics' | 'brokerProperties'>,
   ) {}
 
   public addTopic(name: string, options: RocketMqTopicOptions): void {
     this.assertNew('topic', name, this.topics);
-    this.topics.set(name, topicDeclaration(this.subject, name, options, this.serversTopics));
+    const topic = topicDeclaration(this.subject, name, options, this.serversTopics);
+    const mixed = valueOf(this.settings.brokerProperties, 'enableMixedMessageType') ?? 'true';
+    if (topic.type === 'MIXED' && mixed.toLowerCase() !== 'true') {
+      throw new ValidationError(
+        this.subject,
+        `topic ${name} must have a type that the brokers take, got MIXED beside ` +
+          `"enableMixedMessageType=${mixed}": leave out that property`,
+      );
+    }
+    this.topics.set(name, topic);
   }
 
   public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions): void {
@@ -123,7 +131,7 @@ export class RocketMqDeclarations {
     const rules = this.rules.filter(({ user }) => user === name).flatMap((each) => each.rules);
     const last = new Map(rules.map(({ resource }, index) => [resource, index]));
     const twice = rules.find(({ resource }, index) => last.get(resource) !== index);
-    if (twice === undefined) return this.clientsMakeTopics ? withRouteOfNewTopics(rules) : rules;
+    if (twice === undefined) return this.settings.clientsMakeTopics ? withRouteOfNewTopics(rules) : rules;
     throw new ValidationError(
       this.subject,
       `user ${name} has two rules for ${twice.resource}: write one with the actions of both`,

@@ -1,6 +1,6 @@
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertOptions } from '../../core/model/options';
+import { assertOptions, defined } from '../../core/model/options';
 import { assertTopicName } from './names';
 import { OPTIONS } from '../options.generated';
 
@@ -15,9 +15,9 @@ const TYPES: readonly RocketMqTopicType[] = ['NORMAL', 'FIFO', 'DELAY', 'TRANSAC
 const PERMISSIONS = { 'read-write': 6, 'read-only': 4, 'write-only': 2 } as const;
 const MOST_QUEUES = 1024;
 
-/** Settings of a topic. */
+/** Settings of a topic. The defaults hold for a new topic; an existing one keeps what is left out. */
 export interface RocketMqTopicOptions {
-  /** Cannot be changed while there are messages of another type. @default 'NORMAL' */
+  /** After a change, the proxies refuse new messages of the former type. @default 'NORMAL' */
   readonly type?: RocketMqTopicType;
   /**
    * Queues in each broker group, 1 to 1024. This many consumers of a group can share the work.
@@ -29,17 +29,17 @@ export interface RocketMqTopicOptions {
   readonly permission?: keyof typeof PERMISSIONS;
 }
 
-/** A topic as the nodes make it. */
+/** A topic as the nodes get it, with only the options that the code names. */
 export interface TopicDeclaration {
   readonly name: string;
-  readonly type: RocketMqTopicType;
-  readonly readQueues: number;
-  readonly writeQueues: number;
-  readonly permission: number;
+  readonly type?: RocketMqTopicType;
+  readonly readQueues?: number;
+  readonly writeQueues?: number;
+  readonly permission?: number;
 }
 
 /**
- * Checks a topic and fills in its defaults.
+ * Checks a topic.
  * @param own topics that the brokers of the cluster make for themselves
  * @throws ValidationError for a bad name or option
  */
@@ -51,14 +51,15 @@ export function topicDeclaration(
 ): TopicDeclaration {
   assertOptions(subject, options, OPTIONS.RocketMqTopicOptions);
   assertTopicName(subject, name, own);
-  const { type = 'NORMAL', queues = 8, permission = 'read-write' } = options;
-  if (!TYPES.includes(type)) {
+  const { type, queues, permission } = options;
+  if (type !== undefined && !TYPES.includes(type)) {
     throw new ValidationError(subject, `type of topic ${name} must be ${TYPES.join(', ')}, got ${type}`);
   }
-  if (!Object.hasOwn(PERMISSIONS, permission)) {
+  if (permission !== undefined && !Object.hasOwn(PERMISSIONS, permission)) {
     const known = Object.keys(PERMISSIONS).join(', ');
     throw new ValidationError(subject, `permission of topic ${name} must be ${known}, got ${permission}`);
   }
-  assertInteger(subject, `queues of topic ${name}`, queues, 1, MOST_QUEUES);
-  return { name, type, readQueues: queues, writeQueues: queues, permission: PERMISSIONS[permission] };
+  if (queues !== undefined) assertInteger(subject, `queues of topic ${name}`, queues, 1, MOST_QUEUES);
+  const bits = permission === undefined ? undefined : PERMISSIONS[permission];
+  return { name, ...defined({ type, readQueues: queues, writeQueues: queues, permission: bits }) };
 }

@@ -7,7 +7,7 @@ set -euo pipefail
 trap 'exit 0' TERM
 
 /opt/brokers/bin/install-files >/dev/null
-rm -f /run/brokers/unapplied
+rm -f /run/brokers/unapplied /run/rocketmq/{reason,consent,full}
 data=/var/lib/rocketmq
 [[ $(stat -c %U "$data") == rocketmq ]] || chown -R rocketmq: "$data"
 # A broker writes runtime changes into its configuration. So it gets a copy, which each start replaces.
@@ -43,19 +43,29 @@ if [[ $ROLE == proxy ]]; then
       -keyout /run/rocketmq/tls.key -out /run/rocketmq/tls.crt 2>/dev/null
   fi
   chown rocketmq: /run/rocketmq/tls.*
-  until /opt/brokers/bin/rocketmq-prepare masters 2>/dev/null; do sleep 0.5; done
+  steps=('prepare masters')
 else
   # Nobody uses TLS with the other servers, and generating a certificate takes half of their start.
   options+=(-Dtls.server.mode=disabled)
-  # Only brokers have these scripts, which prepare their disk.
-  # They run in the background, since bash handles a stop during `wait` but not during a foreground program.
-  for prepare in /opt/brokers/bin/rocketmq-{refill,truncate,provision}; do
-    [[ -e $prepare ]] || continue
-    "$prepare" "$data/store" &
-    wait $!
-  done
+  # Lets a controller write until its disk is 95 % full. By default it stops at 90 %, with the brokers.
+  options+=(-Ddledger.disk.ratio.clean=0.9)
+  steps=()
+  if grep -qsx enableControllerInNamesrv=true /run/rocketmq/name-server.conf; then
+    steps=(controller)
+  elif grep -qsx enableControllerMode=true /run/rocketmq/broker.conf; then
+    steps=(elected watch)
+  elif [[ $ROLE == broker ]]; then
+    steps=(fixed watch)
+  fi
 fi
+# They run in the background, since bash handles a stop during `wait` but not during a foreground program.
+for step in "${steps[@]}"; do
+  read -r name word <<<"$step"
+  "/opt/brokers/bin/rocketmq-$name" "$word" &
+  wait $!
+done
 
+echo $$ >/run/rocketmq/pid
 export HOME=$data
 cd "$data"
 exec setpriv --reuid=rocketmq --regid=rocketmq --init-groups java \

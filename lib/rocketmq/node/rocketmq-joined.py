@@ -11,14 +11,18 @@ import rocketmq_remoting as remoting
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 DECLARED = json.load(open('/etc/rocketmq/declared.json'))
 
-TOPICS, PROVIDE_TOPICS, PROVIDE_GROUPS, SEND = 21, 18, 225, 10
+TOPICS, GROUPS, PROVIDE_TOPICS, PROVIDE_GROUPS, SEND = 21, 201, 18, 225, 10
 DELETE_USER, USERS = 3003, 3005
 CREATE_ACL, UPDATE_ACL, DELETE_ACL, GET_ACL = 3006, 3007, 3008, 3009
 # Each deploy writes once to this topic.
 PROBE = {'name': remoting.PROBE, 'type': 'NORMAL', 'readQueues': 1, 'writeQueues': 1, 'permission': 6}
 # The proxies tell each other of their consumers through this group.
 # Without it, remoting consumers at different proxies do not know each other, and each gets all messages.
-PROXIES = {'name': 'CID_DefaultHeartBeatSyncerTopic', 'ordered': False, 'retries': 16}
+PROXIES = {'name': 'CID_DefaultHeartBeatSyncerTopic'}
+# Settings of a topic that no broker has yet.
+NEW_TOPIC = {'readQueueNums': 8, 'writeQueueNums': 8, 'perm': 6}
+# A slave may copy its master's former entries over ours.
+ATTEMPTS = 3
 
 def provide_rules(address, user):
   subject = 'User:' + user['name']
@@ -42,26 +46,68 @@ def forget_former_users(address, inner):
     if user['username'].startswith('inner-') and user['username'] != inner:
       remoting.command(address, DELETE_USER, {'username': user['username']})
 
-def provide_topics(address, topics):
-  """Updates all topics in one request, since a broker saves and announces all topics after each."""
-  known = remoting.command(address, TOPICS, {})['topicConfigTable']
-  changed = []
-  for topic in topics:
-    its = known.get(topic['name'], {})
-    # Queues that take no new messages may still hold old ones.
-    read_queues = max(topic['readQueues'], its.get('readQueueNums', 0))
-    held = (its.get('readQueueNums'), its.get('writeQueueNums'), its.get('perm'), (its.get('attributes') or {}).get('message.type', 'NORMAL'))
-    if held != (read_queues, topic['writeQueues'], topic['permission'], topic['type']):
-      changed.append({'topicName': topic['name'], 'readQueueNums': read_queues, 'writeQueueNums': topic['writeQueues'],
-        'perm': topic['permission'], 'order': topic['type'] == 'FIFO', 'attributes': {'+message.type': topic['type']}})
-  if changed:
-    remoting.command(address, PROVIDE_TOPICS, {}, {'topicConfigList': changed})
+def attributes_of(entry):
+  return entry.get('attributes') or {}
 
-def provide_groups(address, groups):
-  remoting.command(address, PROVIDE_GROUPS, {}, {'groupConfigList': [{'groupName': group['name'], 'consumeEnable': True,
-    'consumeFromMinEnable': True, 'consumeBroadcastEnable': True, 'consumeMessageOrderly': group['ordered'], 'retryQueueNums': 1,
-    'retryMaxTimes': group['retries'], 'brokerId': 0, 'whichBrokerWhenConsumeSlowly': 1, 'notifyConsumerIdsChangedEnable': True}
-    for group in groups]})
+def type_of(topic):
+  return attributes_of(topic).get('message.type', 'NORMAL')
+
+def wanted_topic(topic, held):
+  """Puts the options that the code names over the settings of an existing topic."""
+  wanted = dict(held or topic.get('new', NEW_TOPIC), topicName=topic['name'])
+  if 'writeQueues' in topic:
+    wanted['writeQueueNums'] = topic['writeQueues']
+    # Queues that take no new messages may still hold old ones.
+    wanted['readQueueNums'] = max(topic['readQueues'], held.get('readQueueNums', 0))
+  if 'permission' in topic:
+    wanted['perm'] = topic['permission']
+  if topic.get('type', type_of(held)) != type_of(held):
+    wanted['order'] = topic['type'] == 'FIFO'
+    wanted['attributes'] = {**attributes_of(held), 'message.type': topic['type']}
+  return wanted
+
+def wanted_group(group, held):
+  """Puts the options that the code names over the settings of an existing consumer group."""
+  names = {'name': 'groupName', 'ordered': 'consumeMessageOrderly', 'retries': 'retryMaxTimes'}
+  return {**held, **{names[option]: value for option, value in group.items()}}
+
+def as_request(wanted, held):
+  """Names only new attributes. A broker keeps the others, and refuses some even with their own values."""
+  added = {name: value for name, value in attributes_of(wanted).items() if name not in attributes_of(held)}
+  # A broker drops a whole request if one of its topics equals an existing one. The type prevents that.
+  if 'topicName' in wanted:
+    added['message.type'] = type_of(wanted)
+  return {**wanted, 'attributes': {'+' + name: value for name, value in added.items()}}
+
+def changes(declared, wanted, own, tables):
+  """Lists what the table `own` lacks. What it does not have at all, it gets as another broker has it."""
+  for each in declared:
+    name = each['name']
+    its = wanted(each, next((table[name] for table in [own, *tables] if name in table), {}))
+    if its != own.get(name):
+      yield as_request(its, own.get(name, {}))
+
+def provide_all(declared, wanted, read, table, write, listed):
+  """
+  Writes to each broker in one request, since a broker saves and announces all entries after each.
+  Reads again until all have everything. Slaves count too, since they copy their master only once a minute.
+  """
+  brokers = remoting.brokers()
+  for attempt in range(ATTEMPTS + 1):
+    tables = side_by_side(lambda address: remoting.command(address, read, {})[table], brokers)
+    lacking = {address: list(changes(declared, wanted, own, tables)) for address, own in zip(brokers, tables)}
+    behind = [address for address in brokers if lacking[address]]
+    if not behind:
+      return
+    if attempt < ATTEMPTS:
+      side_by_side(lambda address: remoting.command(address, write, {}, {listed: lacking[address]}), behind)
+  first = lacking[behind[0]][0]
+  name = first.get('topicName') or first['groupName']
+  raise Trouble('%s does not keep %s as declared: see its log' % (behind[0], name))
+
+def side_by_side(work, addresses):
+  with ThreadPoolExecutor(len(addresses)) as pool:
+    return list(pool.map(work, addresses))
 
 def spread_masters():
   """Moves a master only off a host that leads two groups, since clients must wait for a new master."""
@@ -83,10 +129,13 @@ def send_probe(group):
     'batch': 'false', 'maxReconsumeTimes': 0, 'properties': ''}, b'deployed', signed=True, seconds=10)
   if remoting.reason(header):
     raise Trouble('%s does not take a message: %s' % (group, remoting.reason(header)))
+  return True
 
 def topics():
   """Lists declared, retry and dead-letter topics. Clients ask for their routes before they are used."""
-  of_groups = [dict(PROBE, name=kind + group['name']) for group in DECLARED['consumerGroups'] for kind in ('%RETRY%', '%DLQ%')]
+  one_queue = dict(NEW_TOPIC, readQueueNums=1, writeQueueNums=1)
+  of_groups = [{'name': kind + group['name'], 'new': one_queue}
+    for group in DECLARED['consumerGroups'] for kind in ('%RETRY%', '%DLQ%')]
   return list(dict((topic['name'], topic) for topic in of_groups + [PROBE] + DECLARED['topics']).values())
 
 def provide(address, inner):
@@ -97,18 +146,17 @@ def provide(address, inner):
     remoting.provide_user(address, user['name'], remoting.secret(user['secret']), user['kind'])
     if user['kind'] != 'Super':
       provide_rules(address, user)
-  # A slave copies them only once a minute. If it took over sooner, it could not deliver its messages.
-  provide_topics(address, topics())
-  provide_groups(address, [PROXIES] + DECLARED['consumerGroups'])
 
 def complete():
   inner = remoting.take_password()
   if CLUSTER['controllers']:
     spread_masters()
-  brokers = [address for group in CLUSTER['groups'] for address in remoting.members(group).values()]
-  with ThreadPoolExecutor(len(brokers)) as side_by_side:
-    list(side_by_side.map(lambda address: provide(address, inner), brokers))
+  side_by_side(lambda address: provide(address, inner), remoting.brokers())
+  provide_all(topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
+  groups = [PROXIES] + DECLARED['consumerGroups']
+  provide_all(groups, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
   for group in CLUSTER['groups']:
-    send_probe(group)
+    # A broker notices only after some seconds that a full disk has room again.
+    remoting.until(30, '%s takes a message' % group, lambda: send_probe(group))
 
 remoting.main(complete)

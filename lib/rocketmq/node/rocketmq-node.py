@@ -5,9 +5,11 @@
 #   may-stop    exits 0 when a stop loses nothing; 75 means ask again
 #   hand-over   makes another broker the master before this broker stops
 #   leads       exits 0 for the master of a group
-#   readmit     lets controllers that lost their disks accept this broker; restart it by hand afterwards
+#   readmit     restarts a broker whose group must be made known to the controllers again
+#   lead        lets a waiting broker lead with all that is left, after its group's last master lost its disk
+#   discard --lose-messages   lets a waiting broker erase messages that its master has lost
 #   describe    prints the software, its release and its role
-import argparse, glob, os, socket, sys, time
+import argparse, glob, os, signal, subprocess, sys, time
 
 sys.dont_write_bytecode = True
 import rocketmq_remoting as remoting
@@ -18,18 +20,12 @@ ROLE = os.environ['ROLE']
 GROUP = os.environ.get('BROKER_GROUP', '')
 PORT = int(os.environ['PORT'])
 CONTROLLERS = CLUSTER['controllers']
-STORE = '/var/lib/rocketmq/store'
-RUNTIME = 28
 
 def own_address():
   return remoting.members(GROUP)[HOST]
 
 def listens():
-  try:
-    socket.create_connection((CLUSTER['hosts'][HOST], PORT), 2).close()
-    return True
-  except OSError:
-    return False
+  return remoting.listens('%s:%d' % (CLUSTER['hosts'][HOST], PORT))
 
 def serve_names(without):
   remoting.told('%s:%d' % (CLUSTER['hosts'][HOST], PORT), remoting.CLUSTER_INFO)
@@ -37,9 +33,24 @@ def serve_names(without):
     remoting.told(CONTROLLERS[HOST], remoting.CONTROLLER_INFO)
     remoting.controller(without)
 
-def knows(info, address):
-  """Whether the controllers' `info` on a group includes the broker at `address`."""
-  return bool(info) and address in remoting.addresses(info['inSyncReplicas']) + remoting.addresses(info['notInSyncReplicas'])
+def is_awaited(without):
+  """Whether another copy waits until no broker of the group runs."""
+  for host in set(remoting.members(GROUP)).difference(without, [HOST]):
+    try:
+      address = '%s:%d' % (CLUSTER['hosts'][host], PORT - 2)
+      if remoting.told(address, remoting.DELAYED, {'facts': '{}'}, signed=True, seconds=1).get('needsAll'):
+        return True
+    except (OSError, Trouble):
+      pass
+  return False
+
+def standing(without=()):
+  """Returns the controllers' record of the group, or None if it must be made anew without this broker."""
+  own = own_address()
+  epoch = max(remoting.epochs(own), default=[0])[0]
+  info = remoting.replicas(GROUP, without)
+  if remoting.is_known(info, own, epoch) and not is_awaited(without):
+    return info
 
 def serve_messages(without):
   own = own_address()
@@ -47,9 +58,10 @@ def serve_messages(without):
     if host not in without and own not in remoting.registered(name_server, GROUP).values():
       raise Trouble('%s is not registered at the name server of %s yet' % (GROUP, host))
   if CONTROLLERS:
-    info = remoting.replicas(GROUP, without)
-    if not knows(info, own):
-      raise Trouble('the controllers do not know this copy of %s yet: if they have lost their disks, run rocketmq-node readmit here' % GROUP)
+    info = standing(without)
+    if not info:
+      raise Trouble('the controllers know too little of %s to elect a master: '
+        'to restart this copy without loss, run %s readmit' % (GROUP, remoting.NODE))
     remoting.leader(info, GROUP)
     if own not in remoting.addresses(info['inSyncReplicas']):
       raise Trouble('this copy of %s still lacks messages' % GROUP)
@@ -60,12 +72,15 @@ def serve_messages(without):
 
 def serve(without):
   if not listens():
-    raise Trouble(remoting.explained() or 'nobody listens on port %d' % PORT)
+    raise Trouble(remoting.text_if_any(remoting.REASON) or 'nobody listens on port %d' % PORT)
   remoting.take_password()
   if ROLE == 'name-server':
     serve_names(without)
   if ROLE == 'broker':
     serve_messages(without)
+    full = remoting.text_if_any(remoting.FULL)
+    if full:
+      raise Trouble(full)
 
 def patiently(options, work):
   deadline = time.monotonic() + options.wait
@@ -108,23 +123,29 @@ def leads(_):
   sys.exit(0 if ROLE == 'broker' and remoting.master_of(GROUP) == own_address() else 1)
 
 def readmit(_):
-  """
-  Removes this broker's identity, since controllers refuse an identity that they do not know.
-  They elect the first broker without an identity, whatever messages it lacks.
-  """
-  info = remoting.replicas(GROUP)
-  if knows(info, own_address()):
-    raise Trouble('the controllers know this broker')
-  if not info:
-    def has(address):
-      table = remoting.told(address, RUNTIME, signed=True)['table']
-      return table['brokerActive'] == 'true', int(table['commitLogMaxOffset'])
-    brokers = dict((host, has(address)) for host, address in remoting.members(GROUP).items())
-    first = max(brokers, key=brokers.get)
-    if brokers[HOST] < brokers[first]:
-      raise Trouble('%s leads %s or has more of its messages: begin there' % (first, GROUP))
-  for path in glob.glob(STORE + '/brokerIdentity*') + glob.glob(STORE + '/epochFileCheckpoint*'):
-    os.remove(path)
+  """Ends the container, which the platform starts again. The brokers then compare their logs."""
+  if listens():
+    if standing():
+      raise Trouble('the controllers know this broker')
+    os.kill(1, signal.SIGTERM)
+    # RocketMQ's stop may hang. This ends with the container, or else kills the broker.
+    subprocess.Popen(['bash', '-c', 'sleep 60; kill -KILL $(cat /run/rocketmq/pid)'],
+      stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True)
+
+def consent(options):
+  """Answers the question of a broker that waits before its start."""
+  def is_asked():
+    return '%s %s' % (remoting.NODE, options.action) in remoting.text_if_any(remoting.REASON)
+  if not is_asked():
+    raise Trouble('this server does not wait for %s: see its status' % options.action)
+  if options.action == 'discard' and not options.lose_messages:
+    raise Trouble('this erases messages that no other copy of %s has: add --lose-messages' % GROUP)
+  given = remoting.REASON.with_name('consent')
+  given.write_text(options.action)
+  try:
+    remoting.until(60, 'the broker goes on', lambda: not is_asked())
+  finally:
+    given.unlink(True)
 
 def describe(_):
   archive, = glob.glob('/opt/rocketmq/lib/rocketmq-common-*.jar')
@@ -138,11 +159,12 @@ def describe(_):
   print('RocketMQ %s, %s' % (release, role))
 
 ACTIONS = {'ready': ready, 'may-stop': may_stop, 'hand-over': hand_over, 'leads': leads, 'readmit': readmit,
-  'describe': describe}
+  'lead': consent, 'discard': consent, 'describe': describe}
 parser = argparse.ArgumentParser()
 parser.add_argument('action', choices=sorted(ACTIONS))
 parser.add_argument('--wait', type=float, default=0)
 parser.add_argument('--explain', action='store_true')
+parser.add_argument('--lose-messages', action='store_true')
 parser.add_argument('--without', action='append', default=[])
 chosen = parser.parse_args()
 remoting.main(lambda: ACTIONS[chosen.action](chosen))

@@ -3,9 +3,9 @@
 # Prepares the start of a server for the entry point.
 #   password   creates the inner user of a changed password on the brokers, and prints its name
 #   logs       limits the size of the server's logs
-#   masters    exits 0 once a master answers and has the proxies' topic;
+#   masters    waits until a master answers and has the proxies' topic;
 #              a proxy exits if it cannot create that topic within 3 s
-import glob, os, re, sys, zipfile
+import glob, os, re, sys, time, zipfile
 
 sys.dont_write_bytecode = True
 import rocketmq_remoting as remoting
@@ -26,7 +26,7 @@ def logs() -> None:
   with open('/opt/rocketmq/conf/rmq.logback.xml', 'w') as file:
     file.write(re.sub(r'(?<=<maxIndex>)\d+', '2', re.sub(r'(?<=<maxFileSize>)\w+', '10MB', rules)))
 
-def masters() -> None:
+def has_master() -> bool:
   known, provided = set(), 0
   for name_server in remoting.CLUSTER['nameServers'].values():
     try:
@@ -40,7 +40,12 @@ def masters() -> None:
       provided += 1
     except (OSError, remoting.Trouble):
       pass
-  if not provided:
-    raise remoting.Trouble('no name server knows a master that answers')
+  return provided > 0
+
+def masters() -> None:
+  while not has_master():
+    remoting.explain('waits for a master of any broker group')
+    time.sleep(0.5)
+  remoting.explain('')
 
 remoting.main({'password': password, 'logs': logs, 'masters': masters}[sys.argv[1]])

@@ -1,92 +1,132 @@
 #!/usr/bin/env python3
-# Speaks RocketMQ's remoting protocol for the other scripts. Needs only Python 3.6.
+# Speaks RocketMQ's remoting protocol for the other scripts.
 # A request takes milliseconds, whereas RocketMQ's own tool starts a JVM.
-import base64, hashlib, hmac, json, os, re, socket, struct, sys, time
+import base64
+import hashlib
+import hmac
+import json
+import os
+import re
+import socket
+import struct
+import sys
+import time
+from collections.abc import Callable, Collection
+from pathlib import Path
+from typing import Any
+
+# An object in a request or an answer.
+Told = dict[str, Any]
 
 CLUSTER_INFO, CONTROLLER_INFO, IN_SYNC, ELECT = 106, 1005, 1006, 1002
-CONFIGURE, HA_STATUS = 25, 907
+CONFIGURE, RUNTIME, DELAYED, HA_STATUS, EPOCHS = 25, 28, 45, 907, 1007
 CREATE_USER, UPDATE_USER, GET_USER = 3001, 3002, 3004
 TOPIC, PROVIDE_TOPIC = 351, 17
-# Code of an answer.
-NO_SUCH_TOPIC = 17
+# Codes of answers.
+NO_PERMISSION, NO_SUCH_TOPIC = 16, 17
 SECRETS = '/etc/brokers/secrets/'
 # The password that this container signs with; see `take_password`.
 OWN_PASSWORD = '/var/lib/rocketmq/inner-password'
 # Topic that a deploy writes to.
 PROBE = 'cdktf-brokers-probe'
-CLUSTER = json.load(open('/etc/rocketmq/cluster.json'))
+CLUSTER: Told = json.loads(Path('/etc/rocketmq/cluster.json').read_text())
 HOST = os.environ.get('HOST_NAME', '')
 # Why the server in this container does not run yet.
-REASON = '/run/rocketmq/reason'
+REASON = Path('/run/rocketmq/reason')
+# Has a sentence while a broker's disk is too full for new messages.
+FULL = Path('/run/rocketmq/full')
+NODE = '/opt/brokers/bin/rocketmq-node'
 
 class Trouble(Exception):
   """A failure with a sentence for people. `code` is the exit code."""
-  def __init__(self, sentence, code=1):
+  def __init__(self, sentence: str, code: int = 1):
     super().__init__(sentence)
     self.code = code
 
 class Refusal(Trouble):
   """A server's refusal. `answer` is its response code."""
-  def __init__(self, address, header):
-    super().__init__('%s refuses: %s' % (address, reason(header)))
+  def __init__(self, address: str, header: Told):
+    super().__init__(f'{address} refuses: {reason(header)}')
     self.answer = header['code']
 
-def text_of(path):
-  with open(path) as file:
-    return file.read()
+def text_of(path: str) -> str:
+  return Path(path).read_text()
 
-def secret(name):
+def text_if_any(path: Path) -> str:
+  try:
+    return path.read_text()
+  except FileNotFoundError:
+    return ''
+
+def secret(name: str) -> str:
   return text_of(SECRETS + name)
 
-def inner_user(password):
+def inner_user(password: str) -> str:
   """Names the inner user after its password, so that old and new both work while servers restart."""
   return 'inner-' + hashlib.sha256(password.encode()).hexdigest()[:8]
 
-def frame(code, fields, body, signed):
-  fields = dict((name, str(value)) for name, value in fields.items())
+def frame(code: int, fields: Told, body: bytes = b'', signed: bool = False) -> bytes:
+  fields = {name: str(value) for name, value in fields.items()}
   if signed:
     password = text_of(OWN_PASSWORD)
     fields['AccessKey'] = inner_user(password)
     content = ''.join(value for _, value in sorted(fields.items())).encode() + body
     digest = hmac.new(password.encode(), content, hashlib.sha1).digest()
     fields['Signature'] = base64.b64encode(digest).decode()
-  header = json.dumps({'code': code, 'language': 'JAVA', 'version': 0, 'opaque': 1, 'flag': 0, 'extFields': fields,
-    'serializeTypeCurrentRPC': 'JSON'}).encode()
+  header = json.dumps({'code': code, 'language': 'JAVA', 'version': 0, 'opaque': 1, 'flag': 0,
+    'extFields': fields, 'serializeTypeCurrentRPC': 'JSON'}).encode()
   return struct.pack('>ii', 4 + len(header) + len(body), len(header)) + header + body
 
-def ask(address, code, fields={}, body=b'', signed=False, seconds=3):
+def receive(connection: socket.socket) -> tuple[Told, bytes]:
+  """Reads the header and body of one frame."""
+  with connection.makefile('rb') as stream:
+    length = int.from_bytes(stream.read(4), 'big')
+    data = stream.read(length)
+  if len(data) < max(4, length):
+    raise OSError('the connection has ended')
+  size = 4 + int.from_bytes(data[1:4], 'big')
+  return json.loads(data[4:size]), data[size:]
+
+def ask(address: str, code: int, fields: Told | None = None, body: bytes = b'', signed: bool = False,
+    seconds: int = 3) -> tuple[Told, bytes]:
   """Returns the header and body of the answer. Raises OSError if nobody answers."""
   host, port = address.rsplit(':', 1)
-  request = frame(code, fields, body, signed)
+  request = frame(code, fields or {}, body, signed)
   try:
     with socket.create_connection((host, int(port)), seconds) as connection:
       connection.sendall(request)
-      answer = connection.makefile('rb')
-      length, = struct.unpack('>i', answer.read(4).ljust(4, b'\0'))
-      data = answer.read(length)
+      return receive(connection)
   except OSError as error:
-    raise OSError('%s does not answer: %s' % (address, error))
-  if len(data) < 4:
-    raise OSError('the answer of %s is not whole' % address)
-  size = struct.unpack('>i', data[:4])[0] & 0xffffff
-  return json.loads(data[4:4 + size].decode()), data[4 + size:]
+    raise OSError(f'{address} does not answer: {error}') from error
 
-def reason(header):
+def listens(address: str) -> bool:
+  host, port = address.split(':')
+  try:
+    socket.create_connection((host, int(port)), 2).close()
+  except OSError:
+    return False
+  return True
+
+def reason(header: Told) -> str | None:
   """Returns why a server refused, or None if it did not."""
-  return (header.get('remark') or 'code %s' % header['code']).split('\n')[0] if header['code'] != 0 else None
+  return (header.get('remark') or f'code {header["code"]}').split('\n')[0] if header['code'] else None
 
-def told(address, code, *args, **options):
+def told(address: str, code: int, *args: Any, **options: Any) -> Any:
   """Returns the answer's JSON body, or else its header fields. Raises Refusal if the server refuses."""
   header, body = ask(address, code, *args, **options)
   if reason(header):
     raise Refusal(address, header)
-  # RocketMQ writes numeric keys without quotes.
-  return json.loads(re.sub(r'([{,])(\d+):', r'\1"\2":', body.decode())) if body[:1] in (b'{', b'[') else header.get('extFields', {})
+  if body[:1] not in (b'{', b'['):
+    return header.get('extFields', {})
+  # RocketMQ writes numeric keys without quotes. Texts, such as passwords, stay as they are.
+  return json.loads(re.sub(r'"(?:[^"\\]|\\.)*"|(-?\d+):', lambda its: f'"{its[1]}":' if its[1] else its[0],
+    body.decode()))
 
-def command(address, code, fields, body=None):
-  return told(address, code, fields, b'' if body is None else json.dumps(body).encode(), signed=True, seconds=30)
+def command(address: str, code: int, fields: Told, body: Any = None) -> Any:
+  content = b'' if body is None else json.dumps(body).encode()
+  return told(address, code, fields, content, signed=True, seconds=30)
 
-def found(address, code, fields):
+def found(address: str, code: int, fields: Told) -> Any:
   """Returns an object from a broker, or None if it does not exist."""
   try:
     return command(address, code, fields) or None
@@ -96,11 +136,11 @@ def found(address, code, fields):
       raise
     return None
 
-def topic_on(address, name):
+def topic_on(address: str, name: str) -> Told:
   """Returns a topic's settings on a broker, empty for an unknown topic."""
   return found(address, TOPIC, {'topic': name}) or {}
 
-def provide_user(address, name, password, kind):
+def provide_user(address: str, name: str, password: str, kind: str) -> None:
   info = {'username': name, 'password': password, 'userType': kind, 'userStatus': 'enable'}
   known = found(address, GET_USER, {'username': name})
   if known is None:
@@ -108,7 +148,7 @@ def provide_user(address, name, password, kind):
   elif known.get('password') != password or known.get('userType') != kind:
     command(address, UPDATE_USER, {'username': name}, info)
 
-def take_password():
+def take_password() -> str:
   """
   Creates the declared password's user on all brokers, signing with the former password.
   Switches to the declared password once all brokers know the user. Returns the user's name.
@@ -121,7 +161,7 @@ def take_password():
   if former == password:
     return user
   away = False
-  for address in [address for its in CLUSTER['groups'].values() for address in its.values()] if former else []:
+  for address in brokers() if former else []:
     try:
       provide_user(address, user, password, 'Super')
     except Trouble:
@@ -131,36 +171,33 @@ def take_password():
       away = True
   if away:
     return user
-  written = '%s.%d' % (OWN_PASSWORD, os.getpid())
+  written = f'{OWN_PASSWORD}.{os.getpid()}'
   with open(os.open(written, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o400), 'w') as file:
     file.write(password)
   os.replace(written, OWN_PASSWORD)
   return user
 
-def members(group):
+def members(group: str) -> dict[str, str]:
   """Returns the addresses of a group's brokers by host. The first is the preferred master."""
-  return CLUSTER['groups'][group]
+  return dict(CLUSTER['groups'][group])
 
-def explain(sentence):
-  """Records why the server does not run yet, for `explained`."""
-  with open(REASON, 'w') as file:
-    file.write(sentence)
+def brokers() -> list[str]:
+  return [address for group in CLUSTER['groups'] for address in members(group).values()]
 
-def explained():
-  try:
-    return text_of(REASON)
-  except OSError:
-    return ''
+def explain(sentence: str) -> None:
+  """Records why the server does not run yet."""
+  if text_if_any(REASON) != sentence:
+    REASON.write_text(sentence)
 
-def host_of(address):
-  return next((host for each in CLUSTER['groups'].values() for host, its in each.items() if its == address), address)
+def host_of(address: str) -> str:
+  return next((host for host, its in CLUSTER['hosts'].items() if address.startswith(its + ':')), address)
 
-def registered(name_server, group):
+def registered(name_server: str, group: str) -> Told:
   """Returns the addresses of a group's brokers at a name server, by id. The master has id 0."""
   table = told(name_server, CLUSTER_INFO).get('brokerAddrTable') or {}
-  return table.get(group, {}).get('brokerAddrs', {})
+  return dict(table.get(group, {}).get('brokerAddrs', {}))
 
-def controller(without=()):
+def controller(without: Collection[str] = ()) -> str:
   """Returns the address of the leading controller."""
   for host, address in CLUSTER['controllers'].items():
     if host in without:
@@ -168,107 +205,130 @@ def controller(without=()):
     try:
       leader = told(address, CONTROLLER_INFO).get('controllerLeaderAddress')
       if leader:
-        return leader
+        return str(leader)
     except (OSError, Trouble):
       pass
-  raise Trouble('no controller leads: a majority of %s has to run' % ', '.join(CLUSTER['controllers']))
+  raise Trouble(f'no controller leads: a majority of {", ".join(CLUSTER["controllers"])} has to run')
 
-def replicas(group, without=()):
-  """Returns a group's master and its in-sync and lagging brokers, or None for an unknown group."""
-  return (told(controller(without), IN_SYNC, body=json.dumps([group]).encode()).get('replicasInfoTable') or {}).get(group)
+def replicas(group: str, without: Collection[str] = ()) -> Told:
+  """Returns a group's master and its in-sync and lagging brokers, or nothing for an unknown group."""
+  table = told(controller(without), IN_SYNC, body=json.dumps([group]).encode()).get('replicasInfoTable')
+  return (table or {}).get(group) or {}
 
-def copies(group, without=()):
+def copies(group: str, without: Collection[str] = ()) -> Told:
   """Like `replicas`, but raises Trouble if the controllers do not know the group."""
   info = replicas(group, without)
   if not info:
-    raise Trouble('the controllers do not know %s yet' % group)
+    raise Trouble(f'the controllers do not know {group} yet')
   return info
 
-def leader(info, group):
+def leader(info: Told, group: str) -> str:
   """Returns the master's address from a result of `copies`."""
   if not info.get('masterAddress'):
-    raise Trouble('no broker leads %s' % group)
-  return info['masterAddress']
+    raise Trouble(f'no broker leads {group}')
+  return str(info['masterAddress'])
 
-def master_of(group):
+def master_of(group: str) -> str:
   """Returns the address of a group's master."""
   return leader(copies(group), group) if CLUSTER['controllers'] else next(iter(members(group).values()))
 
-def copied_to(group, address):
+def offsets(address: str) -> tuple[int, int]:
+  """Returns where a running broker's log begins and ends. A busy broker takes seconds for it."""
+  table = command(address, RUNTIME, {})['table']
+  return int(table['commitLogMinOffset']), int(table['commitLogMaxOffset'])
+
+def epochs(address: str) -> list[tuple[int, int]]:
+  """Lists each master's epoch and first offset, as far as a running broker knows."""
+  return [(its['epoch'], its['startOffset']) for its in told(address, EPOCHS, signed=True)['epochList']]
+
+def copied_to(group: str, address: str) -> bool:
   """
   Whether the broker at `address` has everything that a fixed master had a moment ago.
   RocketMQ itself calls a broker in sync although it lacks up to 256 MiB.
   """
   master, host = master_of(group), address.rsplit(':', 1)[0]
-  def status():
+  def status() -> Any:
     return told(master, HA_STATUS, signed=True)
   end, deadline = status()['masterCommitLogMaxOffset'], time.monotonic() + 2
   while time.monotonic() < deadline:
-    if any(link['slaveAckOffset'] >= end and link['addr'].strip('/').startswith(host + ':') for link in status().get('haConnectionInfo') or []):
-      return True
+    for link in status().get('haConnectionInfo') or []:
+      # A slave that is ahead has messages that its master has lost, and copies nothing.
+      if link['addr'].strip('/').startswith(host + ':') and link['slaveAckOffset'] >= end:
+        return bool(link['slaveAckOffset'] <= status()['masterCommitLogMaxOffset'])
     time.sleep(0.1)
   return False
 
-def addresses(replicas):
+def addresses(replicas: list[Told] | None) -> list[str]:
   return [replica['brokerAddress'] for replica in replicas or []]
 
-def configure(address, setting):
+def is_known(info: Told, address: str, epoch: int) -> bool:
+  """Whether a result of `replicas` includes a broker, and is no older than that broker's last master."""
+  listed = addresses(info.get('inSyncReplicas')) + addresses(info.get('notInSyncReplicas'))
+  return address in listed and info['masterEpoch'] >= epoch
+
+def configure(address: str, setting: str) -> None:
   told(address, CONFIGURE, body=setting.encode(), signed=True)
 
-def until(seconds, what, holds):
+def until(seconds: int, what: str, holds: Callable[[], Any]) -> Any:
   """Returns the first true answer of `holds`. Retries a silent server, whose processor may be busy."""
   deadline = time.monotonic() + seconds
   while True:
-    trouble = Trouble('%s, not after %d s' % (what, seconds))
+    trouble = Trouble(f'{what}, not after {seconds} s')
     try:
       answer = holds()
       if answer:
         return answer
     except (OSError, Trouble) as refusal:
       # A broker refuses requests while it changes its role.
-      trouble = refusal
+      trouble = refusal if isinstance(refusal, Trouble) else Trouble(str(refusal), 69)
     if time.monotonic() > deadline:
       raise trouble
     time.sleep(0.2)
 
-def hand_over(group, to=None):
+def elect(group: str, broker: int) -> None:
+  """Asks for an election of the broker with this id. With -1 and no live broker, only the epoch grows."""
+  fields = {'clusterName': CLUSTER['name'], 'brokerName': group, 'brokerId': broker}
+  ask(controller(), ELECT, {**fields, 'designateElect': broker != -1})
+
+def hand_over(group: str, to: str | None = None) -> str:
   """
   Makes the broker at `to`, or any in-sync broker, the master of a group. The former master stops taking
   messages, and stays that way afterwards. In RocketMQ 5.5.0, a master loses messages that it confirms during
   an election, or before it learns the result.
   """
-  master = until(30, 'the controllers know the master of %s' % group, lambda: master_of(group))
-  info = copies(group)
-  able = [replica for replica in info['inSyncReplicas'] if replica['brokerAddress'] in ([to] if to else addresses(info['inSyncReplicas']))
-    and replica['brokerAddress'] != master]
+  master: str = until(30, f'the controllers know the master of {group}', lambda: master_of(group))
+  able = [its for its in copies(group)['inSyncReplicas'] if its['brokerAddress'] != master
+    and to in (None, its['brokerAddress'])]
   if not able:
-    raise Trouble('no other copy of %s is in sync' % group, 75)
-  chosen = able[0]
-  until(30, '%s takes no messages' % host_of(master), lambda: configure(master, 'brokerPermission=4') or True)
+    raise Trouble(f'no other copy of {group} is in sync', 75)
+  chosen, former = able[0]['brokerAddress'], host_of(master)
+  fence = b'brokerPermission=4'
+  until(30, f'{former} takes no messages', lambda: told(master, CONFIGURE, body=fence, signed=True) or True)
   try:
     time.sleep(1)
     # Waits for live brokers only. The controllers never forget a broker that left or lost its disk.
-    until(60, 'the copies of %s are in sync' % group, lambda: not any(copy['alive'] for copy in copies(group)['notInSyncReplicas'] or []))
-    fields = {'clusterName': CLUSTER['name'], 'brokerName': group, 'brokerId': chosen['brokerId'], 'designateElect': 'true'}
-    def elected():
-      if copies(group).get('masterAddress') == chosen['brokerAddress']:
+    until(60, f'the copies of {group} are in sync',
+      lambda: not any(copy['alive'] for copy in copies(group)['notInSyncReplicas'] or []))
+    def elected() -> bool:
+      if copies(group).get('masterAddress') == chosen:
         return True
-      ask(controller(), ELECT, fields)
-    until(30, '%s leads %s' % (host_of(chosen['brokerAddress']), group), elected)
+      elect(group, able[0]['brokerId'])
+      return False
+    until(30, f'{host_of(chosen)} leads {group}', elected)
   except BaseException:
     if copies(group).get('masterAddress') == master:
       configure(master, 'brokerPermission=6')
     raise
-  until(60, '%s knows that it is a slave of %s' % (host_of(master), group), lambda: not told(master, HA_STATUS, signed=True)['master'])
-  name_server = next(iter(CLUSTER['nameServers'].values()))
-  until(30, 'clients find the new master of %s' % group, lambda: registered(name_server, group).get('0') == chosen['brokerAddress'])
+  until(60, f'{former} knows that it is a slave of {group}',
+    lambda: not told(master, HA_STATUS, signed=True)['master'])
+  names = next(iter(CLUSTER['nameServers'].values()))
+  until(30, f'clients find the new master of {group}', lambda: registered(names, group).get('0') == chosen)
   return master
 
-def main(work):
+def main(work: Callable[[], object]) -> None:
   """Runs `work`, and prints a failure as a sentence instead of a stack trace."""
   try:
     work()
-  except Trouble as trouble:
-    sys.exit(print(trouble, file=sys.stderr) or trouble.code)
-  except OSError as error:
-    sys.exit(print(error, file=sys.stderr) or 69)
+  except (OSError, Trouble) as trouble:
+    print(trouble, file=sys.stderr)
+    sys.exit(trouble.code if isinstance(trouble, Trouble) else 69)

@@ -9,11 +9,19 @@ export const RARE_TIMER_FLUSH = 'timerFlushIntervalMs=20000';
 /** How late the kernel may wake a sleeping thread. Controllers and brokers have threads that poll every millisecond. */
 const TIMER_SLACK_NANOSECONDS = 10_000_000;
 
-/** Builds the image of RocketMQ as `name`, with a Java that compiles and polls less. */
-export async function buildFrugalImage(name: string): Promise<void> {
+/** Holds the port of a proxy, and costs nothing. */
+const IDLE_PROXY =
+  '[ "$ROLE" != proxy ] || exec python3 -c "import socket\\ns = socket.create_server((str(), 8081))\\nwhile True: s.accept()"';
+
+/**
+ * Builds the image of RocketMQ as `name`, with a Java that compiles and polls less.
+ * @param idleProxies for tests that talk to the brokers alone
+ */
+export async function buildFrugalImage(name: string, { idleProxies = false } = {}): Promise<void> {
   const java = '/usr/local/bin/java';
   const script = [
     '#!/bin/sh',
+    ...(idleProxies ? [IDLE_PROXY] : []),
     `echo ${TIMER_SLACK_NANOSECONDS} >/proc/self/timerslack_ns`,
     'exec /usr/bin/java "$@"',
   ];

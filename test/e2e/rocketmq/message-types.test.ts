@@ -10,8 +10,7 @@ import { registryImages } from '../../../stacks/images';
 import type { RocketMqSettings } from '../apps/products';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
-import { expectSameLog } from './log';
-import { ask, roleOf, sendTo, untilAllServe, whichever } from './servers';
+import { roleOf } from './servers';
 import { loginOf, SILENT } from '../traffic/rocketmq';
 
 type Transaction = ReturnType<Producer['beginTransaction']>;
@@ -146,41 +145,6 @@ it('proxies show the certificate that they are given, on both ports', async () =
   const ca = readFileSync(join(deployment.directory, 'tls.crt'), 'utf8');
   for (const port of [8081, 8080])
     expect(await certificateOf('172.30.94.13', port, ca)).toBe('mq.example.com');
-});
-
-it('brokers come back with their messages after all controllers have lost their disks', async () => {
-  const controllers = [1, 2, 3].map((host) => `${PREFIX}-rocketmq-${host}-name-server`);
-  // An earlier test leaves a broker killed.
-  await must('docker', 'start', ...BROKERS);
-  await untilAllServe(BROKERS, 300);
-  const former = await whichever(BROKERS, 'master of')(0);
-  const slave = BROKERS.find((broker) => broker !== former) ?? '';
-  expect(await sendTo(former, 'orders')).toMatchObject({ code: 0 });
-  await must('docker', 'kill', ...controllers);
-  for (const container of controllers) {
-    const emptied = [
-      '--network=none',
-      `--volumes-from=${container}`,
-      '--entrypoint=find',
-      registryImages().rocketmq,
-    ];
-    await must('docker', 'run', '--rm', ...emptied, '/var/lib/rocketmq', '-mindepth', '1', '-delete');
-  }
-  await must('docker', 'start', ...controllers);
-  await expect
-    .poll(async () => (await ask(slave, 'ready')).output, { timeout: 120_000, interval: 1000 })
-    .toContain('run rocketmq-node readmit here');
-  expect(await ask(slave, 'readmit')).toMatchObject({
-    code: 1,
-    output: expect.stringContaining('begin there') as string,
-  });
-  for (const broker of [former, slave]) {
-    expect(await ask(broker, 'readmit')).toMatchObject({ code: 0 });
-    await must('docker', 'restart', '--time=60', broker);
-    await untilAllServe([broker], 300);
-  }
-  expect(await roleOf(former)).toBe('master of broker-a');
-  await expectSameLog(BROKERS);
 });
 
 /** Makes a certificate, with a key in the form that Java does not read. */

@@ -1,7 +1,7 @@
 import { CommandResult, eventually, must, run } from '../../../scripts/command';
 import { Target } from '../checker/host-faults';
 
-const NODE = '/opt/brokers/bin/rocketmq-node';
+export const NODE = '/opt/brokers/bin/rocketmq-node';
 
 /** Answer of `rocketmq-node` in the container of a server, e.g. to `ready`. */
 export function ask(container: string, action: string): Promise<CommandResult> {
@@ -37,16 +37,17 @@ export async function request(
   container: string,
   code: number,
   fields: object,
+  body = '{}',
 ): Promise<readonly [Answer, string]> {
   const script = [
     'import json, os, sys',
     'sys.path.insert(0, "/opt/brokers/bin")',
     'import rocketmq_remoting as remoting',
     'own = remoting.members(os.environ["BROKER_GROUP"])[remoting.HOST]',
-    'header, body = remoting.ask(own, int(sys.argv[1]), json.loads(sys.argv[2]), b"{}", signed=True, seconds=10)',
+    'header, body = remoting.ask(own, int(sys.argv[1]), json.loads(sys.argv[2]), sys.argv[3].encode(), signed=True, seconds=10)',
     'print(json.dumps([header, body.decode()]))',
   ].join('\n');
-  const words = [String(code), JSON.stringify(fields)];
+  const words = [String(code), JSON.stringify(fields), body];
   const answer = await must('docker', 'exec', container, 'python3', '-Bc', script, ...words);
   return JSON.parse(answer) as [Answer, string];
 }

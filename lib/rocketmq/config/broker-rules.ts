@@ -1,0 +1,186 @@
+import { GivenProperty, quoted } from '../../core/config/given-properties';
+import { Refusals } from '../../core/model/refusals';
+import { RocketMqReplication } from '../cluster-props';
+import { numberOf } from './value-kinds';
+
+/** What the rules need to know of a cluster. */
+export interface BrokerFacts {
+  readonly replication: RocketMqReplication;
+  readonly copies: number;
+  readonly authentication: boolean;
+  readonly retentionHours: number;
+  /** A broker's limit of memory outside its heap. */
+  readonly directMiB: number;
+}
+
+/** A value that would break what the cluster relies on. */
+interface Rule {
+  readonly name: string;
+  /** Matches the refused values. */
+  readonly value: RegExp;
+  /** Follows `must not`. */
+  readonly rule: string;
+  /** @default 'leave it out' */
+  readonly way?: string;
+  /** @default it holds for every cluster */
+  readonly holds?: boolean;
+}
+
+const ON = /^true *$/i;
+/** Java reads any other text as false, also `true` with a comment. */
+const OFF = /^(?!true$)/i;
+const MIB = 1024 * 1024;
+
+/** Presets of the settings that the stored files depend on. A deploy compares them with each disk. */
+export const STORE_LAYOUT = {
+  mappedFileSizeCommitLog: 1024 * MIB,
+  mappedFileSizeConsumeQueue: 6_000_000,
+  mappedFileSizeTimerLog: 100 * MIB,
+  timerPrecisionMs: 1000,
+} as const;
+
+/** Refuses each property of a broker that would break the cluster, its probes or its promises. */
+export function checkBrokerRules(
+  refusals: Refusals,
+  given: readonly GivenProperty[],
+  facts: BrokerFacts,
+): void {
+  for (const { name, value, rule, way = 'leave it out', holds = true } of rules(given, facts)) {
+    const found = given.find((each) => each.name === name && value.test(each.value));
+    if (holds && found !== undefined)
+      refusals.add(`${found.source} must not ${rule}, got ${quoted(found)}: ${way}`);
+  }
+  for (const [beat, limit] of heartbeats(facts)) {
+    const [every, within] = [numberOf(given, ...beat), numberOf(given, ...limit)];
+    if (every < within) continue;
+    refusals.add(
+      `${beat[0]} must be below ${limit[0]}, since a sound broker would count as gone, ` +
+        `got ${every} and ${within}: make the first at most half of the second`,
+    );
+  }
+}
+
+/** Tells of properties that do less than they seem to. */
+export function brokerWarnings(given: readonly GivenProperty[], facts: BrokerFacts): readonly string[] {
+  const warnings: string[] = [];
+  const size = numberOf(given, 'maxMessageSize', 0);
+  if (size > 16 * MIB) {
+    warnings.push(
+      `maxMessageSize is ${size}, but servers and remoting clients close a connection at a request of ` +
+        `${16 * MIB} bytes: keep messages below that`,
+    );
+  }
+  const slots = numberOf(given, 'timerRollWindowSlot', 0);
+  const hours = (slots * numberOf(given, 'timerPrecisionMs', STORE_LAYOUT.timerPrecisionMs)) / 3_600_000;
+  if (hours >= facts.retentionHours) {
+    warnings.push(
+      `timerRollWindowSlot is ${slots}, so a message with a delay of ${facts.retentionHours} hours may be ` +
+        'deleted before it is due: leave it out',
+    );
+  }
+  return warnings;
+}
+
+function rules(given: readonly GivenProperty[], facts: BrokerFacts): readonly Rule[] {
+  const { replication, copies, authentication, directMiB } = facts;
+  const isElected = replication === 'controllers';
+  const fileBytes = numberOf(given, 'mappedFileSizeCommitLog', STORE_LAYOUT.mappedFileSizeCommitLog);
+  const poolMiB = Math.ceil((numberOf(given, 'transientStorePoolSize', 5) * fileBytes) / MIB);
+  const timer = 'stop the timer, which gRPC consumers and delayed messages need';
+  const route = 'hide the topic by which the proxies find the brokers';
+  return [
+    {
+      name: 'enableDLegerCommitLog',
+      value: ON,
+      holds: isElected || copies > 1,
+      rule: "turn on DLedger, since a broker cannot run it beside the cluster's replication",
+      way: "leave it out, since replication 'controllers' elects masters too",
+    },
+    {
+      name: 'enableControllerMode',
+      value: ON,
+      holds: !isElected,
+      rule: 'ask for controllers',
+      way: "use replication 'controllers'",
+    },
+    {
+      name: 'brokerRole',
+      value: /^SYNC_MASTER *$/i,
+      holds: replication === 'async',
+      rule: "contradict replication 'async'",
+      way: "use replication 'sync'",
+    },
+    {
+      name: 'aclEnable',
+      value: ON,
+      holds: !authentication,
+      rule: 'contradict authentication: false',
+      way: 'leave out one of the two',
+    },
+    {
+      name: 'flushDiskType',
+      value: /^(?!A?SYNC_FLUSH *$)/,
+      rule: 'name an unknown way to flush, which a broker takes for ASYNC_FLUSH',
+      way: 'write SYNC_FLUSH or ASYNC_FLUSH, and nothing after it',
+    },
+    {
+      name: 'minInSyncReplicas',
+      value: /./,
+      holds: isElected && numberOf(given, 'minInSyncReplicas', 1) > copies,
+      rule: `exceed the ${copies} copies of a group, which would take no message`,
+      way: 'lower it, or raise copies',
+    },
+    {
+      name: 'transientStorePoolEnable',
+      value: /^true$/i,
+      holds: poolMiB > directMiB,
+      rule: `ask for a pool of ${poolMiB} MiB, since a broker has ${directMiB} MiB for buffers`,
+      way: 'leave it out, or raise memoryMiB.broker',
+    },
+    { name: 'timerWheelEnable', value: OFF, rule: timer },
+    { name: 'timerStopEnqueue', value: ON, rule: timer },
+    { name: 'timerStopDequeue', value: ON, rule: timer },
+    { name: 'clusterTopicEnable', value: OFF, rule: route, holds: authentication },
+    { name: 'brokerTopicEnable', value: OFF, rule: route },
+    { name: 'duplicationEnable', value: ON, rule: 'keep a broker from registering and replicating' },
+    { name: 'asyncLearner', value: ON, holds: isElected && copies > 1, rule: 'keep all copies out of sync' },
+    {
+      name: 'syncFromLastFile',
+      value: ON,
+      holds: isElected,
+      rule: 'leave a new copy without older messages',
+    },
+    { name: 'haMasterAddress', value: /\S/, holds: copies > 1, rule: 'name one master for all slaves' },
+    { name: 'bindAddress', value: /^(?!(?:0\.0\.0\.0|::) *$)/, rule: 'bind all brokers to one address' },
+    {
+      name: 'brokerPermission',
+      value: /^(?![67] *$)/,
+      rule: 'limit a whole broker, since each deploy lifts that limit',
+      way: 'use the permission of addTopic',
+    },
+    {
+      name: 'configBlackList',
+      value: /brokerPermission|startAcceptSendRequestTimeStamp|fileReservedTime/,
+      rule: 'lock a setting that deploys and the watch of the disk change',
+      way: 'take brokerPermission, startAcceptSendRequestTimeStamp and fileReservedTime off the list',
+    },
+  ];
+}
+
+type Preset = readonly [name: string, preset: number];
+
+/** Pairs each heartbeat with a limit of silence. */
+function heartbeats({ replication, copies }: BrokerFacts): readonly (readonly [Preset, Preset])[] {
+  const [toMaster, toServers]: readonly [Preset, Preset] = [
+    ['haSendHeartbeatInterval', 1000],
+    ['brokerHeartbeatInterval', 1000],
+  ];
+  const isElected = replication === 'controllers';
+  const pairs: readonly (readonly [boolean, Preset, Preset])[] = [
+    [copies > 1, toMaster, ['haHousekeepingInterval', 20_000]],
+    [copies > 1 && isElected, toMaster, ['haMaxTimeSlaveNotCatchup', 15_000]],
+    [copies > 1 && !isElected, toServers, ['brokerNotActiveTimeoutMillis', 10_000]],
+    [isElected, toServers, ['controllerHeartBeatTimeoutMills', 10_000]],
+  ];
+  return pairs.flatMap(([holds, beat, limit]) => (holds ? [[beat, limit] as const] : []));
+}

@@ -1,0 +1,64 @@
+import { PropertyNames } from './value-kinds';
+
+/** Names that a proxy of RocketMQ 5.5.0 reads. A test compares them with the setters of its classes. */
+export const PROXY_PROPERTIES: PropertyNames = {
+  int: `
+    aclCacheExpiredSecond aclCacheExpiredSeconds aclCacheMaxNum aclCacheRefreshSecond aclCacheRefreshSeconds
+    channelExpiredInSeconds consumerProcessorThreadPoolNums consumerProcessorThreadPoolQueueCapacity
+    contextExpiredInSeconds detectInterval detectTimeout grpcBossLoopNum
+    grpcClientConsumerLongPollingBatchSize grpcClientManagerThreadPoolNums
+    grpcClientManagerThreadQueueCapacity grpcClientProducerBackoffMultiplier grpcClientProducerMaxAttempts
+    grpcConsumerThreadPoolNums grpcConsumerThreadQueueCapacity grpcMaxConcurrentCallsPerConnection
+    grpcMaxInboundMessageSize grpcProducerThreadPoolNums grpcProducerThreadQueueCapacity
+    grpcRouteThreadPoolNums grpcRouteThreadQueueCapacity grpcServerPort grpcThreadPoolNums
+    grpcThreadPoolQueueCapacity grpcTransactionThreadPoolNums grpcTransactionThreadQueueCapacity
+    grpcWorkerLoopNum heartbeatSyncerThreadPoolNums heartbeatSyncerThreadPoolQueueCapacity
+    localProxyConnectTimeoutMs maxLiteRenewNumPerChannel maxLiteTopicSize maxMessageGroupSize maxMessageSize
+    maxRenewRetryTimes maxSyncLiteSubscriptionRate maxUserPropertySize metadataThreadPoolNums
+    metadataThreadPoolQueueCapacity metricsPromExporterPort producerProcessorThreadPoolNums
+    producerProcessorThreadPoolQueueCapacity remotingDefaultThreadPoolNums
+    remotingDefaultThreadPoolQueueCapacity remotingHeartbeatThreadPoolNums
+    remotingHeartbeatThreadPoolQueueCapacity remotingListenPort remotingPullMessageThreadPoolNums
+    remotingPullThreadPoolQueueCapacity remotingSendMessageThreadPoolNums
+    remotingSendThreadPoolQueueCapacity remotingTopicRouteThreadPoolNums
+    remotingTopicRouteThreadPoolQueueCapacity remotingUpdateOffsetThreadPoolNums
+    remotingUpdateOffsetThreadPoolQueueCapacity renewMaxThreadPoolNums renewThreadPoolNums
+    renewThreadPoolQueueCapacity returnHandleGroupThreadPoolNums rocketmqMQClientNum
+    statefulAuthenticationCacheExpiredSecond statefulAuthenticationCacheMaxNum
+    statefulAuthorizationCacheExpiredSecond statefulAuthorizationCacheMaxNum
+    subscriptionGroupConfigCacheExpiredSeconds subscriptionGroupConfigCacheMaxNum
+    subscriptionGroupConfigCacheRefreshSeconds tlsCertWatchIntervalMs topicConfigCacheExpiredSeconds
+    topicConfigCacheMaxNum topicConfigCacheRefreshSeconds topicRouteServiceCacheExpiredSeconds
+    topicRouteServiceCacheMaxNum topicRouteServiceCacheRefreshSeconds topicRouteServiceThreadPoolNums
+    topicRouteServiceThreadPoolQueueCapacity transactionDataMaxNum transactionHeartbeatBatchNum
+    transactionHeartbeatPeriodSecond transactionHeartbeatThreadPoolNums
+    transactionHeartbeatThreadPoolQueueCapacity userCacheExpiredSecond userCacheExpiredSeconds
+    userCacheMaxNum userCacheRefreshSecond userCacheRefreshSeconds userPropertyMaxNum`,
+  long: `
+    channelExpiredTimeout defaultInvisibleTimeMills grpcClientConsumerMaxLongPollingTimeoutMillis
+    grpcClientConsumerMinLongPollingTimeoutMillis grpcClientIdleTimeMills
+    grpcClientProducerBackoffInitialMillis grpcClientProducerBackoffMaxMillis
+    grpcProxyRelayRequestTimeoutInSeconds grpcShutdownTimeSeconds invisibleTimeMillisWhenClear
+    lockTimeoutMsInHandleGroup longPollingReserveTimeInMillis maxDelayTimeMills maxInvisibleTimeMills
+    maxTransactionRecoverySecond metricGrpcExporterIntervalInMills metricGrpcExporterTimeOutInMills
+    metricLoggingExporterIntervalInMills minInvisibleTimeMillsForRecv printJstackInMillis
+    printThreadPoolStatusInMillis remotingWaitTimeMillsInDefaultQueue remotingWaitTimeMillsInHeartbeatQueue
+    remotingWaitTimeMillsInPullQueue remotingWaitTimeMillsInSendQueue remotingWaitTimeMillsInTopicRouteQueue
+    remotingWaitTimeMillsInUpdateOffsetQueue renewAheadTimeMillis renewMaxTimeMillis
+    renewSchedulePeriodMillis transactionDataExpireMillis transactionDataExpireScanPeriodMillis
+    transactionDataMaxWaitClearMillis`,
+  flag: `
+    authenticationEnabled authorizationEnabled enableAclRpcHookForClusterMode enableBatchAck enableGrpcEpoll
+    enableMessageBodyEmptyCheck enablePrintJstack enableProxyAutoRenew enableRemotingLocalProxyGrpc
+    enableTopicMessageTypeCheck metricsInDelta migrateAuthFromV1Enabled sendLatencyEnable
+    startDetectorEnable tlsTestModeEnable traceOn useDelayLevel useEndpointPortFromRequest`,
+  text: `
+    authConfigPath authenticationMetadataProvider authenticationProvider authenticationStrategy
+    authenticationWhitelist authorizationMetadataProvider authorizationProvider authorizationStrategy
+    authorizationWhitelist brokerConfigPath clusterName configName heartbeatSyncerTopicClusterName
+    heartbeatSyncerTopicName initAuthenticationUser innerClientAuthenticationCredentials localServeAddr
+    messageDelayLevel metricCollectorAddress metricCollectorMode metricsExporterType
+    metricsGrpcExporterHeader metricsGrpcExporterTarget metricsLabel metricsPromExporterHost namesrvAddr
+    namesrvDomain namesrvDomainSubgroup proxyClusterName proxyMode proxyName regionId remotingAccessAddr
+    rocketMQClusterName tlsCertPath tlsKeyPassword tlsKeyPath`,
+};

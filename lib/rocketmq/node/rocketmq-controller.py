@@ -1,0 +1,37 @@
+#!/usr/bin/env -S python3 -B
+# Holds a controller with an empty disk back until its vote can do no harm.
+# With a stale or another empty controller it would form a majority, which erases the log of the third.
+import time
+from pathlib import Path
+
+import rocketmq_remoting as remoting
+from rocketmq_peers import Peers, hosts
+
+
+def has_log() -> bool:
+  for path in Path('/var/lib/rocketmq/controller').glob('*/data/[0-9]*'):
+    with path.open('rb') as file:
+      if any(file.read(8)):
+        return True
+  return False
+
+def wait() -> None:
+  controllers = list(remoting.CLUSTER['controllers'].values())
+  own = remoting.CLUSTER['controllers'][remoting.HOST]
+  peers = Peers(own, remoting.CONTROLLER_INFO, {})
+  while not any(facts.get('isLeader') == 'true' for facts in peers.ask(controllers).values()):
+    heard = peers.recent(controllers)
+    empty = [address for address in heard if 'address' in heard[address]]
+    # Three empty controllers found a cluster. Of two, the first elects the survivor, whose log is longer.
+    if len(heard) == 3 and (len(empty) == 3 or (len(empty) == 2 and empty[0] == own)):
+      return
+    others = hosts([address for address in controllers if address != own])
+    remoting.explain(f'this controller has an empty disk, and waits for those of {others}: start these hosts')
+    time.sleep(0.2)
+
+def start() -> None:
+  if not has_log():
+    wait()
+  remoting.explain('')
+
+remoting.main(start)

@@ -1,0 +1,105 @@
+#!/usr/bin/env -S python3 -B
+# Compares the log of a fixed master or of its slave with the group's other logs, before the broker starts.
+# A master that lacks messages would write new ones at offsets that its slaves have already filled.
+# Neither side would get the other's messages, yet both would confirm them.
+import os
+import socket
+import struct
+import time
+from typing import BinaryIO
+
+import rocketmq_remoting as remoting
+import rocketmq_store as store
+from rocketmq_peers import hosts
+from rocketmq_remoting import Trouble
+from rocketmq_store import GROUP, LOG, MEMBERS, OWN, STORE
+
+# Exists while RocketMQ runs. If it is left over, RocketMQ rereads its log.
+UNCLEAN = STORE / 'abort'
+# Exists until an empty log has been filled.
+UNFILLED = STORE / 'unfilled'
+# Seconds that a master with messages waits for silent slaves. An empty master waits until they answer.
+PATIENCE = 60
+
+def exactly(stream: BinaryIO, count: int) -> bytes:
+  data = stream.read(count)
+  if len(data) < count:
+    raise OSError('the connection has ended')
+  return data
+
+def copy(address: str, begin: int, end: int) -> None:
+  """Copies part of the log like a slave: reports its offset, then receives offset, length and bytes."""
+  size = store.setting('mappedFileSizeCommitLog', 1 << 30)
+  host, port = address.split(':')
+  with socket.create_connection((host, int(port) + 1), 10) as connection:
+    stream = connection.makefile('rb')
+    while begin < end:
+      connection.sendall(struct.pack('>q', begin))
+      offset, length = struct.unpack('>qi', exactly(stream, 12))
+      data, begin = exactly(stream, length), offset + length
+      file = os.open(LOG / f'{offset - offset % size:020}', os.O_RDWR | os.O_CREAT, 0o644)
+      os.truncate(file, size)
+      os.pwrite(file, data, offset % size)
+      if begin % size == 0 or begin >= end:
+        os.fsync(file)
+      os.close(file)
+
+def longer_logs() -> list[tuple[int, int, str]]:
+  """Lists the end, first offset and address of each slave that has more than this master."""
+  since, slaves = time.monotonic(), MEMBERS[1:]
+  while True:
+    present = PEERS.ask(slaves)
+    running = [address for address in present if 'address' not in present[address]]
+    # Only a running slave sends its log.
+    awaited = [its for its in slaves if its not in running and present.get(its, {}).get('end', END + 1) > END]
+    if not awaited or (END and not UNFILLED.exists() and time.monotonic() - since > PATIENCE):
+      logs = [(*remoting.offsets(address)[::-1], address) for address in running]
+      return [(end, first, address) for end, first, address in logs if end > END]
+    remoting.explain(f'{GROUP} waits for its copies on {hosts(awaited)}, which may have messages that this '
+      'disk lacks: start these hosts')
+    time.sleep(0.3)
+
+def refill() -> None:
+  for end, first, address in sorted(longer_logs(), reverse=True):
+    is_expired = not END or LAST[0] < first
+    if is_expired or store.has(address, *LAST):
+      remoting.explain(f'{GROUP} gets its messages from {hosts([address])}')
+      LOG.mkdir(parents=True, exist_ok=True)
+      UNCLEAN.touch()
+      if is_expired:
+        UNFILLED.touch()
+        store.forget_after(0)
+      copy(address, first if is_expired else END, end)
+      break
+  if LOG.exists():
+    store.hand_to_broker(LOG, *LOG.iterdir(), *STORE.glob(UNCLEAN.name))
+  UNFILLED.unlink(True)
+
+def follow() -> None:
+  """Holds this slave back while it has messages that its running master has lost."""
+  is_held, since = False, time.monotonic()
+  while END:
+    try:
+      if store.shared_end(MEMBERS[0], LAST) == 0:
+        store.forget_after(0)
+      return
+    except (OSError, remoting.Refusal):
+      # A master that starts needs its slaves. One that runs may be busy.
+      if not is_held and (not remoting.listens(MEMBERS[0]) or time.monotonic() - since > PATIENCE):
+        return
+    except Trouble as trouble:
+      is_held = True
+      remoting.explain(str(trouble))
+    time.sleep(1)
+
+def start() -> None:
+  if MEMBERS[0] == OWN:
+    refill()
+  else:
+    follow()
+  store.finish(PEERS)
+
+LAST = store.last_message()
+END = LAST[0] + len(LAST[1])
+PEERS = store.meet_peers({'end': END})
+remoting.main(start)

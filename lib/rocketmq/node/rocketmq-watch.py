@@ -1,0 +1,65 @@
+#!/usr/bin/env -S python3 -B
+# Gives a starting broker its retention, and then watches its disk in the background.
+import contextlib
+import os
+import re
+import shutil
+import time
+from pathlib import Path
+
+import rocketmq_remoting as remoting
+from rocketmq_remoting import FULL, Trouble
+from rocketmq_store import CONFIGURATION, GROUP, LOG, STORE, setting
+
+# The retention that the code names. The file is missing where the code names none.
+DECLARED = Path('/etc/rocketmq/retention-hours')
+# The retention that the broker last had, which may have been set by hand.
+LAST = STORE.parent / 'retention-hours'
+# Seconds for which one request stops a master's writes. They thus resume if this broker dies.
+LEASE = 15
+
+def keep_retention() -> None:
+  """Keeps a default from shortening the life of stored messages."""
+  hours = remoting.text_if_any(DECLARED).strip() or max(
+    setting('fileReservedTime', 0), int(remoting.text_if_any(LAST) or 0))
+  text = CONFIGURATION.read_text('latin-1')
+  CONFIGURATION.write_text(re.sub(r'(?m)(?<=^fileReservedTime=).*', str(hours), text), 'latin-1')
+
+def note_retention() -> None:
+  hours = str(setting('fileReservedTime', 0))
+  if hours not in ('0', remoting.text_if_any(LAST)):
+    LAST.with_suffix('.new').write_text(hours)
+    LAST.with_suffix('.new').replace(LAST)
+
+def fullness(was_full: bool) -> str:
+  """Says that the disk is full, by RocketMQ's own limits, or else nothing."""
+  _, used, free = shutil.disk_usage(LOG if LOG.exists() else STORE.parent)
+  stop = min(90, max(35, setting('diskSpaceWarningLevelRatio', 90)))
+  resume = min(85, stop, max(30, setting('diskSpaceCleanForciblyRatio', 85)))
+  percent = -(-100 * used // (used + free))
+  return (percent > (resume if was_full else stop)) * (f'the disk is {percent} % full, so {GROUP} takes no '
+    f'messages until it is at {resume} %: enlarge it, or deploy a shorter retentionHours')
+
+def watch() -> None:
+  """
+  Stops the master's writes while this disk is full. RocketMQ lets a slave fill its disk to the last byte.
+  A master also ignores its own disk for the first minute.
+  """
+  full, renewed = '', 0.0
+  while True:
+    with contextlib.suppress(OSError):
+      note_retention()
+    with contextlib.suppress(OSError):
+      full = fullness(bool(full))
+      if full != remoting.text_if_any(FULL):
+        FULL.write_text(full)
+    if full and time.monotonic() - renewed > LEASE / 3:
+      with contextlib.suppress(OSError, Trouble):
+        until = int(time.time() + LEASE) * 1000
+        remoting.configure(remoting.master_of(GROUP), f'startAcceptSendRequestTimeStamp={until}')
+        renewed = time.monotonic()
+    time.sleep(1)
+
+keep_retention()
+if os.fork() == 0:
+  watch()

@@ -1,0 +1,53 @@
+import { Volume } from '@cdktf/provider-docker/lib/volume';
+import { App } from 'cdktf';
+import {
+  Images,
+  RocketMqCluster,
+  RocketMqClusterProps,
+  RocketMqConsumerGroupOptions,
+  RocketMqTopicOptions,
+} from '../../../lib';
+import { engineImages } from '../../../scripts/engine-images';
+import { addOutputs, dockerStack, Place } from './stack';
+
+/** Settings of a cluster without a front end, whose disks a test damages. */
+export interface GuardedRocketMqSettings extends Place {
+  readonly image: string;
+  readonly props: Pick<
+    RocketMqClusterProps,
+    | 'hosts'
+    | 'groups'
+    | 'copies'
+    | 'replication'
+    | 'slaveActingMaster'
+    | 'retentionHours'
+    | 'brokerProperties'
+  >;
+  /** Topics beside `orders`. @default none */
+  readonly topics?: Readonly<Record<string, RocketMqTopicOptions>>;
+  /** @default none */
+  readonly consumerGroups?: Readonly<Record<string, RocketMqConsumerGroupOptions>>;
+  /** Volumes that are small file systems in memory, with their MiB. @default none */
+  readonly smallVolumes?: Readonly<Record<string, number>>;
+}
+
+export function declare(app: App, settings: GuardedRocketMqSettings): void {
+  const { prefix, image, props, topics = {}, consumerGroups = {}, smallVolumes = {} } = settings;
+  const images = Images.onEngine({ rocketmq: image, proxy: engineImages().proxy });
+  const { stack, platform } = dockerStack(app, settings, images);
+  const cluster = new RocketMqCluster(stack, 'mq', {
+    platform,
+    name: `${prefix}-mq`,
+    groups: 1,
+    readyTimeoutSeconds: 600,
+    ...props,
+  });
+  for (const [name, options] of Object.entries({ orders: {}, ...topics })) cluster.addTopic(name, options);
+  for (const [name, options] of Object.entries(consumerGroups)) cluster.addConsumerGroup(name, options);
+  for (const volume of stack.node.findAll()) {
+    const size = smallVolumes[volume.node.id];
+    if (volume instanceof Volume && size !== undefined)
+      volume.driverOpts = { type: 'tmpfs', device: 'tmpfs', o: `size=${size}m` };
+  }
+  addOutputs(stack, { endpoint: cluster.endpoints[0], password: cluster.administratorPassword.value });
+}

@@ -1,0 +1,118 @@
+import { RocketMqClusterProps } from '../../lib/rocketmq/cluster-props';
+import { brokerLines, clusterOf, fileOf, warningsOf } from './cluster-fixture';
+
+type Props = Partial<RocketMqClusterProps>;
+
+/** A file as installation guides have it, with names of RocketMQ 4. */
+const OLD_FILE = `
+brokerClusterName=rocketmq-cluster
+brokerName=broker-a
+brokerId=0
+namesrvAddr=rocketmq-nameserver1:9876;rocketmq-nameserver2:9876
+defaultTopicQueueNums=4
+autoCreateTopicEnable=true
+listenPort=10911
+deleteWhen=04
+fileReservedTime=120
+mapedFileSizeCommitLog=1073741824
+diskMaxUsedSpaceRatio=88
+storePathRootDir=/data/store
+storePathIndex=/data/store/index
+maxMessageSize=65536
+brokerRole=SYNC_MASTER
+flushDiskType=SYNC_FLUSH
+slaveReadEnable=true`.split('\n');
+
+describe('a real broker.conf', () => {
+  it('passes, and its names that RocketMQ no longer reads are told', () => {
+    expect(warningsOf(clusterOf({ extraLines: OLD_FILE }))).toContain(
+      'RocketMQ 5.5 ignores these brokerProperties: mapedFileSizeCommitLog (mappedFileSizeCommitLog?), ' +
+        'storePathIndex: correct or remove them',
+    );
+  });
+
+  it('gets one error with the refusals of all kinds', () => {
+    const bad = [
+      'sendMessageThreadPoolNums=many',
+      'transientStorePoolEnable=true',
+      'flushCommitLogLeastPages=4',
+      'cleanFileForciblyEnable=true',
+      'metricsPromExporterPort=5558',
+      'no property',
+    ];
+    const props = { extraLines: [...OLD_FILE, ...bad], proxyProperties: { grpcServerPort: 1 } };
+    for (const part of ['7 refusals', 'grpcServerPort=1', ...bad])
+      expect(() => clusterOf(props)).toThrow(part);
+  });
+});
+
+it('tells of a property that only the other server reads', () => {
+  const props = { brokerProperties: { maxDelayTimeMills: 1 }, proxyProperties: { timerMaxDelaySec: 1 } };
+  expect(warningsOf(clusterOf(props))).toEqual([
+    expect.stringContaining('these brokerProperties: maxDelayTimeMills (one of proxyProperties)'),
+    expect.stringContaining('these proxyProperties: timerMaxDelaySec (one of brokerProperties)'),
+  ]);
+});
+
+it.each([
+  ['timerWheelEnable=false', 'must not stop the timer'],
+  ['timerWheelEnable=true # needed', 'must not stop the timer'],
+  ['timerStopDequeue=true', 'must not stop the timer'],
+  ['brokerTopicEnable=false', 'by which the proxies find the brokers'],
+  ['clusterTopicEnable=false', 'by which the proxies find the brokers'],
+  ['flushDiskType=sync_flush', 'takes for ASYNC_FLUSH'],
+  ['flushDiskType=SYNC_FLUSH # safe', 'takes for ASYNC_FLUSH'],
+  ['maxMessageSize=4M', 'must be a whole number below 2147483648, without a unit'],
+  ['maxMessageSize=4294967296', 'must be a whole number below 2147483648'],
+  ['traceOn=yes', 'must be true or false'],
+  ['minInSyncReplicas=3', 'must not exceed the 2 copies'],
+  ['asyncLearner=true', 'keep all copies out of sync'],
+  ['syncFromLastFile=true', 'without older messages'],
+  ['duplicationEnable=true', 'from registering'],
+  ['haMasterAddress=10.0.0.1:10912', 'one master for all slaves'],
+  ['bindAddress=10.0.0.1', 'to one address'],
+  ['brokerPermission=4', 'use the permission of addTopic'],
+  ['configBlackList=brokerPermission', 'must not lock a setting'],
+  ['brokerHeartbeatInterval=10000', 'must be below controllerHeartBeatTimeoutMills'],
+  ['controllerHeartBeatTimeoutMills=1000', 'got 1000 and 1000'],
+  ['haSendHeartbeatInterval=15000', 'must be below haMaxTimeSlaveNotCatchup'],
+  ['transientStorePoolEnable=true', 'a pool of 5120 MiB, since a broker has 230 MiB'],
+])('refuses %s', (line, message) => {
+  expect(() => clusterOf({ extraLines: [line] })).toThrow(message);
+});
+
+it.each<[string, Props]>([
+  ['minInSyncReplicas=2', { copies: 3 }],
+  ['timerWheelEnable=TRUE', {}],
+  ['brokerPermission=6', {}],
+  ['transientStorePoolEnable=true', { memoryMiB: { broker: 20_000 } }],
+  ['haSendHeartbeatInterval=60000', { hosts: 1, replication: 'async' }],
+])('takes %s with %j', (line, props) => {
+  expect(brokerLines(clusterOf({ ...props, extraLines: [line] }))).toContain(line);
+});
+
+it.each([
+  ['maxMessageSize=67108864', 'close a connection at a request of 16777216 bytes'],
+  ['timerRollWindowSlot=172800', 'may be deleted before it is due'],
+])('warns of %s', (line, warning) => {
+  expect(warningsOf(clusterOf({ extraLines: [line] }))).toEqual([expect.stringContaining(warning)]);
+});
+
+it('refuses at synth the topics that a broker would refuse after the restarts', () => {
+  const cluster = clusterOf({ brokerProperties: { enableMixedMessageType: false } });
+  expect(() => {
+    cluster.addTopic('old', { type: 'MIXED' });
+  }).toThrow('got MIXED beside "enableMixedMessageType=false"');
+  expect(() => {
+    cluster.addTopic('RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC');
+  }).toThrow("one of the servers' own");
+});
+
+it.each<[Props, string | undefined]>([
+  [{}, undefined],
+  [{ retentionHours: 48 }, '48\n'],
+  [{ extraLines: ['fileReservedTime=24'] }, '24\n'],
+])('tells a broker with %j whether the code names its retention', (props, text) => {
+  const cluster = clusterOf(props);
+  expect(fileOf(cluster, 'broker-a', 'retention-hours')).toBe(text);
+});
