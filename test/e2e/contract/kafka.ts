@@ -16,6 +16,9 @@ export const ROW: Row = {
       ...common,
       dedicatedControllers: { hosts: 1 },
       memoryMiB: { broker: 512, controller: 256 },
+      // Starts sooner with quick heartbeats. A busy machine must not fence a broker.
+      timeouts: 'fast',
+      controllerProperties: { 'broker.session.timeout.ms': 9000 },
       brokerProperties: { ...FEW_PARTITIONS, 'num.replica.fetchers': value },
     });
     const orders = product.addTopic('orders');
