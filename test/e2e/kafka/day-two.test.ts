@@ -115,7 +115,10 @@ describe('a Kafka cluster under traffic', () => {
     const audit = { partitions: 1, replicationFactor: 2, config: { 'retention.ms': 3_600_000 } };
     await cluster.deployed({ topics: { ...topics, audit }, guest: { producerBytesPerSecond: 1000 } });
     expect(await users()).toMatch(/'guest' are producer_byte_rate=1000/);
-    await cluster.deployed({ topics: { ...topics, audit: { partitions: 2 } }, guest: undefined });
+    await cluster.deployed({
+      topics: { ...topics, audit: { partitions: 2, replicationFactor: 3 } },
+      guest: undefined,
+    });
     expect(await users()).not.toContain('guest');
     const described = await kafkaTool(login, 'TopicCommand', '--describe', '--topic', 'audit');
     expect(described).toMatch(/PartitionCount: 2\s+ReplicationFactor: 3/);
