@@ -127,6 +127,14 @@ describe('the disk of a Kafka server', () => {
     expect(evaluated('metadata_end(data)', files)).toEqual([2, 800, 0]);
   });
 
+  it('lets a broker run on the reserve of its controller only once its own is gone', () => {
+    const room = 'Room(0, 4096 * MIB)';
+    const needs = `[${room}.to_run // MIB, ${room}.to_start // MIB, ${room}.reserve // MIB]`;
+    const there = `setattr(sys.modules["kafka_room"], "RESERVE", data / "reserve") or ${needs}`;
+    expect(evaluated(there, { reserve: '' })).toEqual([96, 112, 64]);
+    expect(evaluated(there)).toEqual([32, 48, 64]);
+  });
+
   it('keeps a tenth free, within bounds that suit small and large disks', () => {
     const limits = '[limit_of(total * MIB, None) // MIB for total in (48, 1024, 20_480, 102_400)]';
     expect(evaluated(`${limits} + [limit_of(MIB, 20) // MIB]`)).toEqual([16, 256, 2048, 4096, 20]);

@@ -88,7 +88,7 @@ def keep_reserve(room: Room) -> None:
 
 
 def guard_broker(room: Room, entry_point: int) -> None:
-    if room.free < room.floor and not WAITING.exists():
+    if room.free < room.to_run and not WAITING.exists():
         cluster.tell_waiting(f"stops, since its disk has only {size(room.free)} free")
         os.kill(entry_point, signal.SIGTERM)
         if may_resume():
@@ -113,7 +113,10 @@ def stop_producers() -> None:
 def may_resume() -> bool:
     with contextlib.suppress(Trouble):
         if not stops_producers() and write_stop.is_on(cluster.quorum().connection):
-            return not any(each["stopsProducers"] for each in watchers.answers(BROKERS, "room").values())
+            told = watchers.answers(BROKERS, "room").values()
+            rooms = [Room(*each["room"]) for each in told]
+            has_room = any(room.free >= room.limit for room in rooms)
+            return has_room and not any(each["stopsProducers"] for each in told)
     return False
 
 

@@ -27,9 +27,13 @@ class Room(NamedTuple):
         return self.reserve // 2
 
     @property
+    def to_run(self) -> int:
+        """Returns what a broker needs to run. While it has its own reserve, the controller's does not do."""
+        return self.floor * 3 if RESERVE.exists() else self.floor
+
+    @property
     def to_start(self) -> int:
-        """Returns what a broker needs to start. With its own reserve left, the controller's does not do."""
-        return self.floor * 3 if RESERVE.exists() else self.floor * 3 // 2
+        return self.to_run + self.floor // 2
 
     @property
     def ample(self) -> int:

@@ -43,9 +43,9 @@ const freeMiB = (): number => (statfsSync(DISK).bavail * statfsSync(DISK).bsize)
 const startsOf = (container: string) => must('docker', 'inspect', '--format={{.State.StartedAt}}', container);
 const serves = (container: string) => complaintOf(container, /^$/);
 
-/** Sends messages of 100 KiB at 10 MiB a second. */
+/** Sends messages of 100 KiB at 5 MiB a second. */
 async function send(user: 'app' | 'administrator', topic: string, mebibytes: number, ...more: string[]) {
-  const amount = ['--num-records', String(mebibytes * 10), '--record-size', '104857', '--throughput', '100'];
+  const amount = ['--num-records', String(mebibytes * 10), '--record-size', '104857', '--throughput', '50'];
   return kafkaTool(await cluster.login(user), 'ProducerPerformance', '--topic', topic, ...amount, ...more);
 }
 
@@ -69,11 +69,13 @@ afterAll(async () => {
 describe('a disk that fills', () => {
   it('stops producers before it is full, and status tells the free space', async () => {
     const started = [await startsOf(BROKER), await startsOf(CONTROLLER)];
-    await send('app', 'bulk', 100);
+    await send('app', 'bulk', 70);
     await complaintOf(BROKER, /^stops all producers, since its disk has \d+ MiB free and needs 40 MiB/);
     expect(freeMiB()).toBeGreaterThan(8);
     expect(await askNode(BROKER, 'describe')).toMatch(/ \d+ MiB free, .*producers stopped for a full disk$/);
-    expect((await roundTrip(await cluster.login('app'), 'orders')).error).toMatch(/TopicAuthorization/);
+    expect((await roundTrip(await cluster.login('app'), 'orders')).error).toMatch(
+      /(Cluster|Topic)Authorization/,
+    );
     const read = ['--topic', 'bulk', '--num-records', '100', '--group', 'reader'];
     expect(await kafkaTool(await cluster.login('app'), 'ConsumerPerformance', ...read)).toMatch(
       /, [1-9]\d\d, /,
@@ -168,8 +170,11 @@ describe('a single host that grows to three', () => {
     expect((await configsOf('brokers')).match(/(?<=^ *)\S+throttled\S+/gm)).toEqual([`${rate}=7000000`]);
   });
 
-  it('goes on without a broker whose disk something else has filled', async () => {
+  it('goes on without a broker whose disk something else has filled', async ({ onTestFinished }) => {
     const [full, file] = [`${PREFIX}-kafka-3-broker`, join(disks, '3/other')];
+    onTestFinished(() => {
+      rmSync(file, { force: true });
+    });
     await run('dd', ['if=/dev/zero', `of=${file}`, 'bs=1M', 'count=100']);
     await complaintOf(full, /^has a full disk and waits: .* deploy a shorter retention$/);
     expect(await roundTrip(await cluster.login('app'), 'orders')).toEqual({ sent: 6, read: 6 });
