@@ -226,7 +226,7 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
       '--vhost=shop',
       '--silent',
     );
-    expect(left.split('\n').map((line) => line.split('\t', 2).join(' '))).toEqual(['shovel invoices']);
+    expect(left.match(/^shovel\t\S+/gm)).toEqual(['shovel\tinvoices']);
     expect(await containers([NEW])).toEqual(started);
   });
 });

@@ -51,6 +51,7 @@ shrink(Name, What, Empty) ->
 shrink_queue(rabbit_quorum_queue, Queue, Last, _) ->
   {_, Vhost, _, Name} = amqqueue:get_name(Queue),
   ok = erpc:call(Last, rabbit_quorum_queue, force_shrink_member_to_current_member, [Vhost, Name], 60000);
+%% Asks the coordinator itself: with Mnesia, a stream without a leader is not found by its name.
 shrink_queue(rabbit_stream_queue, Queue, _, Others) ->
-  {_, Vhost, _, Name} = amqqueue:get_name(Queue),
-  [rabbit_stream_queue:delete_replica(Vhost, Name, Node) || Node <- Others].
+  #{name := Id} = amqqueue:get_type_state(Queue),
+  [rabbit_stream_coordinator:delete_replica(Id, Node) || Node <- Others].

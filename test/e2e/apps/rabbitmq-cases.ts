@@ -1,3 +1,4 @@
+import { Volume } from '@cdktf/provider-docker/lib/volume';
 import { App } from 'cdktf';
 import {
   AddDefinitionsOptions,
@@ -28,6 +29,8 @@ export interface CaseSettings extends Place {
   >;
   /** Definitions files in the deployment's folder. */
   readonly files?: Readonly<Record<string, AddDefinitionsOptions>>;
+  /** Size of a tmpfs in the place of each disk. @default the engine's disk */
+  readonly diskMiB?: number;
   readonly queues?: Readonly<Record<string, QueueOptions>>;
   readonly policies?: Readonly<Record<string, PolicyOptions>>;
 }
@@ -55,6 +58,9 @@ export function declare(app: App, settings: CaseSettings): void {
     brokers.addDefinitions(Definitions.fromFile(path), options);
   for (const [name, options] of Object.entries({ ...settings.queues })) brokers.addQueue(name, options);
   for (const [name, options] of Object.entries({ ...settings.policies })) brokers.addPolicy(name, options);
+  const tmpfs = { type: 'tmpfs', device: 'tmpfs', o: `size=${settings.diskMiB}m` };
+  for (const each of settings.diskMiB === undefined ? [] : stack.node.findAll())
+    if (each instanceof Volume) each.driverOpts = tmpfs;
   addOutputs(stack, {
     amqp_endpoint: brokers.endpoints.join(),
     management_urls: brokers.managementUrls,

@@ -12,6 +12,7 @@ const broker = new Case({
   prefix: 'e2e-rabbit-full',
   subnet: SUBNET,
   options: { hosts: 1, memoryMiB: MEMORY_MIB },
+  diskMiB: DISK_MIB,
   queues: QUEUES,
 });
 const exec = (...command: string[]): Promise<string> => must('docker', 'exec', broker.host(), ...command);
@@ -34,10 +35,6 @@ function fill(queue: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  // Without a state, the first deploy would sweep the volume away.
-  broker.write('terraform.local.tfstate', { version: 4 });
-  const tmpfs = ['--opt=type=tmpfs', '--opt=device=tmpfs', `--opt=o=size=${DISK_MIB}m`];
-  await must('docker', 'volume', 'create', ...tmpfs, `${broker.host()}-data`);
   await broker.mustApply();
   // A tmpfs counts as memory of whoever writes, and a disk does not.
   await must('docker', 'update', '--memory=1g', '--memory-swap=1g', broker.host());
