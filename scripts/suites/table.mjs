@@ -237,6 +237,8 @@ export const TABLE = [
         'kafka/day-two-room',
         'kafka/day-two-tls',
         'kafka/moved-ports',
+        'kafka/settings',
+        'kafka/timeouts',
         'recovery/kafka',
       ),
       ...architectures('kafka'),
