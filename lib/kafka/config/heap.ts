@@ -8,7 +8,7 @@ const QUEUE = 'queued.max.request.bytes';
 /** Kafka's own values, which it uses however small the heap is. Its queue has no limit. */
 const KAFKAS = { [CLEANER]: 128 * MIB, [REQUEST]: 100 * MIB };
 
-/** Counts the replicas that fit beside the cleaner and the requests, for each MiB of the heap. */
+/** Counts the replicas for each MiB of the heap. At 50 kB each, they take another fifth of it. */
 const REPLICAS_PER_MIB = 4;
 
 /** Holds the limits of a broker's heap in bytes, under Kafka's names. */

@@ -14,7 +14,7 @@ import { CheckedKafka } from './checked';
 import { appOf, KafkaAccess } from './client-process';
 import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
 
-const PREFIX = 'e2e-kset-timeouts';
+const PREFIX = 'e2e-tolerant';
 const IMAGE = `${PREFIX}:brief`;
 
 const deployment = new Deployment<KafkaSettings>(
