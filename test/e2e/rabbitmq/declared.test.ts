@@ -170,6 +170,19 @@ describe('one broker', () => {
   });
 });
 
+describe('three brokers', () => {
+  const cluster = new Case({ prefix: 'e2e-rabbit-three', subnet: SUBNET });
+  afterAll(() => cluster.remove());
+
+  it('fail a deploy that restarts them for a refused queue, and all say so', async () => {
+    await cluster.mustApply();
+    const options = { extraLines: ['frame_max = 65536'] };
+    const { output } = await cluster.applyWith({ options, queues: { orders: REFUSED } });
+    expect(output).toMatch(/the definitions are refused: .*x-max-in-memory-length/);
+    expect(await cluster.state(3)).toMatch(/^has not taken all definitions/);
+  });
+});
+
 describe.each(['independent', 'moving'] as const)('a warren with the store %s', (warren) => {
   const pair = new Case({ prefix: 'e2e-rabbit-warren', subnet: SUBNET, warren });
   afterAll(() => pair.remove());
