@@ -11,7 +11,8 @@ const TIMER_SLACK_NANOSECONDS = 10_000_000;
 
 /** Holds the port of a proxy, and costs nothing. */
 const IDLE_PROXY =
-  '[ "$ROLE" != proxy ] || exec python3 -c "import socket\\ns = socket.create_server((str(), 8081))\\nwhile True: s.accept()"';
+  '[ "$ROLE" != proxy ] || exec python3 -c ' +
+  '"import socket\\ns = socket.create_server((str(), 8081))\\nwhile True: s.accept()"';
 
 /**
  * Builds the image of RocketMQ as `name`, with a Java that compiles and polls less.

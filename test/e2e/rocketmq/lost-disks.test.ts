@@ -21,7 +21,7 @@ async function dieInTurn(): Promise<readonly [master: string, slave: string]> {
   return [master, slave];
 }
 
-it('loses nothing when all die, two controllers lose their disks, and the master its last messages', async () => {
+it('loses nothing when all die, two controllers lose their disks, and the master some messages', async () => {
   const count = await cluster.fill();
   const identities = (): Promise<string[]> =>
     Promise.all(cluster.brokers.map((broker) => cluster.onDisk(broker, 'stat -c %y store/brokerIdentity')));

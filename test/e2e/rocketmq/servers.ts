@@ -44,7 +44,8 @@ export async function request(
     'sys.path.insert(0, "/opt/brokers/bin")',
     'import rocketmq_remoting as remoting',
     'own = remoting.members(os.environ["BROKER_GROUP"])[remoting.HOST]',
-    'header, body = remoting.ask(own, int(sys.argv[1]), json.loads(sys.argv[2]), sys.argv[3].encode(), signed=True, seconds=10)',
+    'code, fields, body = int(sys.argv[1]), json.loads(sys.argv[2]), sys.argv[3].encode()',
+    'header, body = remoting.ask(own, code, fields, body, signed=True, seconds=10)',
     'print(json.dumps([header, body.decode()]))',
   ].join('\n');
   const words = [String(code), JSON.stringify(fields), body];
