@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../scripts/command';
-import { stretched } from '../../../scripts/patience';
 import { registryImages } from '../../../stacks/images';
 import type { PublishedKafkaSettings } from '../apps/kafka-published';
 import { containers } from '../support/containers';
@@ -18,7 +17,7 @@ const IMAGE = `${PREFIX}:brief`;
 const PORTS = [29_291, 29_292, 29_293];
 const BROKERS = [1, 2, 3].map((number) => `${PREFIX}-it-${number}`);
 /** A port that opens after the roll-out keeps clients waiting for more than two restarts. */
-const MOST_WAIT_MILLISECONDS = 10_000;
+const MOST_WAIT_SECONDS = 10;
 
 const on = (address: string): string[] => PORTS.map((port) => `${address}:${port}`);
 const [FORMER, MOVED] = [on('127.0.0.1'), on('127.0.0.2')];
@@ -74,7 +73,7 @@ it('moves the ports to another address while a client goes on', async () => {
   const traffic = await Traffic.start(client);
   deployment.change({ published: MOVED });
   await deployment.mustApply();
-  await expectNoLoss('moved ports', traffic, stretched(MOST_WAIT_MILLISECONDS) / 1000);
+  await expectNoLoss('moved ports', traffic, MOST_WAIT_SECONDS);
   expect(await forwarders()).toEqual(names);
   expect(await roundTrip({ ...login, servers: MOVED }, 'orders')).toEqual({ sent: 6, read: 6 });
   expect((await deployment.plan()).output).toContain('No changes.');
