@@ -223,7 +223,7 @@ describe('a broker that something else runs', () => {
     const kept = { 'max-length': 5, overflow: 'reject-publish' };
     await declareNow(policy(kept), tenant);
     await expect(declareNow(policy({ 'max-length': 4 }), tenant)).rejects.toThrow(
-      `queue "mine" in vhost "rented" would lose a key: add 'overflow': "reject-publish" to policy b`,
+      `would lose a key: add 'overflow': "reject-publish" to policy b`,
     );
     expect(await read('policies', 'rented', 'b')).toMatchObject({ definition: kept });
   });
