@@ -47,7 +47,8 @@ export interface PortForwardersProps {
 
 /**
  * The containers that hold the published ports of a platform. Each port has its own, so that a change of one
- * port cuts no connection of another. New ports open before any host changes, and former ones close afterwards.
+ * port cuts no connection of another. New ports open before any host changes, and former ones
+ * close afterwards.
  */
 export class PortForwarders extends Construct {
   /** The group in the labels of the containers. No group of hosts has a dot in its name. */

@@ -28,7 +28,10 @@ export interface FileSpec {
 export interface ScriptSpec {
   readonly name: string;
   readonly text: string;
-  /** Whether it only uses what a roll-out makes. A machine without a roll-out then lacks it. @default false */
+  /**
+   * Whether it only uses what a roll-out makes. A machine without a roll-out then lacks it.
+   * @default false
+   */
   readonly needsRollOut?: boolean;
 }
 

@@ -116,7 +116,7 @@ function inTheWayOf(forwarder: AgentForwarder, found: readonly Found[]): readonl
   return found.filter(({ at }) => collide(at, portOf(forwarder)));
 }
 
-/** Whether `former` is better replaced at once: it is down, has a host's address, or serves fewer addresses. */
+/** Tells whether `former` goes at once: it is down, has a host's address, or serves fewer addresses. */
 function givesWay({ reserved }: AgentPorts, former: Found, forwarder: AgentForwarder): boolean {
   const widens = onlyAddressOf(former.at) !== undefined && onlyAddressOf(portOf(forwarder)) === undefined;
   return !former.running || reserved.includes(former.address) || (former.name === forwarder.name && widens);

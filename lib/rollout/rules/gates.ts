@@ -2,7 +2,7 @@ import { MayStop, RollOutError } from './control';
 import { lines, stillOpen } from './readiness';
 import { Run, Target, ask } from './targets';
 
-/** Least default for how long `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
+/** Least time for which `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
 const MAY_STOP_SECONDS = 300;
 /** Pause before a service is asked again whether it may stop. */
 const POLL_MILLISECONDS = 1000;

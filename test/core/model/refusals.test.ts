@@ -41,7 +41,7 @@ describe('Refusals', () => {
 
   it('lets other errors through', () => {
     expect(() =>
-      Refusals.gather('it', (refusals) => refusals.attempt(() => JSON.parse('{') as never)),
+      Refusals.gather('it', (refusals) => refusals.attempt(() => String(JSON.parse('{')))),
     ).toThrow(SyntaxError);
   });
 });

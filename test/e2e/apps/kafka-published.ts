@@ -16,6 +16,7 @@ export function declare(app: App, settings: PublishedKafkaSettings): void {
   const common = { platform, name: `${settings.prefix}-it`, readyTimeoutSeconds: 600 };
   ROW.declare(stack, { common, users: [['app', password]], value: ROW.values[0] });
   const ports = settings.published.map((at, index) => [`broker-${index + 1}`, at] as const);
-  platform.publish(stack.node.findChild('kafka') as KafkaCluster, Object.fromEntries(ports));
+  for (const cluster of stack.node.children.filter((each) => each instanceof KafkaCluster))
+    platform.publish(cluster, Object.fromEntries(ports));
   addOutputs(stack, { password: password.value });
 }
