@@ -28,6 +28,8 @@ if [[ -e $flags && $(<"$flags") != *"${REQUIRED_FLAG:-}"* &&
     'declare the version that it had and upgrade from there' >&2
   exit 1
 fi
+# A power cut soon after a boot leaves this file empty, which would end every later boot.
+[[ -s $flags ]] || rm -f "$flags"
 # Writes only a change, so that neither a full disk nor a power cut empties the file.
 if [[ $(cat "$begun" 2>/dev/null) != "${DECLARED_VERSION:-}" ]]; then
   echo "${DECLARED_VERSION:-}" >"$begun"
