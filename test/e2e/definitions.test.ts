@@ -127,7 +127,7 @@ describe('an imported file', () => {
     const cluster = oneNode();
     cluster.addDefinitions(Definitions.fromFile(path), { without: { users: ['administrator'] } });
     const { queues, users, parameters } = documentOf(cluster);
-    expect([queues.length, users.length, parameters?.length]).toEqual([9, 9, 4]);
+    expect([queues.length, users.length, parameters?.length]).toEqual([9, 9, 6]);
   });
 
   it('lets its users log in with the passwords that they had', async () => {
