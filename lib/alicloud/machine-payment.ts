@@ -51,7 +51,7 @@ export function forceDeleteOf({ terraformResourceType, friendlyUniqueId }: Insta
   return Token.asAny(`\${${terraformResourceType}.${friendlyUniqueId}.force_delete == true}`);
 }
 
-/** What decides whether the cloud protects a machine. */
+/** Holds the facts that decide the cloud's protection of a machine. */
 export interface ProtectionProps {
   /** The overrides of the instance. */
   readonly payment: ResourceArguments;

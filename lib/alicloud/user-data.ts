@@ -48,7 +48,7 @@ const DISK_TIMEOUT_SECONDS = 600;
 /** The parts that a machine boots with. */
 interface Boot {
   readonly parts: readonly Part[];
-  /** What the machine never gets, since it does not fit and no roll-out brings it. @default nothing */
+  /** Names the part that does not fit into the user data. No roll-out brings that part. @default nothing */
   readonly lacks?: 'commands' | 'services';
 }
 

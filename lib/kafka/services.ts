@@ -17,7 +17,7 @@ import { KafkaSettings } from './settings';
 /** Names the software where images and machines are chosen. */
 export const KAFKA_KIND = 'kafka';
 const NODE = `${SCRIPTS_DIRECTORY}/kafka-node`;
-/** What the scripts of both roles import. */
+/** Lists the modules that the scripts of both roles import. */
 const MODULES = [
   'node_command',
   'kafka_protocol',

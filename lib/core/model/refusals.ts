@@ -1,6 +1,6 @@
 import { ErrorSubject, ValidationError } from './errors';
 
-/** Most refusals that one error shows. With their line breaks they fill about two screens. */
+/** Limits the refusals in one error to about two screens. */
 const MOST_SHOWN = 40;
 /** Most characters of one refusal in a list. A longer one loses its middle, and keeps rule and way out. */
 const MOST_CHARACTERS = 500;
@@ -17,7 +17,7 @@ class RefusalList extends ValidationError {
   }
 }
 
-/** Collects what is wrong with a user's file or settings, so that one synth tells all of it. */
+/** Collects the refusals of a user's file or settings. One error then lists all refusals. */
 export class Refusals {
   /**
    * Runs `work`, and then throws what it has refused. One refusal reads like any `ValidationError`.

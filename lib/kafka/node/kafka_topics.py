@@ -108,7 +108,7 @@ def read(broker: Connection, declared: Message) -> list[Topic]:
 
 
 def assert_served(broker: Connection, declared: Message, before: list[Topic]) -> None:
-    """Checks that one broker knows each topic as declared, and a leader for each new partition."""
+    """Checks one broker. It must know each topic as declared. Each new partition must have a leader."""
     for topic in read(broker, declared):
         if topic.partitions < topic.declared.get("partitions", 1):
             raise Trouble(f"{broker.title} knows {topic.partitions} partitions of topic {topic.name}")

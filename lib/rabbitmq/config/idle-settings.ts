@@ -26,7 +26,7 @@ const FILE_KEY = /\.(?:cacertfile|certfile|keyfile)$/;
 /** Folder of the authorities that images bring along. */
 const OF_IMAGE = '/etc/ssl/';
 
-/** What the effect of settings depends on. */
+/** Holds the facts that decide whether a setting has an effect. */
 export interface SettingsContext {
   readonly version: RabbitMqVersion;
   /** The enabled plugins with their dependencies. */

@@ -3,7 +3,7 @@ import { Refusals } from '../../core/model/refusals';
 import { RocketMqReplication } from '../cluster-props';
 import { numberOf } from './value-kinds';
 
-/** What the rules need to know of a cluster. */
+/** Describes a cluster to the rules. */
 export interface BrokerFacts {
   readonly replication: RocketMqReplication;
   readonly copies: number;
