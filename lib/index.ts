@@ -70,6 +70,7 @@ export {
   commandsOf,
 } from './core/model/service';
 export { assertServices } from './core/model/services';
+export type { RemovalOptions, RemovalPolicy } from './core/model/removal-policy';
 export type { NodePorts } from './core/model/ports';
 export { escapePattern } from './core/model/regular-expression';
 export type { ISecret, NamedSecret } from './core/model/secret';
@@ -119,7 +120,7 @@ export * from './rabbitmq/index';
 export * from './rocketmq/index';
 export * from './valkey/index';
 export * from './zookeeper/index';
-export type { ClientCertificates, ServedTls, TlsOptions } from './core/model/tls';
+export type { ClientCertificates, NodeTls, ServedTls, ServerTlsOptions, TlsOptions } from './core/model/tls';
 export type { IFrontEnd, Listener, ListenerTarget } from './core/listener';
 export { type Login, userNameCheck } from './core/model/login';
 export type { ClientPort, Product, Reach } from './core/model/product';

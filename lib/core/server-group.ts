@@ -3,7 +3,6 @@ import { Construct } from 'constructs';
 import { assertLimits } from './config/limits';
 import { HostGroup, HostGroupProps } from './host-group';
 import { Listener, ListenerTarget } from './listener';
-import { assertKeyFits, dateWarningOf, firstCertificateOf } from './model/certificate';
 import { ValidationError } from './model/errors';
 import { HostAlias } from './model/host';
 import { Login } from './model/login';
@@ -12,9 +11,13 @@ import { assertKind, assertOptions, defined, OptionNames } from './model/options
 import { ClientPort, Product } from './model/product';
 import { assertSecret, ISecret } from './model/secret';
 import { SoftwareVersion } from './model/software-version';
-import { TlsOptions } from './model/tls';
+import { ServerTlsOptions } from './model/tls';
 import { OPTIONS } from './options.generated';
 import { Secret } from './secret';
+import { addressWarnings, checkTls } from './tls/tls-check';
+
+const FULL_STOP_NOTE =
+  'Hosts speak TLS to each other. A deploy that adds or removes tls.betweenNodes stops all hosts at once.';
 
 /** The user who may do everything. */
 export interface Administrator {
@@ -33,7 +36,7 @@ export interface ServerGroupProps<Version extends SoftwareVersion = SoftwareVers
   /** Secret that the servers use with each other. @default a generated one */
   readonly innerPassword?: ISecret;
   /** Makes clients speak TLS. @default plain TCP */
-  readonly tls?: TlsOptions;
+  readonly tls?: ServerTlsOptions;
   /** Limit of open files for each server, at least 1024. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
   /** How long a deploy waits for all servers, 1 to 86,400. @default the product's */
@@ -89,7 +92,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     this.version = props.version ?? product.defaultVersion;
     if (!this.version.isKnown) this.addWarnings([this.version.newerSeriesWarning]);
     this.#hasTls = tls !== undefined;
-    if (tls !== undefined && product.tlsOptions !== undefined) this.#checkTls(tls, product.tlsOptions);
+    if (tls !== undefined) this.#checkTls(tls);
     assertOptions(
       this,
       administrator,
@@ -211,11 +214,18 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     }
   }
 
-  #checkTls(tls: TlsOptions, names: OptionNames<TlsOptions>): void {
-    assertOptions(this, tls, names, 'tls');
-    assertSecret(this, 'tls.key', tls.key);
-    assertKeyFits(this, 'tls', firstCertificateOf(this, 'tls.certificate', tls.certificate), tls.key);
-    this.addWarnings([dateWarningOf('tls.certificate', tls.certificate)]);
+  #checkTls(tls: ServerTlsOptions): void {
+    const { title, tls: product } = this.#product;
+    if (product === undefined) throw new ValidationError(this, `${title} has no TLS, got tls: leave it out`);
+    this.addWarnings(checkTls(this, tls, product));
+    if (tls.betweenNodes !== undefined) Annotations.of(this).addInfo(FULL_STOP_NOTE);
+    this.node.addValidation({
+      validate: () => {
+        const addresses = this.nodes.map(({ address }) => address);
+        this.addWarnings(addressWarnings(this, tls, addresses));
+        return [];
+      },
+    });
   }
 }
 

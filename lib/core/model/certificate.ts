@@ -14,15 +14,32 @@ export const CERTIFICATE_FORM: SecretForm = {
   rule: 'must be a certificate in PEM',
 };
 
-/** Returns the first certificate of a text or of a secret's file. Returns nothing where it finds none. */
-export function knownCertificateOf(pem: string | ISecret): X509Certificate | undefined {
+/** Lists the certificates of a text or of a secret's file. Lists none where one cannot be read. */
+export function knownChainOf(pem: string | ISecret): readonly X509Certificate[] {
   try {
     const text = typeof pem === 'string' ? pem : pem.file === undefined ? '' : readFileSync(pem.file, 'utf8');
-    const [first] = text.match(PEM) ?? [];
-    return first === undefined ? undefined : new X509Certificate(first);
+    return (text.match(PEM) ?? []).map((block) => new X509Certificate(block));
   } catch {
-    return undefined;
+    return [];
   }
+}
+
+/** Returns the first certificate of a text or of a secret's file. Returns nothing where it finds none. */
+export function knownCertificateOf(pem: string | ISecret): X509Certificate | undefined {
+  return knownChainOf(pem)[0];
+}
+
+/** Returns the certificates of a text without what stands around them. A token stays as it is. */
+export function certificatesIn(text: string): string {
+  return (isUnresolved(text) ? text.trim() : (text.match(PEM) ?? [text]).join('\n')).replaceAll('\r', '');
+}
+
+/** Returns the name with a wildcard by which a certificate has `name`, if a synth knows of one. */
+export function wildcardFor(pem: string | ISecret, name: string | undefined): string | undefined {
+  if (name === undefined || isUnresolved(name) || isIP(name) !== 0) return undefined;
+  const certificate = knownCertificateOf(pem);
+  if (certificate?.checkHost(name, { subject: 'never', wildcards: false }) !== undefined) return undefined;
+  return certificate?.checkHost(name, { subject: 'never' });
 }
 
 /** Parses all certificates of a text, and returns the first. Of a secret, returns what its file shows. */

@@ -48,11 +48,19 @@ export interface GroupSpec {
   readonly checkCommand?: Command;
   /** Runs in every roll-out, once all hosts serve. Must be idempotent. */
   readonly joinedCommand?: Command;
-  /** Whether `joinedCommand` runs on every host in turn, for servers that are no cluster. @default false */
+  /**
+   * Prints a line for each way in which the running group differs from its declarations. Changes nothing.
+   * @default `status` compares only the files
+   */
+  readonly driftCommand?: Command;
+  /** Mends what `driftCommand` prints, and prints each change. @default `joinedCommand` */
+  readonly repairCommand?: Command;
+  /** Whether the last three run on every host in turn, for servers that share no state. @default false */
   readonly joinsEachHost?: boolean;
   /**
    * Runs on a remaining host before another host goes away. Gets the leaving host's name, then the names of
-   * all other leaving hosts. Gets `HOST/SERVICE` for each service that a remaining host loses.
+   * all other leaving hosts. Gets `HOST/SERVICE` for each service that a remaining host loses, unless that
+   * host has a main service.
    * Exit code 3 means that the leaving host is unchanged. After any other failure it may be half-way out.
    */
   readonly leaveCommand?: Command;
@@ -67,6 +75,17 @@ export interface GroupSpec {
 export interface SingleContainerGroup extends Omit<GroupSpec, 'hosts' | 'readyCommand'> {
   readonly hosts: readonly (Omit<HostSpec, 'services'> & SingleContainer)[];
   readonly readyCommand: Command;
+}
+
+/** Holds the part of a host, or of its request, that decides the names of containers and folders. */
+export interface HostLayout {
+  readonly name: string;
+  readonly services: readonly Pick<ServiceSpec, 'name' | 'isMain'>[];
+}
+
+/** Names the service whose container and data go by the name of the host, if there is one. */
+export function mainServiceOf({ services: [first, ...others] }: HostLayout): string | undefined {
+  return (first?.isMain ?? others.length === 0) ? first?.name : undefined;
 }
 
 /** Lists the ports of a host's services, in order. */

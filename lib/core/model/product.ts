@@ -2,7 +2,7 @@ import { ErrorSubject } from './errors';
 import { Login } from './login';
 import { OptionNames } from './options';
 import { SoftwareVersion } from './software-version';
-import { TlsOptions } from './tls';
+import { ServerTlsOptions } from './tls';
 
 /**
  * Says which server a connection must reach:
@@ -27,6 +27,14 @@ export interface ClientPort {
   readonly protocol?: 'tcp' | 'amqp';
 }
 
+/** Declares what is special about the TLS of a product. */
+export interface ProductTls {
+  /** Names that the option `tls` takes. */
+  readonly options: OptionNames<ServerTlsOptions>;
+  /** Says why the product cannot do what `tls` asks, and what to do instead. @default it can do all */
+  readonly refusalOf?: (tls: ServerTlsOptions) => string | undefined;
+}
+
 /** Declares what is special about a product. A `ServerGroup` derives the rest. */
 export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   /** Names the software where images and machines are chosen. Also names its user and its folders. */
@@ -42,8 +50,8 @@ export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   readonly clients: readonly ClientPort[];
   /** Names that the option `administrator` takes. @default `name` and `password` */
   readonly administratorOptions?: OptionNames<Partial<Login>>;
-  /** Names that the option `tls` takes. @default the product checks `tls` itself */
-  readonly tlsOptions?: OptionNames<TlsOptions>;
+  /** @default the product has no TLS, and refuses the option */
+  readonly tls?: ProductTls;
   /** The product's own option and construct id for `innerPassword`. @default none, and `inner-password` */
   readonly innerSecret?: { readonly option: string; readonly id: string };
   /** Throws a `ValidationError` for a name that no user can have. @default the product checks names itself */

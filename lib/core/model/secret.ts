@@ -30,13 +30,16 @@ export interface NamedSecret {
 /**
  * How a value is escaped in its file: not at all, as the inside of a JSON string, or as part of a URI.
  * The URI form has no character that is special in JSON or Erlang.
+ * `key` takes the private key out of a PEM text, and `chain` the certificates.
  */
-export type SecretEncoding = 'raw' | 'json' | 'uri';
+export type SecretEncoding = 'raw' | 'json' | 'uri' | 'key' | 'chain';
 
 const MARKERS: Record<SecretEncoding, string> = {
   raw: '@@secret:',
   json: '@@secret-json:',
   uri: '@@secret-uri:',
+  key: '@@secret-key:',
+  chain: '@@secret-chain:',
 };
 
 /** Returns the text that stands for secret `name` in a file until the node replaces it. */

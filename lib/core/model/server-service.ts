@@ -1,9 +1,7 @@
 import { defined } from './options';
-import { pemFileOf } from './pem-file';
 import { Product } from './product';
 import { ChangeEffect, FileSpec, HealthCheck, SCRIPTS_DIRECTORY, ServiceSpec, SoftwareSpec } from './service';
 import { SoftwareVersion } from './software-version';
-import { TlsOptions } from './tls';
 
 /** The parts of a service in which the servers of products differ. */
 export interface Server extends Omit<
@@ -62,14 +60,4 @@ export function readableFile(path: string, text: string, onChange: ChangeEffect)
 /** Describes a file that only `owner` may read. */
 export function privateFile(path: string, text: string, onChange: ChangeEffect, owner = 'root'): FileSpec {
   return { path, text, mode: '0600', owner, onChange };
-}
-
-/** Gives a server its key and certificate as `/etc/KIND/tls.pem`. */
-export function withPemFile(server: ServiceSpec, tls: TlsOptions, onChange: ChangeEffect): ServiceSpec {
-  const { text, secrets } = pemFileOf(tls);
-  return {
-    ...server,
-    files: [...server.files, privateFile(`/etc/${server.software.kind}/tls.pem`, text, onChange)],
-    secrets: [...server.secrets, ...secrets],
-  };
 }

@@ -130,10 +130,18 @@ export interface ServiceOperations {
    */
   readonly upgrade?: Command;
   /**
-   * Prints in a few words why the running software needs a restart that no changed file causes.
-   * Prints nothing when it needs none. @default only changes cause a restart
+   * Prints in a few words why the running software needs a restart, or nothing. Runs before and after files
+   * are installed, so it can tell which changed settings the software takes at run time.
+   * @default the files say which change needs a restart
    */
   readonly restartCause?: Command;
+  /**
+   * Notes what the installed files say, before a deploy replaces them. Has the new scripts. Idempotent.
+   * @default nothing to note
+   */
+  readonly remember?: Command;
+  /** Checks the service's certificates. `withPairs` sets it. @default it has none */
+  readonly certificates?: Command;
   /** Makes the running software read its changed files. @default it reads them by itself */
   readonly reload?: Command;
   /**
@@ -174,10 +182,14 @@ export interface FailurePattern {
 
 /** One container of a host, with all that belongs to it: pure data, the same on every platform. */
 export interface ServiceSpec {
-  /**
-   * Unique on the host, e.g. `broker-a`. Among several services, names unit, container, folder and volumes.
-   */
+  /** Unique on the host, e.g. `broker-a`. Names its unit, and its container and volumes unless it is main. */
   readonly name: string;
+  /**
+   * Whether its container and its data go by the name of the host. Only the first service can be main.
+   * This never changes: write `true` when a host gains a second service, `false` when it goes down to one.
+   * @default whether it is the host's only service
+   */
+  readonly isMain?: boolean;
   readonly software: SoftwareSpec;
   /** A deploy refuses an image that lacks one of these. @default only the programs that install files */
   readonly imageNeeds?: ImageNeeds;
@@ -231,3 +243,5 @@ export const DELIVERY_DIRECTORY = '/etc/brokers/delivered';
 export const SECRETS_DIRECTORY = '/etc/brokers/secrets';
 /** Where scripts live. */
 export const SCRIPTS_DIRECTORY = '/opt/brokers/bin';
+/** Where a service has the pair that hosts show to each other. All hosts stop when it comes or goes. */
+export const NODE_PAIR_PATH = '/etc/ssl/brokers/node.pem';

@@ -36,12 +36,29 @@ export function assertServices(
         subject,
         `services of one host must have different names, got ${twice} twice on ${host.name}: rename one`,
       );
+    assertMain(subject, host);
     assertPorts(subject, host);
     for (const { operations } of host.services) {
       assertTimeLimits(subject, operations.limitSeconds);
       for (const { pattern } of operations.failures ?? []) assertFailurePattern(subject, pattern);
     }
   }
+}
+
+function assertMain(subject: ErrorSubject, { name, services: [first, ...others] }: HostSpec): void {
+  const late = others.find(({ isMain }) => isMain === true);
+  if (late !== undefined) {
+    throw new ValidationError(
+      subject,
+      `only the first service of a host can be main, got isMain for ${late.name} on ${name}: put it first`,
+    );
+  }
+  const clash = others.find((other) => first?.volumes.some((volume) => volume.name === other.name));
+  if (first?.isMain !== true || clash === undefined) return;
+  throw new ValidationError(
+    subject,
+    `a service must not be called like a volume of the main one, got ${clash.name} on ${name}: rename it`,
+  );
 }
 
 function assertTimeLimits(

@@ -8,6 +8,33 @@ export interface TlsOptions {
   readonly key: ISecret;
 }
 
+/** The certificate that hosts show to each other. It must serve both servers and clients. */
+export interface NodeTls extends TlsOptions {
+  /** PEM certificates of the authority that signed `certificate`. Hosts trust all that it signs. */
+  readonly authority: string;
+}
+
+/**
+ * The TLS of a product. A deploy checks a new pair, installs it, and makes a handshake on every listener.
+ * It puts the former pair back if that fails.
+ */
+export interface ServerTlsOptions extends TlsOptions {
+  /**
+   * PEM certificates of the authority that signed `certificate`. Deploys and links verify servers by them.
+   * @default none: deploys verify no issuer
+   */
+  readonly authority?: string;
+  /**
+   * Name or address that clients expect in the certificate. A certificate without it is refused.
+   * @default clients expect the address of each host
+   */
+  readonly serverName?: string;
+  /** Whether clients without TLS are served too. @default true for RabbitMQ and RocketMQ, else false */
+  readonly plain?: boolean;
+  /** Encrypts the traffic between hosts. Adding or removing this stops all hosts at once. @default plain */
+  readonly betweenNodes?: NodeTls;
+}
+
 /** Whether servers want a certificate of each client. */
 export type ClientCertificates = 'none' | 'asked' | 'required';
 
@@ -23,5 +50,7 @@ export interface ServedTls {
   readonly authority?: string;
   /** A name in the brokers' certificate. Undefined when the certificate has their addresses. */
   readonly serverName?: string;
+  /** The name with a wildcard by which the certificate has `serverName`, if a synth knows of one. */
+  readonly wildcard?: string;
   readonly clientCertificates: ClientCertificates;
 }

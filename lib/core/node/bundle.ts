@@ -1,5 +1,5 @@
 import { ValidationError } from '../model/errors';
-import { HostSpec } from '../model/host';
+import { HostSpec, mainServiceOf } from '../model/host';
 import {
   ChangeEffect,
   DELIVERY_DIRECTORY,
@@ -88,16 +88,20 @@ function serviceBundle(host: HostSpec, service: ServiceSpec): string {
 }
 
 /**
- * Bundles all services of a machine. With several services, each has its files in its own folder.
+ * Bundles all services of a machine. Each but a main one has its files in its own folder.
  * Similar files are adjacent, so they compress well.
  * @throws ValidationError as for one service
  */
 export function machineBundle(host: HostSpec): string {
-  const [only, ...others] = host.services;
-  if (only !== undefined && others.length === 0) return serviceBundle(host, only);
+  const [first, ...others] = host.services;
+  const main = mainServiceOf(host);
+  if (first !== undefined && main !== undefined && others.length === 0) return serviceBundle(host, first);
   const files = host.services.flatMap((service) => {
     assertBundled(host, service);
-    return bundledFiles(host, service).map((file) => ({ ...file, service: service.name }));
+    return bundledFiles(host, service).map((file) => ({
+      ...file,
+      service: service.name === main ? undefined : service.name,
+    }));
   });
   files.sort((one, other) => (one.path === other.path ? 0 : one.path < other.path ? -1 : 1));
   return bundleOf(files.map(({ path, text, service }) => ({ path: serviceFolder(path, service), text })));

@@ -30,7 +30,17 @@ render() {
         exit 1
       }
       if (encoding == "json") return json(value)
+      if (encoding == "key") return pem(value, "[A-Z ]*PRIVATE KEY", 1)
+      if (encoding == "chain") return pem(value, "CERTIFICATE", 9999)
       return encoding == "uri" ? uri(value) : value
+    }
+    function pem(value, label, most,   result) {
+      gsub(/\r/, "", value)
+      for (result = ""; most-- && match(value, "-----BEGIN " label "-----[^-]*-----END " label "-----");) {
+        result = result (result == "" ? "" : "\n") substr(value, RSTART, RLENGTH)
+        value = substr(value, RSTART + RLENGTH)
+      }
+      return result
     }
     function json(value,   result, i, c) {
       result = ""
@@ -55,14 +65,15 @@ render() {
     {
       rest = $0
       line = ""
-      while (match(rest, /@@secret(-json|-uri)?:[a-z0-9-]+@@/)) {
+      while (match(rest, /@@secret(-json|-uri|-key|-chain)?:[a-z0-9-]+@@/)) {
         marker = substr(rest, RSTART + 2, RLENGTH - 4)
         name = encoding = marker
         sub(/^[a-z-]*:/, "", name)
         sub(/^secret-?/, "", encoding)
         sub(/:.*$/, "", encoding)
-        line = line substr(rest, 1, RSTART - 1) secret(name, encoding)
+        line = line substr(rest, 1, RSTART - 1)
         rest = substr(rest, RSTART + RLENGTH)
+        line = line secret(name, encoding)
       }
       print line rest
     }

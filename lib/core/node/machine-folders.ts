@@ -9,7 +9,7 @@ export const UPDATES = `${HOST_DIRECTORY}/updates`;
 
 /**
  * Maps a container's `path` below `/etc/brokers` or `/opt/brokers` to its path on the machine.
- * @param service name of the folder of the service, where the machine has several
+ * @param service name of the folder of the service, unless it is main
  */
 export function serviceFolder(path: string, service: string | undefined): string {
   if (service === undefined) return path;

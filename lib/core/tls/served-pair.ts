@@ -1,0 +1,161 @@
+/** Delivers certificates to a service, and has every deploy check them by the script `certificates`. */
+import { CERTIFICATE_FORM, certificatesIn, knownChainOf } from '../model/certificate';
+import { ISecret, secretPlaceholder } from '../model/secret';
+import { PRIVATE_KEY_FORM } from '../model/secret-form';
+import { renewableName } from '../model/secret-name';
+import { ChangeEffect, FileSpec, NODE_PAIR_PATH, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
+import { NodeTls, ServerTlsOptions } from '../model/tls';
+import { nodeScript } from '../node/script';
+
+/** The authority of the pair at `NODE_PAIR_PATH`. */
+export const NODE_AUTHORITY_PATH = '/etc/ssl/brokers/node-authority.pem';
+const LIST_PATH = '/etc/brokers/certificates';
+
+/**
+ * Says what a check demands beyond a sound certificate for servers:
+ * - `client`: hosts also show it as clients.
+ * - `mutual`: hosts verify each other by it, also while a deploy has changed only some.
+ * - `java`: Java must read its key.
+ * - `authority`: it has no key, and verifies clients.
+ */
+export type PairTrait = 'client' | 'mutual' | 'java' | 'authority';
+
+/** A certificate with its key, as a service shows it. Both share a file, so one rename changes both. */
+export interface ServedPair {
+  /** Names the pair in a refusal, e.g. `tls.betweenNodes`. */
+  readonly option: string;
+  readonly certificate: string | ISecret;
+  /** @default none, for the trait `authority` */
+  readonly key?: ISecret;
+  /** Verifies `certificate`. @default no issuer is verified */
+  readonly authority?: string | undefined;
+  readonly path: string;
+  /** @default `path` with `-authority` before its extension */
+  readonly authorityPath?: string;
+  /** Names the secret of the certificate or of the key. @default `tls-certificate` and `tls-key` */
+  readonly secretName?: (part: 'certificate' | 'key') => string;
+  /** User who may read the files. @default 'root' */
+  readonly owner?: string;
+  readonly onChange: ChangeEffect;
+  /** @default none */
+  readonly traits?: readonly PairTrait[];
+  /** Names and addresses without which it is refused. @default none */
+  readonly names?: readonly string[];
+  /** Names and addresses whose lack a deploy only mentions. @default none */
+  readonly wantedNames?: readonly string[];
+  /** Ports that show it. */
+  readonly ports: readonly number[];
+  /** Those of `ports` that want the PROXY protocol. @default none */
+  readonly proxiedPorts?: readonly number[];
+}
+
+/** Describes the pair that a product shows to its clients. Clients expect `addresses` without a name. */
+export function clientPair(
+  { certificate, key, authority, serverName }: ServerTlsOptions,
+  addresses: readonly string[],
+): Pick<ServedPair, 'option' | 'certificate' | 'key' | 'authority' | 'names' | 'wantedNames'> {
+  const names = serverName === undefined ? { wantedNames: addresses } : { names: [serverName] };
+  return { option: 'tls', certificate, key, authority, ...names };
+}
+
+/** Describes the pair that the hosts of a product show to each other, at `NODE_PAIR_PATH`. */
+export function nodePair(
+  tls: NodeTls,
+  served: Pick<ServedPair, 'ports' | 'onChange' | 'traits' | 'owner'>,
+): ServedPair {
+  return {
+    ...tls,
+    ...served,
+    option: 'tls.betweenNodes',
+    path: NODE_PAIR_PATH,
+    secretName: (part) => `tls-node-${part}`,
+    traits: ['client', 'mutual', ...(served.traits ?? [])],
+  };
+}
+
+/** Gives the service on the host at `address` its pairs and their check. */
+export function withPairs(service: ServiceSpec, address: string, pairs: readonly ServedPair[]): ServiceSpec {
+  if (pairs.length === 0) return service;
+  // A record outlives the container where the service has a disk.
+  const records = service.volumes[0]?.mountPath ?? '/etc/brokers/in-service';
+  const list = pairs.map((pair) => `${lineOf(pair, address, records)}\n`).join('');
+  return {
+    ...service,
+    files: [
+      ...service.files,
+      ...pairs.flatMap(filesOf),
+      // This mode keeps a deploy from delivering the list before the check.
+      { path: LIST_PATH, text: list, mode: '0444', owner: 'root', onChange: 'none' },
+    ],
+    secrets: [...service.secrets, ...pairs.flatMap(secretsOf)],
+    scripts: [...service.scripts, nodeScript('certificates')],
+    operations: { ...service.operations, certificates: [`${SCRIPTS_DIRECTORY}/certificates`] },
+  };
+}
+
+/** Lists the paths of a pair and of its authority. */
+export function pathsOf(pair: ServedPair): readonly string[] {
+  return pair.authority === undefined ? [pair.path] : [pair.path, authorityPathOf(pair)];
+}
+
+function authorityPathOf({ path, authorityPath }: ServedPair): string {
+  return authorityPath ?? path.replace(/\.pem$/, '-authority.pem');
+}
+
+function lineOf(pair: ServedPair, address: string, records: string): string {
+  const { option, path, traits = [], names = [], wantedNames = [], ports, proxiedPorts = [] } = pair;
+  return [
+    option,
+    path,
+    `${records}${path.slice(path.lastIndexOf('/')).replace(/\.pem$/, '.crt')}`,
+    pathsOf(pair)[1] ?? '',
+    traits.join(' '),
+    [...names, ...wantedNames.filter((name) => !names.includes(name)).map((name) => `?${name}`)].join(' '),
+    address,
+    ports.map((port) => (proxiedPorts.includes(port) ? `+${port}` : port)).join(' '),
+  ].join('|');
+}
+
+function filesOf(pair: ServedPair): readonly FileSpec[] {
+  const { certificate, key, authority, path, owner = 'root', onChange, traits = [] } = pair;
+  const parts = [
+    typeof certificate === 'string'
+      ? certificatesIn(certificate)
+      : secretPlaceholder(nameOf(pair, 'certificate', certificate), 'chain'),
+    ...missingIssuers(pair),
+    ...(key === undefined ? [] : [secretPlaceholder(nameOf(pair, 'key', key), 'key')]),
+  ];
+  const own: FileSpec = { path, text: `${parts.join('\n')}\n`, mode: '0400', owner, onChange };
+  if (authority === undefined) return [own];
+  const text = `${certificatesIn(authority)}\n`;
+  // Only the check reads the authority of a pair for clients.
+  const effect = traits.includes('mutual') ? onChange : 'none';
+  return [own, { ...own, path: authorityPathOf(pair), text, onChange: effect }];
+}
+
+/** Finds in the authority the intermediates that the chain lacks. A client has only the root. */
+function missingIssuers({ certificate, authority }: ServedPair): string[] {
+  const chain = [...knownChainOf(certificate)];
+  const given = chain.length;
+  const intermediates = knownChainOf(authority ?? '').filter((each) => each.subject !== each.issuer);
+  // The loop also visits the issuers that it adds.
+  for (const issued of chain) {
+    if (chain.some((other) => issued.checkIssued(other))) continue;
+    chain.push(...intermediates.filter((other) => issued.checkIssued(other)).slice(0, 1));
+  }
+  return chain.slice(given).map((each) => each.toString().trim());
+}
+
+function secretsOf(pair: ServedPair): ServiceSpec['secrets'] {
+  const { certificate, key } = pair;
+  return [
+    ...(typeof certificate === 'string'
+      ? []
+      : [{ name: nameOf(pair, 'certificate', certificate), secret: certificate, form: CERTIFICATE_FORM }]),
+    ...(key === undefined ? [] : [{ name: nameOf(pair, 'key', key), secret: key, form: PRIVATE_KEY_FORM }]),
+  ];
+}
+
+function nameOf({ secretName }: ServedPair, part: 'certificate' | 'key', secret: ISecret): string {
+  return renewableName(secretName?.(part) ?? `tls-${part}`, secret);
+}

@@ -1,0 +1,91 @@
+/** Checks what a synth can know of a product's `tls`. Hosts check the rest; see `served-pair.ts`. */
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import {
+  assertCertificateNames,
+  assertKeyFits,
+  dateWarningOf,
+  firstCertificateOf,
+  knownCertificateOf,
+} from '../model/certificate';
+import { ErrorSubject, ValidationError } from '../model/errors';
+import { isDnsName } from '../model/names';
+import { assertOptions } from '../model/options';
+import { problemsIn } from '../model/problems';
+import { ProductTls } from '../model/product';
+import { assertSecret } from '../model/secret';
+import { NodeTls, ServerTlsOptions } from '../model/tls';
+import { isUnresolved } from '../model/unresolved';
+import { OPTIONS } from '../options.generated';
+
+/** Extended key usages `serverAuth` and `clientAuth`; see RFC 5280, 4.2.1.12. */
+const BOTH_ENDS = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
+
+/**
+ * Returns the warnings for `tls`. A date is no error, since that would also stop `destroy`.
+ * @throws ValidationError for what the product cannot do, text that is no certificate, a key that does not
+ *   fit, and a missing name
+ */
+export function checkTls(
+  subject: ErrorSubject,
+  tls: ServerTlsOptions,
+  product: ProductTls,
+): readonly string[] {
+  assertOptions(subject, tls, product.options, 'tls');
+  const { serverName, betweenNodes } = tls;
+  const refusal = product.refusalOf?.(tls);
+  if (refusal !== undefined) throw new ValidationError(subject, refusal);
+  const certificate = assertPair(subject, 'tls', tls);
+  if (serverName !== undefined) {
+    if (!isUnresolved(serverName) && !isDnsName(serverName) && !isIP(serverName)) {
+      throw new ValidationError(
+        subject,
+        `tls.serverName must be one name or address, got ${JSON.stringify(serverName)}: write e.g. mq.example.com`,
+      );
+    }
+    const way = 'correct tls.serverName or the certificate';
+    assertCertificateNames(subject, 'tls.certificate', certificate, [serverName], way);
+  }
+  if (betweenNodes !== undefined) assertNodeTls(subject, betweenNodes);
+  return [
+    dateWarningOf('tls.certificate', tls.certificate),
+    betweenNodes && dateWarningOf('tls.betweenNodes.certificate', betweenNodes.certificate),
+  ].filter((warning) => warning !== undefined);
+}
+
+/** Warns of `addresses` that the certificate lacks. That is no error, since clients may use other names. */
+export function addressWarnings(
+  subject: ErrorSubject,
+  { certificate, serverName }: ServerTlsOptions,
+  addresses: readonly string[],
+): readonly string[] {
+  if (serverName !== undefined) return [];
+  return problemsIn(() => {
+    const way = 'clients that connect there will refuse it, so add them, or set tls.serverName';
+    assertCertificateNames(subject, 'tls.certificate', knownCertificateOf(certificate), addresses, way);
+  });
+}
+
+function assertNodeTls(subject: ErrorSubject, tls: NodeTls): void {
+  assertOptions(subject, tls, OPTIONS.NodeTls, 'tls.betweenNodes');
+  // A certificate without this extension serves every purpose.
+  const usages: readonly string[] | undefined = assertPair(subject, 'tls.betweenNodes', tls)?.keyUsage;
+  if (usages === undefined || BOTH_ENDS.every((usage) => usages.includes(usage))) return;
+  throw new ValidationError(
+    subject,
+    `tls.betweenNodes.certificate must have the usages serverAuth and clientAuth, got ${usages.join(', ')}: ` +
+      'make one with npx cdktf-brokers certificates server',
+  );
+}
+
+function assertPair(
+  subject: ErrorSubject,
+  option: string,
+  { certificate, key, authority }: ServerTlsOptions,
+): X509Certificate | undefined {
+  assertSecret(subject, `${option}.key`, key);
+  if (authority !== undefined) firstCertificateOf(subject, `${option}.authority`, authority);
+  const first = firstCertificateOf(subject, `${option}.certificate`, certificate);
+  assertKeyFits(subject, option, first, key);
+  return first;
+}
