@@ -22,9 +22,11 @@ export interface Part {
   readonly ofService?: boolean;
 }
 
-/** Returns `unpack` for each of several services, and `install-files`, which a single one has bundled. */
-export function severalScripts(places: readonly ServicePlace[]): readonly Part[] {
-  return [installFiles(), ...places.map(({ unpack }) => script(unpack, nodeScript('unpack').text))];
+/** Returns `unpack` for each service with a folder, and `install-files` unless a main service has it. */
+export function scriptsBesideMain(places: readonly ServicePlace[]): readonly Part[] {
+  const others = places.filter(({ folder }) => folder !== undefined);
+  const unpacking = others.map(({ unpack }) => script(unpack, nodeScript('unpack').text));
+  return others.length < places.length ? unpacking : [installFiles(), ...unpacking];
 }
 
 export function plain(path: string, text: string): Part {

@@ -10,7 +10,7 @@ import { DockerSource, MachineOs, renderDockerInstall } from '../machine/boot/do
 import { renderEngineSettings } from '../machine/boot/engine-settings';
 import { SYSCTL } from '../machine/boot/sysctl';
 import { ValidationError } from '../core/model/errors';
-import { HostSpec, volumesOf } from '../core/model/host';
+import { HostSpec, mainServiceOf, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
 import { SECRETS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { NamedSecret } from '../core/model/secret';
@@ -33,7 +33,7 @@ import { ServicePlace } from '../machine/service-place';
 import {
   HOST_BUNDLE_PATH,
   Part,
-  severalScripts,
+  scriptsBesideMain,
   plain,
   fetchProgram,
   script,
@@ -301,8 +301,8 @@ export class UserData extends Construct {
       { ...script(HOST_BUNDLE_PATH, bundleOf(this.hostScripts)), permissions: '0600' },
       script(UNPACK_PATH, nodeScript('unpack').text),
       { ...packed(BUNDLE_PATH, '0600', machineBundle(host)), ofService: true },
-      // A single service has the host names in its bundle.
-      ...(places.length === 1 ? [] : [plain(HOSTS_PATH, hostNames(host))]),
+      // A main service has the host names in its bundle.
+      ...(mainServiceOf(host) === undefined ? [plain(HOSTS_PATH, hostNames(host))] : []),
       ...this.secretParts(places),
     ];
   }
@@ -317,7 +317,7 @@ export class UserData extends Construct {
       hostScript('python'),
       ...(volumesOf(this.props.host()).length === 0 ? [] : [hostScript('data-disk')]),
       script(`${HOST_DIRECTORY}/install-docker`, renderDockerInstall(this, this.os, this.docker)),
-      ...(places.length === 1 ? [] : severalScripts(places)),
+      ...scriptsBesideMain(places),
     ];
   }
 

@@ -5,7 +5,7 @@ import { Construct } from 'constructs';
 import { describedByImage } from '../compatibility/single-container';
 import { Connections } from '../core/connections/connections';
 import { ValidationError } from '../core/model/errors';
-import { GroupSpec, HostSpec, secretsOf, severalServices } from '../core/model/host';
+import { GroupSpec, HostSpec, mainServiceOf, secretsOf, severalServices } from '../core/model/host';
 import { needsOf } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { describeReference } from '../core/model/secret-reference';
@@ -25,7 +25,13 @@ import { declaredGroup, declaredService } from '../rollout/delivery/declared-gro
 import { RequestFile } from '../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest } from '../rollout/delivery/secrets';
 import { shownServices } from '../rollout/delivery/shown-texts';
-import { containerName, containerNames, starterName, unfinishedName } from './agent/container-name';
+import {
+  containerName,
+  containerNames,
+  holderName,
+  starterName,
+  unfinishedName,
+} from './agent/container-name';
 import { AgentGroup, AgentPlatform } from './agent/request';
 import { EngineContainers } from './engine-containers';
 import { EngineImages } from './engine-images';
@@ -82,8 +88,8 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     // Users may be added until the stack is synthesised.
     this.node.addValidation({ validate: () => unreachableSecrets(this.props.spec().hosts) });
     // Terraform made the containers in an earlier release. The roll-out replaces them one by one.
-    for (const { name, services } of hosts)
-      if (services.length === 1) new ForgottenResource(this, name, 'docker_container');
+    for (const host of hosts)
+      if (mainServiceOf(host) !== undefined) new ForgottenResource(this, host.name, 'docker_container');
     for (const host of hosts) {
       // Makes images and volumes now: at synth it is too late for more resources.
       const settings = host.services.map((service) => this.settingsOf(host, service));
@@ -225,7 +231,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
 
 /** Names all containers of a running group. */
 function containersOf(group: GroupSpec): readonly string[] {
-  const several = group.hosts.some(({ services }) => services.length > 1);
+  const several = group.hosts.some((host) => holderName(host) !== undefined);
   const members = group.hosts.flatMap(containerNames);
   return several ? [...members, starterName(group.name)] : members;
 }

@@ -18,8 +18,9 @@ export function withoutUnused(group: GroupSpec): GroupSpec {
 
 /** Drops the scripts of a roll-out's commands, unless the container or the words of `kept` need them too. */
 function keepingScripts(group: GroupSpec, kept: (service: ServiceSpec) => readonly string[]): GroupSpec {
-  const { joinedCommand = [], leaveCommand = [], settleCommand = [], checkCommand = [] } = group;
-  const ofGroup = [...joinedCommand, ...leaveCommand, ...settleCommand, ...checkCommand];
+  const { joinedCommand, leaveCommand, settleCommand, checkCommand, driftCommand, repairCommand } = group;
+  const commands = [joinedCommand, leaveCommand, settleCommand, checkCommand, driftCommand, repairCommand];
+  const ofGroup = commands.flatMap((command) => command ?? []);
   const trimmed = (service: ServiceSpec): ServiceSpec => {
     const { command, healthCheck, operations, scripts } = service;
     const needed = reached(scripts, [...command, ...healthCheck.command, ...kept(service)]);

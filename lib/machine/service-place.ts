@@ -1,32 +1,31 @@
 import { renderContainerUnit } from './boot/systemd';
-import { HostSpec } from '../core/model/host';
+import { HostSpec, mainServiceOf } from '../core/model/host';
 import { ServiceSpec } from '../core/model/service';
 import { UNPACK_PATH } from '../core/node/bundle';
 import { DATA_DIRECTORY, HOST_DIRECTORY, serviceFolder } from '../core/node/machine-folders';
 import { containerSettings, ContainerSettings } from '../core/node/container-options';
 
-/** Folders in a container. A machine with one container uses the same paths. */
+/** Folders in a container. A main service has the same paths. */
 const CONFIGURATION = '/etc/brokers';
 const PROGRAMS = '/opt/brokers';
 
 /**
- * Locates a service's unit, container and folders on its machine. A single service uses the machine's own
- * folders. With several services, each has a subfolder and never sees the others.
+ * Locates a service's unit, container and folders on its machine. A main service uses the machine's own
+ * folders. Each other service has a subfolder, and sees nothing else.
  */
 export class ServicePlace {
   /** Returns the places of all services of `host`, in order. */
   public static allOn(host: HostSpec): readonly ServicePlace[] {
-    const alone = host.services.length === 1;
     return host.services.map((service, index) => {
       const before = host.services[index - 1]?.name;
-      return new ServicePlace(host.name, service, alone, before);
+      return new ServicePlace(host.name, service, service.name === mainServiceOf(host), before);
     });
   }
 
   private constructor(
     private readonly hostName: string,
     public readonly service: ServiceSpec,
-    private readonly alone: boolean,
+    private readonly isMain: boolean,
     /** Name of the service that starts before this one. */
     private readonly previous?: string,
   ) {}
@@ -41,9 +40,9 @@ export class ServicePlace {
     return serviceFolder(path, this.folder);
   }
 
-  /** Name of its folder, where the machine has several services. */
+  /** Name of its folder, unless it is main. */
   public get folder(): string | undefined {
-    return this.alone ? undefined : this.service.name;
+    return this.isMain ? undefined : this.service.name;
   }
 
   public get unpack(): string {
@@ -52,18 +51,18 @@ export class ServicePlace {
 
   /** Path of the list of secrets that the machine fetches for the service. `prepare` relies on the name. */
   public get fetchList(): string {
-    return `${HOST_DIRECTORY}/secrets${this.alone ? '' : `-${this.service.name}`}.json`;
+    return `${HOST_DIRECTORY}/secrets${this.isMain ? '' : `-${this.service.name}`}.json`;
   }
 
   /** Folders of the volumes, relative to the data folder. `prepare` tells their service by the prefix. */
   public get volumes(): readonly string[] {
-    return this.service.volumes.map(({ name }) => (this.alone ? name : `${this.service.name}/${name}`));
+    return this.service.volumes.map(({ name }) => (this.isMain ? name : `${this.service.name}/${name}`));
   }
 
   /** Returns the settings of the service's container. */
   public settings(image: string): ContainerSettings {
-    const { service, alone } = this;
-    const data = alone ? DATA_DIRECTORY : `${DATA_DIRECTORY}/${service.name}`;
+    const { service, isMain } = this;
+    const data = isMain ? DATA_DIRECTORY : `${DATA_DIRECTORY}/${service.name}`;
     return containerSettings(service, image, {
       [this.pathOf(CONFIGURATION)]: CONFIGURATION,
       [this.pathOf(PROGRAMS)]: PROGRAMS,
@@ -73,14 +72,14 @@ export class ServicePlace {
 
   /** Renders the unit that runs the container from `image`. */
   public renderUnit(image: string, labelled: boolean): string {
-    const { service, alone, previous } = this;
+    const { service, isMain, previous } = this;
     return renderContainerUnit({
       name: service.name,
       description: `${service.software.kind} ${service.software.version} of ${this.hostName}`,
       settings: this.settings(image),
       labelled,
       entryPoint: UNPACK_PATH,
-      before: [`${HOST_DIRECTORY}/prepare`, ...(alone ? [] : [service.name])],
+      before: [`${HOST_DIRECTORY}/prepare`, ...(isMain ? [] : [service.name])],
       ...(previous === undefined ? {} : { after: [`${previous}.service`] }),
     });
   }

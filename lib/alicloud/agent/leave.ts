@@ -1,6 +1,8 @@
 import { Member, takeOut } from '../../rollout/agent/leave';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
-import { DATA_DIRECTORY, HOST_DIRECTORY } from '../../core/node/machine-folders';
+import { otherMainService } from '../../rollout/agent/main-service';
+import { mainServiceOf } from '../../core/model/host';
+import { DATA_DIRECTORY, HOST_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
 import { CloudAssistant } from './cloud-assistant';
 import { Machine } from './machine';
 import { MachineEngine } from '../../machine/agent/machine-engine';
@@ -44,6 +46,8 @@ export async function leave(
   });
   const gone = former.filter(({ host }) => !declared.has(host));
   const reduced = former.filter(({ host }) => declared.has(host));
+  for (const { host, machine, isUnreachable } of reduced)
+    if (isUnreachable !== true) await assertNoNewMain(machine, group, host);
   await takeOut(
     group,
     members,
@@ -59,6 +63,14 @@ export async function leave(
       stop(machine, stopping(`echo ${ended.map((name) => `${name}.service`).join(' ')}`, true)),
     ),
   ]);
+}
+
+/** Refuses before any service ends that the one which stays would look for its data elsewhere. */
+async function assertNoNewMain(machine: Machine, { hosts }: MachineAgentGroup, name: string): Promise<void> {
+  const [main] = hosts.filter((host) => host.name === name).map(mainServiceOf);
+  if (main === undefined) return;
+  const { code } = await machine.exec(`test -d ${serviceFolder('/etc/brokers', main)}`);
+  if (code === 0) throw new AgentError(`${name}: ${otherMainService(false)}`);
 }
 
 /**

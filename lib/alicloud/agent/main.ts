@@ -6,6 +6,7 @@
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
+import { groupStatus, repair } from '../../rollout/agent/drift';
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { RollOutError } from '../../rollout/rules/control';
 import { rollOut } from '../../rollout/rules/roll-out';
@@ -23,7 +24,7 @@ import { withPossibleChanges } from './possible-changes';
 import { MachineAgentGroup, PlacedMachine } from './request';
 import { release, ReleasedMachine } from './release';
 import { removeUndeclaredRules } from './rule-removal';
-import { machineStatuses } from './status';
+import { seenMachines } from './status';
 import { noteDeployed, noteDissolved } from './run-notes';
 import { taggedUntilDone } from './unfinished';
 
@@ -55,7 +56,10 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
       await rollOutMachines(api, assistant, group);
       return;
     case 'status':
-      console.log(JSON.stringify({ name: group.name, hosts: await machineStatuses(api, assistant, group) }));
+      console.log(JSON.stringify(await groupStatus(group, await seenMachines(api, assistant, group))));
+      return;
+    case 'repair':
+      await repair(group, await seenMachines(api, assistant, group), IO);
       return;
     case 'remove-rules': {
       // There is nothing to remove, e.g. on a first deploy.
@@ -96,7 +100,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, status, leave, check-deletion, release or dissolve`,
+        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, status, repair, leave, check-deletion, release or dissolve`,
       );
   }
 }

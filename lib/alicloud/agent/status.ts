@@ -1,3 +1,4 @@
+import { SeenHosts } from '../../rollout/agent/drift';
 import { hostStatuses, HostStatus } from '../../rollout/agent/host-status';
 import { CloudAssistant } from './cloud-assistant';
 import { IEcsApi } from './ecs-api';
@@ -11,11 +12,11 @@ import { UNKNOWN } from '../../rollout/agent/request';
  * Returns the status of a group's hosts in order, including hosts whose machines are off or gone.
  * @throws AgentError when the cloud does not answer
  */
-export async function machineStatuses(
+export async function seenMachines(
   api: IEcsApi,
   assistant: CloudAssistant,
   group: MachineAgentGroup,
-): Promise<readonly HostStatus[]> {
+): Promise<SeenHosts> {
   const instances = await findInstances(api, {
     Tag: group.tags.filter((tag) => !tag.join().includes(UNKNOWN)).map(([Key, Value]) => ({ Key, Value })),
   });
@@ -34,7 +35,10 @@ export async function machineStatuses(
   const gone = asked.flatMap((each) => ('services' in each ? [] : each));
   const names = [...new Set(gone.map(({ host }) => host))];
   const statuses = [...gone, ...(await hostStatuses(reached, names))];
-  return group.hosts.flatMap(({ name }) => statuses.filter(({ host }) => host === name));
+  return {
+    reached,
+    statuses: group.hosts.flatMap(({ name }) => statuses.filter(({ host }) => host === name)),
+  };
 }
 
 function down({ name, services }: MachineAgentHost, problem: string): readonly HostStatus[] {

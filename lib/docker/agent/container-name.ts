@@ -1,17 +1,24 @@
-/** Names the container of a service. A host's only service uses the host's name. */
-export function containerName(
-  host: { readonly name: string; readonly services: readonly unknown[] },
-  service: { readonly name: string },
-): string {
-  return host.services.length > 1 ? `${host.name}-${service.name}` : host.name;
+import { HostLayout, mainServiceOf } from '../../core/model/host';
+
+/** Names the container of a service. A main service uses the host's name. */
+export function containerName(host: HostLayout, service: { readonly name: string }): string {
+  return service.name === mainServiceOf(host) ? host.name : `${host.name}-${service.name}`;
 }
 
-/** Names the containers of a host. Several services have one more, which holds their address. */
-export function containerNames(host: {
-  readonly name: string;
-  readonly services: readonly { readonly name: string }[];
-}): readonly string[] {
-  return [...new Set([host.name, ...host.services.map((service) => containerName(host, service))])];
+/** Names the idle container that holds a host's address. A main service that is alone holds it itself. */
+export function holderName(host: HostLayout): string | undefined {
+  if (mainServiceOf(host) === undefined) return host.name;
+  return host.services.length > 1 ? holderBesideMain(host.name) : undefined;
+}
+
+/** Names the holder of an address where a main service has the host's name. */
+export function holderBesideMain(host: string): string {
+  return `${host}.network`;
+}
+
+/** Names the containers of a host. */
+export function containerNames(host: HostLayout): readonly string[] {
+  return [holderName(host) ?? [], host.services.map((service) => containerName(host, service))].flat();
 }
 
 /**
@@ -22,7 +29,7 @@ export function unfinishedName(group: string): string {
   return `${group}.roll-out`;
 }
 
-/** Names the container that restarts a group's services with the engine, if a host has several. */
+/** Names the container that restarts a group's services with the engine, if a host has a holder. */
 export function starterName(group: string): string {
   return `${group}.starter`;
 }

@@ -82,11 +82,12 @@ export async function createNetworkHolder(
   engine: Engine,
   group: AgentGroup,
   host: DeclaredHost,
+  name: string,
 ): Promise<void> {
   const image = host.services[0]?.settings.image ?? '';
   const labels = { ...group.labels, [GROUP_LABEL]: group.name, [HOST_LABEL]: host.name };
   const run = [
-    ...helperOptions(host.name, labels),
+    ...helperOptions(name, labels),
     ...[`--hostname=${host.name}`, `--network=${group.network}`, `--ip=${host.address}`],
     ...['--entrypoint=sleep', image, '2147483647'],
   ];

@@ -1,7 +1,8 @@
-import { groupControlOf } from '../../rollout/agent/group-control';
+import { ContainerHost, groupControlOf } from '../../rollout/agent/group-control';
 import { removeContainer } from './container';
 import { GROUP_LABEL, HOST_LABEL } from './labels';
-import { containerName } from './container-name';
+import { mainServiceOf } from '../../core/model/host';
+import { containerName, holderBesideMain, holderName } from './container-name';
 import { DockerService } from './docker-service';
 import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { Turns } from '../../rollout/agent/turns';
@@ -21,6 +22,27 @@ export function groupControl(engine: Engine, group: AgentGroup): ReturnType<type
       services: host.services.map((service) => new DockerService(engine, group, host, service, turns)),
     };
   });
+  return groupControlOf(group, hosts);
+}
+
+/**
+ * Presents `group` without the services that have no network yet, or returns nothing where all have one.
+ * A main service that holds its host's address must first move to a holder, in its turn of a roll-out.
+ */
+export async function beforeMoves(
+  engine: Engine,
+  group: AgentGroup,
+): Promise<ReturnType<typeof groupControlOf> | undefined> {
+  const moving: string[] = [];
+  for (const { name } of group.hosts.filter((host) => holderName(host) === holderBesideMain(host.name))) {
+    const mode = await engine.inspect(name, '{{.HostConfig.NetworkMode}}');
+    if (mode?.startsWith('container:') === false) moving.push(name);
+  }
+  if (moving.length === 0) return undefined;
+  const all: readonly ContainerHost[] = groupControl(engine, group).hosts;
+  const hosts = all.map((host) =>
+    moving.includes(host.name) ? { ...host, services: host.services.slice(0, 1) } : host,
+  );
   return groupControlOf(group, hosts);
 }
 
@@ -59,12 +81,18 @@ export async function removeHosts(
   );
 }
 
-/** Finds the containers of undeclared services on hosts with several services. */
+/** Finds the containers of undeclared services on declared hosts. */
 export async function formerServices(engine: Engine, group: AgentGroup): Promise<readonly FoundContainer[]> {
   const containers = await labelled(engine, { ...group.labels, [GROUP_LABEL]: group.name });
   return containers.filter(({ name, host }) => {
     const declared = group.hosts.find((each) => each.name === host);
-    if (declared === undefined || declared.services.length < 2 || name === host) return false;
+    if (declared === undefined || name === host || name === holderBesideMain(host)) return false;
+    // The roll-out refuses a host that has had no main service, so all its services stay.
+    if (
+      mainServiceOf(declared) !== undefined &&
+      !containers.some((each) => each.name === holderBesideMain(host))
+    )
+      return false;
     return !declared.services.some((service) => containerName(declared, service) === name);
   });
 }
@@ -126,10 +154,9 @@ export async function removeContainers(
   containers: readonly FoundContainer[],
   stopSeconds = STOP_SECONDS,
 ): Promise<void> {
-  // The holder of a shared network has its host's name, and goes last.
-  const holders = containers.filter(({ name, host }) => name === host);
-  const others = containers.filter(({ name, host }) => name !== host);
-  for (const each of [others, holders]) {
+  // The holder of a shared network goes last. Without a main service it has its host's name.
+  const holders = containers.filter(({ name, host }) => name === host || name === holderBesideMain(host));
+  for (const each of [containers.filter((container) => !holders.includes(container)), holders]) {
     await Promise.all(each.map(({ name }) => removeContainer(engine, name, stopSeconds)));
   }
 }

@@ -1,7 +1,8 @@
 import { BUNDLE_PATH, bundleOf, UNPACK_PATH } from '../../core/node/bundle';
 import { ContainerService } from '../../rollout/agent/container-service';
 import { Copy } from '../../rollout/agent/copies';
-import { Engine } from '../../rollout/agent/engine';
+import { AgentError, Engine } from '../../rollout/agent/engine';
+import { otherMainService } from '../../rollout/agent/main-service';
 import { Turns } from '../../rollout/agent/turns';
 import { ServiceState } from '../../rollout/rules/control';
 import { createContainer, removeContainer, stopContainer, valueOf } from './container';
@@ -37,8 +38,11 @@ export class DockerService extends ContainerService {
     if (found === undefined) return { presence: 'absent', settings: [], current: false, fullStop: [] };
     const [status = '', place = '', group = '', ...label] = found.split('\n');
     // Terraform made a container without a group for an earlier release. Its settings are unknown.
-    if (label.join('\n').trim() === '' && group !== '') throw this.network.otherServices('several services');
-    const settings = differingSettings(label.join('\n'), this.declared.settings);
+    if (label.join('\n').trim() === '' && group !== '') throw new AgentError(otherMainService(false));
+    const settings = [
+      ...differingSettings(label.join('\n'), this.declared.settings),
+      ...(this.network.mustMove(place) ? ['network'] : []),
+    ];
     this.imageDiffers = settings.includes('image') || settings.includes('all');
     if (status !== 'running' || !(await this.network.reaches(place)))
       return { presence: 'down', settings, current: false, fullStop: [] };

@@ -1,5 +1,7 @@
 import { isIP } from 'node:net';
 import { createNetworkHolder, removeContainer, valueOf } from './container';
+import { holderBesideMain, holderName } from './container-name';
+import { otherMainService } from '../../rollout/agent/main-service';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { AgentGroup } from './request';
 import { DeclaredHost } from '../../rollout/agent/request';
@@ -24,9 +26,17 @@ export class HostNetwork {
     private readonly host: DeclaredHost,
   ) {}
 
-  /** Name of the container whose network the services share, where the host has several. */
+  /** Name of the container whose network the services share, where the host needs one. */
   public get sharedOf(): string | undefined {
-    return this.host.services.length > 1 ? this.host.name : undefined;
+    return holderName(this.host);
+  }
+
+  /**
+   * Whether a container must be made anew, since its host gains or loses the holder of its address.
+   * @param place the answer to `PLACE`
+   */
+  public mustMove(place: string): boolean {
+    return place.startsWith('container:') !== (this.sharedOf !== undefined);
   }
 
   /**
@@ -36,7 +46,7 @@ export class HostNetwork {
    */
   public async reaches(place: string): Promise<boolean> {
     const [mode = '', startedAt = '', ...addresses] = place.split(' ');
-    if (this.sharedOf === undefined) {
+    if (this.sharedOf === undefined || this.mustMove(place)) {
       this.assertKept(addresses);
       return true;
     }
@@ -48,34 +58,31 @@ export class HostNetwork {
     );
   }
 
-  /** Makes the container that holds the address, where the host needs one and none runs. */
+  /** Makes the container that holds the address where the host needs one, and removes it elsewhere. */
   public async provide(): Promise<void> {
-    if (this.sharedOf === undefined || (await this.holder()) !== undefined) return;
-    await removeContainer(this.engine, this.sharedOf, 0);
-    await createNetworkHolder(this.engine, this.group, this.host);
+    const { engine, sharedOf } = this;
+    if (sharedOf === undefined) {
+      const former = holderBesideMain(this.host.name);
+      if ((await engine.inspect(former, '{{.Id}}')) !== undefined) await removeContainer(engine, former, 0);
+    } else if ((await this.holder()) === undefined) {
+      await removeContainer(engine, sharedOf, 0);
+      await createNetworkHolder(engine, this.group, this.host, sharedOf);
+    }
   }
 
   /**
    * Finds the running container that holds the address for several services.
-   * @throws AgentError when the host has had one service so far
+   * @throws AgentError when the host has had a main service so far
    */
   public async holder(): Promise<Holder | undefined> {
     if (this.sharedOf === undefined) return undefined;
     const format = `{{.Id}} {{.State.Running}} {{.State.StartedAt}} ${ADDRESSES}\n${valueOf(SETTINGS_LABEL)}`;
     const [state = '', settings = ''] = (await this.engine.inspect(this.sharedOf, format))?.split('\n') ?? [];
-    if (settings !== '') throw this.otherServices('one service');
+    if (settings !== '') throw new AgentError(otherMainService(true));
     const [id = '', running, startedAt = '', ...addresses] = state.split(' ');
     if (running !== 'true') return undefined;
     this.assertKept(addresses);
     return { id, startedAt };
-  }
-
-  /** Builds the error for a host that had `services` before, whose data is in differently named volumes. */
-  public otherServices(services: string): AgentError {
-    return new AgentError(
-      `has had ${services} so far, declared are ${this.host.services.length}, whose data would lie elsewhere: give the ` +
-        'group another name, which makes it anew, or leave its services as they were',
-    );
   }
 
   private assertKept(addresses: readonly string[]): void {

@@ -1,6 +1,7 @@
 import { Engine } from '../../rollout/agent/engine';
 import { Member, takeOut } from '../../rollout/agent/leave';
-import { containerName } from './container-name';
+import { removeContainer } from './container';
+import { containerName, holderName, starterName } from './container-name';
 import { formerServices, removeContainers, removeHosts } from './docker-hosts';
 import { AgentGroup } from './request';
 
@@ -28,4 +29,6 @@ export async function leave(engine: Engine, group: AgentGroup, members: readonly
   );
   if (leaving.length > 0) await removeHosts(engine, group, leaving);
   await removeContainers(engine, former);
+  if (former.length > 0 && hosts.every((host) => holderName(host) === undefined))
+    await removeContainer(engine, starterName(group.name), 0);
 }

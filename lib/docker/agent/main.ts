@@ -4,10 +4,11 @@
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { rollOut } from '../../rollout/rules/roll-out';
-import { groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
+import { beforeMoves, groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
+import { groupStatus, repair, SeenHosts } from '../../rollout/agent/drift';
 import { hostStatuses } from '../../rollout/agent/host-status';
 import { DockerCommand } from './docker-command';
 import { startFirst } from './first-start';
@@ -27,6 +28,11 @@ async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise
   const engine = new DockerCommand(platform);
   if (await isOwn(engine, platform.labels, STATE)) await work(engine);
   else console.log('another state has made what is on this engine: it is left alone');
+}
+
+async function seenHosts(engine: Engine, group: AgentGroup): Promise<SeenHosts> {
+  const { hosts } = groupControl(engine, group);
+  return { reached: hosts, statuses: await hostStatuses(hosts) };
 }
 
 async function main(action: string | undefined): Promise<void> {
@@ -80,6 +86,8 @@ async function main(action: string | undefined): Promise<void> {
     case 'roll-out': {
       const control = groupControl(engine, group);
       await markedUntilDone(engine, group, async (resumed) => {
+        const first = await beforeMoves(engine, group);
+        if (first !== undefined) await rollOut({ ...first, resumed }, IO);
         await rollOut({ ...control, resumed }, IO);
         await provideStarter(engine, group);
       }).catch((error: unknown) => {
@@ -87,11 +95,12 @@ async function main(action: string | undefined): Promise<void> {
       });
       return;
     }
-    case 'status': {
-      const { hosts } = groupControl(engine, group);
-      console.log(JSON.stringify({ name: group.name, hosts: await hostStatuses(hosts) }));
+    case 'status':
+      console.log(JSON.stringify(await groupStatus(group, await seenHosts(engine, group))));
       return;
-    }
+    case 'repair':
+      await repair(group, await seenHosts(engine, group), IO);
+      return;
     case 'leave':
       await ending(group, () =>
         leave(engine, group, JSON.parse(variable(process.env, 'BROKERS_MEMBERS')) as string[]),
@@ -102,7 +111,7 @@ async function main(action: string | undefined): Promise<void> {
       return;
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, status, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
+        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, status, repair, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
       );
   }
 }

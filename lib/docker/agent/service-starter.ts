@@ -1,5 +1,5 @@
 import { Engine } from '../../rollout/agent/engine';
-import { starterName } from './container-name';
+import { holderName, starterName } from './container-name';
 import { provideWatcher } from './engine-watcher';
 import { GROUP_LABEL, HOST_LABEL } from './labels';
 import { AgentGroup } from './request';
@@ -20,10 +20,10 @@ sleep 86400 while 1;`;
 
 /**
  * Creates a watcher that restarts, with the engine, the services that share a host's address.
- * Does nothing if each host has one service.
+ * Does nothing if no host has a holder.
  */
 export async function provideStarter(engine: Engine, group: AgentGroup): Promise<void> {
-  if (group.hosts.every(({ services }) => services.length === 1)) return;
+  if (group.hosts.every((host) => holderName(host) === undefined)) return;
   await provideWatcher(engine, {
     name: starterName(group.name),
     image: group.hosts[0]?.services[0]?.settings.image ?? '',

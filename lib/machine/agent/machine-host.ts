@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
+import { otherMainService } from '../../rollout/agent/main-service';
 import { archiveOf, Copy } from '../../rollout/agent/copies';
 import { NeededImage } from '../../core/model/image-needs';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
 import { assertUsable } from '../../rollout/agent/image-check';
 import { Turns } from '../../rollout/agent/turns';
-import { HOST_DIRECTORY, UPDATES } from '../../core/node/machine-folders';
+import { DATA_DIRECTORY, HOST_DIRECTORY, UPDATES } from '../../core/node/machine-folders';
 import { DeclaredMachine, IHardware, IMachine } from './machine';
 import { MachineEngine } from './machine-engine';
 import { movedData, unitChanges } from './unit-changes';
@@ -242,10 +244,7 @@ export class MachineHost {
     const after = this.own.find(({ to }) => to === unit)?.text ?? '';
     const moved = movedData(before, settings);
     if (moved === undefined) return unitChanges(before, after, settings);
-    throw new AgentError(
-      `has its data in ${moved}, where it would not look any more, as the host has had one service and now has several, or the ` +
-        'reverse: give the group another name, which makes it anew, or leave its services as they were',
-    );
+    throw new AgentError(otherMainService(posix.dirname(moved) === DATA_DIRECTORY));
   }
 
   private async deliver(copies: readonly Copy[]): Promise<void> {

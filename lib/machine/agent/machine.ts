@@ -34,7 +34,7 @@ export interface IHardware {
 /** One service of a host. */
 export interface MachineAgentService extends DeclaredService {
   readonly image: NeededImage;
-  /** Name of the service's folder on the machine, where the host has several services. */
+  /** Name of the service's folder on the machine, unless it is main. */
   readonly folder?: string;
 }
 

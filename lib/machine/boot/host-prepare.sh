@@ -1,11 +1,11 @@
 #!/bin/sh
 # Prepares each start of a service: fetches its secrets and mounts the data disk.
-# The argument names the service if the machine has several.
+# The argument names the service unless it is main.
 set -eu
 
 here=/opt/brokers/host
 data=/var/lib/brokers/data
-# Sets VOLUMES, a list of names. With several services, each is SERVICE/NAME.
+# Sets VOLUMES, a list of names. That of a service which is not main is SERVICE/NAME.
 . "$here/settings"
 
 # systemd restarts the service a second after a failure, but a refusal lasts until somebody acts.

@@ -1,21 +1,37 @@
 /** Compares the files of a container with the declared ones, by their checksums. */
 import { createHash } from 'node:crypto';
+import { NODE_PAIR_PATH } from '../../core/model/service';
+import { Effect, PutChange } from '../rules/control';
 import { Copy } from './copies';
+import { RENDERED, STAGED } from './staged-check';
 
 /** Prints `x` for each sum that fails and `.` for the others. Thousands of paths would not fit an answer. */
-export const FAILED_LINES = `sed -e 's/.*: OK$/./' -e t -e 's/.*/x/' | tr -d '\\n'`;
+const FAILED_LINES = `sed -e 's/.*: OK$/./' -e t -e 's/.*/x/' | tr -d '\\n'`;
+
+/** Lists what `install-files` has put in place and the software has not read. Exists during a delivery. */
+export const UNAPPLIED = '/run/brokers/unapplied';
+
+/** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
+export const COMPARE = `rm -rf ${STAGED} ${RENDERED}; [ ! -e ${UNAPPLIED} ] || echo unapplied
+  [ ! -e ${NODE_PAIR_PATH} ] || echo node-pair; sha256sum -c - 2>/dev/null | ${FAILED_LINES}`;
 
 /** The differing paths in a container, and whether an earlier delivery is still unapplied. */
 export interface Difference {
   readonly paths: ReadonlySet<string>;
   readonly unapplied: boolean;
+  /** Whether the container has a pair for the other hosts. */
+  readonly hasNodePair: boolean;
 }
 
 /** Reads a container's answer to the sums of `copies`. */
 export function differenceIn(printed: string, copies: readonly Copy[]): Difference {
   const lines = printed.split('\n');
   const failed = copies.filter((_, index) => lines.at(-1)?.[index] === 'x');
-  return { paths: new Set(failed.map(({ to }) => to)), unapplied: lines.includes('unapplied') };
+  return {
+    paths: new Set(failed.map(({ to }) => to)),
+    unapplied: lines.includes('unapplied'),
+    hasNodePair: lines.includes('node-pair'),
+  };
 }
 
 /** Returns the `sha256sum` line of a file with `text`. */
@@ -25,4 +41,10 @@ export function sumOf(path: string, text: string): string {
 
 export function digestOfText(text: string): string {
   return createHash('sha256').update(text).digest('hex');
+}
+
+/** Parses a line of `install-files`, e.g. `reload /etc/app.conf`. */
+export function changeIn(line: string): PutChange {
+  const [, effect = 'restart', path = line] = /^(none|reload|restart) (.*)$/.exec(line) ?? [];
+  return { effect: effect as Effect, path };
 }

@@ -1,10 +1,17 @@
 import { defined } from '../../core/model/options';
-import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY, ServiceCommand } from '../../core/model/service';
-import { Effect, IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
-import { Difference, differenceIn, digestOfText, FAILED_LINES, sumOf } from './checksums';
+import {
+  NODE_PAIR_PATH,
+  SCRIPTS_DIRECTORY,
+  SECRETS_DIRECTORY,
+  ServiceCommand,
+} from '../../core/model/service';
+import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
+import { changeIn, COMPARE, Difference, differenceIn, digestOfText, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
 import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from './engine';
 import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
+import { ServiceStatus } from './service-status';
+import { STAGED, stagedCheck } from './staged-check';
 import { MANIFEST_PATH } from '../../core/node/bundle';
 
 /** How long a new container may take until its entry point has put the first files in place. */
@@ -20,38 +27,11 @@ const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
   124: 'unknown',
 };
 
-/** Lists what `install-files` has put in place and the software has not read. Exists during a delivery. */
-export const UNAPPLIED = '/run/brokers/unapplied';
-/** Container folders for files that await their check: as delivered, and rendered with secrets. */
-const STAGED = '/etc/brokers/staged';
-const RENDERED = '/run/brokers/staged';
-/** Adds the secrets that a machine has fetched itself, which no request has. */
-const STAGE_FETCHED_SECRETS = `mkdir -p -m 700 ${STAGED}${SECRETS_DIRECTORY}
-  for secret in ${SECRETS_DIRECTORY}/*; do
-    [ ! -f "$secret" ] || [ -e "${STAGED}$secret" ] || cp -p "$secret" "${STAGED}$secret"
-  done`;
 const MARKER = '@@secret';
 /** Exists once the entry point has put the first files in place. */
 const STARTED = '/run/brokers/started';
 /** Waits 2 s for `STARTED` inside the container, which is cheaper than polling through the engine. */
 const AWAIT_STARTED = `for i in $(seq 40); do [ ! -e ${STARTED} ] || break; sleep 0.05; done; [ -e ${STARTED} ] || exit 1`;
-
-/** Compares files with the sums on standard input. Removes the files and secrets that a killed check left. */
-const COMPARE = `rm -rf ${STAGED} ${RENDERED}; [ ! -e ${UNAPPLIED} ] || echo unapplied; sha256sum -c - 2>/dev/null | ${FAILED_LINES}`;
-
-/** The status of a service, for people. */
-export interface ServiceStatus {
-  /** Why it does not serve; absent while it does. */
-  readonly problem?: string;
-  /** When its container was started, as ISO 8601; absent where there is none. */
-  readonly since?: string;
-  /** Software, release and role, as the service reports them. */
-  readonly description?: string;
-  /** Digest of the delivered files and scripts. Absent when they cannot be read. */
-  readonly configuration?: string;
-  /** Paths of the files and scripts that are not as declared. */
-  readonly differing: readonly string[];
-}
 
 /**
  * The container of one service on one host. Deliveries and questions are the same on every platform.
@@ -99,25 +79,12 @@ export abstract class ContainerService implements IServiceControl {
   public abstract stop(): Promise<void>;
 
   public async check(): Promise<string> {
-    const { upgrade, check } = this.declared.operations;
-    if (this.imageDiffers)
-      return upgrade === undefined
-        ? ''
-        : this.withStaged(`STAGED_FILES=${RENDERED} "$@"`, upgrade, 'upgrade');
-    if (check !== undefined) await this.withStaged(`${STAGED}"$@" ${RENDERED}`, check, 'check');
-    return '';
-  }
-
-  /** Renders the declared files beside the installed ones. Then runs the shell's `line` with `words`. */
-  private async withStaged(line: string, words: readonly string[], name: ServiceCommand): Promise<string> {
+    const name = this.imageDiffers ? 'upgrade' : 'check';
+    const command = stagedCheck(this.declared.operations, name);
+    if (command === undefined) return '';
     const staged = this.copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
-    const script = `trap 'rm -rf ${STAGED} ${RENDERED}' EXIT
-      rm -rf ${RENDERED}
-      ${STAGE_FETCHED_SECRETS}
-      ${STAGED}${SCRIPTS_DIRECTORY}/install-files --into ${RENDERED} ${STAGED} >/dev/null || exit
-      ${line}`;
     await copyInto(this.engine, this.container, staged);
-    return this.requireAnswer(['sh', '-c', script, name, ...words], this.limit(name));
+    return this.requireAnswer(command, this.limit(name));
   }
 
   public async put(): Promise<readonly PutChange[]> {
@@ -125,10 +92,19 @@ export abstract class ContainerService implements IServiceControl {
     const notes = this.secrets
       .filter(({ to }) => paths.has(to))
       .map(({ onChange, to }) => `${onChange === 'full-stop' ? 'restart' : onChange} ${to}\n`);
+    await this.certificates('keep');
     // Noted first, so that an interrupted delivery is repeated.
     await this.note([...notes, ...(await this.replacements(paths))].join(''));
     const changed = this.copies.filter(({ to }) => paths.has(to));
     await copyInto(this.engine, this.container, changed);
+    const changes = await this.install();
+    const cause = await this.noteRestartCause();
+    const isNew = cause !== '' && !changes.some(({ path }) => path === cause);
+    return isNew ? [...changes, { effect: 'restart', path: cause }] : changes;
+  }
+
+  /** Installs the delivered files, and returns all changes that the software has not applied. */
+  private async install(): Promise<readonly PutChange[]> {
     const installed = await this.exec([`${SCRIPTS_DIRECTORY}/install-files`]);
     if (installed.code !== 0)
       throw new AgentError(`files cannot be put in place: ${lastLine(installed.stderr)}`);
@@ -139,10 +115,49 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   public async reload(): Promise<void> {
+    await this.orFormerPairs(() => this.reloadFiles());
+  }
+
+  private async reloadFiles(): Promise<void> {
     const { reload } = this.declared.operations;
     if (reload === undefined) return;
     const answer = await this.exec(reload, { limitSeconds: this.limit('reload', WORK_SECONDS) });
     if (answer.code !== 0) throw new AgentError(`reload failed: ${lastLine(answer.stderr)}`);
+  }
+
+  public async verify(what: 'files' | 'listeners'): Promise<void> {
+    if (this.declared.operations.certificates === undefined) return;
+    // `ready` tells why a container does not start.
+    if (what === 'files' && (await this.onceStarted()) === undefined) return;
+    await this.orFormerPairs(() => this.certificates(what));
+  }
+
+  private async certificates(action: string): Promise<string> {
+    const { certificates } = this.declared.operations;
+    if (certificates === undefined) return '';
+    return this.requireAnswer([...certificates, action], this.limit('certificates'));
+  }
+
+  /** Runs `step`. If that fails beside a new certificate, serves the former one again. */
+  private async orFormerPairs(step: () => Promise<unknown>): Promise<void> {
+    try {
+      await step();
+    } catch (error) {
+      if (!(error instanceof AgentError)) throw error;
+      const restored = (await this.certificates('restore').catch(() => '')).split('\n').filter(Boolean);
+      if (restored.length === 0) throw error;
+      try {
+        const changes = (await this.install()).filter(({ path }) => restored.includes(path));
+        if (changes.some(({ effect }) => effect === 'restart')) {
+          await this.restart();
+          await this.ready({ without: [], waitSeconds: START_TIMEOUT_SECONDS });
+        } else await this.reloadFiles();
+      } catch (other) {
+        if (!(other instanceof AgentError)) throw other;
+        throw new AgentError(`${error.message}; and with the former certificate: ${other.message}`);
+      }
+      throw new AgentError(`${error.message}; the former certificate is back`);
+    }
   }
 
   public async settled(): Promise<void> {
@@ -270,10 +285,12 @@ export abstract class ContainerService implements IServiceControl {
     const found = await this.differingOnceStarted();
     if (found === undefined) return { presence: 'down', settings, current: false, fullStop: [] };
     const differing = await this.putQuietly(found);
-    const due = await this.noteRestartCause();
+    const due = (await this.noteRestartCause()) !== '';
     const fullStop = this.secrets
       .filter(({ onChange, to }) => onChange === 'full-stop' && differing.paths.has(to))
       .map(({ name }) => name);
+    if (found.hasNodePair !== this.declared.files.some(({ path }) => path === NODE_PAIR_PATH))
+      fullStop.push('tls.betweenNodes');
     return {
       presence: 'running',
       settings,
@@ -282,12 +299,12 @@ export abstract class ContainerService implements IServiceControl {
     };
   }
 
-  /** Notes a restart that the software asks for, and returns whether it does. */
-  private async noteRestartCause(): Promise<boolean> {
+  /** Notes a restart that the software asks for, and returns its cause or an empty text. */
+  private async noteRestartCause(): Promise<string> {
     const { restartCause } = this.declared.operations;
     const cause = restartCause === undefined ? '' : ((await this.told(restartCause)) ?? '');
     if (cause !== '') await this.note(`restart ${cause}\n`);
-    return cause !== '';
+    return cause;
   }
 
   /**
@@ -322,7 +339,8 @@ export abstract class ContainerService implements IServiceControl {
    * Delivers scripts, and files that only scripts read, such as the list of members.
    * The scripts then know of a change before they are asked about it. Returns the remaining differences.
    */
-  private async putQuietly({ paths, unapplied }: Difference): Promise<Difference> {
+  private async putQuietly(found: Difference): Promise<Difference> {
+    const { paths } = found;
     const manifest = this.declared.files.find(({ path }) => path === MANIFEST_PATH)?.text ?? '';
     const traits = new Set(manifest.split('\n'));
     const quiet = this.declared.files.flatMap(({ path, deliveredTo, text }) => {
@@ -333,8 +351,14 @@ export abstract class ContainerService implements IServiceControl {
     });
     const scripts = this.scripts.filter(({ to }) => paths.has(to));
     const copies = [...scripts, ...quiet];
-    await copyInto(this.engine, this.container, copies);
-    return { paths: new Set([...paths].filter((path) => !copies.some(({ to }) => to === path))), unapplied };
+    const { remember } = this.declared.operations;
+    if (remember === undefined || paths.size === 0) await copyInto(this.engine, this.container, copies);
+    else {
+      await copyInto(this.engine, this.container, scripts);
+      await this.requireAnswer(remember, this.limit('remember'));
+      await copyInto(this.engine, this.container, quiet);
+    }
+    return { ...found, paths: new Set([...paths].filter((path) => !copies.some(({ to }) => to === path))) };
   }
 
   /** Lists `onReplace` and path of each file among `paths` that the container has already. */
@@ -371,10 +395,4 @@ export abstract class ContainerService implements IServiceControl {
   private sums(): string {
     return this.copies.map(({ to, text }) => `${sumOf(to, text)}\n`).join('');
   }
-}
-
-/** Parses a line of `install-files`, e.g. `reload /etc/app.conf`. */
-function changeIn(line: string): PutChange {
-  const [, effect = 'restart', path = line] = /^(none|reload|restart) (.*)$/.exec(line) ?? [];
-  return { effect: effect as Effect, path };
 }

@@ -1,4 +1,4 @@
-import { ServiceStatus } from './container-service';
+import { ServiceStatus } from './service-status';
 import { AgentError } from './engine';
 import { ContainerHost } from './group-control';
 

@@ -1,4 +1,6 @@
-import { UNAPPLIED, WORK_SECONDS } from './container-service';
+import { mainServiceOf } from '../../core/model/host';
+import { UNAPPLIED } from './checksums';
+import { WORK_SECONDS } from './container-service';
 import { AgentError, CommandResult, Engine, lastLine } from './engine';
 import { DeclaredGroup } from './request';
 
@@ -19,17 +21,20 @@ export interface Member {
  * Takes `leaving` out of a group while they still run, last one first. Also prepares the group for losing
  * services of remaining hosts. An interrupted run leaves a note on each host that it touched. If such a host
  * is declared again, the next roll-out restarts it.
- * @param ending services of hosts that stay, each as `HOST/SERVICE`
+ * @param services those of hosts that stay, each as `HOST/SERVICE`
  * @throws AgentError when something cannot go without loss
  */
 export async function takeOut(
   group: DeclaredGroup,
   members: readonly Member[],
   leaving: readonly Member[],
-  ending: readonly string[] = [],
+  services: readonly string[] = [],
 ): Promise<void> {
   const { name, leaveCommand } = group;
-  if (ending.length > 0) console.log(`${name}: ${ending.join(', ')} end`);
+  if (services.length > 0) console.log(`${name}: ${services.join(', ')} end`);
+  // The software of a main service knows nothing of the services beside it.
+  const withMain = group.hosts.filter((host) => mainServiceOf(host) !== undefined).map((host) => host.name);
+  const ending = services.filter((service) => !withMain.some((host) => service.startsWith(`${host}/`)));
   if (leaveCommand === undefined || leaving.length + ending.length === 0) return;
   const speaker = await speakerOf(group, members);
   if (speaker === undefined) return;

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { GroupSpec } from '../../core/model/host';
-import { ScriptSpec, ServiceOperations, ServiceSecret } from '../../core/model/service';
+import { ScriptSpec, ServiceOperations, ServiceSecret, ServiceSpec } from '../../core/model/service';
 import { DeliveredFile } from '../../core/node/bundle';
 import { ContainerSettings } from '../../core/node/container-options';
 import { AgentError } from './engine';
@@ -32,8 +32,7 @@ export interface DeclaredSecret extends Required<Pick<ServiceSecret, 'name' | 'o
 }
 
 /** A service with everything that a roll-out delivers to it. */
-export interface DeclaredService {
-  readonly name: string;
+export interface DeclaredService extends Pick<ServiceSpec, 'name' | 'isMain'> {
   readonly settings: ContainerSettings;
   readonly files: readonly Omit<DeliveredFile, 'shownAs'>[];
   readonly scripts: readonly ScriptSpec[];

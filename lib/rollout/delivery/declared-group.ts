@@ -1,5 +1,6 @@
 import { TerraformStack } from 'cdktf';
 import { GroupSpec, HostSpec } from '../../core/model/host';
+import { defined } from '../../core/model/options';
 import { ServiceSpec } from '../../core/model/service';
 import { assertBundled, deliveredFiles } from '../../core/node/bundle';
 import { ContainerSettings } from '../../core/node/container-options';
@@ -33,6 +34,7 @@ export function declaredService(
   assertBundled(host, service);
   return {
     name: service.name,
+    ...defined({ isMain: service.isMain }),
     settings,
     files: deliveredFiles(host, service).map(({ shownAs: _, ...file }) => file),
     scripts: service.scripts,

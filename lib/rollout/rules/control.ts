@@ -118,6 +118,12 @@ export interface IServiceControl {
    */
   beforeStop?(): Promise<void>;
 
+  /**
+   * Throws when the service has a new certificate that clients would refuse. Puts the former one back then.
+   * Looks at the `files` of a service that may still be starting, or at the `listeners` of one that serves.
+   */
+  verify?(what: 'files' | 'listeners'): Promise<void>;
+
   /** Whether this service leads its group, so that it is better stopped last. */
   leads?(): Promise<boolean>;
 

@@ -3,7 +3,7 @@ import { Found, Made, hasWork, makeMissing } from './making';
 import { brokenOf } from './order';
 import { awaitServing } from './readiness';
 import { RollOver } from './roll-over';
-import { Run, Target, ask, hostsOf, labelled, sideBySide, targetsOf } from './targets';
+import { Run, Target, ask, hostsOf, labelled, sideBySide, targetsOf, verify } from './targets';
 
 /**
  * Brings all services of `group` to the declared state. Makes missing services at once.
@@ -94,7 +94,10 @@ function isKept({ state }: Found): boolean {
 
 /** Waits until the group serves, and calls `joined`. Waits again if `joined` reports a change. */
 async function joinUp(run: Run, all: readonly Found[], announced: boolean): Promise<void> {
+  // Hosts with a bad certificate may never find each other.
+  await verify(all, 'files');
   await awaitServing(run, all, announced);
+  await verify(all, 'listeners');
   const { group } = run;
   const told = await labelled(group.name, async () => (await group.joined?.()) ?? '');
   printLines(run, told);

@@ -3,7 +3,7 @@ import { RollOutError } from './control';
 import { Found } from './making';
 import { nextHost } from './order';
 import { complaintsOf, notServing } from './readiness';
-import { Run, Target, ask, hostsOf } from './targets';
+import { Run, Target, ask, hostsOf, verify } from './targets';
 
 /** Changes the running hosts of a group, one after the other. */
 export class RollOver {
@@ -115,6 +115,7 @@ export class RollOver {
       for (const host of hosts) this.troubled.add(host);
       return;
     }
+    await verify(services, 'listeners');
     for (const target of noting) await ask(target, (service) => service.settled());
   }
 

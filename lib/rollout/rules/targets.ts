@@ -72,3 +72,8 @@ export async function sideBySide<T, R>(
   if (messages.length > 0) throw new RollOutError(messages.join('\n'));
   return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
+
+/** Has each service verify its certificates, also when another fails. */
+export async function verify(targets: readonly Target[], what: 'files' | 'listeners'): Promise<void> {
+  await sideBySide(targets, (target) => ask(target, async (service) => service.verify?.(what)));
+}

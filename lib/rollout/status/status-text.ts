@@ -1,12 +1,38 @@
+import { GroupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
-import { GroupStatus } from './stack-status';
 
 /** A longer text, such as a reason, widens no column. */
 const MOST_WIDTH = 48;
+/** Exit code for a stack that serves, but not as declared. */
+const DIFFERS = 3;
 
 /** Formats one line a service below its group: whether it serves, since when, its software and its files. */
 export function statusText(groups: readonly GroupStatus[]): string {
-  return groups.flatMap(({ name, hosts }) => [name, ...table(hosts.map(cells))]).join('\n');
+  return groups
+    .flatMap(({ name, hosts, drift = [], uncompared }) => [
+      name,
+      ...table(hosts.map(cells)),
+      ...drift.map((line) => `  differs: ${line}`),
+      ...(uncompared === undefined ? [] : [`  cannot be compared with its declarations: ${uncompared}`]),
+    ])
+    .join('\n');
+}
+
+/** Returns the exit code of `status`, and the commands that end the differences. */
+export function verdictOf(
+  groups: readonly GroupStatus[],
+  stack: string,
+): { readonly code: number; readonly advice: readonly string[] } {
+  const hosts = groups.flatMap((group) => group.hosts);
+  const advice = hosts.some(({ differing }) => differing.length > 0)
+    ? [`Hosts have other files than the code: npx cdktf deploy ${stack}`]
+    : groups.some(({ drift }) => drift !== undefined)
+      ? [`Servers differ from their declarations: npx cdktf-brokers repair ${stack}`]
+      : [];
+  const fails =
+    hosts.some(({ problem }) => problem !== undefined) ||
+    groups.some(({ uncompared }) => uncompared !== undefined);
+  return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };
 }
 
 function cells(status: HostStatus, _: number, all: readonly HostStatus[]): readonly string[] {

@@ -1,43 +1,34 @@
-/** The command `cdktf-brokers status`, for folders with a `cdktf.json`. */
+/** What the commands share that take a stack, in folders with a `cdktf.json`. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { stackStatus } from './stack-status';
-import { statusText } from './status-text';
 
-const HELP = `Usage: cdktf-brokers status STACK
-
-Tells of each host of a stack whether it serves, or why not, since when, what runs there and in which role, and
-which files it has. Changes nothing. On Alibaba Cloud it needs the credentials that a deploy needs.
-
-Exit code: 0 all serve, 1 one does not or cannot be asked, 2 wrong usage.`;
+/** Does a command's work on the synthesised stack `name` in `directory`, and returns the exit code. */
+export type StackWork = (directory: string, name: string) => Promise<number>;
 
 /**
- * Runs the command with the words after `status`, and returns its exit code.
- * @throws Error when the stack cannot be synthesised or has no hosts
+ * Runs `work` on the stack that `args` name, and returns the exit code.
+ * @throws Error when the stack cannot be synthesised, or does not exist
  */
-export async function statusCommand(args: readonly string[]): Promise<number> {
+export async function stackCommand(args: readonly string[], usage: string, work: StackWork): Promise<number> {
   const { stack, help } = read(args);
   if (help) {
-    console.log(HELP);
+    console.log(usage);
     return 0;
   }
   if (stack === undefined) {
-    console.error(HELP);
+    console.error(usage);
     return 2;
   }
-  const output = mkdtempSync(join(tmpdir(), 'brokers-status-'));
+  const output = mkdtempSync(join(tmpdir(), 'brokers-stacks-'));
   try {
     synthesise(output);
     const folder = join(output, 'stacks');
     const names = existsSync(folder) ? readdirSync(folder) : [];
     if (!names.includes(stack)) throw new Error(`there is no stack ${stack}: name ${names.join(', ')}`);
-    const groups = await stackStatus(join(folder, stack));
-    if (groups.length === 0) throw new Error(`stack ${stack} has no hosts that a deploy reaches`);
-    console.log(statusText(groups));
-    return groups.every(({ hosts }) => hosts.every(({ problem }) => problem === undefined)) ? 0 : 1;
+    return await work(join(folder, stack), stack);
   } finally {
     rmSync(output, { recursive: true, force: true });
   }

@@ -1,0 +1,110 @@
+/** Compares a running group with its declarations, and mends it. Needs no state, and delivers nothing. */
+import { defined } from '../../core/model/options';
+import { RollOutError, RollOutIo } from '../rules/control';
+import { labelled } from '../rules/targets';
+import { ContainerService, WORK_SECONDS } from './container-service';
+import { ContainerHost } from './group-control';
+import { HostStatus } from './host-status';
+import { DeclaredGroup } from './request';
+
+/** A comparison reads every declared thing. */
+const DRIFT_SECONDS = 600;
+
+/** A group and the status of its hosts. */
+export interface GroupStatus {
+  readonly name: string;
+  readonly hosts: readonly HostStatus[];
+  /** Each way in which the servers differ from the declarations. @default none */
+  readonly drift?: readonly string[];
+  /** Why the servers could not be compared. @default they were */
+  readonly uncompared?: string;
+}
+
+/** Holds the hosts of a group that take commands, and the status of all its hosts. */
+export interface SeenHosts {
+  readonly reached: readonly ContainerHost[];
+  readonly statuses: readonly HostStatus[];
+}
+
+/** A service that runs a command of its group. */
+interface Speaker {
+  /** Precedes each of its lines. */
+  readonly prefix: string;
+  readonly service: ContainerService;
+}
+
+/** Adds the drift to the status of the hosts. Their own status tells why nobody can be asked. */
+export async function groupStatus(group: DeclaredGroup, seen: SeenHosts): Promise<GroupStatus> {
+  const status = { name: group.name, hosts: seen.statuses };
+  try {
+    const drift = await driftOf(group, seen);
+    return { ...status, ...defined({ drift: drift.length === 0 ? undefined : drift }) };
+  } catch (error) {
+    if (!(error instanceof RollOutError)) throw error;
+    return { ...status, uncompared: error.message };
+  }
+}
+
+/**
+ * Makes the servers as they are declared, and prints each change.
+ * @throws RollOutError while a host does not serve or awaits a deploy, and for what still differs afterwards
+ */
+export function repair(group: DeclaredGroup, seen: SeenHosts, io: RollOutIo): Promise<void> {
+  return labelled(group.name, async () => {
+    const command = group.repairCommand ?? group.joinedCommand;
+    if (group.driftCommand === undefined || command === undefined) return;
+    assertDeployed(seen.statuses);
+    if ((await driftOf(group, seen)).length === 0) {
+      io.print(`${group.name}: is as declared`);
+      return;
+    }
+    const told = await linesOf(speakersOf(group, seen), command, group.limitSeconds?.joined ?? WORK_SECONDS);
+    for (const line of told) io.print(`${group.name}: ${line}`);
+    const left = await driftOf(group, seen);
+    if (left.length > 0) throw new RollOutError(['still differs:', ...left].join('\n  '));
+    io.print(`${group.name}: is as declared again`);
+  });
+}
+
+/** Refuses hosts with other files, whose declarations may be older or newer than those of the code. */
+function assertDeployed(statuses: readonly HostStatus[]): void {
+  const away = statuses.find(({ configuration }) => configuration === undefined);
+  if (away !== undefined) throw new RollOutError(`${away.host} cannot be asked: deploy, or start it first`);
+  const other = statuses.find(({ differing }) => differing.length > 0);
+  if (other !== undefined)
+    throw new RollOutError(`${other.host} has other files than the code: deploy first`);
+}
+
+function driftOf(group: DeclaredGroup, seen: SeenHosts): Promise<readonly string[]> {
+  const { driftCommand } = group;
+  if (driftCommand === undefined) return Promise.resolve([]);
+  return linesOf(speakersOf(group, seen), driftCommand, DRIFT_SECONDS);
+}
+
+/** Chooses among the services that serve with the declared files and scripts. */
+function speakersOf(group: DeclaredGroup, { reached, statuses }: SeenHosts): readonly Speaker[] {
+  const eachHost = group.joinsEachHost === true;
+  const able = statuses
+    .filter(({ service, problem }) => service === group.commandService && problem === undefined)
+    .filter(({ configuration, differing }) => configuration !== undefined && differing.length === 0)
+    .flatMap(({ host }) => reached.filter(({ name }) => name === host))
+    .flatMap(({ name: host, services }) =>
+      services
+        .filter(({ name }) => name === group.commandService)
+        .map((service) => ({ prefix: eachHost ? `${host}: ` : '', service })),
+    );
+  return eachHost ? able : able.slice(0, 1);
+}
+
+async function linesOf(
+  speakers: readonly Speaker[],
+  command: readonly string[],
+  limitSeconds: number,
+): Promise<readonly string[]> {
+  const lines: string[] = [];
+  for (const { prefix, service } of speakers) {
+    const answer = await service.requireAnswer(command, limitSeconds);
+    lines.push(...answer.split('\n').flatMap((line) => (line === '' ? [] : prefix + line)));
+  }
+  return lines;
+}
