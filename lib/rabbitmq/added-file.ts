@@ -5,8 +5,14 @@ import { assertKind, assertOptions } from '../core/model/options';
 import { assertNoPlaceholder, assertSecret, ISecret, secretPlaceholder } from '../core/model/secret';
 import { NOT_EMPTY } from '../core/model/secret-form';
 import { secretNameOf } from '../core/model/secret-name';
+import { FileSpec, ServiceSecret } from '../core/model/service';
 import { OPTIONS } from './options.generated';
-import { NodeFiles } from './tls-files';
+
+/** Files of a node, and the secrets that stand in them. */
+export interface NodeFiles {
+  readonly files: readonly FileSpec[];
+  readonly secrets: readonly ServiceSecret[];
+}
 
 /** A text file on every node. Give either `text` or `secret`. The file ends with a line break. */
 export interface NodeFileOptions {

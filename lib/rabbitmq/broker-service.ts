@@ -2,7 +2,6 @@ import { programs, serverOf } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { serverService } from '../core/model/server-service';
 import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/service';
-import { nodeScript } from '../core/node/script';
 import { BOOT_FAILURES } from './boot-failures';
 import { brokerScripts, nodeCommand } from './node-scripts';
 import { RABBITMQ } from './product';
@@ -17,7 +16,7 @@ export interface BrokerService {
   readonly version?: RabbitMqVersion;
   /** Name of the setting for the version, if the user has left that setting out. */
   readonly versionSetting?: string;
-  /** Whether `files` has certificates, which a script checks. @default false */
+  /** Whether it gets certificates, which a script checks. @default false */
   readonly hasCertificates?: boolean;
   readonly files: readonly FileSpec[];
   readonly secrets: readonly ServiceSecret[];
@@ -57,7 +56,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
       stopTimeoutSeconds: 60,
       ...defined({ memoryMiB }),
       files,
-      scripts: broker.hasCertificates === true ? [...SCRIPTS, nodeScript('rabbitmq-certificates')] : SCRIPTS,
+      scripts: SCRIPTS,
       secrets,
       ports,
       operations: {
@@ -72,6 +71,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
           ...upgradeAnswers(version.toString()).map(argumentOf),
         ],
         restartCause: [`${SCRIPTS_DIRECTORY}/rabbitmq-restart-cause`],
+        remember: nodeCommand('remember'),
         reload: nodeCommand('reload'),
         describe: nodeCommand('describe'),
         // Somewhat more than the limits within the commands. An import of many queues takes long.

@@ -12,6 +12,7 @@ import { renamedOption } from '../core/model/renamed-option';
 import { ISecret } from '../core/model/secret';
 import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
+import { withPairs } from '../core/tls/served-pair';
 import { NodeFileOptions } from './added-file';
 import { brokerService } from './broker-service';
 import { RabbitMqBrokersOptions } from './brokers-props';
@@ -46,9 +47,6 @@ import { MANAGEMENT } from './protocols';
 import { MetadataStore } from './version';
 
 const CERTIFICATE_LOGIN_PLUGIN = 'rabbitmq_auth_mechanism_ssl' as const;
-const FULL_STOP_NOTE =
-  'Nodes speak TLS to each other. A deploy that adds or removes tls.betweenNodes stops all nodes at once. ' +
-  "A new host needs its name in the nodes' certificate first.";
 const NOTHING: NodeAdditions = { parameters: [], staticShovels: [], files: [], secrets: [] };
 
 /** A host with a broker. */
@@ -119,7 +117,6 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     this.tls = this.#setup.servedTls;
     this.managementPath = managementPathOf(this.#setup.lines);
     this.#cookieName = settings.tls?.betweenNodes === undefined ? COOKIE_SECRET : COOKIE_OVER_TLS_SECRET;
-    if (settings.tls?.betweenNodes !== undefined) Annotations.of(this).addInfo(FULL_STOP_NOTE);
     this.definitions = new DefinitionsBuilder(this.version, {
       nodes: shape.copies,
       plugins: this.plugins,
@@ -338,7 +335,8 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
       ],
       ports: this.ports,
     });
-    return this.#community.addTo(service);
+    const pairs = this.#setup.pairs(withRequired(this.plugins), this.expectsProxyProtocol);
+    return withPairs(this.#community.addTo(service), broker.address, pairs);
   }
 }
 

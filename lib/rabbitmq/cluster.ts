@@ -67,8 +67,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
 
   /**
    * Adds a dynamic shovel and enables its plugins. A shovel moves messages from one queue or exchange to
-   * another, in this cluster or elsewhere. Removing it from the stack does not end it:
-   * run `rabbitmqctl clear_parameter shovel NAME`.
+   * another, in this cluster or elsewhere. Removing the call ends it.
    * @throws ValidationError for a bad option, or a shovel from and to the same place
    * @throws ValidationError at synth for a queue, exchange or user that a cluster of this app does not
    *   declare
@@ -97,7 +96,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   /**
    * Adds an upstream from which exchanges and queues fetch messages. A policy with `federation-upstream` or
    * `federation-upstream-set` chooses them. Enables the plugins here, and at an upstream of this app.
-   * Removing it from the stack does not end it: run `rabbitmqctl clear_parameter federation-upstream NAME`.
+   * Removing the call ends the link.
    * @throws ValidationError for a bad option, or the cluster itself; at synth for an upstream that no policy
    *   uses
    */
@@ -148,6 +147,8 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
       }),
       readyTimeoutSeconds: this.readyTimeoutSeconds,
       joinedCommand: nodeCommand('joined'),
+      driftCommand: nodeCommand('drift'),
+      repairCommand: nodeCommand('repair'),
       leaveCommand: nodeCommand('leave'),
       settleCommand: nodeCommand('settle'),
       commandService: RABBITMQ.kind,

@@ -14,12 +14,17 @@ const ACTIONS = {
   settle: ['rabbitmq_leaders'],
   describe: ['rabbitmq_leaders'],
   reload: ['rabbitmq_reload', 'rabbitmq-declare'],
-  declare: ['rabbitmq_declare', 'rabbitmq_omissions'],
+  declare: ['rabbitmq_declare', 'rabbitmq_removal', 'rabbitmq-drift', 'rabbitmq-definitions-check'],
+  drift: ['rabbitmq_drift'],
+  repair: ['rabbitmq_declare'],
   members: ['rabbitmq_members'],
   streams: ['rabbitmq_streams'],
   joined: ['rabbitmq_joined', 'rabbitmq-declare', 'rabbitmq-members', 'rabbitmq-streams', 'rabbitmq-recover'],
   leave: ['rabbitmq_leave', 'rabbitmq-members', 'rabbitmq-streams'],
 } as const;
+
+/** The modules that compare definitions with the broker. */
+const VETTING = ['rabbitmq_vet', 'rabbitmq_items', 'rabbitmq_ledger', 'rabbitmq_omissions'];
 
 const SHELL_SCRIPTS = [
   'admission',
@@ -36,7 +41,7 @@ const SHELL_SCRIPTS = [
 ];
 
 /** Returns the command that runs an action of `rabbitmq-node` in a container of any release. */
-export function nodeCommand(action: keyof typeof ACTIONS | 'check' | 'upgrade-check'): Command {
+export function nodeCommand(action: keyof typeof ACTIONS | 'check' | 'upgrade-check' | 'remember'): Command {
   return [`${SCRIPTS_DIRECTORY}/rabbitmq-${action}`];
 }
 
@@ -48,12 +53,13 @@ export function brokerScripts(): readonly ScriptSpec[] {
     ...SHELL_SCRIPTS.map((name) => nodeScript(`rabbitmq-${name}`)),
     { ...nodeScript('rabbitmq-boot-import'), needsRollOut: true },
     ...Object.entries(ACTIONS).map(([action, needs]) => needing(alias(action), needs)),
-    ...scriptWithModule('rabbitmq-policy-check', 'rabbitmq_omissions'),
+    needing(nodeScript('rabbitmq-definitions-check'), VETTING),
+    nodeScript('rabbitmq-remember'),
     ...scriptWithModule('rabbitmq-recover', 'rabbitmq_survivor'),
     ...scriptWithModule('rabbitmq-upgrade-check', 'rabbitmq_upgrade'),
     ...scriptWithModule('rabbitmq-node', 'rabbitmq_node'),
     ...['rabbitmq_loader', 'rabbitmq_dismiss'].map((name) => erlangScript(name, 'script')),
-    ...['rabbitmq_check', ...modules].map((module) => erlangScript(module)),
+    ...['rabbitmq_check', 'rabbitmq_removal', ...VETTING, ...modules].map((module) => erlangScript(module)),
   ];
 }
 

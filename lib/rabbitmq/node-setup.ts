@@ -6,7 +6,9 @@ import { Refusals } from '../core/model/refusals';
 import { renamedOption } from '../core/model/renamed-option';
 import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
-import { addedFile, assertDistinctPaths, NodeFileOptions } from './added-file';
+import { wildcardFor } from '../core/model/certificate';
+import { pathsOf as pathsOfPair, ServedPair } from '../core/tls/served-pair';
+import { addedFile, assertDistinctPaths, NodeFileOptions, NodeFiles } from './added-file';
 import { RabbitMqBrokersOptions } from './brokers-props';
 import { AdvancedEntry, parseAdvancedTerms } from './config/advanced-terms';
 import { assertListeners, assertOwnAddresses, TlsConf } from './config/listeners';
@@ -16,11 +18,12 @@ import { settingsFile } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
 import { amqpPortAmong, portNamed, rabbitMqPorts } from './ports';
 import { AMQP, MANAGEMENT } from './protocols';
-import { NodeFiles, tlsFiles } from './tls-files';
+import { distributionFiles, pairsOf } from './tls-files';
+import { RabbitMqTls } from './tls-options';
 import { assertTls } from './tls-validation';
 import { RabbitMqVersion } from './version';
 import { REQUIRED_TEXT } from '../core/model/option-kinds';
-import { settingsOf, tidiedLines } from './config/extra-conf';
+import { parseSettings, settingsOf, tidiedLines } from './config/extra-conf';
 
 const AUTHORITY_KEY = 'ssl_options.cacertfile';
 
@@ -36,6 +39,7 @@ export class NodeSetup {
   public readonly amqpPort: number;
   private readonly settings: SettingLines;
   private readonly parts: NodeFiles[];
+  private readonly tls: RabbitMqTls | undefined;
 
   /** @throws ValidationError for a bad option, naming the rule */
   public constructor(
@@ -53,11 +57,12 @@ export class NodeSetup {
     const terms = parseAdvancedTerms(subject, advanced);
     this.advanced = terms.entries;
     this.parts = [{ files: [], secrets: [...this.settings.secrets, ...terms.secrets] }];
+    this.tls = tls;
     if (tls !== undefined) {
       assertTls(subject, tls, nodes);
       const { plain = true, clientCertificates = tls.clientAuthority === undefined ? 'none' : 'asked' } = tls;
       this.tlsConf = { plain, clientCertificates };
-      this.parts.push(tlsFiles(tls, nodes));
+      if (tls.betweenNodes !== undefined) this.parts.push({ files: distributionFiles(), secrets: [] });
     }
     const ports = this.ports([]);
     this.amqpPort = amqpPortAmong(ports);
@@ -69,6 +74,7 @@ export class NodeSetup {
         managementPort: this.movedHttpsPort(),
         authority: tls?.authority,
         serverName: tls?.serverName,
+        wildcard: tls && wildcardFor(tls.certificate, tls.serverName),
       }),
     };
   }
@@ -80,7 +86,14 @@ export class NodeSetup {
 
   /** Paths of the certificates and the added files. */
   public get paths(): readonly string[] {
-    return pathsOf(this.parts.flatMap(({ files }) => files));
+    return [...this.pairs([]).flatMap(pathsOfPair), ...pathsOf(this.parts.flatMap(({ files }) => files))];
+  }
+
+  /** Describes the certificates. @param proxied whether a pair sends the PROXY protocol */
+  public pairs(plugins: readonly RabbitMqPlugin[], proxied = false): readonly ServedPair[] {
+    if (this.tls === undefined) return [];
+    const settings = parseSettings([...this.lines, ...(proxied ? ['proxy_protocol = true'] : [])]);
+    return pairsOf(this.tls, this.nodes, { ports: this.ports(plugins), plugins, settings });
   }
 
   /** Lists the ports of every node. @param plugins the enabled plugins with their dependencies */

@@ -1,4 +1,5 @@
 import { Product } from '../core/model/product';
+import { OPTIONS } from './options.generated';
 import { AMQP } from './protocols';
 import { RabbitMqVersion } from './version';
 
@@ -13,5 +14,6 @@ export const RABBITMQ = {
     { name: 'amqp', port: AMQP.port, reach: 'any', protocol: 'amqp' },
     { name: 'amqps', port: AMQP.tls.port, reach: 'any', protocol: 'amqp' },
   ],
+  tls: { options: OPTIONS.RabbitMqTls },
   innerSecret: { option: 'erlangCookie', id: 'erlang-cookie' },
 } as const satisfies Product<RabbitMqVersion>;

@@ -1,76 +1,68 @@
 import { HostAlias } from '../core/model/host';
-import { ISecret, secretPlaceholder } from '../core/model/secret';
-import { PRIVATE_KEY_FORM } from '../core/model/secret-form';
-import { FileSpec, ServiceSecret } from '../core/model/service';
-import { TlsOptions } from '../core/model/tls';
+import { readableFile } from '../core/model/server-service';
+import { FileSpec, PortSpec } from '../core/model/service';
+import { clientPair, nodePair, ServedPair } from '../core/tls/served-pair';
+import { RabbitMqSetting } from './config/extra-conf';
 import { renderDistributionEnvironment, renderDistributionOptions, TLS_PATHS } from './config/tls-conf';
+import { RabbitMqPlugin } from './plugins';
+import { AMQP, protocolsOf } from './protocols';
 import { RabbitMqTls } from './tls-options';
 import { serverNamesOf } from './tls-validation';
-import { CERTIFICATE_FORM } from '../core/model/certificate';
-import { renewableName } from '../core/model/secret-name';
 
-/** Files of a node, and the secrets that stand in them. */
-export interface NodeFiles {
-  readonly files: readonly FileSpec[];
-  readonly secrets: readonly ServiceSecret[];
+/** Holds what decides the listeners of a node. */
+export interface Listening {
+  readonly ports: readonly PortSpec[];
+  readonly plugins: readonly RabbitMqPlugin[];
+  readonly settings: readonly RabbitMqSetting[];
 }
 
-/** A text, or a secret with its name and form. */
-type Part = string | ServiceSecret;
-
-/** Describes the certificates of the nodes. A change of them needs neither restart nor reload. */
-export function tlsFiles(tls: RabbitMqTls, nodes: readonly HostAlias[]): NodeFiles {
-  const { authority, clientAuthority, betweenNodes } = tls;
-  const names = [
-    ...serverNamesOf(tls, nodes).map((name) => `server ${name}`),
-    ...(betweenNodes === undefined ? [] : nodes.map(({ name }) => `node ${name}`)),
+/** Describes the certificates of the nodes. A reload makes Erlang forget the authorities that it knows. */
+export function pairsOf(
+  tls: RabbitMqTls,
+  nodes: readonly HostAlias[],
+  listening: Listening,
+): readonly ServedPair[] {
+  const { clientAuthority, betweenNodes } = tls;
+  const common = { owner: 'rabbitmq', onChange: 'reload' } as const;
+  const names = serverNamesOf(tls, nodes);
+  const pairs: ServedPair[] = [
+    { ...clientPair(tls, []), ...common, ...tlsPortsOf(listening), names, path: TLS_PATHS.server },
   ];
-  const contents: (readonly [string, readonly Part[]])[] = [
-    [TLS_PATHS.names, names],
-    [TLS_PATHS.server, pairOf('tls', tls)],
-  ];
-  if (authority !== undefined) contents.push([TLS_PATHS.serverAuthority, [authority]]);
-  if (clientAuthority !== undefined)
-    contents.push([TLS_PATHS.clientAuthority, [certificatesOf('tls-client-authority', clientAuthority)]]);
-  if (betweenNodes !== undefined) {
-    contents.push(
-      [TLS_PATHS.node, pairOf('tls-node', betweenNodes)],
-      [TLS_PATHS.nodeAuthority, [betweenNodes.authority]],
-    );
+  if (clientAuthority !== undefined) {
+    pairs.push({
+      ...common,
+      option: 'tls.clientAuthority',
+      certificate: clientAuthority,
+      path: TLS_PATHS.clientAuthority,
+      secretName: () => 'tls-client-authority',
+      traits: ['authority'],
+      ports: [],
+    });
   }
-  return {
-    files: [
-      ...contents.map(([path, parts]) => certificateFile(path, parts)),
-      ...(betweenNodes === undefined ? [] : distributionFiles()),
-    ],
-    secrets: contents.flatMap(([, parts]) => parts.filter((part) => typeof part !== 'string')),
-  };
+  if (betweenNodes === undefined) return pairs;
+  const ports = listening.ports.flatMap(({ name, from }) => (name === 'clustering' ? [from] : []));
+  const own = { path: TLS_PATHS.node, names: nodes.map(({ name }) => name) };
+  return [...pairs, { ...nodePair(betweenNodes, { ...common, ports }), ...own }];
 }
 
-function pairOf(name: string, { certificate, key }: TlsOptions): readonly Part[] {
+/** Describes the files that make a broker and its tools speak TLS to nodes. */
+export function distributionFiles(): readonly FileSpec[] {
   return [
-    certificatesOf(`${name}-certificate`, certificate),
-    { name: renewableName(`${name}-key`, key), secret: key, form: PRIVATE_KEY_FORM },
+    readableFile(TLS_PATHS.distribution, renderDistributionOptions(), 'restart'),
+    readableFile('/etc/rabbitmq/rabbitmq-env.conf', renderDistributionEnvironment(), 'restart'),
   ];
 }
 
-function certificatesOf(name: string, pem: string | ISecret): Part {
-  return typeof pem === 'string'
-    ? pem
-    : { name: renewableName(name, pem), secret: pem, form: CERTIFICATE_FORM };
-}
-
-function certificateFile(path: string, parts: readonly Part[]): FileSpec {
-  const texts = parts.map((part) =>
-    // Editors on Windows add a byte order mark and carriage returns.
-    typeof part === 'string' ? part.replaceAll('\r', '').trim() : secretPlaceholder(part.name, 'raw'),
-  );
-  return { path, text: `${texts.join('\n')}\n`, mode: '0400', owner: 'rabbitmq', onChange: 'none' };
-}
-
-function distributionFiles(): readonly FileSpec[] {
-  return [
-    { path: TLS_PATHS.distribution, text: renderDistributionOptions() },
-    { path: '/etc/rabbitmq/rabbitmq-env.conf', text: renderDistributionEnvironment() },
-  ].map((file) => ({ ...file, mode: '0644', owner: 'root', onChange: 'restart' }));
+function tlsPortsOf({ ports, plugins, settings }: Listening): Pick<ServedPair, 'ports' | 'proxiedPorts'> {
+  const listeners = protocolsOf(plugins).flatMap(({ name, tls }) => {
+    const key = name === AMQP.name ? 'proxy_protocol' : `${name.replace('-', '_')}.proxy_protocol`;
+    const proxied = settings.some((each) => each.key === key && /^(?:true|on)$/.test(each.value));
+    return ports
+      .filter((port) => tls !== undefined && [tls.name, `${tls.name}-${port.from}`].includes(port.name))
+      .map(({ from }) => ({ port: from, proxied }));
+  });
+  return {
+    ports: listeners.map(({ port }) => port),
+    proxiedPorts: listeners.filter(({ proxied }) => proxied).map(({ port }) => port),
+  };
 }

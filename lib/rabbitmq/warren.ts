@@ -165,11 +165,15 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   }
 
   protected groupSpec(): GroupSpec {
+    const command = (action: 'declare' | 'drift' | 'repair'): Command =>
+      this.independentStores ? nodeCommand(action) : ifActive(nodeCommand(action));
     return {
       name: this.name,
       hosts: this.independentStores ? this.independent() : this.nodes.map((node) => this.sharing(node)),
       readyTimeoutSeconds: this.readyTimeoutSeconds,
-      joinedCommand: this.independentStores ? nodeCommand('declare') : ifActive(nodeCommand('declare')),
+      joinedCommand: command('declare'),
+      driftCommand: command('drift'),
+      repairCommand: command('repair'),
       joinsEachHost: true,
       // Somewhat more than the limit within the command.
       limitSeconds: { joined: 960 },

@@ -3,7 +3,8 @@ import { secretPlaceholder } from '../../core/model/secret';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
-import { send, Unreachable } from './management-api';
+import { Ledger } from './ledger';
+import { Ask, send, Unreachable } from './management-api';
 import { assertNoOmissions } from './omissions';
 import { ManagementRequest } from './request';
 
@@ -19,10 +20,20 @@ const RETRY_MILLISECONDS = 1000;
  */
 export async function declare(request: ManagementRequest, io: RollOutIo): Promise<void> {
   const document = JSON.parse(withSecrets(request)) as DefinitionsDocument;
-  if (declaringCalls(document).length === 0) return;
+  const isEmpty = declaringCalls(document).length === 0;
+  if (isEmpty && request.owner === undefined) return;
   try {
-    io.print(`${request.name}: declared at ${await sendSomewhere(request, document, io)}`);
+    const timeoutSeconds = isEmpty ? 0 : request.timeoutSeconds;
+    io.print(
+      `${request.name}: declared at ${await sendSomewhere({ ...request, timeoutSeconds }, document, io)}`,
+    );
   } catch (error) {
+    if (isEmpty && error instanceof Unreachable) {
+      io.print(
+        `${request.name}: nothing is declared, and nothing can be removed: ${masked(error.message, request)}`,
+      );
+      return;
+    }
     throw error instanceof AgentError
       ? new AgentError(`${request.name}: ${masked(error.message, request)}`)
       : error;
@@ -42,8 +53,8 @@ async function sendSomewhere(
     for (const url of urls) {
       try {
         await send(request, url, loginCall(user), LOGIN_SECONDS);
-        await assertNoOmissions(document, (call) => send(request, url, call, CALL_SECONDS));
-        for (const call of declaringCalls(document)) await send(request, url, call, CALL_SECONDS);
+        const told = await sendAll(request, document, (call) => send(request, url, call, CALL_SECONDS));
+        for (const line of told) io.print(`${request.name}: ${line}`);
         return url;
       } catch (error) {
         if (!(error instanceof Unreachable)) throw error;
@@ -51,12 +62,25 @@ async function sendSomewhere(
       }
     }
     if (io.now() >= deadline) {
-      throw new AgentError(
+      throw new Unreachable(
         `no management API answered in ${timeoutSeconds} s (${reasons.join('; ')}): let this machine reach one`,
       );
     }
     await io.pause(RETRY_MILLISECONDS);
   }
+}
+
+/** Declares, then removes what has left the code. Returns lines to print. */
+async function sendAll(
+  { owner, user }: ManagementRequest,
+  document: DefinitionsDocument,
+  ask: Ask,
+): Promise<readonly string[]> {
+  const ledger = owner === undefined ? undefined : await Ledger.of(ask, { owner, user }, document);
+  await assertNoOmissions(document, ask, ledger?.left);
+  await ledger?.open();
+  for (const call of declaringCalls(document)) await ask(call);
+  return ledger?.close() ?? ['what leaves the code stays: give management.user the tag policymaker'];
 }
 
 /** Fills in all placeholders in one pass, so that a value stays as it is even if it looks like one. */

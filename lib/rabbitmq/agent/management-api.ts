@@ -18,7 +18,7 @@ export class Unreachable extends AgentError {}
 export interface Call {
   /** Names the action in a message, after `could not`. */
   readonly what: string;
-  readonly method: 'GET' | 'PUT' | 'POST';
+  readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
   /** Parts of the path below `/api`, not encoded. */
   readonly path: readonly string[];
   /** Encoded query. @default none */
@@ -29,6 +29,9 @@ export interface Call {
   /** Gives the way out for each status that the broker may answer with. */
   readonly ways?: Readonly<Record<number, string>>;
 }
+
+/** Sends a call, and resolves to the broker's answer. */
+export type Ask = (call: Call) => Promise<unknown>;
 
 /**
  * Sends `call` to the API of the pages at `url`. Follows no redirection, which could leak the login.

@@ -16,14 +16,12 @@ import {
 import { isReadable } from '../declarations/pattern';
 import { operatorPolicies, policiesIn } from '../declarations/policy-entries';
 import { RabbitMqVersion } from '../version';
-import { Call } from './management-api';
+import { Entry } from './ledger';
+import { Ask } from './management-api';
 
 const MOST_TOLD = 5;
 const NOT_FOUND = 404;
 const QUEUE_COLUMNS = 'columns=name,vhost,type,arguments,policy,operator_policy';
-
-/** Sends a call, and resolves to the broker's answer. */
-export type Ask = (call: Call) => Promise<unknown>;
 
 /** A queue as the management API lists it. */
 interface LiveQueue {
@@ -36,15 +34,20 @@ interface LiveQueue {
 }
 
 /** @throws AgentError that names the queues and the lines to add, before anything has changed */
-export async function assertNoOmissions(document: DefinitionsDocument, ask: Ask): Promise<void> {
+export async function assertNoOmissions(
+  document: DefinitionsDocument,
+  ask: Ask,
+  left: readonly Entry[] = [],
+): Promise<void> {
   const declared = [document.policies, operatorPolicies(document.parameters ?? [])] as const;
-  const vhosts = new Set(declared.flat().map(({ vhost }) => vhost));
+  const leaving = [policiesAt(left, 'policies'), policiesAt(left, 'parameters', 'operator_policy')] as const;
+  const vhosts = new Set([...declared, ...leaving].flat().map(({ vhost }) => vhost));
   if (vhosts.size === 0) return;
   const overview = await ask({ what: 'ask for the release', method: 'GET', path: ['overview'] });
   const { rabbitmq_version: release = '' } = overview as { readonly rabbitmq_version?: string };
   const version = release.startsWith('3.') ? RabbitMqVersion.V3_13 : RabbitMqVersion.NEWEST;
   const found: (readonly [string, QueueFacts])[] = [];
-  for (const vhost of vhosts) found.push(...(await omissionsIn(vhost, declared, version, ask)));
+  for (const vhost of vhosts) found.push(...(await omissionsIn(vhost, { declared, leaving }, version, ask)));
   const told = [...queuesBy(found)].map(([text, queues]) => `${namedQueues(queues)} ${text}`);
   if (told.length === 0) return;
   throw new AgentError(
@@ -52,9 +55,23 @@ export async function assertNoOmissions(document: DefinitionsDocument, ask: Ask)
   );
 }
 
+type PolicyName = Pick<PolicyDefinition, 'vhost' | 'name'>;
+
+interface PolicyChanges {
+  readonly declared: ByLevel<readonly PolicyDefinition[]>;
+  readonly leaving: ByLevel<readonly PolicyName[]>;
+}
+
+/** Names the entries whose path begins with `prefix`. */
+function policiesAt(entries: readonly Entry[], ...prefix: readonly string[]): readonly PolicyName[] {
+  return entries
+    .filter(({ path }) => prefix.every((part, index) => path[index] === part))
+    .map(({ path }) => ({ vhost: path.at(-2) ?? '', name: path.at(-1) ?? '' }));
+}
+
 async function omissionsIn(
   vhost: string,
-  declared: ByLevel<readonly PolicyDefinition[]>,
+  { declared, leaving }: PolicyChanges,
   version: RabbitMqVersion,
   ask: Ask,
 ): Promise<readonly (readonly [string, QueueFacts])[]> {
@@ -75,7 +92,11 @@ async function omissionsIn(
     readable(policiesIn(await list('operator-policies')), queues, 'operator_policy'),
   ] as const;
   const before = new PolicyLevels(live, version);
-  const after = new PolicyLevels([imported(live[0], declared[0]), imported(live[1], declared[1])], version);
+  const next = (level: 0 | 1): readonly PolicyDefinition[] =>
+    imported(live[level], declared[level]).filter(
+      ({ name }) => !leaving[level].some((gone) => gone.vhost === vhost && gone.name === name),
+    );
+  const after = new PolicyLevels([next(0), next(1)], version);
   const written = new Set(declared.flat());
   return queues.flatMap(({ name, type = 'classic', arguments: values }) => {
     const queue = { vhost, name, arguments: { ...values, 'x-queue-type': type } };

@@ -2,6 +2,8 @@
 export interface ManagementRequest {
   /** Name of the cluster in messages. */
   readonly name: string;
+  /** Tells this state's declarations from those of other states. @default nothing is ever removed */
+  readonly owner?: string;
   /** Addresses of the management pages, to try in turn. */
   readonly urls: readonly string[];
   readonly user: string;

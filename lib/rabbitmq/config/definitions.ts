@@ -1,3 +1,5 @@
+import { RemovalOptions } from '../../core/model/removal-policy';
+
 /** A value of an argument or of a policy's definition. */
 export type DefinitionValue = string | number | boolean;
 export type DefinitionValues = Readonly<Record<string, DefinitionValue>>;
@@ -9,7 +11,7 @@ export type JsonValue =
   | readonly JsonValue[]
   | { readonly [name: string]: JsonValue };
 
-export interface VhostDefinition {
+export interface VhostDefinition extends RemovalOptions {
   readonly name: string;
   readonly description: string;
   readonly tags: readonly string[];
@@ -59,7 +61,7 @@ export interface PolicyDefinition {
   readonly priority: number;
 }
 
-export interface ExchangeDefinition {
+export interface ExchangeDefinition extends RemovalOptions {
   readonly vhost: string;
   readonly name: string;
   readonly type: string;
@@ -69,7 +71,7 @@ export interface ExchangeDefinition {
   readonly arguments: DefinitionValues;
 }
 
-export interface QueueDefinition {
+export interface QueueDefinition extends RemovalOptions {
   readonly vhost: string;
   readonly name: string;
   readonly durable: boolean;

@@ -12,9 +12,6 @@ export const TLS_PATHS = {
   clientAuthority: `${FOLDER}/client-authority.pem`,
   node: `${FOLDER}/node.pem`,
   nodeAuthority: `${FOLDER}/node-authority.pem`,
-  serverAuthority: `${FOLDER}/server-authority.pem`,
-  /** Names that each certificate must have. */
-  names: `${FOLDER}/names`,
   distribution: `${FOLDER}/distribution.config`,
 } as const;
 

@@ -5,6 +5,7 @@ import { assertArguments } from './arguments';
 import { assertDeclarableName } from './entity-name';
 import { pluginOfExchangeType } from '../plugins';
 import { DEFAULT_VHOST } from './vhost';
+import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 import { DeclarationHost } from './declarations';
 
@@ -22,7 +23,7 @@ export type ExchangeType =
   | 'x-recent-history';
 
 /** Settings of an exchange. */
-export interface ExchangeOptions {
+export interface ExchangeOptions extends RemovalOptions {
   /** @default '/' */
   readonly vhost?: string;
   /** A type of RabbitMQ, or one that a community plugin adds. @default 'direct' */
@@ -67,6 +68,7 @@ export function exchangeDefinition(
       ...options.arguments,
       ...defined({ 'alternate-exchange': alternateExchange }),
     },
+    ...removalOf(subject, options),
   };
 }
 

@@ -10,6 +10,8 @@ export const BROKER_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['internal_cluster_id', 'each cluster makes its own id'],
   ['imported_definition_hash_value', 'the broker notes its last import there'],
   ['cdktf_brokers_imported', 'a deploy notes its last import there'],
+  ['cdktf_brokers_declared', 'a deploy lists there what it has declared'],
+  ['cdktf_brokers_managed', 'other stacks list there what they have declared'],
 ]);
 
 /**

@@ -6,12 +6,13 @@ import { assertDeclarableName, assertText } from './entity-name';
 import { assertCount, MAX_COUNT, MAX_MILLISECONDS } from '../numbers';
 import { RabbitMqVersion } from '../version';
 import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
+import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 import { DeclarationHost } from './declarations';
 import { assertOneOf } from '../../core/config/values';
 
 /** Settings of a queue. Each names the types that have it. Other types and versions refuse it. */
-export interface QueueOptions {
+export interface QueueOptions extends RemovalOptions {
   /** @default '/' */
   readonly vhost?: string;
   /** Quorum queues have a copy on every node, classic queues live on one node. @default 'quorum' */
@@ -97,7 +98,10 @@ interface Rule {
   ) => void;
 }
 
-type ArgumentOption = Exclude<keyof QueueOptions, 'vhost' | 'type' | 'durable' | 'autoDelete' | 'arguments'>;
+type ArgumentOption = Exclude<
+  keyof QueueOptions,
+  'vhost' | 'type' | 'durable' | 'autoDelete' | 'arguments' | 'removalPolicy'
+>;
 
 const LOCAL: readonly QueueType[] = ['classic', 'quorum'];
 const ALL: readonly QueueType[] = ['classic', 'quorum', 'stream'];
@@ -240,7 +244,8 @@ export function queueDefinition(
     values[argumentOf(option, type)] = rule.render === undefined ? value : rule.render(value);
   }
   assertDeadLettering(subject, options);
-  return { vhost: options.vhost ?? DEFAULT_VHOST, name, durable, auto_delete: autoDelete, arguments: values };
+  const { vhost = DEFAULT_VHOST } = options;
+  return { vhost, name, durable, auto_delete: autoDelete, arguments: values, ...removalOf(subject, options) };
 }
 
 function argumentOf(option: ArgumentOption, type: QueueType): string {

@@ -1,7 +1,8 @@
 import { VhostDefinition } from '../config/definitions';
 import { settingsOf } from '../config/extra-conf';
-import { ErrorSubject } from '../../core/model/errors';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
+import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 import { assertEntityName, assertTag, assertText } from './entity-name';
 import { assertOneOf } from '../../core/config/values';
@@ -15,7 +16,7 @@ export const QUEUE_TYPES: readonly QueueType[] = ['quorum', 'classic', 'stream']
 export const DEFAULT_VHOST = '/';
 
 /** Settings of a vhost. */
-export interface VhostOptions {
+export interface VhostOptions extends RemovalOptions {
   /** @default none */
   readonly description?: string;
   /** Words that people search by. @default none */
@@ -34,7 +35,14 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   if (defaultQueueType !== undefined) assertOneOf(subject, 'defaultQueueType', defaultQueueType, QUEUE_TYPES);
   const type = defined({ default_queue_type: defaultQueueType });
   const texts = { description, tags: [...tags] };
-  return { name, ...texts, metadata: { ...texts, ...type } };
+  const removal = removalOf(subject, options);
+  if (name === DEFAULT_VHOST && removal.removalPolicy !== undefined) {
+    throw new ValidationError(
+      subject,
+      "the vhost / never leaves the code, got removalPolicy 'delete': leave it out",
+    );
+  }
+  return { name, ...texts, metadata: { ...texts, ...type }, ...removal };
 }
 
 /** Returns the type of queues in a vhost without a default of its own. `extraLines` may set it. */

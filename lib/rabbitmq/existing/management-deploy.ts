@@ -36,12 +36,15 @@ export class ManagementDeploy extends Construct {
   public constructor(scope: Construct, id: string, props: ManagementDeployProps) {
     super(scope, id);
     const { name, urls, user, password, certificateAuthority, serverName, declarations, after = [] } = props;
+    // Two states may have stacks of one name, so only an id from the state tells their declarations apart.
+    const owner = new TerraformData(this, 'owner', {});
     const request: RequestFile<ManagedDeclarations> = new RequestFile(
       this,
       'request-file',
       declarations,
       ({ document, secrets }): ManagementRequest => ({
         name,
+        owner: owner.id,
         urls,
         user,
         password: request.secret(password),
@@ -55,6 +58,7 @@ export class ManagementDeploy extends Construct {
     const digest = secretsDigest(this, 'secrets-digest', secrets);
     const produce = (): object => ({
       follows: digest.id,
+      owner: owner.id,
       urls,
       definitions: shown(declarations().document),
     });

@@ -368,5 +368,7 @@ function tlsBehind(
     pair.listenerTls === undefined ? passed : pair.listenerTls(listenerName);
   if (offered === undefined || offered.ended === true || tls === undefined) return offered;
   // The brokers' certificate has their own addresses, and perhaps not that of the proxies.
-  return { ...offered, ...defined({ serverName: offered.serverName ?? nodes[0]?.address }) };
+  const { serverName = nodes[0]?.address } = offered;
+  const wildcard = serverName === tls.serverName ? tls.wildcard : undefined;
+  return { ...offered, ...defined({ serverName, wildcard }) };
 }

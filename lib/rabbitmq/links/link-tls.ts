@@ -12,7 +12,10 @@ import { OPTIONS } from '../options.generated';
 export interface LinkTls {
   /** PEM certificates of the authorities that may sign the broker's certificate. */
   readonly certificateAuthority: string;
-  /** Subject alternative name that the broker's certificate must have. @default the host of the address */
+  /**
+   * Subject alternative name that the broker's certificate must have. Write a wildcard as it stands there.
+   * @default the host of the address
+   */
   readonly serverName?: string;
   /** Certificate that the link shows to the broker. It still logs in with its password. @default none */
   readonly clientCertificate?: TlsOptions;
@@ -33,7 +36,10 @@ export interface ClusterLinkTls {
 }
 
 /** Describes a port that speaks TLS, for a link. */
-export interface OfferedTls extends Pick<ServedTls, 'authority' | 'serverName' | 'clientCertificates'> {
+export interface OfferedTls extends Pick<
+  ServedTls,
+  'authority' | 'serverName' | 'wildcard' | 'clientCertificates'
+> {
   /** Whether a gateway ends TLS, with a certificate of its own. @default false: TLS passes through */
   readonly ended?: boolean;
 }
@@ -59,7 +65,8 @@ export function followTls(
   }
   const {
     certificateAuthority = offered.authority,
-    serverName = offered.serverName,
+    // Erlang finds a wildcard only when it is asked for that very text.
+    serverName = offered.wildcard ?? offered.serverName,
     clientCertificate,
   } = own ?? {};
   if (certificateAuthority === undefined) {
@@ -129,11 +136,12 @@ export function uriTls(link: string, tls: LinkTls, host: string): AmqpUriTls {
 
 /** Describes the files that `uriTls` names. A link reads them when it connects. */
 export function tlsFiles(link: string, { certificateAuthority, clientCertificate }: LinkTls): FileSpec[] {
-  const file = { mode: '0644', owner: 'root', onChange: 'none' } as const;
+  const file = { mode: '0644', owner: 'root', onChange: 'reload' } as const;
   const authority = { path: pathOf(link, 'ca'), text: certificateAuthority, ...file };
   if (clientCertificate === undefined) return [authority];
   const { certificate } = clientCertificate;
-  const secret = (part: Part): string => `${secretPlaceholder(secretOf(link, part), 'raw')}\n`;
+  const secret = (part: Part): string =>
+    `${secretPlaceholder(secretOf(link, part), part === 'key' ? 'key' : 'chain')}\n`;
   const text = typeof certificate === 'string' ? certificate : secret('certificate');
   return [
     authority,

@@ -12,8 +12,7 @@ if [[ ${DECLARED_VERSION:-$1} != "$1" && $release =~ ^[0-9]+\.[0-9]+ && $release
   exit 1
 fi
 shift
-[[ ! -e $1/etc/rabbitmq/tls/names ]] || "${0%/*}/rabbitmq-certificates" "$1"
-"${0%/*}/rabbitmq-policy-check" "$1"
+"${0%/*}/rabbitmq-definitions-check" "$1"
 
 new=$1/etc/rabbitmq now=/etc/rabbitmq changed=''
 for path in "$new"/advanced.config "$new"/conf.d/*; do

@@ -35,7 +35,6 @@ if [[ $(cat "$begun" 2>/dev/null) != "${DECLARED_VERSION:-}" ]]; then
   echo "${DECLARED_VERSION:-}" >"$begun"
   sync "$begun"
 fi
-[[ ! -e /etc/rabbitmq/tls/names ]] || /opt/brokers/bin/rabbitmq-certificates
 cat /etc/brokers/amqp-port >>/var/lib/rabbitmq/amqp-ports 2>/dev/null || true
 
 export HOME=/var/lib/rabbitmq

@@ -10,8 +10,11 @@
 #   settle                    spreads the leaders of queues over all nodes
 #   describe                  prints the release and how many queues this node leads
 #   reload                    applies a changed list of plugins, and imports the definitions again
-#   declare                   makes all that is declared exist, or says why the broker refuses it
-#   omissions FILE            exits 3 when these definitions would shorten the life of messages unasked
+#   declare                   makes what is declared and removes what has left, or says why the broker refuses
+#   drift                     prints how the broker differs from its definitions
+#   repair                    declares, and takes from declared users the rights that they were given by hand
+#   vet FILE                  exits 3 when these definitions are impossible, or would lose messages unasked
+#   ledger                    starts the list of what was declared; see `rabbitmq-remember`
 #   joined                    declares, then completes a change of members or an upgrade
 #   rejoin                    gives a node that had lost its data its copies of queues again
 #   recover                   on an empty node: lets the nodes with data serve without the empty ones
@@ -148,6 +151,7 @@ case $action in
     ;;
   describe) module=rabbitmq_leaders tell 90 "$@" ;;
   reload | declare) import "$action" ;;
+  repair) module=rabbitmq_declare import repair ;;
   joined)
     module=rabbitmq_declare import declare
     hosts=$(tell 300 release_undeclared)
@@ -164,7 +168,7 @@ case $action in
     module=rabbitmq_streams tell 1100 streams "${serving[@]}"
     # The classic queues of this node were forgotten with it. Machines without a roll-out lack the module.
     module=rabbitmq_declare
-    [[ ! -f $bin/$module ]] || (import declare) || true
+    [[ ! -f $bin/$module ]] || (import restore) || true
     rm -f /var/lib/rabbitmq/rejoining
     ;;
   begin)

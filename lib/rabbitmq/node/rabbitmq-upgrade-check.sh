@@ -12,7 +12,7 @@ set -euo pipefail
 
 to=$1
 shift
-[[ ! ${STAGED_FILES:-} ]] || "${0%/*}/rabbitmq-policy-check" "$STAGED_FILES"
+[[ ! ${STAGED_FILES:-} ]] || "${0%/*}/rabbitmq-definitions-check" "$STAGED_FILES"
 
 refuse() {
   echo "RabbitMQ $release cannot become $to: $*" >&2

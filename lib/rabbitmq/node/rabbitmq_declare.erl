@@ -1,86 +1,102 @@
-%% Makes all that is declared exist. The import of a boot cannot be trusted with that: it hides its errors.
+%% Makes the broker as it is declared. The import of a boot cannot be trusted with that: it hides its errors.
 %%
 %% An import adds and updates, and never deletes. A queue or exchange that exists keeps its arguments.
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
 -module(rabbitmq_declare).
--export([declare/2, apply_file/2]).
--import(rabbitmq_node, [say/2, fail/3, retry/2]).
+-export([declare/2, repair/2, restore/2, apply_file/2]).
+-import(rabbitmq_node, [fail/3, retry/2]).
+-import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
+-import(rabbitmq_ledger, [entries/1, left/2]).
+-import(rabbitmq_vet, [assert_possible/4]).
+-import(rabbitmq_removal, [remove/1, holds_messages/1, farewell/1, narrowed/2, disconnect/1]).
+-import(rabbitmq_drift, [surplus/2, told/1]).
 
+-define(DEFINITIONS, "/etc/rabbitmq/definitions.json").
 %% The global parameter with the digest of the last whole import. `BROKER_PARAMETERS` reserves the name.
 -define(IMPORTED, cdktf_brokers_imported).
--define(IDENTITY,
-  [<<"name">>, <<"user">>, <<"component">>, <<"exchange">>, <<"source">>, <<"destination">>,
-    <<"routing_key">>, <<"vhost">>]).
 
-%% Items by the name of their list, as in the file.
--type definitions() :: #{binary() => [map()]}.
-
-%% Imports a file that the cluster has not taken yet. Otherwise imports only what is missing, and prints that.
+%% Ends a deploy: all hosts serve with this file. Leaves the rights that were given by hand, and says so.
 -spec declare([], rabbitmq_node:context()) -> term().
-declare([], Context) -> apply_file(missing, Context).
+declare([], Context) ->
+  tell([[label(Id), " is not declared, and stays: cdktf-brokers repair removes it"]
+    || {Id, _} <- conclude(Context)]).
 
--spec apply_file(all | missing, rabbitmq_node:context()) -> term().
-apply_file(Scope, #{nodes := Nodes, load := Load}) ->
-  {ok, Text} = file:read_file("/etc/rabbitmq/definitions.json"),
-  Digest = base64:encode(crypto:hash(sha256, Text)),
-  %% The parser's error would quote the text, which has passwords.
-  All = try rabbit_json:decode(Text) catch _:_ -> fail(1, "not_json", []) end,
-  IsTaken = Scope =:= missing andalso rabbit_runtime_parameters:value_global(?IMPORTED) =:= Digest,
-  Due = case IsTaken of true -> missing(All); false -> All end,
-  Due =:= #{} orelse begin
-    %% Both kinds of policies have a pattern. Other stacks are spared the compiler.
-    binary:match(Text, <<"\"pattern\"">>) =:= nomatch orelse begin
-      Load(node(), "rabbitmq_omissions"),
-      rabbitmq_omissions:check(Due)
-    end,
+-spec repair([], rabbitmq_node:context()) -> term().
+repair([], Context) ->
+  Surplus = conclude(Context),
+  lists:foreach(fun rabbitmq_removal:remove/1, Surplus),
+  tell([farewell({Id, delete}) || {Id, _} <- Surplus]).
+
+%% Makes what a node has lost with its disk. Its file may be older than the cluster's, and then counts for nothing.
+-spec restore([], rabbitmq_node:context()) -> term().
+restore([], #{nodes := Nodes}) ->
+  {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
+  Declared = declared(Definitions),
+  is_taken(Text) andalso import(definitions_of(missing(Declared), Declared), Nodes).
+
+%% Deletes what holds messages only now, and strikes all that has left from the ledger.
+%% Returns the rights that were given by hand.
+-spec conclude(rabbitmq_node:context()) -> [{rabbitmq_items:id(), rabbitmq_items:items()}].
+conclude(Context) ->
+  {Declared, Live, Left} = apply_file(differing, Context),
+  [remove({Id, Live}) || {Id, delete} <- Left, holds_messages(Id)],
+  tell([farewell(Each) || {Id, Policy} = Each <- Left, Policy =:= delete orelse maps:is_key(Id, Live)]),
+  rabbitmq_ledger:write(entries(Declared)),
+  [{Id, Live} || Id <- surplus(Declared, Live) -- [Id || {Id, _} <- Left]].
+
+%% Imports a file that the cluster has not taken yet. Otherwise imports only what differs, and prints that.
+%% Then removes what has left the code and holds no messages.
+%% Returns the declared items, those that the broker had before, and what has left.
+-spec apply_file(all | differing, rabbitmq_node:context()) -> tuple().
+apply_file(Scope, #{nodes := Nodes} = Context) ->
+  {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
+  {Declared, Live, Ledger} = {declared(Definitions), live(), rabbitmq_ledger:read()},
+  {Stuck, Due} = lists:partition(fun({{Kind, _}, How}) -> is_fixed(Kind) andalso How =/= missing end,
+    differing(Declared, Live)),
+  IsTaken = Scope =:= differing andalso is_taken(Text),
+  Left = left(Ledger, Definitions),
+  (IsTaken andalso Due ++ Left =:= []) orelse assert_possible(Definitions, Live, Ledger, Context),
+  rabbitmq_ledger:write(maps:merge(Ledger, entries(Declared))),
+  (IsTaken andalso Due =:= []) orelse begin
     note(<<"unfinished">>),
-    import(Due, Nodes),
-    Left = missing(Due),
-    Left =:= #{} orelse
-      fail(1, "the broker has not made ~ts: see its log, and limits such as max-queues", [listed(Left)]),
-    note(Digest),
-    IsTaken andalso say("declared again, since it was missing: ~ts", [listed(Due)])
-  end.
+    import(case IsTaken of true -> definitions_of([Id || {Id, _} <- Due], Declared); false -> Definitions end,
+      Nodes),
+    assert_made(missing(Declared)),
+    note(digest(Text))
+  end,
+  [disconnect(Id) || Id <- narrowed(Declared, Live)],
+  [remove({Id, Live}) || {Id, delete} <- Left, not holds_messages(Id)],
+  tell([[told(Each), ": declared again"] || IsTaken, Each <- Due] ++ [told(Each) || Each <- Stuck]),
+  {Declared, Live, Left}.
+
+-spec digest(binary()) -> binary().
+digest(Text) -> base64:encode(crypto:hash(sha256, Text)).
+
+-spec is_taken(binary()) -> boolean().
+is_taken(Text) -> rabbit_runtime_parameters:value_global(?IMPORTED) =:= digest(Text).
 
 -spec note(binary()) -> ok.
 note(State) -> ok = rabbit_runtime_parameters:set_global(?IMPORTED, State, <<"cdktf-brokers">>).
 
-%% Keeps the items that the broker lacks. A shovel that deletes itself after its work is never missing.
--spec missing(definitions()) -> definitions().
-missing(Definitions) ->
-  %% An export lacks internal exchanges.
-  Exchanges = [#{name => Name, vhost => Vhost} || {_, Vhost, _, Name} <- rabbit_exchange:list_names()],
-  Live = maps:from_list([{{atom_to_binary(Kind), identity(Item)}, true}
-    || {Kind, Items} <- maps:to_list((rabbit_definitions:all_definitions())#{exchanges => Exchanges}),
-       is_list(Items), Item <- Items]),
-  maps:from_list([{Kind, Missing}
-    || {Kind, Items} <- maps:to_list(Definitions),
-       [_ | _] = Missing <-
-         [[Item || Item <- Items, not maps:is_key({Kind, identity(Item)}, Live), not ends_itself(Item)]]]).
+-spec missing(rabbitmq_items:items()) -> [rabbitmq_items:id()].
+missing(Declared) -> [Id || {Id, missing} <- differing(Declared, live())].
 
--spec ends_itself(map()) -> boolean().
-ends_itself(#{<<"component">> := <<"shovel">>, <<"value">> := #{} = Value}) ->
-  maps:values(maps:with([<<"src-delete-after">>, <<"delete-after">>], Value)) -- [<<"never">>] =/= [];
-ends_itself(_) -> false.
+-spec assert_made([rabbitmq_items:id()]) -> ok.
+assert_made([]) -> ok;
+assert_made([First | Others]) ->
+  fail(1, "the broker has not made ~ts~ts: see its log, and limits such as max-queues",
+    [label(First), [[" and ", integer_to_list(length(Others)), " more"] || Others =/= []]]).
 
-%% Lists the names that tell an item apart. Exports have maps and lists, with atoms and texts.
--spec identity(map() | proplists:proplist()) -> [{binary(), binary()}].
-identity(Item) when is_map(Item) -> identity(maps:to_list(Item));
-identity(Item) ->
-  Named = [{rabbit_data_coercion:to_binary(Key), Value} || {Key, Value} <- Item],
-  [{Key, rabbit_data_coercion:to_binary(Value)} || Key <- ?IDENTITY, {Own, Value} <- Named, Own =:= Key].
-
--spec listed(definitions()) -> unicode:chardata().
-listed(Definitions) ->
-  lists:join("; ", [
-    [Kind, " (", lists:join(", ", [[Key, " ", Value] || {Key, Value} <- identity(First)]), ")"
-      | [[" and ", integer_to_list(length(Others)), " more"] || Others =/= []]]
-    || {Kind, [First | Others]} <- maps:to_list(Definitions)]).
+-spec definitions_of([rabbitmq_items:id()], rabbitmq_items:items()) -> rabbitmq_items:definitions().
+definitions_of(Ids, Declared) ->
+  lists:foldl(
+    fun({Kind, _} = Id, Lists) -> Lists#{Kind => [maps:get(Id, Declared) | maps:get(Kind, Lists, [])]} end,
+    #{}, Ids).
 
 %% A broker silently leaves queues out while fewer nodes run than its target size.
 %% A node that never came must not hold queues back, so a majority suffices, three nodes at most.
 %% The action `joined` adds the missing members later.
--spec import(definitions(), [node()]) -> ok.
+-spec import(rabbitmq_items:definitions(), [node()]) -> ok.
 import(Definitions, Nodes) ->
   Least = min(3, length(Nodes) div 2 + 1),
   set_target_size(Least),

@@ -4,7 +4,7 @@
 %% its messages, or fall to a policy with limits that nobody declared.
 %% agent/omissions.ts has the same rules.
 -module(rabbitmq_omissions).
--export([omissions/2, check/1]).
+-export([check/2]).
 -import(rabbitmq_node, [fail/3, name_of/1]).
 
 -define(LIMITS, [<<"message-ttl">>, <<"expires">>, <<"max-length">>, <<"max-length-bytes">>, <<"max-age">>]).
@@ -13,19 +13,15 @@
 -type policy() :: proplists:proplist().
 -type settings() :: #{binary() => term()}.
 
-%% Checks the definitions in the file `Path`.
--spec omissions([string()], rabbitmq_node:context()) -> term().
-omissions([Path], _) ->
-  {ok, Text} = file:read_file(Path),
-  rabbit:is_running() andalso check(rabbit_json:decode(Text)).
-
--spec check(map()) -> true.
-check(Definitions) ->
+%% `Leaving` has the policies that the deploy removes.
+-spec check(map(), [rabbitmq_items:id()]) -> true.
+check(Definitions, Leaving) ->
   Declared = [policy(Item) || Item <- maps:get(<<"policies">>, Definitions, [])],
   Operators = [policy(maps:merge(Item, Value))
     || #{<<"component">> := <<"operator_policy">>, <<"value">> := Value} = Item
          <- maps:get(<<"parameters">>, Definitions, [])],
-  Before = [rabbit_policy:list(), rabbit_policy:list_op()],
+  Before = [marked(rabbit_policy:list(), <<"policies">>, Leaving),
+    marked(rabbit_policy:list_op(), <<"parameters">>, Leaving)],
   After = lists:zipwith(fun imported/2, Before, [Declared, Operators]),
   Found = [{Problem, name_of(Queue)}
     || After =/= Before, Queue <- rabbit_amqqueue:list(),
@@ -41,12 +37,21 @@ policy(Item) ->
     {'apply-to', maps:get(<<"apply-to">>, Item, <<"all">>)}, {priority, maps:get(<<"priority">>, Item, 0)}
     | [{Key, maps:get(atom_to_binary(Key), Item)} || Key <- [vhost, name, pattern]]].
 
+-spec marked([policy()], binary(), [rabbitmq_items:id()]) -> [policy()].
+marked(Live, Kind, Leaving) ->
+  Ids = [{Vhost, Name} || {Own, #{<<"vhost">> := Vhost, <<"name">> := Name}} <- Leaving, Own =:= Kind],
+  [[{leaving, lists:member({proplists:get_value(vhost, Policy), name(Policy)}, Ids)} | Policy]
+    || Policy <- Live].
+
+-spec leaves(policy()) -> boolean().
+leaves(Policy) -> proplists:get_bool(leaving, Policy).
+
 %% Keeps the order, which decides between policies of one priority.
 -spec imported([policy()], [policy()]) -> [policy()].
 imported(Live, Declared) ->
   Id = fun(Policy) -> {proplists:get_value(vhost, Policy), name(Policy)} end,
   ById = maps:from_list([{Id(Policy), Policy} || Policy <- Declared]),
-  [maps:get(Id(Policy), ById, Policy) || Policy <- Live] ++
+  [maps:get(Id(Policy), ById, Policy) || Policy <- Live, not leaves(Policy)] ++
     maps:values(maps:without([Id(Policy) || Policy <- Live], ById)).
 
 %% Finds the policy and the operator policy of a queue. A missing one is empty.
@@ -69,11 +74,20 @@ problems(Queue, Before, After) ->
     maps:from_list([{Key, Value} || {<<"x-", Key/binary>>, _, Value} <- amqqueue:get_arguments(Queue)]),
   Next = maps:merge(Arguments, settings(After)),
   Pairs = lists:zip(Before, After),
-  [{lost, Key, Value, name(case proplists:is_defined(declared, New) of true -> New; false -> Old end)}
+  IsLimited = maps:with(?LIMITS, Next) =/= #{},
+  [case leaves(Old) of
+      true -> {removed, Key, Value, name(Old)};
+      false -> {lost, Key, Value, name(case proplists:is_defined(declared, New) of true -> New; false -> Old end)}
+    end
     || {Old, New} <- Pairs, {Key, Value} <- maps:to_list(settings([Old])),
-       not maps:is_key(Key, Next), keeps(Key, Value, Next, amqqueue:get_type(Queue))] ++
-  [{inherited, Key, Value, name(New)}
-    || {Old, New} <- Pairs, name(New) =/= name(Old), not proplists:is_defined(declared, New),
+       not maps:is_key(Key, Next), keeps(Key, Value, Next, amqqueue:get_type(Queue)),
+       %% Removing a whole policy says that its dead letters are no longer wanted, unless a limit makes them.
+       IsLimited orelse Key =:= <<"delivery-limit">> orelse not leaves(Old)] ++
+  [case leaves(Old) of
+      true -> {exposed, Key, Value, name(Old)};
+      false -> {inherited, Key, Value, name(New)}
+    end
+    || {Old, New} <- Pairs, name(New) =/= name(Old), leaves(Old) orelse not proplists:is_defined(declared, New),
        {Key, Value} <- maps:to_list(maps:with(?LIMITS, settings([New]))),
        is_shorter(Value, maps:get(Key, settings(Before), none))].
 
@@ -101,6 +115,12 @@ told({Kind, Key, Value, Policy}, [Queue | Others]) ->
     lost ->
       [Queues, " would lose a key: add ", Line, " to policy ", Policy,
         ", or take the key away with rabbitmqctl set_policy first"];
+    removed ->
+      [Queues, " would lose ", Line, " with policy ", Policy,
+        ": keep the policy, or remove it with rabbitmqctl clear_policy first"];
+    exposed ->
+      [Queues, " would get ", Line, " from another policy without policy ", Policy,
+        ": keep the policy, or remove it with rabbitmqctl clear_policy first"];
     inherited ->
       [Queues, " would get ", Line, " from policy ", Policy,
         ", which is not declared: declare it, or keep the pattern and priority that shield the queue"]

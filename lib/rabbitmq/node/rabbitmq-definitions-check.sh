@@ -1,0 +1,13 @@
+#!/bin/bash
+# Exits 1 when the definitions below folder $1 change what cannot change, or would shorten the life of messages unasked.
+# A broker that does not answer is no objection: the deploy may be there to heal it.
+set -euo pipefail
+
+path=/etc/rabbitmq/definitions.json status=0
+[[ -e $1$path ]] || exit 0
+! cmp -s "$1$path" $path || grep -qs '"pattern"' $path || exit 0
+/opt/brokers/bin/rabbitmq-health || exit 0
+answer=$(LIMIT=100 /opt/brokers/bin/rabbitmq-node vet "$1$path" 2>&1) || status=$?
+((status == 3)) || exit 0
+echo "$answer" >&2
+exit 1

@@ -1,0 +1,31 @@
+%% Tells how the broker differs from its definitions.
+-module(rabbitmq_drift).
+-export([drift/2, surplus/2, told/1]).
+-import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, may_vanish/2, label/1, tell/1]).
+-import(rabbitmq_vet, [stuck/2]).
+-import(rabbitmq_ledger, [left/2]).
+
+-spec drift([], rabbitmq_node:context()) -> term().
+drift([], _) ->
+  {_, Definitions} = rabbitmq_items:read("/etc/rabbitmq/definitions.json"),
+  {Declared, Live} = {declared(Definitions), rabbitmq_items:live()},
+  Left = [Id || {Id, delete} <- left(rabbitmq_ledger:read(), Definitions), maps:is_key(Id, Live)],
+  tell([told(Each) || {Id, How} = Each <- differing(Declared, Live),
+      How =/= missing orelse not may_vanish(Id, Declared)] ++
+    [[label(Id), " is not declared"] || Id <- lists:usort(Left ++ surplus(Declared, Live))]).
+
+%% Lists the rights that a declared user was given by hand in a declared vhost.
+-spec surplus(rabbitmq_items:items(), rabbitmq_items:items()) -> [rabbitmq_items:id()].
+surplus(Declared, Live) ->
+  Has = fun(Kind, Name) -> maps:is_key({Kind, #{<<"name">> => Name}}, Declared) end,
+  [Id || {<<"permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost}} = Id <- lists:sort(maps:keys(Live)),
+    not maps:is_key(Id, Declared), Has(<<"users">>, User), Has(<<"vhosts">>, Vhost)].
+
+%% Names only the members that differ, since the values of a user or a link may be secret.
+-spec told({rabbitmq_items:id(), missing | [{binary(), term(), term()}]}) -> unicode:chardata().
+told({Id, missing}) -> [label(Id), " is missing"];
+told({{Kind, _} = Id, Changes}) ->
+  case is_fixed(Kind) of
+    true -> stuck(Id, Changes);
+    false -> [label(Id), " differs in ", lists:join(", ", [Key || {Key, _, _} <- Changes])]
+  end.

@@ -1,0 +1,86 @@
+%% Removes items from the broker, and ends the connections that have lived on a removed right.
+-module(rabbitmq_removal).
+-export([remove/1, holds_messages/1, farewell/1, narrowed/2, disconnect/1]).
+-import(rabbitmq_node, [fail/3]).
+-import(rabbitmq_items, [label/1, is_fixed/1]).
+
+-define(ACTOR, <<"cdktf-brokers">>).
+
+%% Removes an item that the broker may lack already.
+-spec remove({rabbitmq_items:id(), rabbitmq_items:items()}) -> term().
+remove({{<<"limits">>, #{<<"user">> := User, <<"name">> := Name}}, Live}) ->
+  maps:is_key({<<"users">>, #{<<"name">> => User}}, Live) andalso
+    (catch rabbit_auth_backend_internal:clear_user_limits(User, Name, ?ACTOR));
+remove({{Kind, Names} = Id, Live}) ->
+  %% An item goes with its user, its queue or its vhost.
+  Answer = maps:is_key(Id, Live) andalso (catch delete(Kind, Names)),
+  case Answer of
+    _ when Answer =:= ok; Answer =:= false; element(1, Answer) =:= ok -> disconnect(Id);
+    _ -> maps:is_key(Id, rabbitmq_items:live()) andalso
+      fail(2, "~ts cannot be removed: ~0tP", [label(Id), Answer, 12])
+  end.
+
+-spec delete(binary(), map()) -> term().
+delete(<<"users">>, #{<<"name">> := Name}) -> rabbit_auth_backend_internal:delete_user(Name, ?ACTOR);
+delete(<<"vhosts">>, #{<<"name">> := Name}) -> rabbit_vhost:delete(Name, ?ACTOR);
+delete(<<"global_parameters">>, #{<<"name">> := Name}) -> rabbit_runtime_parameters:clear_global(Name, ?ACTOR);
+delete(<<"permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost}) ->
+  rabbit_auth_backend_internal:clear_permissions(User, Vhost, ?ACTOR);
+delete(<<"topic_permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost, <<"exchange">> := Exchange}) ->
+  rabbit_auth_backend_internal:clear_topic_permissions(User, Vhost, Exchange, ?ACTOR);
+delete(<<"bindings">>, #{<<"vhost">> := Vhost, <<"source">> := Source} = Names) ->
+  lists:foreach(fun(Binding) -> ok = rabbit_binding:remove(Binding, ?ACTOR) end,
+    [Binding || Binding <- rabbit_binding:list_for_source(rabbit_misc:r(Vhost, exchange, Source)),
+      is_named(Binding, Names)]);
+delete(Kind, #{<<"vhost">> := Vhost, <<"name">> := Name} = Names) ->
+  case Kind of
+    <<"policies">> -> rabbit_policy:delete(Vhost, Name, ?ACTOR);
+    <<"parameters">> -> rabbit_runtime_parameters:clear_any(Vhost, maps:get(<<"component">>, Names), Name, ?ACTOR);
+    <<"exchanges">> -> rabbit_exchange:delete(rabbit_misc:r(Vhost, exchange, Name), false, ?ACTOR);
+    <<"queues">> ->
+      {ok, Queue} = rabbit_amqqueue:lookup(rabbit_misc:r(Vhost, queue, Name)),
+      rabbit_amqqueue:delete(Queue, false, false, ?ACTOR)
+  end.
+
+-spec is_named(tuple(), map()) -> boolean().
+is_named({binding, _, Key, {_, _, Type, To}, Arguments}, #{<<"arguments">> := Own} = Names) ->
+  [Key, atom_to_binary(Type), To] =:=
+    [maps:get(Each, Names) || Each <- [<<"routing_key">>, <<"destination_type">>, <<"destination">>]] andalso
+    maps:from_list([{Name, Value} || {Name, _, Value} <- Arguments]) == rabbit_data_coercion:to_map(Own).
+
+%% Closes the connections of a user, or those that the user has to one vhost. A consumer is never asked again.
+-spec disconnect(rabbitmq_items:id()) -> term().
+disconnect({<<"users">>, #{<<"name">> := User}}) -> close(rabbit_connection_tracking:list_of_user(User));
+disconnect({<<"permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost}}) ->
+  Own = rabbit_connection_tracking:list_of_user(User),
+  close(Own -- (Own -- rabbit_connection_tracking:list(Vhost)));
+disconnect(_) -> ok.
+
+-spec close([tuple()]) -> term().
+close(Connections) -> rabbit_connection_tracking:close_connections(Connections, "rights were withdrawn", 0).
+
+%% Lists the declared rights that take an existing queue or exchange from their user.
+-spec narrowed(rabbitmq_items:items(), rabbitmq_items:items()) -> [rabbitmq_items:id()].
+narrowed(Declared, Live) ->
+  [Id || {{<<"permissions">>, #{<<"vhost">> := Vhost}} = Id, Wanted} <- maps:to_list(Declared),
+    #{Id := Held} <- [Live],
+    lists:any(fun(Key) -> loses(maps:get(Key, Held), maps:get(Key, Wanted), Vhost, Live) end,
+      [<<"configure">>, <<"write">>, <<"read">>])].
+
+-spec loses(binary(), binary(), binary(), rabbitmq_items:items()) -> boolean().
+loses(Same, Same, _, _) -> false;
+loses(Before, After, Vhost, Live) ->
+  Names = [case Name of <<>> -> <<"amq.default">>; _ -> Name end
+    || {Kind, #{<<"vhost">> := Own, <<"name">> := Name}} <- maps:keys(Live), Own =:= Vhost, is_fixed(Kind)],
+  Allows = fun(Pattern, Name) -> Pattern =/= <<>> andalso re:run(Name, Pattern) =/= nomatch end,
+  lists:any(fun(Name) -> Allows(Before, Name) andalso not Allows(After, Name) end, Names).
+
+-spec holds_messages(rabbitmq_items:id()) -> boolean().
+holds_messages({Kind, _}) -> Kind =:= <<"vhosts">> orelse is_fixed(Kind).
+
+%% Says what has become of an item that has left the code.
+-spec farewell({rabbitmq_items:id(), retain | delete}) -> unicode:chardata().
+farewell({Id, delete}) -> [case holds_messages(Id) of true -> "deleted "; false -> "removed " end, label(Id)];
+farewell({Id, retain}) ->
+  [label(Id), " has left the code, and stays: "
+    "to delete it, deploy it with removalPolicy: 'delete', and remove it again"].

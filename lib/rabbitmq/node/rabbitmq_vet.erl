@@ -1,0 +1,62 @@
+%% Refuses definitions that the broker would take without doing what they say, or that would lose messages.
+-module(rabbitmq_vet).
+-export([vet/2, assert_possible/4, stuck/2]).
+-import(rabbitmq_node, [fail/3]).
+-import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, label/1]).
+-import(rabbitmq_ledger, [entries/1, left/2]).
+
+-define(MOST_TOLD, 5).
+%% Arguments that a policy can set too; see "Queues" in RabbitMQ's documentation.
+-define(OF_POLICIES,
+  [<<"message-ttl">>, <<"expires">>, <<"max-length">>, <<"max-length-bytes">>, <<"max-age">>, <<"overflow">>,
+    <<"delivery-limit">>, <<"dead-letter-exchange">>, <<"dead-letter-routing-key">>,
+    <<"dead-letter-strategy">>, <<"consumer-timeout">>, <<"alternate-exchange">>]).
+
+%% Checks the definitions in the file `Path`.
+-spec vet([string()], rabbitmq_node:context()) -> term().
+vet([Path], Context) ->
+  {_, Definitions} = rabbitmq_items:read(Path),
+  rabbit:is_running() andalso
+    assert_possible(Definitions, rabbitmq_items:live(), rabbitmq_ledger:read(), Context).
+
+%% Lets a difference pass that an earlier deploy has left, so that it blocks no other change.
+-spec assert_possible(
+  rabbitmq_items:definitions(), rabbitmq_items:items(), rabbitmq_ledger:ledger(), rabbitmq_node:context()
+) -> term().
+assert_possible(Definitions, Live, Ledger, #{load := Load}) ->
+  Declared = declared(Definitions),
+  Entries = entries(Declared),
+  Changed = maps:filter(
+    fun({Kind, _} = Id, _) ->
+      is_fixed(Kind) andalso element(2, maps:get(Id, Entries)) =/= element(2, maps:get(Id, Ledger, {none, none}))
+    end, Declared),
+  Refused = [stuck(Id, Changes) || {Id, [_ | _] = Changes} <- differing(Changed, Live)],
+  Refused =:= [] orelse fail(3, "~ts", [lists:join("; ", lists:sublist(Refused, ?MOST_TOLD))]),
+  Leaving = [Id || {Id, _} <- left(Ledger, Definitions), is_policy(Id)],
+  %% Other stacks are spared the compiler.
+  lists:any(fun is_policy/1, Leaving ++ maps:keys(Declared)) andalso begin
+    Load(node(), "rabbitmq_omissions"),
+    rabbitmq_omissions:check(Definitions, Leaving)
+  end.
+
+-spec is_policy(rabbitmq_items:id()) -> boolean().
+is_policy({_, #{<<"component">> := Component}}) -> Component =:= <<"operator_policy">>;
+is_policy({Kind, _}) -> Kind =:= <<"policies">>.
+
+%% Says how a queue or an exchange differs, and what can be done instead.
+-spec stuck(rabbitmq_items:id(), [{binary(), term(), term()}]) -> unicode:chardata().
+stuck(Id, Changes) ->
+  Told = [[Key, " ", shown(Has), " in the broker and ", shown(Wants), " in the code"]
+    || {Key, Has, Wants} <- Changes],
+  %% An argument beats a policy, or the lower of two limits counts.
+  IsOfPolicy = fun({Key, Has, Wants}) ->
+    lists:member(string:prefix(Key, "x-"), ?OF_POLICIES) andalso
+      (Has =:= none orelse (is_number(Has) andalso is_number(Wants) andalso Wants < Has)) orelse
+      Key =:= <<"alternate-exchange">> andalso Has =:= none
+  end,
+  [label(Id), " has ", lists:join(", ", Told), ", which cannot change in place: declare it as it is",
+    [" and set that by a policy" || lists:all(IsOfPolicy, Changes)], ", or give it a new name"].
+
+-spec shown(term()) -> iodata().
+shown(none) -> "unset";
+shown(Value) -> rabbit_json:encode(Value).
