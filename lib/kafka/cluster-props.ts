@@ -1,7 +1,7 @@
 import { ServerProperties } from '../core/config/given-properties';
 import { HostGroupProps } from '../core/host-group';
 import { ISecret } from '../core/model/secret';
-import { TlsOptions } from '../core/model/tls';
+import { ServerTlsOptions } from '../core/model/tls';
 import { KafkaQuota, KafkaUserOptions } from './declarations/user';
 import { KafkaVersion } from './version';
 
@@ -13,13 +13,9 @@ export interface KafkaMemory {
   readonly controller?: number;
 }
 
-/**
- * The certificate that the brokers show to clients, and its key. It names what brokers tell their clients.
- * A deploy installs a new pair without a restart.
- * It refuses a key that does not fit, a missing name, and a certificate that is not valid now.
- */
+/** The TLS of brokers. The certificate names what they tell their clients. `plain: true` is refused. */
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the brokers need no more options
-export interface KafkaTls extends TlsOptions {}
+export interface KafkaTls extends ServerTlsOptions {}
 
 /**
  * How soon a cluster gives up a silent server. With `tolerant`, a server that pauses for 5 s keeps its work.

@@ -142,7 +142,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   /**
-   * Declares a topic. Removing the call leaves the topic and its messages in the cluster.
+   * Declares a topic. Removing the call leaves it in the cluster, unless its `removalPolicy` is `delete`.
    * @throws ValidationError for a bad name or option, or a repeated name
    */
   public addTopic(name: string, options: KafkaTopicOptions = {}): KafkaTopic {
@@ -208,6 +208,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
       limitSeconds: { joined: MOVE_SECONDS, leave: MOVE_SECONDS },
       checkCommand: CHECK_TOPICS,
       joinedCommand: [command, 'joined'],
+      driftCommand: [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'drift'],
       leaveCommand: [command, 'leave'],
       settleCommand: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'settle'],
     };
@@ -271,10 +272,10 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   /** Checks the names at synth, when it is known where clients connect. */
   #certificateProblems(): string[] {
     const { brokers, settings } = this.#servers;
-    const certificate = settings.tls?.certificate;
-    if (certificate === undefined) return [];
+    const { tls } = settings;
+    if (tls === undefined) return [];
     return problemsIn(() => {
-      assertNamed(this, certificate, clientListeners(this, brokers, this.advertisedAddresses).values());
+      assertNamed(this, tls, clientListeners(this, brokers, this.advertisedAddresses).values());
     });
   }
 }

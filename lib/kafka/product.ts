@@ -13,7 +13,13 @@ export const KAFKA: Product<KafkaVersion> = {
   endpoint: { port: KAFKA_PORTS.clients },
   clients: [{ name: 'broker', port: FORWARDED_PORTS_ABOVE, reach: 'each' }],
   administratorOptions: OPTIONS.KafkaAdministrator,
-  tlsOptions: OPTIONS.KafkaTls,
+  tls: {
+    options: OPTIONS.KafkaTls,
+    refusalOf: ({ plain }) =>
+      plain === true
+        ? 'tls.plain must be false, since a port of Kafka speaks either TLS or none, got true: leave it out'
+        : undefined,
+  },
   // Clients of a listener without a login are ANONYMOUS.
   assertUserName: userNameCheck('._@-', [INNER_USER, 'ANONYMOUS']),
 };

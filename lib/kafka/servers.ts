@@ -1,13 +1,13 @@
-import { assertCertificateNames, firstCertificateOf } from '../core/model/certificate';
-import { ErrorSubject } from '../core/model/errors';
+import { assertCertificateNames, knownCertificateOf } from '../core/model/certificate';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { tcpPort } from '../core/model/ports';
-import { ISecret } from '../core/model/secret';
 import { ServiceSpec } from '../core/model/service';
+import { KafkaTls } from './cluster-props';
 import { certificateNames, renderClusterJson } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
 import { BrokerConfig, renderBrokerProperties, renderControllerProperties } from './config/server-properties';
 import { forwardedPortName, forwardedPortOf, KAFKA_PORTS, KafkaMember } from './members';
-import { heapMiBOf, kafkaService, withCertificate } from './services';
+import { heapMiBOf, kafkaService, withCertificates } from './services';
 import { KafkaSettings } from './settings';
 
 /** Holds what all servers of a cluster have in common. */
@@ -26,7 +26,7 @@ export function controllerService(
   servers: KafkaServers,
   member: KafkaMember,
 ): ServiceSpec {
-  return kafkaService({
+  const service = kafkaService({
     ...servers,
     role: 'controller',
     member,
@@ -37,6 +37,7 @@ export function controllerService(
     serverProperties: renderControllerProperties(subject, { ...servers, member }),
     clusterJson: renderClusterJson({ ...servers, listeners: [] }),
   });
+  return withCertificates(service, { ...servers, member }, []);
 }
 
 /**
@@ -49,7 +50,7 @@ export function brokerService(
   broker: Omit<BrokerConfig, 'controllers' | 'settings' | 'heapMiB'>,
 ): ServiceSpec {
   const { member, listeners } = broker;
-  const { tls, memoryMiB } = servers.settings;
+  const { memoryMiB } = servers.settings;
   const heapMiB = heapMiBOf(memoryMiB.broker);
   const service = kafkaService({
     ...servers,
@@ -63,20 +64,23 @@ export function brokerService(
     serverProperties: renderBrokerProperties(subject, { ...servers, ...broker, heapMiB }),
     clusterJson: renderClusterJson({ ...servers, listeners }),
   });
-  return tls === undefined ? service : withCertificate(service, tls);
+  return withCertificates(service, { ...servers, member }, listeners);
 }
 
-/** @throws ValidationError for a certificate that a synth knows, and that lacks what brokers tell clients */
+/** @throws ValidationError unless the certificate and `serverName` have what brokers tell their clients */
 export function assertNamed(
   subject: ErrorSubject,
-  certificate: string | ISecret,
+  { certificate, serverName }: KafkaTls,
   listeners: Iterable<readonly ClientListener[]>,
 ): void {
-  assertCertificateNames(
-    subject,
-    'tls.certificate',
-    firstCertificateOf(subject, 'tls.certificate', certificate),
-    [...new Set([...listeners].flatMap(certificateNames))],
-    'brokers send their clients there',
-  );
+  const names = [...new Set([...listeners].flatMap(certificateNames))];
+  if (serverName !== undefined && names.some((name) => name !== serverName)) {
+    throw new ValidationError(
+      subject,
+      `tls.serverName must be where brokers send their clients, who expect no other name, got ${serverName} ` +
+        `beside ${names.join(', ')}: call sendClientsTo with that name, or leave it out`,
+    );
+  }
+  const way = 'brokers send their clients there';
+  assertCertificateNames(subject, 'tls.certificate', knownCertificateOf(certificate), names, way);
 }

@@ -2,12 +2,14 @@ import { shortDigest } from '../core/model/digest';
 import { javaServer, programs } from '../core/model/image-needs';
 import { tcpPort } from '../core/model/ports';
 import { SecretForm } from '../core/model/secret-form';
-import { privateFile, readableFile, serverService, withPemFile } from '../core/model/server-service';
+import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ROOT_CAUSE } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
-import { KafkaTls } from './cluster-props';
+import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
+import { certificateNames } from './config/cluster-json';
+import { ClientListener } from './config/listeners';
 import { LOG4J2_PROPERTIES } from './config/log4j2-properties';
 import { INNER_PASSWORD } from './config/server-properties';
 import { KAFKA_PORTS, KafkaMember, WATCHER_PORTS } from './members';
@@ -58,6 +60,8 @@ export function heapMiBOf(memoryMiB: number): number {
 export function kafkaService(server: KafkaService): ServiceSpec {
   const { role, member, settings, ports } = server;
   const { version, memoryMiB } = settings;
+  // A broker says itself which of its changed properties need a restart.
+  const effect = role === 'broker' ? 'reload' : 'restart';
   return serverService(KAFKA, settings, {
     name: role,
     software: { label: `Kafka ${role}` },
@@ -75,7 +79,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     stopTimeoutSeconds: 120,
     reservedMemoryMiB: memoryMiB[role],
     files: [
-      privateFile('/etc/kafka/server.properties', server.serverProperties, 'restart', 'kafka'),
+      privateFile('/etc/kafka/server.properties', server.serverProperties, effect, 'kafka'),
       readableFile('/etc/kafka/log4j2.properties', LOG4J2_PROPERTIES, 'restart'),
       readableFile('/etc/kafka/cluster.json', server.clusterJson, 'none'),
     ],
@@ -105,7 +109,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
   });
 }
 
-/** Lets a broker run the commands of its cluster. */
+/** Lets a broker run the commands of its cluster, and take properties as it runs. */
 export function withDeclarations(
   broker: ServiceSpec,
   declaredJson: string,
@@ -116,12 +120,18 @@ export function withDeclarations(
     files: [...broker.files, readableFile('/etc/kafka/declared.json', declaredJson, 'none')],
     scripts: [
       ...broker.scripts,
-      nodeScript('kafka-group'),
-      pythonScript('kafka-replicas'),
+      ...['kafka-group', 'kafka-broker'].map(nodeScript),
+      ...['kafka-replicas', 'kafka-settings'].map(pythonScript),
       ...['kafka_placement', 'kafka_moves'].map(pythonModule),
       ...declaringScripts(),
     ],
     secrets: [...broker.secrets, ...passwords],
+    operations: {
+      ...broker.operations,
+      remember: [`${SCRIPTS_DIRECTORY}/kafka-broker`, 'remember'],
+      reload: [`${SCRIPTS_DIRECTORY}/kafka-broker`, 'reload'],
+      restartCause: [`${SCRIPTS_DIRECTORY}/kafka-settings`, 'restart-cause'],
+    },
   };
 }
 
@@ -139,14 +149,36 @@ export function withTopicCheck(controller: ServiceSpec, topicsJson: string): Ser
 }
 
 function declaringScripts(): ServiceSpec['scripts'] {
-  return [pythonScript('kafka-declare'), ...['kafka_topics', 'kafka_overrides'].map(pythonModule)];
+  const modules = ['ledger', 'kafka_acls', 'kafka_users', 'kafka_topics', 'kafka_overrides'];
+  return [pythonScript('kafka-declare'), ...modules.map(pythonModule)];
 }
 
-/** Gives a broker a certificate, which it checks and takes without a restart. */
-export function withCertificate(broker: ServiceSpec, tls: KafkaTls): ServiceSpec {
-  return {
-    ...withPemFile(broker, tls, 'reload'),
-    scripts: [...broker.scripts, pythonScript('kafka-certificate'), pythonModule('key_pair')],
-    operations: { ...broker.operations, reload: [`${SCRIPTS_DIRECTORY}/kafka-certificate`, 'reload'] },
-  };
+/** Gives a server its certificates. A broker takes a new one for clients without a restart. */
+export function withCertificates(
+  server: ServiceSpec,
+  { member, settings }: Pick<KafkaService, 'member' | 'settings'>,
+  listeners: readonly ClientListener[],
+): ServiceSpec {
+  const { tls } = settings;
+  const pairs: ServedPair[] = [];
+  if (tls !== undefined && listeners.length > 0) {
+    pairs.push({
+      ...clientPair(tls, [member.address]),
+      names: certificateNames(listeners),
+      path: '/etc/kafka/tls.pem',
+      onChange: 'reload',
+      traits: ['java'],
+      ports: listeners.map(({ port }) => port),
+    });
+  }
+  if (tls?.betweenNodes !== undefined) {
+    const ports = [listeners.length > 0 ? KAFKA_PORTS.inner : KAFKA_PORTS.controller];
+    pairs.push(nodePair(tls.betweenNodes, { ports, onChange: 'restart', traits: ['java'], owner: 'kafka' }));
+  }
+  if (pairs.length === 0) return server;
+  return withPairs(
+    { ...server, scripts: [...server.scripts, nodeScript('java-pair')] },
+    member.address,
+    pairs,
+  );
 }

@@ -18,11 +18,7 @@ export interface ClusterConfig {
 
 /** Renders the file that the node scripts read. Kafka does not read it, so a change restarts nothing. */
 export function renderClusterJson({ controllers, brokers, settings, listeners }: ClusterConfig): string {
-  const tls = {
-    port: KAFKA_PORTS.clients,
-    listeners: listeners.map(({ name }) => name),
-    names: certificateNames(listeners),
-  };
+  const tls = { listeners: listeners.map(({ name }) => name) };
   const cluster = {
     innerUser: INNER_USER,
     foundingPort: KAFKA_PORTS.founding,

@@ -3,6 +3,7 @@ import { additionsTo, Properties, renderProperties, Ways } from '../../core/conf
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { Refusals } from '../../core/model/refusals';
 import { secretPlaceholder } from '../../core/model/secret';
+import { NODE_AUTHORITY_PATH } from '../../core/tls/served-pair';
 import { DEFAULT_PARTITIONS } from '../declarations/topic';
 import { INNER_USER, passwordNameOf } from '../declarations/user';
 import { KAFKA_PORTS, KafkaMember } from '../members';
@@ -142,12 +143,12 @@ function assertAllowed(subject: ErrorSubject, files: readonly Properties[], prop
 
 /** Lists what the properties `fixed` say under other names. */
 function impliedBy(fixed: Properties): Properties {
-  const { 'node.id': id = '', 'log.dirs': folder = '' } = fixed;
+  const { 'node.id': id = '', 'log.dirs': folder = '', 'listener.security.protocol.map': protocols } = fixed;
   return {
     'broker.id': id,
     'log.dir': folder,
     'metadata.log.dir': folder,
-    'security.inter.broker.protocol': 'SASL_PLAINTEXT',
+    'security.inter.broker.protocol': /CONTROLLER:(\w+)/.exec(String(protocols))?.[1] ?? '',
     'listener.name.controller.sasl.enabled.mechanisms': 'PLAIN',
     'listener.name.clients.sasl.enabled.mechanisms': SASL_MECHANISM,
     'listener.name.forwarded.sasl.enabled.mechanisms': SASL_MECHANISM,
@@ -162,7 +163,7 @@ function controllerProperties(config: ServerConfig): Properties {
     ...commonProperties(config),
     listeners: listener,
     'advertised.listeners': listener,
-    'listener.security.protocol.map': 'CONTROLLER:SASL_PLAINTEXT',
+    'listener.security.protocol.map': `CONTROLLER:${innerProtocolOf(settings)}`,
     'sasl.enabled.mechanisms': 'PLAIN',
     // A controller with a new disk replaces its former self among the voters.
     'controller.quorum.auto.join.enable': true,
@@ -203,6 +204,7 @@ function commonProperties({ member, controllers, settings }: ServerConfig): Prop
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': `User:${INNER_USER};User:${settings.administratorName}`,
     'unclean.leader.election.enable': false,
+    ...nodeTlsOf(settings, 'controller'),
   };
 }
 
@@ -212,11 +214,12 @@ function listenerProperties(config: Omit<BrokerConfig, 'heapMiB'>): Properties {
   const inner = `INNER://${member.address}:${KAFKA_PORTS.inner}`;
   const list = (first: string, text: (listener: ClientListener) => string): string =>
     [first, ...listeners.map((each) => `${each.name.toUpperCase()}:${text(each)}`)].join(',');
+  const between = innerProtocolOf(config.settings);
   const protocol = tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
   return {
     listeners: list(inner, ({ port }) => `//${member.address}:${port}`),
     'advertised.listeners': list(inner, ({ advertised }) => `//${endpointText(advertised)}`),
-    'listener.security.protocol.map': list('CONTROLLER:SASL_PLAINTEXT,INNER:SASL_PLAINTEXT', () => protocol),
+    'listener.security.protocol.map': list(`CONTROLLER:${between},INNER:${between}`, () => protocol),
     'inter.broker.listener.name': 'INNER',
     'sasl.mechanism.inter.broker.protocol': 'PLAIN',
     'sasl.enabled.mechanisms': SASL_MECHANISM,
@@ -224,6 +227,7 @@ function listenerProperties(config: Omit<BrokerConfig, 'heapMiB'>): Properties {
     'listener.name.inner.plain.sasl.jaas.config': PLAIN_LOGIN,
     ...Object.fromEntries(listeners.flatMap(({ name }) => loginsOf(`listener.name.${name}`, plainUsers))),
     ...(tls === undefined ? {} : TLS_PROPERTIES),
+    ...nodeTlsOf(config.settings, 'inner'),
   };
 }
 
@@ -251,6 +255,26 @@ const TLS_PROPERTIES: Properties = {
   'ssl.allow.dn.changes': true,
   'ssl.allow.san.changes': true,
 };
+
+function innerProtocolOf({ tls }: KafkaSettings): string {
+  return tls?.betweenNodes === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
+}
+
+/** Lets both ends of a listener verify each other by the hosts' authority, without a name for each host. */
+function nodeTlsOf({ tls }: KafkaSettings, listener: 'inner' | 'controller'): Properties {
+  if (tls?.betweenNodes === undefined) return {};
+  const values = {
+    'keystore.type': 'PEM',
+    'keystore.location': '/run/kafka/node.pem',
+    'truststore.type': 'PEM',
+    'truststore.location': NODE_AUTHORITY_PATH,
+    'client.auth': 'required',
+    'endpoint.identification.algorithm': '',
+  };
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [`listener.name.${listener}.ssl.${name}`, value]),
+  );
+}
 
 /** Renders our properties, then the defaults that the user has left alone, then the user's. */
 function render(

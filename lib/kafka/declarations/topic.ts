@@ -2,6 +2,7 @@ import { givenProperties, ServerProperties } from '../../core/config/given-prope
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
+import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 
 /** Counts the partitions of a new topic that does not say. */
@@ -11,7 +12,7 @@ const MOST_PARTITIONS = 9000;
 const OWN_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', '__cluster_metadata'];
 
 /** Settings of a topic. An omitted option applies only to a new topic. */
-export interface KafkaTopicOptions {
+export interface KafkaTopicOptions extends RemovalOptions {
   /**
    * 1 to 9,000. It can only grow, and growing sends keys to other partitions.
    * @default what the topic has, or 3
@@ -72,7 +73,8 @@ export function topicDeclaration(
   const least = config['min.insync.replicas'];
   if (least !== undefined)
     assertInteger(subject, `min.insync.replicas of topic ${name}`, Number(least), 1, copies);
-  return { name, ...defined({ partitions, replicationFactor, config: options.config && config }) };
+  const written = defined({ partitions, replicationFactor, config: options.config && config });
+  return { name, ...written, ...removalOf(subject, options) };
 }
 
 /** Counts the replicas of all partitions of a topic, if it is new. */

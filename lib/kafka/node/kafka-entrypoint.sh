@@ -30,9 +30,11 @@ home=/var/lib/kafka
 [[ $(stat -c %U "$home") == kafka ]] || chown -R kafka: "$home"
 mkdir -p /run/kafka
 rm -f /run/kafka/{accepted-losses,recovering}
+install -m 600 /etc/kafka/server.properties /run/kafka/started.properties
 echo -n 'is starting' >/run/kafka/waiting
 touch /run/brokers/started
-[[ ! -e /etc/kafka/tls.pem ]] || /opt/brokers/bin/kafka-certificate start
+[[ ! -e /etc/kafka/tls.pem ]] || /opt/brokers/bin/java-pair /etc/kafka/tls.pem /run/kafka/tls.pem kafka
+[[ ! -e /etc/ssl/brokers/node.pem ]] || /opt/brokers/bin/java-pair /etc/ssl/brokers/node.pem /run/kafka/node.pem kafka
 while :; do
   /opt/brokers/bin/kafka-watcher run $$ || sleep 1
 done &
@@ -41,6 +43,8 @@ done &
 wait $!
 
 cd "$home"
+# Takes back the configs that stood in for this file until the start.
+[[ ! -v REPLICATION_PORT ]] || /opt/brokers/bin/kafka-settings apply 86400 &
 server=(setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
   -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent
   -XX:+ExitOnOutOfMemoryError -Dlog4j2.configurationFile=/etc/kafka/log4j2.properties

@@ -138,10 +138,6 @@ def cluster_troubles(broker: Connection, partitions: list[Partition]) -> list[st
 
 
 def check(folder: str) -> None:
-    if Path(folder, "etc/kafka/tls.pem").exists():
-        program = Path(__file__).with_name("kafka-certificate")
-        if subprocess.run([program, "check", folder], check=False).returncode:
-            raise SystemExit(1)
     properties = Path(folder + str(cluster.PROPERTIES))
     if properties.read_bytes() == cluster.PROPERTIES.read_bytes():
         return

@@ -1,8 +1,9 @@
-"""Keeps the retention of a broker's last start, since a deploy cannot ask brokers that are down."""
+"""Keeps the retention that a broker has last run with, since a deploy cannot ask brokers that are down."""
 
 import contextlib
 import json
 import re
+from pathlib import Path
 
 from kafka_cluster import PROPERTIES
 from kafka_logs import HOME
@@ -12,11 +13,15 @@ from node_command import Trouble
 RECORD = HOME / "retention.json"
 
 
+def properties_in(file: Path) -> dict[str, str]:
+    lines = re.findall(r"(?m)^([^=#\n]+)=(.*)$", file.read_text())
+    return {name: value.strip() for name, value in lines}
+
+
 def assert_nothing_dropped() -> None:
-    """Raises Trouble if the properties keep less than at the last start by an omission. Else records them."""
+    """Raises Trouble if the properties keep less than the recorded ones by an omission. Else records them."""
     names = {name for setting in SETTINGS for name in setting.properties}
-    lines = re.findall(r"(?m)^([\w.]+)=(.*)$", PROPERTIES.read_text())
-    now = {name: value.strip() for name, value in lines if name in names}
+    now = {name: value for name, value in properties_in(PROPERTIES).items() if name in names}
     before = {}
     with contextlib.suppress(FileNotFoundError, ValueError):
         before = json.loads(RECORD.read_text())

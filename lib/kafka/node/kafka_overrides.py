@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 import kafka_cluster as cluster
+from kafka_acls import create, run_time_configs, run_time_marks
 from kafka_cluster import BROKER
 from kafka_protocol import Connection
 from kafka_retention import Defaults
@@ -15,18 +16,24 @@ class Override(NamedTuple):
     # Is a broker's id, or empty for all brokers.
     broker: str
     name: str
+    # Is the declared value, where a running broker has started with another.
+    value: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.name} of {f'broker {self.broker}' if self.broker else 'all brokers'}"
 
     def take_back(self, connection: Connection) -> None:
-        change = cluster.config_change(BROKER, self.broker, {self.name: None})
+        if self.value:
+            create(connection, run_time_marks(int(self.broker), [(self.name, self.value)]))
+        change = cluster.config_change(BROKER, self.broker, {self.name: self.value or None})
         connection.ask("IncrementalAlterConfigs", Resources=[change])
-        whose = f"broker {self.broker}" if self.broker else "all brokers"
-        print(f"took back {self.name} of {whose}, which was set by hand and beat brokerProperties")
+        print(f"took back {self}, which was set by hand and beat brokerProperties")
 
 
 class BrokerConfigs(NamedTuple):
     defaults: Defaults
     overrides: set[Override]
-    # Holds the properties of the file that the broker has started with.
+    # Holds the properties that the broker has started with, or that a deploy has given it since.
     written: Mapping[str, str]
 
 
@@ -40,7 +47,8 @@ def read(connection: Connection, broker: int, given: Mapping[str, str]) -> Broke
     resource = {"ResourceType": BROKER, "ResourceName": str(broker)}
     entries = connection.ask("DescribeConfigs", Resources=[resource], IncludeSynonyms=True)
     layers: dict[int, dict[str, str]] = {OF_FILE: {}, OF_CLUSTER: {}, OF_BROKER: {}}
-    overrides = set()
+    beating = set()
+    deployed = run_time_configs(connection, broker)
     for entry in entries["Results"][0]["Configs"]:
         # Kafka lists the weaker names of a value under a stronger one, such as hours under milliseconds.
         # A listener's own property beats the general one, wherever that is set.
@@ -52,14 +60,24 @@ def read(connection: Connection, broker: int, given: Mapping[str, str]) -> Broke
             if source not in layers or value is None:
                 continue
             layers[source][name] = value
+            if source == OF_BROKER and (name, value) in deployed:
+                continue
             if is_given and source != OF_FILE and value != given.get(name) and not is_operation(name):
-                overrides.add(Override(str(broker) if source == OF_BROKER else "", name))
+                beating.add((source, name))
+    is_stale = {name for name, value in given.items() if layers[OF_FILE].get(name) != value}
+    overrides = {
+        Override(str(broker), name, given[name] if name in is_stale else "")
+        if source == OF_BROKER
+        else Override("", name)
+        for source, name in beating
+    }
     by_hand = layers[OF_CLUSTER] | layers[OF_BROKER]
     staying = {
         name: value
-        for source, whose in ((OF_CLUSTER, ""), (OF_BROKER, str(broker)))
+        for source in (OF_CLUSTER, OF_BROKER)
         for name, value in layers[source].items()
-        if (whose, name) not in overrides
+        if (source, name) not in beating and (source != OF_BROKER or (name, value) not in deployed)
     }
     defaults = Defaults(layers[OF_FILE] | by_hand, {**given, **staying}, given)
-    return BrokerConfigs(defaults, overrides, layers[OF_FILE])
+    written = layers[OF_FILE] | dict(layers[OF_BROKER].items() & deployed)
+    return BrokerConfigs(defaults, overrides, written)

@@ -6,9 +6,11 @@ import io
 import json
 import re
 import socket
+import ssl
 import struct
 import zipfile
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from node_command import NO_ANSWER, Trouble
@@ -25,12 +27,14 @@ VERSIONS = {
     "CreatePartitions": 3,
     "CreateTopics": 7,
     "DeleteAcls": 3,
+    "DeleteTopics": 5,
     "DescribeAcls": 3,
     "DescribeClientQuotas": 1,
     "DescribeCluster": 2,
     "DescribeConfigs": 4,
     "DescribeLogDirs": 4,
     "DescribeQuorum": 2,
+    "DescribeUserScramCredentials": 0,
     "ElectLeaders": 2,
     "IncrementalAlterConfigs": 1,
     "ListPartitionReassignments": 0,
@@ -50,6 +54,9 @@ NUMBERS = {
     "float64": ">d",
     "uuid": ">16s",
 }
+# Exists where the server of this container speaks TLS to the others.
+NODE_PAIR = Path("/run/kafka/node.pem")
+NODE_AUTHORITY = "/etc/ssl/brokers/node-authority.pem"
 CONNECT_SECONDS = 2
 ANSWER_SECONDS = 10
 
@@ -162,6 +169,15 @@ def failures(value: Any) -> Iterator[Message]:
             yield from failures(part)
 
 
+def secured(connection: socket.socket) -> socket.socket:
+    """Trusts whatever the authority of the hosts has signed, as the servers do."""
+    context = ssl.create_default_context(cafile=NODE_AUTHORITY)
+    context.check_hostname, context.verify_flags = False, ssl.VERIFY_X509_PARTIAL_CHAIN
+    context.load_cert_chain(NODE_PAIR)
+    connection.settimeout(ANSWER_SECONDS)
+    return context.wrap_socket(connection)
+
+
 class Connection:
     """A connection to one server, logged in with SASL/PLAIN."""
 
@@ -169,6 +185,8 @@ class Connection:
         self.title = title
         try:
             self.socket = socket.create_connection((address, port), CONNECT_SECONDS)
+            if NODE_PAIR.exists():
+                self.socket = secured(self.socket)
         except OSError as error:
             raise NoAnswer(f"{title} accepts no connection ({error.strerror or error})") from None
         self.stream = self.socket.makefile("rb")

@@ -1,20 +1,22 @@
 """Compares the declared topics with those of the cluster, and makes or changes them."""
 
 import math
-from collections import Counter
-from collections.abc import Iterator
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
 import kafka_cluster as cluster
-from kafka_cluster import TOPIC
+from kafka_cluster import TOPIC, UNKNOWN_TOPIC_OR_PARTITION
 from kafka_overrides import is_operation
 from kafka_protocol import Connection, Message, Refusal
 from kafka_retention import Defaults, taken_back, topic_losses
+from ledger import DELETE, Entry
 from node_command import Trouble
 
 SET_ON_TOPIC = 1
 # INVALID_TOPIC_EXCEPTION, INVALID_CONFIG, INVALID_REQUEST and POLICY_VIOLATION do not pass with time.
 LASTING = 17, 40, 42, 44
+TOPIC_DELETION_DISABLED = 73
 TIMEOUT_MILLISECONDS = 60_000
 
 
@@ -25,6 +27,8 @@ class Topic(NamedTuple):
     # Is 0 for a topic that does not exist.
     partitions: int
     own: dict[str, str]
+    # Has each number of replicas that a partition has.
+    copies: set[int]
 
     @property
     def name(self) -> str:
@@ -38,6 +42,18 @@ class Topic(NamedTuple):
         """Lists the configs that differ. None takes one back."""
         gone: dict[str, str | None] = dict.fromkeys(sorted(taken_back(self.own, self.declared.get("config"))))
         return gone | {key: value for key, value in self.config.items() if value != self.own.get(key)}
+
+    def differences(self) -> Iterator[str]:
+        if self.partitions == 0:
+            yield f"topic {self.name} is missing"
+            return
+        if (count := self.declared.get("partitions", self.partitions)) != self.partitions:
+            yield f"topic {self.name} has {self.partitions} partitions, declared are {count}"
+        if (copies := self.declared.get("replicationFactor")) and self.copies != {copies}:
+            yield f"topic {self.name} has partitions with other than the declared {copies} replicas"
+        for key, value in self.changes().items():
+            wanted = "none is declared" if value is None else f"declared is {value}"
+            yield f"topic {self.name} has {key}={self.own.get(key, 'its default')}, and {wanted}"
 
     def problems(self, defaults: Defaults) -> Iterator[str]:
         if self.partitions == 0:
@@ -90,7 +106,10 @@ class Topic(NamedTuple):
 
 
 def read(broker: Connection, declared: Message) -> list[Topic]:
-    counts = Counter(each.topic for each in cluster.partitions(broker))
+    partitions = cluster.partitions(broker)
+    counts, copies = Counter(each.topic for each in partitions), defaultdict(set)
+    for each in partitions:
+        copies[each.topic].add(len(each.replicas))
     existing = [each["name"] for each in declared["topics"] if each["name"] in counts]
     configs = cluster.configs(broker, TOPIC, existing)
     return [
@@ -102,9 +121,27 @@ def read(broker: Connection, declared: Message) -> list[Topic]:
                 for each in configs.get(topic["name"], [])
                 if each["ConfigSource"] == SET_ON_TOPIC and not is_operation(each["Name"])
             },
+            copies[topic["name"]],
         )
         for topic in declared["topics"]
     ]
+
+
+def retire(broker: Connection, left: Iterable[Entry]) -> list[str]:
+    """Deletes the topics that have left the code with that policy, and says what has become of each."""
+    existing = {each.topic for each in cluster.partitions(broker)}
+    present = [entry for entry in left if entry.name in existing]
+    for name in [entry.name for entry in present if entry.policy == DELETE]:
+        try:
+            broker.ask("DeleteTopics", (UNKNOWN_TOPIC_OR_PARTITION,), TopicNames=[name], TimeoutMs=60_000)
+        except Refusal as refusal:
+            if refusal.code != TOPIC_DELETION_DISABLED:
+                raise
+            raise Trouble(
+                f"topic {name} cannot be deleted while delete.topic.enable is false: "
+                "allow that, or deploy the topic again without removalPolicy"
+            ) from None
+    return [entry.farewell() for entry in present]
 
 
 def assert_served(broker: Connection, declared: Message, before: list[Topic]) -> None:

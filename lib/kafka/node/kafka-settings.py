@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+# kafka-settings ACTION
+# Gives the broker in this container changed properties without a restart, as configs of its own.
+#   remember        notes the properties that the broker has started with, unless its start has done so
+#   restart-cause   prints the changed properties that the broker takes only at a start
+#   apply [SECONDS] makes the broker follow its file, once it answers within this time
+#   renew           makes the broker read its certificate again
+import contextlib
+import fcntl
+import re
+import shutil
+from collections.abc import Mapping
+from pathlib import Path
+
+import kafka_acls as acls
+import kafka_cluster as cluster
+from kafka_cluster import BROKER, PROPERTIES
+from kafka_last_start import assert_nothing_dropped, properties_in
+from kafka_overrides import OF_BROKER, OF_FILE
+from kafka_protocol import Connection, Message
+from node_command import Trouble, main, until
+
+STARTED = Path("/run/kafka/started.properties")
+# Kafka takes these at run time only in part, or only with secrets that it would have to store.
+OF_LISTENERS = re.compile(r"listener|ssl\.|sasl\.|principal\.|metric\.reporters")
+KEY_STORE = "/run/kafka/tls.pem"
+OF_DEFAULT = 5
+
+
+def remember() -> None:
+    if not STARTED.exists():
+        STARTED.touch(0o600)
+        shutil.copyfile(PROPERTIES, STARTED)
+
+
+def changed() -> dict[str, str | None]:
+    """Lists the properties that differ from those of the start. None stands for one that has left."""
+    before, now = properties_in(STARTED), properties_in(PROPERTIES)
+    return {name: now.get(name) for name in sorted(before | now) if before.get(name) != now.get(name)}
+
+
+def configs(broker: Connection) -> dict[str, Message]:
+    resource = {"ResourceType": BROKER, "ResourceName": str(cluster.myself().id)}
+    answer = broker.ask("DescribeConfigs", Resources=[resource], IncludeSynonyms=True)
+    return {each["Name"]: each for each in answer["Results"][0]["Configs"]}
+
+
+def run_time_value(config: Message | None, value: str | None) -> str | None:
+    """Returns the config that has the effect of `value` in the file, if there is one."""
+    if config is None or config["ReadOnly"] or config["IsSensitive"] or OF_LISTENERS.search(config["Name"]):
+        return None
+    if value is not None:
+        # Java reads escapes in a file, and not in a config.
+        return None if "\\" in value else value
+    weaker = [each for each in config["Synonyms"] if each["Name"] != config["Name"]]
+    if any(each["Source"] == OF_FILE for each in weaker):
+        return None
+    own = [each for each in config["Synonyms"] if each not in weaker and each["Source"] == OF_DEFAULT]
+    return str(own[0]["Value"]) if own else None
+
+
+def wanted(known: dict[str, Message]) -> dict[str, str | None]:
+    return {name: run_time_value(known.get(name), value) for name, value in changed().items()}
+
+
+def alter(broker: Connection, values: Mapping[str, str | None], trial: bool = False) -> None:
+    if values:
+        change = cluster.config_change(BROKER, str(cluster.myself().id), values)
+        broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=trial)
+
+
+def own_value(config: Message | None) -> str | None:
+    """Returns the value that beats the file on this broker."""
+    synonyms = [each for each in config["Synonyms"] if each["Name"] == config["Name"]] if config else []
+    return next((str(each["Value"]) for each in synonyms if each["Source"] == OF_BROKER), None)
+
+
+def outdated(broker: Connection, known: dict[str, Message]) -> dict[str, str | None]:
+    """Takes back what earlier deploys have set. Kafka keeps that over a restart, and it beats the file."""
+    deployed = acls.run_time_configs(broker, cluster.myself().id)
+    return {name: None for name, value in deployed if own_value(known.get(name)) == value}
+
+
+def restart_cause() -> None:
+    if not STARTED.exists() or not changed():
+        return
+    names = list(changed())
+    # A broker that does not answer needs a restart for all. So does one that refuses a value as it runs.
+    with contextlib.suppress(Trouble):
+        broker = cluster.connect_to_own()
+        values = wanted(known := configs(broker))
+        if stubborn := [name for name, value in values.items() if value is None]:
+            names = stubborn
+        else:
+            alter(broker, outdated(broker, known) | values, trial=True)
+            return
+    print(cluster.some(names))
+
+
+def assert_served(values: dict[str, str | None]) -> None:
+    known = configs(cluster.connect_to_own())
+    if missing := [name for name, value in values.items() if own_value(known.get(name)) != value]:
+        raise Trouble(f"the broker has not taken {cluster.some(missing)}: see its log")
+
+
+def follow_file() -> None:
+    """Marks a config before it is set, and unmarks it after it has gone."""
+    broker, me = cluster.connect_to_own(), cluster.myself().id
+    known, before = configs(broker), acls.run_time_configs(broker, me)
+    values = wanted(known)
+    # The roll-out restarts the broker for a file that it cannot follow.
+    if None in values.values() or not (values or before):
+        return
+    assert_nothing_dropped()
+    after = {(name, value) for name, value in values.items() if value is not None}
+    acls.create(broker, acls.run_time_marks(me, after - before))
+    changes = outdated(broker, known) | values
+    alter(broker, changes)
+    until(30, lambda: assert_served(changes))
+    acls.delete(broker, acls.run_time_marks(me, before - after))
+
+
+def apply(seconds: str = "90") -> None:
+    def attempt() -> None:
+        with STARTED.open() as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            follow_file()
+
+    until(int(seconds), attempt)
+
+
+def renew() -> None:
+    """Kafka reads a key store again whenever its location is set, even to the same path."""
+    names = [f"listener.name.{name}.ssl.keystore.location" for name in cluster.DECLARED["tls"]["listeners"]]
+    change = cluster.config_change(BROKER, str(cluster.myself().id), dict.fromkeys(names, KEY_STORE))
+    broker = until(60, cluster.connect_to_own)
+    broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=True)
+    until(60, lambda: cluster.connect_to_own().ask("IncrementalAlterConfigs", Resources=[change]))
+
+
+main({"remember": remember, "restart-cause": restart_cause, "apply": apply, "renew": renew})

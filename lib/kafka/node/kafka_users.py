@@ -1,0 +1,130 @@
+"""Compares the declared users, rights and quotas with those of the cluster, and makes or removes them."""
+
+import hashlib
+import os
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import kafka_acls
+import kafka_cluster as cluster
+from kafka_acls import ALLOW, DENY, LITERAL, OPERATIONS, PREFIXED, RESOURCES, Acl, batches
+from kafka_protocol import Connection, Message
+
+SCRAM_SHA_512, ITERATIONS = 2, 4096
+RESOURCE_NOT_FOUND = 91
+# Has the quota of each user. None names the default.
+Quotas = dict[str | None, dict[str, float]]
+
+
+def mark_of(principal: str) -> Acl:
+    """Marks a user as declared, so that a later deploy may remove it."""
+    return kafka_acls.mark(principal, "declared")
+
+
+def acls_of(user: Message) -> set[Acl]:
+    principal = f"User:{user['name']}"
+    acls = {mark_of(principal)}
+    for rule in user["rules"]:
+        permission, kind, name, *operations = rule
+        pattern = PREFIXED if name != "*" and name.endswith("*") else LITERAL
+        resource = RESOURCES[kind], name[:-1] if pattern == PREFIXED else name, pattern
+        right = DENY if permission == "deny" else ALLOW
+        acls |= {Acl(principal, *resource, OPERATIONS[each], right) for each in operations}
+    return acls
+
+
+def credential_of(user: Message) -> Message:
+    salt, password = os.urandom(16), (cluster.SECRETS / user["secret"]).read_bytes()
+    return {
+        "Name": user["name"],
+        "Mechanism": SCRAM_SHA_512,
+        "Iterations": ITERATIONS,
+        "Salt": salt,
+        "SaltedPassword": hashlib.pbkdf2_hmac("sha512", password, salt, ITERATIONS),
+    }
+
+
+def quotas_of(broker: Connection) -> Quotas:
+    users = {"EntityType": "user", "MatchType": 2}
+    default = {"EntityType": "user", "MatchType": 1}
+    return {
+        entry["Entity"][0]["EntityName"]: {each["Key"]: each["Value"] for each in entry["Values"]}
+        for component in (users, default)
+        for entry in broker.ask("DescribeClientQuotas", Components=[component], Strict=True)["Entries"]
+    }
+
+
+def name_of(principal: str) -> str:
+    return principal.removeprefix("User:")
+
+
+def whose_quota(name: str | None) -> str:
+    return "the default quota" if name is None else f"quota of user {name}"
+
+
+def right_of(acl: Acl) -> str:
+    operation = next((name for name, code in OPERATIONS.items() if code == acl.Operation), acl.Operation)
+    kind = next((name for name, code in RESOURCES.items() if code == acl.ResourceType), "resource")
+    name = acl.ResourceName + "*" * (acl.ResourcePatternType == PREFIXED)
+    what = "ban" if acl.PermissionType == DENY else "right"
+    return f"{what} {operation} of user {name_of(acl.Principal)} on {kind} {name}"
+
+
+class Users(NamedTuple):
+    """The declared users, and what the cluster has otherwise."""
+
+    declared: list[Message]
+    marked: set[str]
+    former: list[str]
+    missing: set[Acl]
+    surplus: set[Acl]
+    # Has the wanted and the present quota, where they differ.
+    quotas: dict[str | None, tuple[dict[str, float], dict[str, float]]]
+
+    def differences(self, broker: Connection) -> Iterator[str]:
+        """Cannot tell a changed password, since Kafka shows neither salt nor hash."""
+        results = broker.ask("DescribeUserScramCredentials", (RESOURCE_NOT_FOUND,))["Results"]
+        known = {
+            each["User"]
+            for each in results
+            if any(info["Mechanism"] == SCRAM_SHA_512 for info in each["CredentialInfos"])
+        }
+        yield from (f"user {each['name']} is missing" for each in self.declared if each["name"] not in known)
+        yield from (f"{right_of(acl)} is missing" for acl in sorted(self.missing))
+        yield from (f"{right_of(acl)} is not declared" for acl in sorted(self.surplus))
+        yield from (f"{whose_quota(name)} differs" for name in self.quotas)
+
+    def apply(self, broker: Connection) -> None:
+        """Writes a user's mark first and removes it last, so that an interrupted run can go on."""
+        kafka_acls.create(broker, self.missing)
+        for batch in batches([credential_of(user) for user in self.declared]):
+            broker.ask("AlterUserScramCredentials", Deletions=[], Upsertions=batch)
+        for batch in batches([{"Name": name, "Mechanism": SCRAM_SHA_512} for name in self.former]):
+            broker.ask("AlterUserScramCredentials", (RESOURCE_NOT_FOUND,), Deletions=batch, Upsertions=[])
+        for name, (quota, before) in self.quotas.items():
+            changes = [
+                {"Key": key, "Value": quota.get(key), "Remove": key not in quota} for key in quota | before
+            ]
+            entity = [{"EntityType": "user", "EntityName": name}]
+            broker.ask("AlterClientQuotas", Entries=[{"Entity": entity, "Ops": changes}])
+            print("changed", whose_quota(name))
+        kafka_acls.delete(broker, sorted(self.surplus, key=lambda acl: acl == mark_of(acl.Principal)))
+        for principal in sorted({acl.Principal for acl in self.missing | self.surplus}):
+            name = name_of(principal)
+            known = "removed" if name in self.former else "changed rights of"
+            print(known if principal in self.marked else "made", "user", name)
+
+
+def read(broker: Connection, declared: Message, existing: set[Acl]) -> Users:
+    wanted = {acl for user in declared["users"] for acl in acls_of(user)}
+    principals = {acl.Principal for acl in wanted}
+    marked = {acl.Principal for acl in existing if acl == mark_of(acl.Principal)}
+    former = sorted(name_of(principal) for principal in marked - principals)
+    surplus = {acl for acl in existing - wanted if acl.Principal in marked | principals}
+    quotas: Quotas = {user["name"]: user["quota"] for user in declared["users"]}
+    quotas |= {name: {} for name in former}
+    quotas[None] = declared["defaultQuota"]
+    present = quotas_of(broker)
+    pairs = {name: (quota, present.get(name, {})) for name, quota in quotas.items()}
+    differing = {name: pair for name, pair in pairs.items() if pair[0] != pair[1]}
+    return Users(declared["users"], marked, former, wanted - existing, surplus, differing)
