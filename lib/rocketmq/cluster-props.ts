@@ -2,7 +2,7 @@ import { ServerProperties } from '../core/config/given-properties';
 import { HostGroupProps } from '../core/host-group';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
-import { TlsOptions } from '../core/model/tls';
+import { ServerTlsOptions } from '../core/model/tls';
 import { OPTIONS } from './options.generated';
 import { RocketMqVersion } from './version';
 
@@ -29,19 +29,12 @@ export interface RocketMqMemory {
 }
 
 /**
- * The certificate that the proxies show to clients, and its key.
- * A deploy installs a new pair without a restart.
- * It refuses a key that does not fit, and a certificate that is expired or not valid yet.
+ * The TLS of the proxies. `betweenNodes` is refused.
  * @typeParam Certificate a text by default, as released programs read it. A cluster also takes a secret
  */
-export interface RocketMqTls<Certificate extends string | ISecret = string> extends TlsOptions {
+export interface RocketMqTls<Certificate extends string | ISecret = string> extends ServerTlsOptions {
   /** PEM certificate for the name or address that clients connect to, followed by its issuers. */
   readonly certificate: Certificate;
-  /**
-   * Name or IPv4 address that clients connect to. A certificate without it is refused.
-   * @default no name is checked
-   */
-  readonly serverName?: string;
 }
 
 /**
@@ -61,7 +54,7 @@ export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = OPTIONS.RocketMqMemo
 /** The user who may do everything. */
 export interface RocketMqAdministrator {
   /**
-   * After a change the former user keeps all rights, until you delete it on the brokers.
+   * Another name removes the former user.
    * @default 'administrator'
    */
   readonly name?: string;

@@ -36,8 +36,8 @@ import { ClusterHosts, RocketMqHost } from './hosts';
 import { placeGroups } from './placement';
 import { directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ } from './product';
-import { checkTls } from './proxy-certificate';
-import { directMiB } from './services';
+import { withoutKeyAsText } from './proxy-certificate';
+import { directMiB, JOINED } from './services';
 import { RocketMqVersion } from './version';
 
 /** An odd number, of which two are a majority. */
@@ -83,7 +83,7 @@ export class RocketMqCluster
     private readonly props: RocketMqClusterProps<string | ISecret>,
   ) {
     const options = new.target === RocketMqCluster ? ROCKETMQ_CLUSTER_PROPS : undefined;
-    super(scope, id, withAdministratorPassword(id, props), ROCKETMQ, options);
+    super(scope, id, withAdministratorPassword(id, withoutKeyAsText(props)), ROCKETMQ, options);
     const name = this.hostGroupName;
     const { openFiles, innerPassword } = this.commonSettings;
     const { hosts: count = 3, replication = 'controllers' } = props;
@@ -101,7 +101,6 @@ export class RocketMqCluster
     if (replication === 'sync' && copies === 1) {
       throw new ValidationError(this, "replication 'sync' needs copies 2 or more, got 1: use 'async'");
     }
-    if (props.tls !== undefined) checkTls(this, props.tls);
     const memoryMiB = this.memory();
     const layout = { replication, copies, directMiB: directMiB(memoryMiB.broker) };
     const { settings, hosts } = Refusals.gather(this, (refusals) => {
@@ -292,7 +291,8 @@ export class RocketMqCluster
       readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
       commandService: 'name-server',
       limitSeconds: { joined: 1200, leave: 3600 },
-      joinedCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-joined`],
+      joinedCommand: [JOINED],
+      driftCommand: [JOINED, 'drift'],
       leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
     };
   }

@@ -19,8 +19,8 @@ import { ServerSettings } from './config/server-settings';
 import { RocketMqDeclarations } from './declarations/declarations';
 import { BrokerGroup } from './placement';
 import { brokerMetricsPort, brokerPort, brokerPorts, ROCKETMQ_PORTS } from './ports';
-import { certificateParts } from './proxy-certificate';
-import { DATA_DIRECTORY, RocketMqRole, rocketMqService, RocketMqService } from './services';
+import { withCertificate } from './proxy-certificate';
+import { DATA_DIRECTORY, JOINED, RocketMqRole, rocketMqService, RocketMqService } from './services';
 import { RocketMqVersion } from './version';
 
 /** A host of a cluster. */
@@ -202,9 +202,11 @@ export class ClusterHosts {
       ],
       memoryMiB: this.props.memoryMiB.nameServer,
       files: [file('name-server.conf', text), cluster, file('declared.json', declared.render(), 'none')],
+      operations: { remember: [JOINED, 'remember'] },
       secrets: declared.secrets().map((secret) => ({ ...secret, onChange: 'none' })),
       scripts: [
         ...['rocketmq-joined', 'rocketmq-leave'].map(pythonScript),
+        ...['ledger', 'rocketmq_ledger', 'rocketmq_users'].map(pythonModule),
         ...(host.name in peers ? [pythonScript('rocketmq-controller'), pythonModule('rocketmq_peers')] : []),
       ],
     });
@@ -270,8 +272,7 @@ export class ClusterHosts {
     const { tls, metrics } = this.props;
     const metricsPort = metrics ? proxyMetrics : undefined;
     const text = this.proxyJson(this.subject, host, this.remotingAddress(host));
-    const certificate = tls === undefined ? undefined : certificateParts(tls);
-    return this.service(host, 'proxy', {
+    const service = this.service(host, 'proxy', {
       port: grpcProxy,
       ports: [
         tcpPort('grpc', grpcProxy, 'clients'),
@@ -279,9 +280,9 @@ export class ClusterHosts {
         ...metricsPorts(metricsPort),
       ],
       memoryMiB: this.props.memoryMiB.proxy,
-      ...certificate,
-      files: [file('proxy.json', text), cluster, ...(certificate?.files ?? [])],
+      files: [file('proxy.json', text), cluster],
     });
+    return tls === undefined ? service : withCertificate(service, host.address, tls);
   }
 
   private replication(host: RocketMqHost, { hosts }: BrokerGroup): ReplicationConfig {

@@ -1,5 +1,6 @@
 import { Product } from '../core/model/product';
 import { assertUserName } from './declarations/names';
+import { OPTIONS } from './options.generated';
 import { ROCKETMQ_PORTS } from './ports';
 import { RocketMqVersion } from './version';
 
@@ -14,5 +15,11 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
     // Each proxy shares the queues out among the consumers that it knows, and learns of others late.
     { name: 'remoting', port: ROCKETMQ_PORTS.remotingProxy, reach: 'first', advertised: true },
   ],
+  tls: {
+    options: OPTIONS.RocketMqTls,
+    refusalOf: ({ betweenNodes }) =>
+      betweenNodes &&
+      'RocketMQ replicates only over plain TCP, got tls.betweenNodes: leave it out, and keep the hosts in a network that you trust',
+  },
   assertUserName,
 };

@@ -20,6 +20,8 @@ import { RocketMqVersion } from './version';
 
 /** Where each server has its data. */
 export const DATA_DIRECTORY = '/var/lib/rocketmq';
+/** The program that makes the brokers as they are declared. */
+export const JOINED = `${SCRIPTS_DIRECTORY}/rocketmq-joined`;
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
 const CONFIGURATION = '/run/rocketmq';
@@ -81,7 +83,7 @@ export interface RocketMqService {
   /** Scripts in addition to the common ones. @default none */
   readonly scripts?: readonly ScriptSpec[];
   /** Operations in addition to the common ones. @default none */
-  readonly operations?: Pick<ServiceOperations, 'check' | 'upgrade' | 'reload'>;
+  readonly operations?: Pick<ServiceOperations, 'check' | 'upgrade' | 'reload' | 'remember'>;
 }
 
 /** Describes the container of one server. */

@@ -34,6 +34,9 @@ const WAYS: Ways = {
   tlsCertPath: 'use tls',
 };
 
+/** A proxy serves the first request after a pause from its cache, for five minutes by default. */
+const CACHE_LIMITS = { userCacheExpiredSeconds: 10, aclCacheExpiredSeconds: 10 };
+
 /**
  * Renders a proxy's configuration. Equal input gives equal bytes.
  * @throws ValidationError for a given property that contradicts ours
@@ -78,7 +81,7 @@ export function renderProxyJson(within: ErrorSubject | Refusals, config: RocketM
     innerClientAuthenticationCredentials: JSON.stringify(credentials),
   };
   const added = Object.fromEntries(additionsTo(within, settings, given, WAYS).map(entryOf));
-  return `${JSON.stringify({ ...settings, ...added }, null, 2)}\n`;
+  return `${JSON.stringify({ ...settings, ...CACHE_LIMITS, ...added }, null, 2)}\n`;
 }
 
 /** Returns the name and value of a property; numbers and truth values as such. */

@@ -2,13 +2,14 @@ import { assertInteger } from '../../core/config/values';
 import { ErrorSubject } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
 import { assertConsumerGroupName } from './names';
+import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 
 /**
  * Settings of consumers that share the messages of topics.
  * The defaults hold for a new group; an existing one keeps what is left out.
  */
-export interface RocketMqConsumerGroupOptions {
+export interface RocketMqConsumerGroupOptions extends RemovalOptions {
   /** How often a message is redelivered before it becomes a dead letter, 0 to 10,000. @default 16 */
   readonly retries?: number;
   /** Whether a message waits for the one before it; for topics of type FIFO. @default false */
@@ -30,5 +31,5 @@ export function consumerGroupDeclaration(
   assertConsumerGroupName(subject, name);
   const { retries, ordered } = options;
   if (retries !== undefined) assertInteger(subject, `retries of consumer group ${name}`, retries, 0, 10_000);
-  return { name, ...defined({ retries, ordered }) };
+  return { name, ...defined({ retries, ordered }), ...removalOf(subject, options) };
 }

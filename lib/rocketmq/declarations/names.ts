@@ -71,9 +71,9 @@ function assertNotOfServers(
   what: string,
   name: string,
   taken: readonly string[],
-  prefix: string,
+  ...prefixes: readonly string[]
 ): void {
-  if (!taken.includes(name) && !name.startsWith(prefix)) return;
+  if (!taken.includes(name) && !prefixes.some((prefix) => name.startsWith(prefix))) return;
   throw new ValidationError(
     subject,
     `${what} must not be called like one of the servers' own, got "${name}": choose another name`,
@@ -83,6 +83,7 @@ function assertNotOfServers(
 /** @throws ValidationError for a name that RocketMQ does not take, or that its servers use */
 export function assertUserName(subject: ErrorSubject, name: string): void {
   assertRocketMqName(subject, 'user', name);
+  assertNotOfServers(subject, 'user', name, ['cdktf-brokers-ledger']);
   if (!name.startsWith('inner-')) return;
   throw new ValidationError(
     subject,

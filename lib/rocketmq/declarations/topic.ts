@@ -2,6 +2,7 @@ import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
 import { assertTopicName } from './names';
+import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 
 /**
@@ -16,7 +17,7 @@ const PERMISSIONS = { 'read-write': 6, 'read-only': 4, 'write-only': 2 } as cons
 const MOST_QUEUES = 1024;
 
 /** Settings of a topic. The defaults hold for a new topic; an existing one keeps what is left out. */
-export interface RocketMqTopicOptions {
+export interface RocketMqTopicOptions extends RemovalOptions {
   /** After a change, the proxies refuse new messages of the former type. @default 'NORMAL' */
   readonly type?: RocketMqTopicType;
   /**
@@ -30,7 +31,7 @@ export interface RocketMqTopicOptions {
 }
 
 /** A topic as the nodes get it, with only the options that the code names. */
-export interface TopicDeclaration {
+export interface TopicDeclaration extends RemovalOptions {
   readonly name: string;
   readonly type?: RocketMqTopicType;
   readonly readQueues?: number;
@@ -61,5 +62,6 @@ export function topicDeclaration(
   }
   if (queues !== undefined) assertInteger(subject, `queues of topic ${name}`, queues, 1, MOST_QUEUES);
   const bits = permission === undefined ? undefined : PERMISSIONS[permission];
-  return { name, ...defined({ type, readQueues: queues, writeQueues: queues, permission: bits }) };
+  const written = defined({ type, readQueues: queues, writeQueues: queues, permission: bits });
+  return { name, ...written, ...removalOf(subject, options) };
 }

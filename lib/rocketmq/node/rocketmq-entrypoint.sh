@@ -13,9 +13,6 @@ data=/var/lib/rocketmq
 # A broker writes runtime changes into its configuration. So it gets a copy, which each start replaces.
 install -d -o rocketmq -g rocketmq /run/rocketmq
 touch /run/brokers/started
-key=$(echo /etc/brokers/secrets/proxy-tls-key*)
-# The pattern keeps this script out of ECS user data, which has no room for it. A roll-out brings it.
-for check in /opt/brokers/bin/*-certificate; do [[ ! -e $check || ! -e $key ]] || "$check" start; done
 inner=$(/opt/brokers/bin/rocketmq-prepare password)
 /opt/brokers/bin/rocketmq-prepare logs
 for file in /etc/rocketmq/*.conf /etc/rocketmq/proxy.json; do
@@ -32,11 +29,10 @@ options=(--add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetA
 # A proxy exits if no broker answers.
 # It also needs a certificate, and would take a minute to make one on a busy machine.
 if [[ $ROLE == proxy ]]; then
-  if [[ -e $key ]]; then
-    # Java reads keys in this form alone.
-    openssl pkcs8 -topk8 -nocrypt -in "$key" -out /run/rocketmq/tls.key
-    cp /etc/rocketmq/tls.crt /run/rocketmq/tls.crt
-    # A proxy looks for a new pair once an hour by default. In the delivered file, this would restart running proxies.
+  if [[ -e /etc/rocketmq/tls.pem ]]; then
+    /opt/brokers/bin/rocketmq-pair
+    options+=("-Dtls.server.mode=${TLS_MODE:-permissive}")
+    # A proxy looks for a new pair once an hour by default.
     sed -i '1a"tlsCertWatchIntervalMs":1000,' /run/rocketmq/proxy.json
   else
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj "/CN=$HOST_NAME" \

@@ -1,19 +1,23 @@
 #!/usr/bin/env python3
+# rocketmq-joined [drift|remember]
 # Completes a cluster once all its servers run. Creates users, rules, topics and consumer groups on every
-# broker. Spreads the masters over the hosts, and sends a message through each group. Runs on one host.
-# Running it twice changes nothing.
+# broker, and removes what has left the code. Spreads the masters over the hosts, and sends a message through
+# each group. Runs on one host. Running it twice changes nothing.
+#   drift      only prints how the brokers differ from the declarations
+#   remember   starts the ledger of a cluster that an earlier release has deployed
 import json, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
 sys.dont_write_bytecode = True
+import ledger
+import rocketmq_ledger
 import rocketmq_remoting as remoting
+import rocketmq_users as users
 
 CLUSTER, Trouble = remoting.CLUSTER, remoting.Trouble
 DECLARED = json.load(open('/etc/rocketmq/declared.json'))
 
 TOPICS, GROUPS, PROVIDE_TOPICS, PROVIDE_GROUPS, SEND = 21, 201, 18, 225, 10
-DELETE_USER, USERS = 3003, 3005
-CREATE_ACL, UPDATE_ACL, DELETE_ACL, GET_ACL = 3006, 3007, 3008, 3009
 # Each deploy writes once to this topic.
 PROBE = {'name': remoting.PROBE, 'type': 'NORMAL', 'readQueues': 1, 'writeQueues': 1, 'permission': 6}
 # The proxies tell each other of their consumers through this group.
@@ -23,28 +27,8 @@ PROXIES = {'name': 'CID_DefaultHeartBeatSyncerTopic'}
 NEW_TOPIC = {'readQueueNums': 8, 'writeQueueNums': 8, 'perm': 6}
 # A slave may copy its master's former entries over ours.
 ATTEMPTS = 3
-
-def provide_rules(address, user):
-  subject = 'User:' + user['name']
-  rules = [dict(rule, sourceIps=[], decision='Allow') for rule in user['rules']]
-  known = remoting.found(address, GET_ACL, {'subject': subject}) or {}
-  entries = [entry for policy in known.get('policies') or [] for entry in policy.get('entries') or []]
-  held = dict((entry['resource'], sorted(entry['actions'])) for entry in entries)
-  wanted = dict((rule['resource'], sorted(rule['actions'])) for rule in rules)
-  if held == wanted:
-    return
-  acl = {'subject': subject, 'policies': [{'policyType': 'Custom', 'entries': rules}]}
-  if rules:
-    remoting.command(address, UPDATE_ACL if entries else CREATE_ACL, {'subject': subject}, acl)
-  for resource in held:
-    if resource not in wanted:
-      remoting.command(address, DELETE_ACL, {'subject': subject, 'policyType': 'Custom', 'resource': resource})
-
-def forget_former_users(address, inner):
-  """Deletes the servers' former inner users. All servers sign as `inner` by now."""
-  for user in remoting.found(address, USERS, {'filter': 'inner-'}) or []:
-    if user['username'].startswith('inner-') and user['username'] != inner:
-      remoting.command(address, DELETE_USER, {'username': user['username']})
+# A proxy knows a user and its rights for this long; see `userCacheExpiredSeconds`.
+CACHE_SECONDS = 12
 
 def attributes_of(entry):
   return entry.get('attributes') or {}
@@ -138,25 +122,52 @@ def topics():
     for group in DECLARED['consumerGroups'] for kind in ('%RETRY%', '%DLQ%')]
   return list(dict((topic['name'], topic) for topic in of_groups + [PROBE] + DECLARED['topics']).values())
 
-def provide(address, inner):
+def provide(address, inner, entries):
+  """Returns whether a user has lost a right."""
   # A broker that was about to leave, alone or with its host, takes messages again.
   remoting.configure(address, 'brokerPermission=6')
-  forget_former_users(address, inner)
-  for user in DECLARED['users']:
-    remoting.provide_user(address, user['name'], remoting.secret(user['secret']), user['kind'])
-    if user['kind'] != 'Super':
-      provide_rules(address, user)
+  users.forget_former_inner_users(address, inner)
+  rocketmq_ledger.enter(address, entries)
+  return any([users.provide(address, user) for user in DECLARED['users']])
 
 def complete():
   inner = remoting.take_password()
   if CLUSTER['controllers']:
     spread_masters()
-  side_by_side(lambda address: provide(address, inner), remoting.brokers())
+  brokers, entries = remoting.brokers(), rocketmq_ledger.entries_of(DECLARED)
+  entered = rocketmq_ledger.read(brokers)
+  narrowed = any(side_by_side(lambda address: provide(address, inner, entered | entries), brokers))
   provide_all(topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
   groups = [PROXIES] + DECLARED['consumerGroups']
   provide_all(groups, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
+  left = list(ledger.left(entered, entries))
+  for entry in left:
+    if entry.policy == ledger.DELETE:
+      rocketmq_ledger.remove(entry, entries)
+  ledger.tell('removed user ' + entry.name if entry.kind == 'user' else entry.farewell() for entry in left)
+  if narrowed or any(entry.kind == 'user' for entry in left):
+    time.sleep(CACHE_SECONDS)
+  side_by_side(lambda address: rocketmq_ledger.strike_others(address, entries), brokers)
   for group in CLUSTER['groups']:
     # A broker notices only after some seconds that a full disk has room again.
     remoting.until(30, '%s takes a message' % group, lambda: send_probe(group))
 
-remoting.main(complete)
+def differences(address):
+  for user in DECLARED['users']:
+    yield from users.differences(address, user)
+  for kind, declared, wanted, code, table in [
+      ('topic', DECLARED['topics'], wanted_topic, TOPICS, 'topicConfigTable'),
+      ('consumer group', DECLARED['consumerGroups'], wanted_group, GROUPS, 'subscriptionGroupTable')]:
+    own = remoting.command(address, code, {})[table]
+    for each in declared:
+      held = own.get(each['name'])
+      fields = held and [field for field, value in wanted(each, held).items() if held.get(field) != value]
+      if held is None or fields:
+        yield '%s %s %s' % (kind, each['name'], 'differs in ' + ', '.join(fields) if fields else 'is missing')
+
+def drift():
+  """Leaves a broker that is down to the status of its host."""
+  running = [address for address in remoting.brokers() if remoting.listens(address)]
+  ledger.tell(line for address in running for line in differences(address))
+
+remoting.main({'': complete, 'drift': drift, 'remember': rocketmq_ledger.remember}[''.join(sys.argv[1:])])

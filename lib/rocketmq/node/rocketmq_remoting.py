@@ -145,7 +145,7 @@ def provide_user(address: str, name: str, password: str, kind: str) -> None:
   known = found(address, GET_USER, {'username': name})
   if known is None:
     command(address, CREATE_USER, {'username': name}, info)
-  elif known.get('password') != password or known.get('userType') != kind:
+  elif any(known.get(field) != value for field, value in info.items()):
     command(address, UPDATE_USER, {'username': name}, info)
 
 def take_password() -> str:

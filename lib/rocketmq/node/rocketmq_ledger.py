@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+# Keeps the ledger of what was declared on every broker, and removes what has left the code.
+# The entries are rules of a user whose password nobody knows, and they only deny.
+# Brokers protect these rules by a login and copy them to a new disk. A name server would do neither.
+import contextlib
+import json
+import secrets
+import shutil
+from collections.abc import Iterable
+from pathlib import Path
+
+import ledger
+import rocketmq_remoting as remoting
+import rocketmq_users as users
+from ledger import DELETE, RETAIN, Entry
+from rocketmq_remoting import CLUSTER, Told, Trouble, command
+
+OWNER = 'cdktf-brokers-ledger'
+DECLARED = Path('/etc/rocketmq/declared.json')
+# Has the declarations of a release without a ledger. It is empty once the brokers have taken them.
+FORMER = Path('/var/lib/rocketmq/former-declared.json')
+DELETE_GROUP, DELETE_TOPIC, DELETE_ROUTE = 207, 215, 216
+
+def entries_of(declared: Told) -> set[Entry]:
+  return ({Entry(DELETE, 'user', user['name']) for user in declared['users']}
+    | ledger.entries_of('topic', declared['topics'])
+    | ledger.entries_of('consumer-group', declared['consumerGroups']))
+
+def entries_on(address: str) -> set[Entry]:
+  return {Entry.of(resource.removeprefix('Topic:')) for resource in users.rules_on(address, OWNER)}
+
+def read(addresses: Iterable[str]) -> set[Entry]:
+  """Joins the entries of all brokers, since a killed deploy may have reached only some."""
+  if entries := {entry for address in addresses for entry in entries_on(address)}:
+    return entries
+  former = remoting.text_if_any(FORMER)
+  return {entry if entry.kind == 'user' else entry._replace(policy=RETAIN)
+    for entry in (entries_of(json.loads(former)) if former else [])}
+
+def enter(address: str, entries: set[Entry]) -> None:
+  if not remoting.found(address, remoting.GET_USER, {'username': OWNER}):
+    remoting.provide_user(address, OWNER, secrets.token_hex(24), 'Normal')
+  rules: users.Rules = {f'Topic:{entry}': (['Get'], 'Deny', []) for entry in entries}
+  users.add_rules(address, OWNER, rules, users.rules_on(address, OWNER))
+
+def strike_others(address: str, entries: set[Entry]) -> None:
+  """Strikes `delete` first, so that it is never left alone where `retain` has overruled it."""
+  users.drop_rules(address, OWNER, [f'Topic:{entry}' for entry in sorted(entries_on(address) - entries)])
+
+def remove(entry: Entry, declared: set[Entry]) -> None:
+  """Begins with the masters, since a slave copies its master's topics and groups."""
+  masters = [remoting.master_of(group) for group in CLUSTER['groups']]
+  topics = {'topic': [entry.name], 'consumer-group': ['%RETRY%' + entry.name, '%DLQ%' + entry.name]}
+  staying = {each.name for each in declared if each.kind == 'topic'}
+  names = [name for name in topics.get(entry.kind, []) if name not in staying]
+  for address in dict.fromkeys(masters + remoting.brokers()):
+    if entry.kind == 'user':
+      users.remove(address, entry.name)
+    if entry.kind == 'consumer-group':
+      command(address, DELETE_GROUP, {'groupName': entry.name, 'cleanOffset': 'true'})
+    for name in names:
+      command(address, DELETE_TOPIC, {'topic': name})
+  for address in CLUSTER['nameServers'].values():
+    for name in names:
+      remoting.told(address, DELETE_ROUTE, {'topic': name, 'clusterName': CLUSTER['name']})
+
+def remember() -> None:
+  """Never fails: the deploy may be there to heal a broker or a full disk."""
+  with contextlib.suppress(OSError):
+    if not FORMER.exists():
+      Path(shutil.copy(DECLARED, FORMER.with_suffix('.new'))).replace(FORMER)
+  for address in remoting.brokers() if remoting.text_if_any(FORMER) else []:
+    with contextlib.suppress(OSError, Trouble):
+      if not entries_on(address):
+        enter(address, read([]))
+      FORMER.write_text('')
+      return
