@@ -1,8 +1,20 @@
+import { ServerTlsOptions } from '../core/model/tls';
+
 /** The two programs of a host. They also name its services. */
 export type ValkeyRole = 'server' | 'sentinel';
 
-/** Ports of both programs. The hosts use the plain ports among themselves, with or without `tls`. */
+/** Ports of both programs. */
 export const VALKEY_PORTS = {
   server: { plain: 6379, tls: 6380 },
   sentinel: { plain: 26_379, tls: 26_380 },
 } as const;
+
+/** Returns the port at which the hosts reach each other's program. */
+export function innerPortOf(role: ValkeyRole, tls: ServerTlsOptions | undefined): number {
+  return VALKEY_PORTS[role][tls?.betweenNodes === undefined ? 'plain' : 'tls'];
+}
+
+/** Returns the plain port of a program, or 0 where neither hosts nor clients use it. */
+export function plainPortOf(role: ValkeyRole, tls: ServerTlsOptions | undefined): number {
+  return tls?.betweenNodes === undefined || tls.plain === true ? VALKEY_PORTS[role].plain : 0;
+}

@@ -15,6 +15,12 @@ export const VALKEY: Product<ValkeyVersion> = {
   // Clients ask the sentinels first.
   endpoint: { port: sentinel.plain, tlsPort: sentinel.tls },
   clients: [{ name: 'primary', port: server.plain, tlsPort: server.tls, reach: 'leader' }],
-  tlsOptions: OPTIONS.ValkeyTls,
+  tls: {
+    options: OPTIONS.ValkeyTls,
+    refusalOf: ({ plain, betweenNodes }) =>
+      plain === false && betweenNodes === undefined
+        ? 'tls.plain false needs tls.betweenNodes, since the hosts use the plain ports otherwise, got none: add it'
+        : undefined,
+  },
   assertUserName: userNameCheck('._@-', [INNER_USER, PROBE_USER]),
 };

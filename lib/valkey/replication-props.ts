@@ -1,15 +1,14 @@
 import { HostGroupProps } from '../core/host-group';
 import { ISecret } from '../core/model/secret';
-import { TlsOptions } from '../core/model/tls';
+import { ServerTlsOptions } from '../core/model/tls';
 import { ValkeyVersion } from './version';
 
 /**
- * The certificate that servers and sentinels show to clients, and its key.
- * Servers take a new pair without a restart. A deploy refuses a key that does not fit, and an expired
- * certificate.
+ * The TLS of servers and sentinels. Servers take a new pair without a restart.
+ * With `betweenNodes`, hosts also verify `certificate`, by `authority` or by that of `betweenNodes`.
  */
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the servers need no more options
-export interface ValkeyTls extends TlsOptions {}
+export interface ValkeyTls extends ServerTlsOptions {}
 
 /** The user who may do everything, on servers and sentinels. */
 export interface ValkeyAdministrator {
@@ -60,7 +59,7 @@ export interface ValkeyReplicationProps extends HostGroupProps {
   /**
    * Directives of every server, e.g. `{ 'maxmemory-policy': 'allkeys-lru' }`. They replace the library's
    * defaults. A directive that the replication depends on is refused, unless it says what holds anyway.
-   * A change restarts the servers in turn.
+   * A change restarts the servers in turn only if Valkey does not take it at run time.
    * @default none
    */
   readonly settings?: ValkeySettings;

@@ -14,11 +14,11 @@ import { relianceWarnings } from './config/reliance';
 import { renderSentinelConf } from './config/sentinel-conf';
 import { renderValkeyConf } from './config/valkey-conf';
 import { OPTIONS } from './options.generated';
-import { VALKEY_PORTS } from './ports';
+import { innerPortOf, VALKEY_PORTS } from './ports';
 import { assertProbeHolds, primaryCheck, PROBE_RULES } from './probe';
 import { VALKEY } from './product';
 import { ValkeyReplicationProps } from './replication-props';
-import { NODE, ValkeyGroup, valkeyService } from './services';
+import { DECLARED, NODE, ValkeyGroup, valkeyService } from './services';
 import { ReplicationSettings, settingsOf } from './settings';
 import {
   Account,
@@ -122,7 +122,7 @@ export class ValkeyReplication
 
   /** Describes for a picture that the primary, at first on the first host, feeds the replicas. */
   public describeTopology(): Partial<Topology> {
-    const ports = [{ name: 'replication', port: VALKEY_PORTS.server.plain }];
+    const ports = [{ name: 'replication', port: innerPortOf('server', this.#settings.tls) }];
     const [from, to] = [this.nodes.slice(0, 1), this.nodes.slice(1)];
     return { links: [{ kind: 'messages', name: 'replication', from, to, ports }] };
   }
@@ -145,6 +145,9 @@ export class ValkeyReplication
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
       commandService: 'server',
       checkCommand: [NODE, 'fits'],
+      driftCommand: [DECLARED, 'drift'],
+      repairCommand: [DECLARED, 'repair'],
+      joinsEachHost: true,
       leaveCommand: [NODE, 'leave'],
     };
   }

@@ -2,19 +2,23 @@ import { HostAlias } from '../core/model/host';
 import { programs, serverOf } from '../core/model/image-needs';
 import { tcpPort } from '../core/model/ports';
 import { SecretForm } from '../core/model/secret-form';
-import { privateFile, readableFile, serverService, withPemFile } from '../core/model/server-service';
+import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
+import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
 import { INNER_PASSWORD } from './config/common-lines';
 import { renderLimits } from './config/limits';
 import { renderUsersAcl } from './config/users-acl';
-import { VALKEY_PORTS, ValkeyRole } from './ports';
+import { innerPortOf, VALKEY_PORTS, ValkeyRole } from './ports';
 import { VALKEY } from './product';
+import { ValkeyTls } from './replication-props';
 import { ReplicationSettings } from './settings';
 import { Account } from './user';
 
 /** The program that answers a roll-out. */
 export const NODE = `${SCRIPTS_DIRECTORY}/valkey-node`;
+/** The program that makes a running server follow its files. */
+export const DECLARED = `${SCRIPTS_DIRECTORY}/valkey-declared`;
 const SENTINEL_MIB = 32;
 /** A sentinel rewrites the password into its file without quotes. */
 const INNER_PASSWORD_FORM: SecretForm = {
@@ -58,28 +62,35 @@ export function valkeyService(
     software: { label: `Valkey ${role}` },
     imageNeeds: IMAGE_NEEDS,
     environment: { ROLE: role, ADDRESS: host.address, PRIMARY_NAME: group.primaryName },
-    healthCheck: { command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/${ports.plain}`] },
+    healthCheck: { command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/${innerPortOf(role, tls)}`] },
     // A primary waits up to 10 s for its replicas, and then flushes its file.
     stopTimeoutSeconds: 60,
     reservedMemoryMiB: isServer ? memoryMiB : SENTINEL_MIB,
     files: [
-      privateFile(`/etc/valkey/${isServer ? 'valkey' : 'sentinel'}.conf`, conf, 'restart'),
+      privateFile(`/etc/valkey/${isServer ? 'valkey' : 'sentinel'}.conf`, conf, 'reload'),
       privateFile('/etc/valkey/users.acl', renderUsersAcl(role, accounts), 'reload'),
       scriptsFile('members', members),
     ],
-    scripts: ['install-files', 'valkey-entrypoint', 'valkey-node', 'valkey-common'].map(nodeScript),
+    scripts: ['install-files', 'valkey-entrypoint', 'valkey-node', 'valkey-declared', 'valkey-common'].map(
+      nodeScript,
+    ),
     secrets: [
       { name: INNER_PASSWORD, secret: innerPassword, form: INNER_PASSWORD_FORM, onChange: 'full-stop' },
       ...accounts.map(({ secret }) => secret),
     ],
     ports: [
       tcpPort(isServer ? 'valkey' : 'sentinel', tls === undefined ? ports.plain : ports.tls, 'clients'),
-      tcpPort(isServer ? 'replication' : 'votes', ports.plain, 'group'),
+      ...(tls?.plain === true
+        ? [tcpPort(`${isServer ? 'valkey' : 'sentinel'}-plain`, ports.plain, 'clients')]
+        : []),
+      tcpPort(isServer ? 'replication' : 'votes', innerPortOf(role, tls), 'group'),
     ],
     operations: {
       ready: [NODE, 'ready'],
       mayStop: [NODE, 'may-stop'],
-      reload: [NODE, 'reload'],
+      remember: [DECLARED, 'remember'],
+      restartCause: [DECLARED, 'restart-cause'],
+      reload: [DECLARED, 'reload'],
       describe: [NODE, 'describe'],
       failures: [
         { pattern: String.raw`^>>> (?<reason>'.*'\n.*)$`, keyword: 'FATAL CONFIG', fatal: false },
@@ -88,8 +99,21 @@ export function valkeyService(
     },
   });
   const whole = isServer ? withHandOver(service, group.settings) : service;
+  return tls === undefined ? whole : withPairs(whole, host.address, pairsOf(role, host, tls));
+}
+
+function pairsOf(role: ValkeyRole, { address }: HostAlias, tls: ValkeyTls): readonly ServedPair[] {
   // A sentinel has no command that reads a certificate again.
-  return tls === undefined ? whole : withPemFile(whole, tls, isServer ? 'reload' : 'restart');
+  const onChange = role === 'server' ? 'reload' : 'restart';
+  const path = '/etc/valkey/tls.pem';
+  const shown = { ...clientPair(tls, [address]), path, onChange, ports: [VALKEY_PORTS[role].tls] } as const;
+  if (tls.betweenNodes === undefined) return [shown];
+  // Replicas and sentinels connect to the port of the clients, and get their certificate.
+  const authority = [...new Set([tls.betweenNodes.authority, tls.authority ?? []].flat())].join('\n');
+  return [
+    { ...shown, authority, traits: ['mutual'] },
+    nodePair({ ...tls.betweenNodes, authority }, { onChange, ports: [] }),
+  ];
 }
 
 /** Lets a server try its changed files, and hand the primary's role over before it stops. */

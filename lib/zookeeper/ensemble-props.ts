@@ -1,19 +1,12 @@
 import { ServerProperties } from '../core/config/given-properties';
 import { HostGroupProps } from '../core/host-group';
 import { ISecret } from '../core/model/secret';
-import { TlsOptions } from '../core/model/tls';
+import { ServerTlsOptions } from '../core/model/tls';
 import { ZooKeeperVersion } from './version';
 
-/**
- * The certificate that the members show to clients, and its key.
- * A deploy installs a new pair without a restart.
- * It refuses a key that does not fit, and a certificate that is not valid now.
- */
-export interface ZooKeeperTls extends TlsOptions {
-  /**
-   * Whether the client port also takes clients without TLS, so that they can move over one by one.
-   * @default false
-   */
+/** The TLS of the members. With `plain`, the client port takes clients with and without TLS. */
+export interface ZooKeeperTls extends ServerTlsOptions {
+  /** @deprecated Use `plain`. */
   readonly allowPlaintext?: boolean;
 }
 

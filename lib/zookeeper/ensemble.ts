@@ -1,9 +1,7 @@
 import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
-import { assertCertificateNames, knownCertificateOf } from '../core/model/certificate';
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { NodePorts } from '../core/model/ports';
-import { problemsIn } from '../core/model/problems';
 import { Refusals } from '../core/model/refusals';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ServerGroup } from '../core/server-group';
@@ -58,7 +56,7 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
     this.nodes = this.reserveHosts({ count: settings.hosts, kinds: [ZOOKEEPER.kind] });
     this.place();
     this.connections.allowInternally(Port.tcp(this.clientPort), 'members ask each other who serves');
-    this.addWarnings([...warningsOf(settings), ...this.#unnamedHosts()]);
+    this.addWarnings(warningsOf(settings));
   }
 
   /** The members as clients take them: `address:port`, with commas. */
@@ -89,23 +87,13 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
       hosts: this.nodes.map((host, index) => ({
         ...host,
         aliases: [],
-        services: [memberService(servers, index + 1)],
+        services: [memberService(servers, index + 1, host.address)],
       })),
       readyTimeoutSeconds: this.#settings.readyTimeoutSeconds,
       checkCommand: [CHECK, 'omissions'],
       joinedCommand: [command, 'joined'],
+      driftCommand: [command, 'drift'],
       leaveCommand: [command, 'leave'],
     };
-  }
-
-  /** Tells of addresses that the certificate lacks. That is no error, since clients may use other names. */
-  #unnamedHosts(): readonly string[] {
-    const { tls } = this.#settings;
-    if (tls === undefined) return [];
-    const addresses = this.nodes.map(({ address }) => address);
-    return problemsIn(() => {
-      const way = 'clients that use connectString will refuse it';
-      assertCertificateNames(this, 'tls.certificate', knownCertificateOf(tls.certificate), addresses, way);
-    });
   }
 }

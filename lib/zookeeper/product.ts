@@ -12,7 +12,7 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   readyTimeoutSeconds: 180,
   endpoint: { port: ZOOKEEPER_PORTS.clients },
   clients: [{ name: 'zookeeper', port: ZOOKEEPER_PORTS.clients, reach: 'any' }],
-  tlsOptions: OPTIONS.ZooKeeperTls,
+  tls: { options: OPTIONS.ZooKeeperTls },
   // A user named `super` would pass every ACL of the scheme `sasl`.
   assertUserName: userNameCheck('._-', [INNER_USER, 'super']),
 };

@@ -2,11 +2,12 @@ import { javaServer, programs } from '../core/model/image-needs';
 import { Login } from '../core/model/login';
 import { tcpPort } from '../core/model/ports';
 import { SecretForm } from '../core/model/secret-form';
-import { privateFile, readableFile, serverService, withPemFile } from '../core/model/server-service';
+import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { ROOT_CAUSE } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
+import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
 import { heapMiBOf } from './config/heap';
 import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
 import { LOGBACK_XML } from './config/logback-xml';
@@ -19,7 +20,6 @@ import { ZooKeeperSettings } from './settings';
 const NODE = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
 /** The program that holds a deploy against a running member. */
 export const CHECK = `${SCRIPTS_DIRECTORY}/zookeeper-check`;
-const CERTIFICATE = `${SCRIPTS_DIRECTORY}/zookeeper-certificate`;
 /** A password is a quoted word of a login file, in which Java expands backslashes and `${…}`. */
 const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[!#%-\x5b\x5d-~]+`,
@@ -36,10 +36,10 @@ export interface ZooKeeperServers {
 }
 
 /** Describes the container of the member with the server id `id`. */
-export function memberService(servers: ZooKeeperServers, id: number): ServiceSpec {
+export function memberService(servers: ZooKeeperServers, id: number, address: string): ServiceSpec {
   const { tls } = servers.settings;
   const service = plainService(servers, id);
-  return tls === undefined ? service : withCertificate(service, tls);
+  return tls === undefined ? service : withCertificates(service, address, tls);
 }
 
 function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
@@ -95,11 +95,18 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
   });
 }
 
-/** Gives a member a certificate, which it checks and takes without a restart. */
-function withCertificate(member: ServiceSpec, tls: ZooKeeperTls): ServiceSpec {
-  return {
-    ...withPemFile(member, tls, 'reload'),
-    scripts: [...member.scripts, pythonScript('zookeeper-certificate'), pythonModule('key_pair')],
-    operations: { ...member.operations, reload: [CERTIFICATE, 'install'] },
-  };
+/** Gives a member its certificates. It reads the one for clients anew for each connection. */
+function withCertificates(member: ServiceSpec, address: string, tls: ZooKeeperTls): ServiceSpec {
+  const path = '/etc/zookeeper/tls.pem';
+  const reload = [`${SCRIPTS_DIRECTORY}/java-pair`, path, '/run/zookeeper/tls.pem', ZOOKEEPER.kind];
+  const { clients, election } = ZOOKEEPER_PORTS;
+  const pairs: ServedPair[] = [
+    { ...clientPair(tls, [address]), path, onChange: 'reload', traits: ['java'], ports: [clients] },
+  ];
+  if (tls.betweenNodes !== undefined) {
+    const served = { ports: [election], owner: ZOOKEEPER.kind };
+    pairs.push(nodePair(tls.betweenNodes, { ...served, onChange: 'restart', traits: ['java'] }));
+  }
+  const scripts = [...member.scripts, nodeScript('java-pair')];
+  return withPairs({ ...member, scripts, operations: { ...member.operations, reload } }, address, pairs);
 }

@@ -2,6 +2,7 @@ import { givenProperties, GivenProperty } from '../core/config/given-properties'
 import { assertInteger } from '../core/config/values';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { Refusals } from '../core/model/refusals';
+import { renamedOption } from '../core/model/renamed-option';
 import { describeValue } from '../core/model/unresolved';
 import { CommonSettings } from '../core/server-group';
 import { DEFAULT_MEMORY_MIB, heapWarning, keptWritesWarning } from './config/heap';
@@ -32,7 +33,11 @@ export function settingsOf(
   props: ZooKeeperEnsembleProps,
   common: CommonSettings<ZooKeeperVersion>,
 ): ZooKeeperSettings {
-  const { hosts = 3, anonymousClients = false, tls, memoryMiB = DEFAULT_MEMORY_MIB } = props;
+  const { hosts = 3, anonymousClients = false, memoryMiB = DEFAULT_MEMORY_MIB } = props;
+  const tls = props.tls && {
+    ...props.tls,
+    plain: renamedOption(refusals.subject, props.tls, 'plain', 'allowPlaintext') ?? false,
+  };
   assertHosts(refusals.subject, hosts);
   assertInteger(refusals.subject, 'memoryMiB', memoryMiB, LEAST_MEMORY_MIB, 1024 * 1024);
   const records = { settings: props.settings, properties: props.properties };

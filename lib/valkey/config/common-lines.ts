@@ -1,4 +1,6 @@
 import { secretPlaceholder } from '../../core/model/secret';
+import { ServerTlsOptions } from '../../core/model/tls';
+import { plainPortOf, VALKEY_PORTS, ValkeyRole } from '../ports';
 
 /** Where servers and sentinels keep their data, each on a volume of its own. */
 export const HOME = '/var/lib/valkey';
@@ -10,15 +12,24 @@ export const INNER_PLACEHOLDER = secretPlaceholder(INNER_PASSWORD, 'raw');
 const COPIES = '/run/valkey';
 
 /** Renders the lines that the files of a server and of a sentinel begin with. */
-export function commonLines(
-  ports: { readonly plain: number; readonly tls: number },
-  hasTls: boolean,
-): readonly string[] {
-  const tls = [
-    `tls-port ${ports.tls}`,
+export function commonLines(role: ValkeyRole, tls: ServerTlsOptions | undefined): readonly string[] {
+  const forClients = [
+    `tls-port ${VALKEY_PORTS[role].tls}`,
     `tls-cert-file ${COPIES}/tls.pem`,
     `tls-key-file ${COPIES}/tls.pem`,
-    'tls-auth-clients no',
+    `tls-auth-clients ${tls?.betweenNodes === undefined ? 'no' : 'optional'}`,
   ];
-  return [`port ${ports.plain}`, ...(hasTls ? tls : []), `dir ${HOME}`, `aclfile ${COPIES}/users.acl`];
+  const betweenNodes = [
+    'tls-replication yes',
+    `tls-client-cert-file ${COPIES}/node.pem`,
+    `tls-client-key-file ${COPIES}/node.pem`,
+    `tls-ca-cert-file ${COPIES}/node-authority.pem`,
+  ];
+  return [
+    `port ${plainPortOf(role, tls)}`,
+    ...(tls === undefined ? [] : forClients),
+    ...(tls?.betweenNodes === undefined ? [] : betweenNodes),
+    `dir ${HOME}`,
+    `aclfile ${COPIES}/users.acl`,
+  ];
 }

@@ -2,7 +2,7 @@ import { assertExtraLines } from '../../core/config/extra-lines';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { kindOf } from '../../core/model/option-kinds';
 import { Refusals } from '../../core/model/refusals';
-import { VALKEY_PORTS } from '../ports';
+import { plainPortOf, VALKEY_PORTS } from '../ports';
 import { ValkeyReplicationProps } from '../replication-props';
 import { HOME } from './common-lines';
 
@@ -35,10 +35,9 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
 const AGREEING = [
   ...['appendonly', 'replica-announced', 'replica-read-only'].map((name) => `${name} yes`),
   ...['daemonize', 'supervised', 'cluster-enabled'].map((name) => `${name} no`),
-  ...['replication', 'cluster', 'auth-clients'].map((name) => `tls-${name} no`),
+  'tls-cluster no',
   ...['*', '* -::*', '0.0.0.0'].map((addresses) => `bind ${addresses}`),
   ...['.', './', HOME, `${HOME}/`].map((folder) => `dir ${folder}`),
-  `port ${VALKEY_PORTS.server.plain}`,
   'replica-priority 100',
   'appenddirname appendonlydir',
   'logfile ',
@@ -64,7 +63,14 @@ export function givenDirectives(
   { settings = {}, extraLines = [], tls }: ValkeyReplicationProps,
 ): readonly Directive[] {
   const { subject } = refusals;
-  const agreeing = [...AGREEING, `tls-port ${tls === undefined ? 0 : VALKEY_PORTS.server.tls}`];
+  const agreeing = [
+    ...AGREEING,
+    `port ${plainPortOf('server', tls)}`,
+    `tls-port ${tls === undefined ? 0 : VALKEY_PORTS.server.tls}`,
+    ...(tls?.betweenNodes === undefined
+      ? ['tls-replication no', 'tls-auth-clients no']
+      : ['tls-replication yes']),
+  ];
   const read = [
     ...refusals.each(extraLines, (line) => ofLine(subject, line)),
     ...refusals.each(Object.entries(settings), ([name, value]) => ofSetting(subject, name, value)),

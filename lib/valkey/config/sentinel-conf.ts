@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { HostAlias } from '../../core/model/host';
-import { VALKEY_PORTS } from '../ports';
+import { innerPortOf } from '../ports';
 import { ReplicationSettings } from '../settings';
 import { INNER_USER } from '../user';
 import { commonLines, INNER_PLACEHOLDER } from './common-lines';
@@ -20,7 +20,7 @@ export function renderSentinelConf(
   hosts: readonly HostAlias[],
   host: HostAlias,
 ): string {
-  const { server, sentinel } = VALKEY_PORTS;
+  const [server, sentinel] = [innerPortOf('server', tls), innerPortOf('sentinel', tls)];
   const majority = Math.floor(hosts.length / 2) + 1;
   const others = hosts.filter((other) => other.name !== host.name);
   const lines = [
@@ -28,15 +28,15 @@ export function renderSentinelConf(
     `announce-ip ${host.address}`,
     `sentinel-user ${INNER_USER}`,
     `sentinel-pass ${INNER_PLACEHOLDER}`,
-    ...hosts.slice(0, 1).map(({ address }) => `monitor ${name} ${address} ${server.plain} ${majority}`),
+    ...hosts.slice(0, 1).map(({ address }) => `monitor ${name} ${address} ${server} ${majority}`),
     `auth-user ${name} ${INNER_USER}`,
     `auth-pass ${name} ${INNER_PLACEHOLDER}`,
     `down-after-milliseconds ${name} ${downAfterMilliseconds}`,
     `failover-timeout ${name} ${Math.max(FAILOVER_TIMEOUT_MILLISECONDS, downAfterMilliseconds)}`,
-    ...hosts.map(({ address }) => `known-replica ${name} ${address} ${server.plain}`),
-    ...others.map((other) => `known-sentinel ${name} ${other.address} ${sentinel.plain} ${idOf(other)}`),
+    ...hosts.map(({ address }) => `known-replica ${name} ${address} ${server}`),
+    ...others.map((other) => `known-sentinel ${name} ${other.address} ${sentinel} ${idOf(other)}`),
   ].map((line) => `sentinel ${line}`);
-  return `${[...commonLines(sentinel, tls !== undefined), ...lines].join('\n')}\n`;
+  return `${[...commonLines('sentinel', tls), ...lines].join('\n')}\n`;
 }
 
 /** Derives 40 hexadecimal digits. A sentinel with a new disk thus stays the same voter. */

@@ -1,5 +1,4 @@
 import { HostAlias } from '../../core/model/host';
-import { VALKEY_PORTS } from '../ports';
 import { ReplicationSettings } from '../settings';
 import { INNER_USER } from '../user';
 import { commonLines, INNER_PLACEHOLDER } from './common-lines';
@@ -26,7 +25,7 @@ export function renderValkeyConf(settings: ReplicationSettings, host: HostAlias)
     'repl-diskless-sync-delay': '0',
   };
   const lines = [
-    ...commonLines(VALKEY_PORTS.server, tls !== undefined),
+    ...commonLines('server', tls),
     `replica-announce-ip ${host.address}`,
     // Redis knows only these names.
     `masteruser ${INNER_USER}`,

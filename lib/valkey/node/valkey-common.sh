@@ -2,7 +2,13 @@
 # Functions that the Valkey scripts share. They work with the programs of Valkey and of Redis.
 # ROLE is `server` or `sentinel`, ADDRESS the host's address, PRIMARY_NAME the name that sentinels know.
 # shellcheck disable=SC2034,SC2153
-readonly SERVER=6379 SENTINEL=26379 HOME_FOLDER=/var/lib/valkey COPIES=/run/valkey
+readonly HOME_FOLDER=/var/lib/valkey COPIES=/run/valkey
+# The entry point reads this file before it has installed anything, so the manifest decides.
+readonly NODE_PAIR=/etc/ssl/brokers/node.pem NODE_AUTHORITY=/etc/ssl/brokers/node-authority.pem
+SERVER=6379 SENTINEL=26379 over_tls=()
+if grep -q " $NODE_PAIR\$" /etc/brokers/manifest; then
+  SERVER=6380 SENTINEL=26380 over_tls=(--tls --cacert "$NODE_AUTHORITY")
+fi
 # A replica has this priority once it has the primary's data. Sentinels prefer lower numbers, and never take 0.
 readonly IN_SYNC=100
 # A sentinel has this quorum, which no vote reaches, while it only guesses the primary.
@@ -11,6 +17,11 @@ readonly GUESSING=99
 readonly ASIDE=$HOME_FOLDER/set-aside
 # A disk with less room counts as full.
 readonly LEAST_FREE_MIB=4
+# Has the users that were made by hand.
+readonly HAND_MADE=$HOME_FOLDER/hand-made-users.acl
+readonly PEM_FILES=(/etc/valkey/tls.pem "$NODE_PAIR" "$NODE_AUTHORITY")
+CONF=/etc/valkey/valkey.conf
+[[ $ROLE == server ]] || CONF=/etc/valkey/sentinel.conf
 
 brand=valkey
 command -v valkey-server >/dev/null || brand=redis
@@ -23,11 +34,14 @@ fail() {
   exit "${2:-1}"
 }
 
-# ask ADDRESS PORT COMMAND...: prints the answer. Fails for an error, and after 2 s.
+# ask ADDRESS PORT COMMAND...: prints the answer. Fails for an error, and after 2 s. ADDRESS may be a socket.
 ask() {
-  local answer
+  local answer place=(-h "$1" -p "$2" "${over_tls[@]}")
+  # A deploy must reach a server whose certificate has expired.
+  [[ $1 != 127.0.0.1 || ${#over_tls[@]} == 0 ]] || place+=(--insecure)
+  [[ $1 != /* ]] || place=(-s "$1")
   answer=$(REDISCLI_AUTH=$(</etc/brokers/secrets/inner-password) timeout "${ASK_SECONDS:-2}" \
-    "$brand-cli" -e --raw --user inner -h "$1" -p "$2" "${@:3}" 2>/dev/null) || return
+    "$brand-cli" -e --raw --user inner "${place[@]}" "${@:3}" 2>/dev/null) || return
   printf '%s\n' "${answer//$'\r'/}"
 }
 
@@ -112,14 +126,26 @@ disk_trouble() {
   echo "its disk is full, with less than $LEAST_FREE_MIB MiB free: enlarge it$aside"
 }
 
+declared_users() {
+  cut -d ' ' -f 2 /etc/valkey/users.acl
+}
+
+# Copies the lines of an ACL file, but for the users that file $1 names.
+without_users() {
+  awk 'NR == FNR { named[$1]; next } NF && !($2 in named)' "$1" -
+}
+
 # Copies the delivered files for the user of the image. A server may rewrite its copy of valkey.conf.
 copy_files() {
   local file
   install -d -m 700 -o "$user" "$COPIES"
   for file in "$@"; do
-    rm -f "$COPIES/$file"
-    [[ ! -e /etc/valkey/$file ]] || install -m 600 -o "$user" "/etc/valkey/$file" "$COPIES/$file"
+    [[ $file == /* ]] || file=/etc/valkey/$file
+    rm -f "$COPIES/${file##*/}"
+    [[ ! -e $file ]] || install -m 600 -o "$user" "$file" "$COPIES/${file##*/}"
   done
+  [[ " $* " != *' users.acl '* || ! -s $HAND_MADE ]] ||
+    without_users <(declared_users) <"$HAND_MADE" >>"$COPIES/users.acl"
   # Redis refuses rules for Valkey's own names.
   [[ $brand == valkey ]] || sed -i 's/ +sentinel|[a-z-]*primar[a-z-]*//g' "$COPIES/users.acl"
 }

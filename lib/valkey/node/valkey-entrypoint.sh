@@ -89,7 +89,9 @@ trap 'exit 0' TERM
 rm -f /run/brokers/unapplied
 umask 077
 rm -rf "$COPIES"
-copy_files valkey.conf users.acl tls.pem
+copy_files valkey.conf users.acl "${PEM_FILES[@]}"
+install -m 600 "$CONF" "$COPIES/applied.conf"
+declared_users >"$COPIES/declared-users"
 touch /run/brokers/started
 # Bash handles a stop during `wait`, but not during a foreground program.
 prepare &

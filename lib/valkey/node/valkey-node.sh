@@ -1,6 +1,6 @@
 #!/bin/bash
 # valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
-# valkey-node may-stop | leads | before-stop | reload | describe | leave HOST...
+# valkey-node may-stop | leads | before-stop | describe | leave HOST...
 # valkey-node fits | accept-loss [--confirm]
 # Answers a roll-out for the server or the sentinel of this container. A refusal is one sentence on standard error.
 set -euo pipefail
@@ -123,6 +123,7 @@ leads() {
 }
 
 before_stop() {
+  /opt/brokers/bin/valkey-declared keep-users
   ! leads || /opt/brokers/bin/valkey-hand-over "$ADDRESS"
 }
 
@@ -136,14 +137,6 @@ leave() {
     ask "$address" "$SERVER" config set replica-priority $((IN_SYNC * 10)) >/dev/null || true
   done
   counts "$primary" || /opt/brokers/bin/valkey-hand-over "$primary"
-}
-
-reload() {
-  copy_files users.acl tls.pem
-  [[ ! -e $COPIES/waiting ]] || return 0
-  ASK_SECONDS=60 own acl load >/dev/null || fail "the $ROLE does not take its users"
-  [[ $ROLE == server && -e $COPIES/tls.pem ]] || return 0
-  ASK_SECONDS=60 own config set tls-cert-file "$COPIES/tls.pem" >/dev/null || fail 'the server does not take its certificate'
 }
 
 # Fails if the declared limits would drop keys of the primary, or refuse all writes.
@@ -205,7 +198,7 @@ describe() {
 }
 
 case ${1:-} in
-  ready | leads | before-stop | leave | reload | describe | fits | accept-loss) "${1/-/_}" "${@:2}" ;;
+  ready | leads | before-stop | leave | describe | fits | accept-loss) "${1/-/_}" "${@:2}" ;;
   may-stop) "${ROLE}_may_stop" ;;
-  *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|reload|describe|fits|accept-loss' 64 ;;
+  *) fail 'usage: valkey-node ready|may-stop|leads|before-stop|leave|describe|fits|accept-loss' 64 ;;
 esac

@@ -1,19 +1,14 @@
 #!/bin/bash
-# valkey-trial FOLDER
+# valkey-trial FOLDER [COMMAND...]
 # Starts a second server with the files below FOLDER, without data and on a Unix socket.
 # Exits 0 when it starts. Otherwise prints its reason in one sentence on standard error.
+# COMMAND runs beside it, with the socket in TRIAL. That server shows how Valkey itself reads the files.
 set -euo pipefail
 # The functions come from the same delivery as this script.
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source "${0%/*}/valkey-common"
 
 files=$1/etc/valkey
-if [[ -e $files/tls.pem ]] && command -v openssl >/dev/null; then
-  [[ $(openssl x509 -in "$files/tls.pem" -noout -pubkey 2>&1) == "$(openssl pkey -in "$files/tls.pem" -pubout 2>&1)" ]] ||
-    fail 'tls.key does not fit tls.certificate: give both of one pair'
-  openssl x509 -in "$files/tls.pem" -noout -checkend 0 >/dev/null || fail 'tls.certificate has expired: renew it'
-fi
-
 # The trial server has a socket of its own.
 socket=$(sed -n "s/^unixsocket [\"']\?\([^\"']*\).*/\1/p" "$files/valkey.conf")
 [[ $socket != /* ]] || "${as_user[@]}" test -w "${socket%/*}/" ||
@@ -21,10 +16,14 @@ socket=$(sed -n "s/^unixsocket [\"']\?\([^\"']*\).*/\1/p" "$files/valkey.conf")
 
 trial=$(mktemp -d)
 trap 'kill -KILL $(jobs -p) 2>/dev/null || true; rm -rf "$trial"' EXIT
-"$brand-server" "$files/valkey.conf" --port 0 --tls-port 0 --unixsocket "$trial/socket" --dir "$trial" \
-  --aclfile "$files/users.acl" --appendonly no --pidfile '' --loglevel notice >"$trial/log" 2>&1 &
+"$brand-server" "$files/valkey.conf" --port 0 --tls-port 0 --tls-replication no --unixsocket "$trial/socket" \
+  --dir "$trial" --aclfile "$files/users.acl" --appendonly no --pidfile '' >"$trial/log" 2>&1 &
 while kill -0 $! 2>/dev/null; do
-  ! grep -qi 'ready to accept' "$trial/log" || exit 0
+  # A server that refuses the login has read its users too.
+  if [[ -S $trial/socket ]] && "$brand-cli" -s "$trial/socket" ping 2>&1 | grep -q 'PONG\|NOAUTH'; then
+    TRIAL=$trial/socket "${@:2}"
+    exit
+  fi
   ((SECONDS < 60)) || fail 'a trial server does not start within 60 s'
   sleep 0.05
 done

@@ -2,6 +2,7 @@ import { GivenProperty, quoted, valueOf } from '../../core/config/given-properti
 import { Properties, renderProperties } from '../../core/config/properties';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { Refusals } from '../../core/model/refusals';
+import { NODE_AUTHORITY_PATH } from '../../core/tls/served-pair';
 import { ZooKeeperTls } from '../ensemble-props';
 import { ZOOKEEPER_PORTS } from '../ports';
 import { ZooKeeperSettings } from '../settings';
@@ -62,19 +63,30 @@ const RESERVED: readonly (readonly [RegExp, string])[] = [
   [/^(?:secureC|c)lientPort(?:Address)?$/, `clients use port ${ZOOKEEPER_PORTS.clients}, also with tls`],
   [/^data(?:Log)?Dir$/, `leave it out, the data is in ${HOME}`],
   [/^(?:ssl\.keyStore\.|ssl\.authProvider$|client\.portUnification$)/, 'use tls'],
-  [/^(?:sslQuorum|portUnification)$/, 'leave it out, members log in to each other without TLS'],
+  [/^(?:sslQuorum|portUnification)$/, 'use tls.betweenNodes'],
   [/^(?:sessionRequireClientSASLAuth$|enforce\.auth\.)/, 'use anonymousClients'],
   [/^(?:superUser|skipACL$)/, 'use administrator'],
   [/^forceSync$/, 'leave it out, an acknowledged write must be on disk'],
   [/^leaderServes$/, 'leave it out, a deploy asks the leader whether it serves'],
   [/^electionAlg$/, 'leave it out, ZooKeeper has only one'],
 ];
-/** Lines with those names that say what holds anyway. */
+/** Lines with those names that say what holds anyway, unless an option sets the name. */
 const AGREEING = [
   `dataLogDir=${HOME}/data`,
+  'clientPortAddress=0.0.0.0',
   ...['forceSync=yes', 'skipACL=no', 'leaderServes=yes', 'peerType=participant', 'electionAlg=3'],
   ...['sslQuorum', 'portUnification', 'enforce.auth.enabled'].map((name) => `${name}=false`),
 ];
+/** Members verify each other by their authority, without a name for each host. */
+const QUORUM_TLS: Properties = {
+  sslQuorum: true,
+  'ssl.quorum.keyStore.location': '/run/zookeeper/node.pem',
+  'ssl.quorum.keyStore.type': 'PEM',
+  'ssl.quorum.trustStore.location': NODE_AUTHORITY_PATH,
+  'ssl.quorum.trustStore.type': 'PEM',
+  'ssl.quorum.clientAuth': 'need',
+  'ssl.quorum.hostnameVerification': false,
+};
 const SECRET = /password$|superDigest$/i;
 
 /**
@@ -101,7 +113,7 @@ export function renderZooCfg(refusals: Refusals, settings: ZooKeeperSettings): s
     'quorum.auth.learnerRequireSasl': true,
     'quorum.auth.serverRequireSasl': true,
   };
-  const agreeing = [...AGREEING, ...('clientPortAddress' in fixed ? [] : ['clientPortAddress=0.0.0.0'])];
+  const agreeing = AGREEING.filter((line) => !Object.hasOwn(fixed, line.slice(0, line.indexOf('='))));
   const differing = settings.properties.filter(
     ({ name, value }) => !agreeing.includes(`${name}=${value.trim()}`),
   );
@@ -129,7 +141,7 @@ export function tickWarnings(given: readonly GivenProperty[]): readonly string[]
 
 /** Returns the port on which the node scripts reach their own member without TLS. */
 export function plainPortOf(tls: ZooKeeperTls | undefined): number {
-  return tls === undefined || tls.allowPlaintext === true ? ZOOKEEPER_PORTS.clients : ZOOKEEPER_PORTS.local;
+  return tls === undefined || tls.plain === true ? ZOOKEEPER_PORTS.clients : ZOOKEEPER_PORTS.local;
 }
 
 function listenerProperties(tls: ZooKeeperTls | undefined): Properties {
@@ -137,7 +149,7 @@ function listenerProperties(tls: ZooKeeperTls | undefined): Properties {
   if (tls === undefined) return { clientPort };
   return {
     clientPort,
-    ...(tls.allowPlaintext === true
+    ...(tls.plain === true
       ? { 'client.portUnification': true }
       : { clientPortAddress: '127.0.0.1', secureClientPort: ZOOKEEPER_PORTS.clients }),
     serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
@@ -145,6 +157,7 @@ function listenerProperties(tls: ZooKeeperTls | undefined): Properties {
     'ssl.keyStore.location': '/run/zookeeper/tls.pem',
     'ssl.keyStore.type': 'PEM',
     'ssl.clientAuth': 'none',
+    ...(tls.betweenNodes === undefined ? {} : QUORUM_TLS),
   };
 }
 

@@ -2,11 +2,9 @@
 # zookeeper-check ACTION
 # Holds a deploy against the running member, before anything changes.
 #   omissions      exits 0 unless a property that keeps data has left the code
-#   files FOLDER   exits 0 when the files in FOLDER name only classes of the image, and a sound pair
+#   files FOLDER   exits 0 when the files in FOLDER name only classes of the image
 import json
 import re
-import subprocess
-import sys
 from pathlib import Path
 from zipfile import ZipFile
 
@@ -49,9 +47,6 @@ def files(folder: str) -> None:
     for setting, name in re.findall(rf"(?m)^({CLASS_SETTINGS})=(\S+)", settings):
         if not has_class(name):
             raise Trouble(f"the image has no class {name}: leave {setting} out, or add the class")
-    if Path(f"{folder}/etc/zookeeper/tls.pem").exists():
-        certificate = Path(sys.argv[0]).with_name("zookeeper-certificate")
-        sys.exit(subprocess.run([certificate, "check", folder], timeout=60, check=False).returncode)
 
 
 main({"omissions": omissions, "files": files})

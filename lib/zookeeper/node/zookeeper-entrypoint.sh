@@ -12,7 +12,8 @@ home=/var/lib/zookeeper
 install -d -o zookeeper -g zookeeper /run/zookeeper
 find "$home" ! -user zookeeper -exec chown -h zookeeper: {} +
 touch /run/brokers/started
-[[ ! -e /etc/zookeeper/tls.pem ]] || /opt/brokers/bin/zookeeper-certificate install
+[[ ! -e /etc/zookeeper/tls.pem ]] || /opt/brokers/bin/java-pair /etc/zookeeper/tls.pem /run/zookeeper/tls.pem zookeeper
+[[ ! -e /etc/ssl/brokers/node.pem ]] || /opt/brokers/bin/java-pair /etc/ssl/brokers/node.pem /run/zookeeper/node.pem zookeeper
 as_server=(setpriv --reuid=zookeeper --regid=zookeeper --init-groups)
 cd "$home"
 # Bash handles a stop during `wait`, but not during a foreground program.

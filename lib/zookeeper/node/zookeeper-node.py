@@ -6,6 +6,7 @@
 #   leads           exits 0 on the leader
 #   describe        prints its release and role
 #   joined          makes the declared members the voters
+#   drift           prints how the voters differ from the declared members
 #   leave HOST...   takes the votes of these hosts away; exits 3 when they have to stay
 #   accept-loss [HOST]...   lets it vote although its disk is empty, and gives up these silent hosts
 #   client WORD...  runs a command of ZooKeeper's shell, with all rights
@@ -108,6 +109,14 @@ def joined() -> None:
         print(f"the voters are {declared.names(declared.members)}")
 
 
+def drift() -> None:
+    declared, voters = ensemble.declared(), membership().voters
+    for each in sorted(declared.members | voters):
+        if voters.get(each) != declared.members.get(each):
+            how = "has no vote at its address" if each in declared.members else "votes, and is not declared"
+            print(declared.names([each]), how)
+
+
 def leave(*hosts: str) -> None:
     leaving = {int(host.rpartition("-")[2]) for host in hosts}
 
@@ -183,6 +192,7 @@ main(
         "leads": leads,
         "describe": describe,
         "joined": joined,
+        "drift": drift,
         "leave": leave,
         "accept-loss": accept_loss,
         "client": client,
