@@ -8,7 +8,7 @@ USER root
 RUN printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d \
     && chmod 755 /usr/sbin/policy-rc.d \
     && apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends keepalived iproute2 busybox \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends keepalived iproute2 busybox openssl \
         $(command -v haproxy > /dev/null || echo haproxy) \
     && ln -s "$(command -v busybox)" /usr/bin/wget \
     && rm -rf /usr/sbin/policy-rc.d /etc/haproxy/* /etc/keepalived/*.conf /etc/keepalived/*.sample /var/lib/apt/lists/* /var/cache/apt/*.bin /var/log/apt \

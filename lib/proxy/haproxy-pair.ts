@@ -13,6 +13,7 @@ import { renamedOption } from '../core/model/renamed-option';
 import { ISecret } from '../core/model/secret';
 import { readableFile } from '../core/model/server-service';
 import { FileSpec, PortSpec, SCRIPTS_DIRECTORY } from '../core/model/service';
+import { wildcardFor } from '../core/model/certificate';
 import { ServedTls } from '../core/model/tls';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { FloatingAddress } from '../core/platform';
@@ -38,7 +39,10 @@ const MOST_HOSTS = 4;
 const FORMER_NAME = 'proxy';
 
 /** Describes a listener that speaks TLS, for a client. */
-export interface TlsForClients extends Pick<ServedTls, 'authority' | 'serverName' | 'clientCertificates'> {
+export interface TlsForClients extends Pick<
+  ServedTls,
+  'authority' | 'serverName' | 'wildcard' | 'clientCertificates'
+> {
   /** Whether the proxies end TLS and show their own certificate. Otherwise the servers show theirs. */
   readonly ended: boolean;
 }
@@ -178,7 +182,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const { authority, serverName, clientCertificates } = shown;
     const byDefault = tls?.clientAuthority === undefined ? 'none' : 'required';
     return {
-      ...defined({ authority, serverName }),
+      ...defined({ authority, serverName, wildcard: tls && wildcardFor(tls.certificate, serverName) }),
       clientCertificates: clientCertificates ?? byDefault,
       ended: tls !== undefined,
     };

@@ -24,7 +24,6 @@ const WITHOUT_FLOATING_ADDRESS = [
   'proxy-reload',
   'proxy-secrets',
 ];
-const OF_TLS = ['proxy-certificates', 'proxy-tls-reload'];
 /** A part of a script that deals with Keepalived and the floating address. */
 const KEEPALIVED_PART = /^# begin keepalived\n[^]*?^# end keepalived\n/gm;
 
@@ -38,7 +37,7 @@ export interface ProxyFeatures {
 
 /** Lists the scripts of a proxy. Each proxy gets only what it uses, since user data is limited. */
 export function proxyScripts({ floats, joins, hasTls }: ProxyFeatures): readonly ScriptSpec[] {
-  const ofTls = hasTls ? OF_TLS.map(nodeScript) : [];
+  const ofTls = hasTls ? [nodeScript('proxy-tls-reload')] : [];
   if (!floats) return [...WITHOUT_FLOATING_ADDRESS.map(withoutKeepalived), ...ofTls];
   if (!joins) return [...WITH_FLOATING_ADDRESS.map(nodeScript), ...ofTls];
   // The holder answers a new host only after its own change, which waits until the new host is ready.

@@ -11,7 +11,8 @@ import {
 import { programs } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
 import { DEFAULT_HAPROXY_VERSION, FORMER_HAPROXY_VERSION } from './haproxy-version';
-import { certificateFiles, certificateSecrets, endsTls } from './listener-certificates';
+import { withPairs } from '../core/tls/served-pair';
+import { authorityFiles, endsTls, listenerPairs } from './listener-certificates';
 import { proxyScripts } from './proxy-scripts';
 
 /** Names the software, the one service of a host, its unit and its container. */
@@ -51,7 +52,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
   const floats = floatingAddress !== undefined;
   const hasTls = endsTls(haproxy.listeners);
   const reload = `${SCRIPTS_DIRECTORY}/${hasTls ? 'proxy-tls-reload' : 'proxy-reload'}`;
-  return {
+  const service: ServiceSpec = {
     name: PROXY_KIND,
     software: {
       kind: PROXY_KIND,
@@ -93,9 +94,9 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
     // Two for each connection; the rest for listeners, checks and pollers of all threads.
     openFiles: 2 * totalConnections(haproxy) + 1000,
     ...defined({ memoryMiB }),
-    files: [...files, ...certificateFiles(haproxy.listeners, floatingAddress ?? address)],
+    files: [...files, ...authorityFiles(haproxy.listeners)],
     scripts: proxyScripts({ floats, joins: proxy.joins, hasTls }),
-    secrets: [...secretsOf(proxy), ...certificateSecrets(haproxy.listeners)],
+    secrets: secretsOf(proxy),
     ports,
     operations: {
       ready: [`${SCRIPTS_DIRECTORY}/proxy-ready`],
@@ -107,6 +108,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       failures: [FIRST_ALERT],
     },
   };
+  return withPairs(service, address, listenerPairs(haproxy.listeners, floatingAddress ?? address));
 }
 
 /** Lists the passwords. HAProxy takes a changed password by a reload. */

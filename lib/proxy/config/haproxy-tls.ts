@@ -15,7 +15,7 @@ export interface ListenerTls extends TlsOptions {
    * @default the certificate must have the floating address, or without one the address of each host
    */
   readonly serverName?: string;
-  /** PEM certificates that verify `certificate`, for shovels and federation. @default a public authority */
+  /** PEM certificates that verify `certificate`, for deploys and links. @default a public authority */
   readonly authority?: string;
   /** PEM certificates that verify those of clients. @default clients show none */
   readonly clientAuthority?: string;
@@ -37,12 +37,19 @@ export interface ServerTls {
 }
 
 /** Folder with the certificates and keys of all listeners. */
-export const TLS_FOLDER = '/etc/haproxy/tls';
+const TLS_FOLDER = '/etc/haproxy/tls';
 
-/** Returns the paths of a listener's certificate with its key, and of the authorities of both sides. */
-export function tlsPaths(listener: string): Readonly<Record<'pair' | 'clients' | 'servers', string>> {
+/** Returns the paths of a listener's pair, of its issuers, and of the authorities of both sides. */
+export function tlsPaths(
+  listener: string,
+): Readonly<Record<'pair' | 'issuers' | 'clients' | 'servers', string>> {
   const base = `${TLS_FOLDER}/${listener}`;
-  return { pair: `${base}.pem`, clients: `${base}.clients.crt`, servers: `${base}.servers.crt` };
+  return {
+    pair: `${base}.pem`,
+    issuers: `${base}.issuers`,
+    clients: `${base}.clients.crt`,
+    servers: `${base}.servers.crt`,
+  };
 }
 
 /** Renders a path. While a deploy checks new files, the variable names their folder. */

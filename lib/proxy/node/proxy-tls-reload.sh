@@ -8,7 +8,6 @@ scripts=${0%/*}
 runtime=/run/brokers
 
 if [ "${1:-}" = --check ]; then
-  "$scripts/proxy-certificates" "$2"
   export STAGED_FOLDER="$2"
   # HAProxy finds a key that does not fit. To check the files any password will do.
   if ! report=$(STATISTICS_PASSWORD=unknown haproxy -c -f "$2/etc/haproxy/haproxy.cfg" 2>&1); then
