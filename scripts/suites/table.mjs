@@ -87,11 +87,7 @@ export const TABLE = [
     suite: 'extended',
     runs: 'beside',
     affectedBy: [],
-    files: [
-      ...e2e('checker/fault'),
-      ...node('key-pair', 'script'),
-      ...parsers('proxy-certificates', 'proxy-names'),
-    ],
+    files: [...e2e('checker/fault'), ...node('script'), ...parsers('certificate-check', 'proxy-names')],
   },
   {
     suite: 'extended',
@@ -105,7 +101,7 @@ export const TABLE = [
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
       ...e2e('clients', 'existing', 'failure', 'open-files', 'ownership', 'plugins', 'publish', 'telemetry'),
-      ...parsers('broker-scripts', 'certificate-check', 'cluster-scripts', 'community-plugins'),
+      ...parsers('broker-scripts', 'cluster-scripts', 'community-plugins'),
       ...parsers('configuration-check', 'entry-point', 'install-files', 'leftovers', 'links'),
       ...parsers('network-waits', 'proxy-protocol', 'rabbitmq-node', 'upgrade-check'),
     ],
@@ -151,7 +147,7 @@ export const TABLE = [
     suite: 'extended',
     runs: 'beside',
     affectedBy: ROCKETMQ,
-    files: parsers('rocketmq-certificate', 'rocketmq-properties', 'unpack'),
+    files: parsers('rocketmq-properties', 'unpack'),
   },
   {
     suite: 'extended',
@@ -174,18 +170,19 @@ export const TABLE = [
   { suite: 'extended', runs: 'alone', affectedBy: [...KAFKA, ...DOCKER], files: e2e('kafka/kafka') },
 
   { suite: 'scenario', runs: 'alone', affectedBy: DOCKER, files: e2e('services-docker') },
+  { suite: 'scenario', runs: 'alone', affectedBy: [...DOCKER, ...ECS], files: e2e('changing-services') },
   {
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...PRODUCTS, ...DOCKER],
-    files: e2e('recovery/power-cut', 'takeover'),
+    files: e2e('recovery/power-cut', 'takeover', 'tls'),
   },
   {
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
-      ...e2e('roll-out', 'tls-cluster', 'recovery/rabbitmq'),
+      ...e2e('roll-out', 'tls-cluster', 'recovery/rabbitmq', 'removal/rabbitmq'),
       ...e2e('rabbitmq/declared', 'rabbitmq/full-disk', 'rabbitmq/lost-disks'),
       ...architectures('federation', 'mirrored', 'ordinary', 'ram-nodes', 'shovel', 'single'),
       ...architectures('warren', 'warren-moving-store'),
@@ -222,7 +219,7 @@ export const TABLE = [
     files: [
       ...e2e('rocketmq/hosts', 'rocketmq/message-types', 'rocketmq/moved', 'rocketmq/one-host'),
       ...e2e('recovery/rocketmq', 'rocketmq/fixed-masters', 'rocketmq/kept-data', 'rocketmq/lost-disks'),
-      ...e2e('rocketmq/large-messages'),
+      ...e2e('rocketmq/large-messages', 'removal/rocketmq'),
       ...architectures('rocketmq', 'rocketmq-2m-2s'),
     ],
   },
@@ -242,6 +239,7 @@ export const TABLE = [
         'kafka/settings',
         'kafka/timeouts',
         'recovery/kafka',
+        'removal/kafka',
       ),
       ...architectures('kafka'),
     ],
@@ -263,7 +261,7 @@ export const TABLE = [
     affectedBy: [...VALKEY, ...DOCKER],
     files: [
       ...e2e('valkey-clients', 'valkey/day-two', 'valkey/restarts', 'valkey/series', 'recovery/valkey'),
-      ...e2e('valkey/disks', 'valkey/programs', 'valkey/settings'),
+      ...e2e('valkey/disks', 'valkey/programs', 'valkey/settings', 'removal/valkey'),
       ...architectures('valkey'),
     ],
   },

@@ -116,14 +116,14 @@ describe('a host', () => {
   it('gets no second service where it had one, since data would lie elsewhere', async () => {
     const engine = inspecting('app-1', `4f true 2026-12-18T10:00:00Z 172.29.0.11 \n${settings}`);
     await expect(serviceOn(engine, several).inspect()).rejects.toThrow(
-      'has had one service so far, declared are 2, whose data would lie elsewhere: give the group another name',
+      'has had a main service so far, and would not find its data: keep its first service with isMain: true',
     );
   });
 
   it('keeps its several services where one is declared', async () => {
     const engine = inspecting('app-1', 'running\nnet 2026-12-18T10:00:00Z 172.29.0.11 \napp\n');
     await expect(serviceOn(engine).inspect()).rejects.toThrow(
-      'has had several services so far, declared are 1,',
+      'has had no main service so far, and would not find its data: keep its first service with isMain: false',
     );
   });
 });

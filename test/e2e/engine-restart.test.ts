@@ -63,7 +63,7 @@ describe('services that share the address of a host', () => {
     };
     await engine.require(['network', 'create', '--subnet=172.29.0.0/24', group.network], 'no network');
     for (const host of group.hosts) {
-      await createNetworkHolder(engine, group, host);
+      await createNetworkHolder(engine, group, host, host.name);
       for (const { name } of host.services) {
         const of = { ...labels, [GROUP_LABEL]: group.name, [HOST_LABEL]: host.name };
         await engine.require(

@@ -204,6 +204,30 @@ describe('a broker that something else runs', () => {
     expect(secrets.filter((secret) => seen.includes(secret))).toEqual([]);
   });
 
+  it('removes what has left the code of its own state, and keeps a queue unless told', async () => {
+    const binding = { vhost: '/', source: 'amq.topic', destination: 'kept', destination_type: 'queue' };
+    const bindings = (...keys: string[]): object[] =>
+      keys.map((routing_key) => ({ ...binding, routing_key, arguments: {} }));
+    const [kept] = (queue('/', 'kept') as { queues: object[] }).queues;
+    const whole = {
+      users: [{ name: 'contractor', password: 'for a while', tags: ['administrator'] }],
+      policies: [{ vhost: '/', name: 'p', pattern: '^kept$', definition: { 'max-length': 5 } }],
+      queues: [kept, { ...kept, name: 'doomed', removalPolicy: 'delete' }],
+      bindings: bindings('a.#', 'b'),
+    };
+    await declareNow(whole, { owner: 'one' });
+    await declareNow({}, { owner: 'another' });
+    expect(await read('users', 'contractor')).toMatchObject({ name: 'contractor' });
+    await declareNow({ bindings: bindings('b') }, { owner: 'one' });
+    for (const path of [
+      ['users', 'contractor'],
+      ['policies', '/', 'p'],
+      ['queues', '/', 'doomed'],
+    ])
+      expect(await read(...path), path.join()).toMatchObject({ reason: 'Not Found' });
+    expect(await read('bindings', '/', 'e', 'amq.topic', 'q', 'kept')).toMatchObject([{ routing_key: 'b' }]);
+  });
+
   it('lets a tenant without the tag administrator declare in its own vhost only', async () => {
     const tenant = { user: 'tenant', password: 'rent' };
     await declareNow(queue('rented', 'mine'), tenant);

@@ -1,134 +1,174 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import {
-  IssuedCertificate,
-  issueClientCertificate,
-  issueServerCertificate,
-} from '../../lib/certificates/issue';
+import { readFileSync } from 'node:fs';
+import { PairFiles } from '../../lib/certificates/pair-folder';
+import { ServiceSpec } from '../../lib/core/model/service';
+import { deliveredFiles } from '../../lib/core/node/bundle';
 import { nodeScript } from '../../lib/core/node/script';
-import { run } from '../../scripts/command';
+import { Secret } from '../../lib/core/secret';
+import { ServedPair, withPairs } from '../../lib/core/tls/served-pair';
+import { archiveOf } from '../../lib/rollout/agent/copies';
+import { DockerCommand } from '../../lib/docker/agent/docker-command';
+import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
-import { expire } from '../rabbitmq/certificates';
+import { Authority } from '../certificates/authority';
+import { INTERMEDIATE, Pairs, RSA_1024 } from '../certificates/pairs';
 
-const folder = mkdtempSync(join(tmpdir(), 'brokers-certificates-'));
-const read = (path: string): string => readFileSync(path, 'utf8');
-const pairOf = ({ certificate, key }: Pick<IssuedCertificate, 'certificate' | 'key'>): string =>
-  read(certificate) + read(key);
-const hosts = ['*.example.com', '10.0.0.1', 'mq-1'];
-const good = issueServerCertificate({ folder, name: 'good', hosts });
-const old = issueServerCertificate({ folder, name: 'old', hosts });
-const client = issueClientCertificate({ folder, name: 'client' });
-const foreign = issueServerCertificate({ folder: join(folder, 'foreign'), name: 'foreign', hosts });
+const CONTAINER = 'parsers-certificate-check';
+const PATH = '/etc/app/tls.pem';
+const NAMES = ['DNS:*.example.com', 'IP:10.0.0.1'];
+const [pairs, foreign] = [new Pairs(NAMES), new Pairs(NAMES)];
+const engine = new DockerCommand({});
+const BARE = { files: [], secrets: [], scripts: [nodeScript('install-files')], volumes: [], operations: {} };
 
-type Files = Readonly<Record<string, string>>;
-const USUAL: Files = {
-  names: 'server mq.example.com\nserver 10.0.0.1\nnode mq-1\n',
-  'server.pem': pairOf(good),
-};
-
-/** Runs the check over installed files, and over staged ones if there are any. Resolves to its complaint. */
-async function complaint(installed: Files, staged?: Files, hasData = false): Promise<string> {
-  const root = mkdtempSync(join(folder, 'node-'));
-  const below = (prefix: string, files: Files): [string, string][] =>
-    Object.entries({ ...USUAL, ...files }).map(([name, text]) => [`${prefix}/${name}`, text]);
-  const all: [string, string][] = [
-    ['check', nodeScript('rabbitmq-certificates').text],
-    ...below('tls', installed),
-    ...(staged === undefined ? [] : below('staged/etc/rabbitmq/tls', staged)),
-  ];
-  for (const [path, text] of all) {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), text);
-  }
-  chmodSync(join(root, 'check'), 0o755);
-  const data = hasData ? 'mkdir -p /var/lib/rabbitmq/mnesia/rabbit@mq-1;' : '';
-  const script = `cp -r /given/tls /etc/rabbitmq; ${data} /given/check ${staged === undefined ? '' : '/given/staged'}`;
-  const options = [
-    '--rm',
-    '--network=none',
-    `--volume=${root}:/given:ro`,
-    '--env=RABBITMQ_NODENAME=rabbit@mq-1',
-  ];
-  const { code, output } = await run('docker', [
-    'run',
-    ...options,
-    '--entrypoint=sh',
-    engineImages().rabbitmq,
-    '-c',
-    script,
-  ]);
-  expect(code).toBe(output === '' ? 0 : 1);
-  return output.trim();
+/** A pair as texts, and how it is served. */
+interface Given extends Partial<Pick<ServedPair, 'authority' | 'traits' | 'names' | 'wantedNames'>> {
+  readonly cert: string;
+  readonly key: string;
 }
 
-beforeAll(() => expire(old));
+const read = (path: string): string => readFileSync(path, 'utf8');
+const textsOf = ({ certificate, key }: PairFiles): Given => ({ cert: read(certificate), key: read(key) });
+const good = textsOf(pairs.issue('good'));
 
-afterAll(() => {
-  rmSync(folder, { recursive: true });
+function ofYears(years: readonly [number, number]): Given {
+  const authority = new Authority('dated');
+  const pair = authority.issue('mq', NAMES.join(), years);
+  authority.remove();
+  return pair;
+}
+
+/** Delivers a pair that no synth has seen below `root`. */
+async function deliver({ cert, key, ...served }: Given, root = ''): Promise<void> {
+  const secrets = { certificate: Secret.fromKms('certificate'), key: Secret.fromKms('key') };
+  const pair = { option: 'tls', path: PATH, onChange: 'reload', ports: [], ...secrets, ...served } as const;
+  const service = withPairs(BARE as unknown as ServiceSpec, '127.0.0.1', [pair]);
+  const copies = [
+    ...deliveredFiles({ name: 'app-1', address: '', aliases: [], services: [] }, service).map(
+      ({ deliveredTo, text }) => [deliveredTo, text],
+    ),
+    ...service.scripts.map(({ name, text }) => [`/opt/brokers/bin/${name}`, text]),
+    ...service.secrets.map(({ name }, index) => [`/etc/brokers/secrets/${name}`, [cert, key][index]]),
+  ].map(([to, text = '']) => ({ to: `${root}${to}`, text, mode: 0o755 }));
+  await engine.require(['cp', '-', `${CONTAINER}:/`], 'no copy', { input: await archiveOf(copies) });
+}
+
+async function shell(script: string): Promise<string> {
+  const { code, output } = await run('docker', ['exec', CONTAINER, 'sh', '-ec', script]);
+  return `${output.trim()}${code === 0 ? '' : ' (fails)'}`;
+}
+
+/** Puts a pair into service unchecked, as a release without this check has. */
+async function serve(given: Given): Promise<void> {
+  await deliver(given);
+  expect(
+    await shell('/opt/brokers/bin/install-files >/dev/null; /opt/brokers/bin/certificates listeners'),
+  ).toBe('');
+}
+
+/** Resolves to what a deploy of `given` would say. */
+async function checked(given: Given): Promise<string> {
+  await deliver(given, '/staged');
+  const bin = '/staged/opt/brokers/bin';
+  return shell(`rm -rf /new; ${bin}/install-files --into /new /staged; ${bin}/certificates check /new`);
+}
+
+beforeAll(async () => {
+  await run('docker', ['rm', '--force', '--volumes', CONTAINER]);
+  const options = ['--detach', '--init', '--network=none', `--name=${CONTAINER}`, '--entrypoint=sleep'];
+  await must('docker', 'run', ...options, engineImages().rabbitmq, 'infinity');
+});
+beforeEach(() => shell('rm -rf /etc/app /etc/brokers /staged'));
+afterAll(async () => {
+  await must('docker', 'rm', '--force', '--volumes', CONTAINER);
+  for (const each of [pairs, foreign]) each.remove();
 });
 
-describe("the check of a node's certificates", () => {
-  const authority = read(good.authority.certificate);
+describe('a new pair', () => {
+  const intermediate = pairs.issue('intermediate', INTERMEDIATE);
+  const leaf = textsOf(pairs.issue('leaf', { issuer: intermediate }));
+  const chain = read(intermediate.certificate);
+  const { authority } = pairs;
 
-  it('takes pairs that fit, name the node and have their issuer', async () => {
-    const authorities = {
-      'server-authority.pem': authority,
-      'client-authority.pem': authority,
-      'node-authority.pem': authority,
-    };
-    expect(await complaint({}, { ...authorities, 'node.pem': pairOf(good) })).toBe('');
+  it.each<[string, Given]>([
+    ['its names and its issuer', { ...good, authority, names: ['mq.example.com', '10.0.0.1'] }],
+    ['an RSA key, for Java', { ...textsOf(pairs.issue('rsa', { key: ['rsa:2048'] })), traits: ['java'] }],
+    ['its intermediate', { ...leaf, cert: leaf.cert + chain, authority: chain + authority }],
+    ['no authority, and without its issuers', leaf],
+  ])('passes with %s', async (_, given) => {
+    expect(await checked(given)).toBe('');
   });
 
-  it.each<[string, Files, string]>([
-    [
-      'another key',
-      { 'server.pem': pairOf({ ...good, key: old.key }) },
-      'the key does not belong to the first certificate',
-    ],
-    ['another name', { names: 'server mq.example.org\n' }, 'its certificate does not name mq.example.org'],
-    ['another address', { names: 'server 10.0.0.2\n' }, 'its certificate does not name 10.0.0.2'],
-    [
-      'another issuer',
-      { 'server-authority.pem': read(foreign.authority.certificate) },
-      'unable to get local issuer',
-    ],
-    ["a client's pair", { 'server.pem': pairOf(client) }, 'certificate purpose'],
-    [
-      'a key that Erlang skips',
-      { 'server.pem': `${read(good.certificate)}\uFEFF${read(good.key)}` },
-      'byte order mark',
-    ],
-    ['no authority of clients', { 'client-authority.pem': 'text\n' }, 'its clientAuthority cannot be read'],
-  ])('refuses %s', async (_, staged, reason) => {
-    expect(await complaint({}, staged)).toMatch(new RegExp(`^tls is refused: .*${reason}.*$`));
+  it('is installed with one key from one file that an editor on Windows has saved', async () => {
+    const both = `\uFEFF${good.key}Bag Attributes\n${good.cert}`.replaceAll('\n', '\r\n');
+    expect(await checked({ cert: both, key: both })).toBe('');
+    expect(await shell(`cat /new${PATH}`)).toBe((good.cert + good.key).trim());
   });
 
-  it('refuses an expired certificate when it is new, or the node is', async () => {
-    const expired = { 'server.pem': pairOf(old) };
-    expect(await complaint({}, expired, true)).toMatch(
-      /^tls is refused: certificate has expired .*notAfter=/,
+  it.each<[string, Given, RegExp]>([
+    ['another key', { ...good, key: leaf.key }, /the key does not belong to the first certificate/],
+    ['no certificate', { ...good, cert: good.cert.slice(0, 200) }, /its certificate cannot be read/],
+    ['another name', { ...good, names: ['mq.example.org'] }, /does not name mq\.example\.org/],
+    ['another address', { ...good, names: ['10.0.0.2'] }, /does not name 10\.0\.0\.2/],
+    [
+      'its name as the common name alone',
+      { ...textsOf(pairs.issue('mq', { extensions: 'extendedKeyUsage=serverAuth' })), names: ['mq'] },
+      /does not name mq/,
+    ],
+    ['another issuer', { ...good, authority: foreign.authority }, /unable to get local issuer/],
+    [
+      'the usage of a client',
+      textsOf(pairs.issue('app', { extensions: 'extendedKeyUsage=clientAuth' })),
+      /purpose/,
+    ],
+    ['RSA 1024', textsOf(pairs.issue('weak', RSA_1024)), /key too weak: give an RSA key of 2,048 bits/],
+    ['SHA-1', textsOf(pairs.issue('sha1', { digest: 'sha1' })), /SHA-1/],
+    ['Ed25519, for Java', { ...textsOf(pairs.issue('ed', { key: ['ed25519'] })), traits: ['java'] }, /Java/],
+    ['its chain as the authority', { ...leaf, authority: chain + authority }, /lacks the issuers/],
+    ['an end in the past', ofYears([2020, 2021]), /has expired: it is valid from Jan {2}1 .* 2020/],
+    ['a start in the future', ofYears([2120, 2121]), /is not yet valid/],
+  ])('is refused with %s', async (_, given, reason) => {
+    const told = await checked(given);
+    expect(told).toMatch(/^tls is refused: .* \(fails\)$/);
+    expect(told).toMatch(reason);
+  });
+
+  it('passes with a word of an address that it lacks', async () => {
+    expect(await checked({ ...good, wantedNames: ['10.0.0.2'] })).toMatch(
+      /not name 10\.0\.0\.2: .* refuse it$/,
     );
-    expect(await complaint(expired)).toContain('certificate has expired');
   });
 
-  it('lets a node whose certificate has expired restart, and take other changes', async () => {
-    const expired = { 'server.pem': pairOf(old) };
-    expect([await complaint(expired, undefined, true), await complaint(expired, expired, true)]).toEqual([
-      '',
-      '',
-    ]);
+  it('is refused once it is installed, where no deploy could check it before', async () => {
+    await deliver(ofYears([2020, 2021]));
+    const files = '/opt/brokers/bin/install-files >/dev/null; /opt/brokers/bin/certificates files';
+    expect(await shell(files)).toMatch(/has expired.*\(fails\)$/);
+  });
+});
+
+describe('a pair in service', () => {
+  const expired = ofYears([2020, 2021]);
+
+  it('may expire without keeping other changes from a deploy', async () => {
+    await serve(expired);
+    expect(await checked({ ...expired, names: ['10.0.0.1'] })).toBe('');
+    expect(await checked({ ...expired, key: good.key })).toContain('the key does not belong');
   });
 
-  it('takes another authority between nodes only after both', async () => {
-    const other = read(foreign.authority.certificate);
-    const between = (issued: IssuedCertificate, trusted: string): Files => ({
-      'node.pem': pairOf(issued),
-      'node-authority.pem': trusted,
-    });
-    expect(await complaint(between(good, authority), between(foreign, other))).toContain(
-      'tls.betweenNodes is refused: nodes would not trust each other meanwhile',
+  it('passes as it is when an earlier release has installed it', async () => {
+    const weak = textsOf(pairs.issue('weak', RSA_1024));
+    await serve(weak);
+    await shell('rm -r /etc/brokers/certificates /etc/brokers/in-service');
+    expect(await checked(weak)).toBe('');
+    expect(await checked(expired)).toContain('has expired');
+  });
+
+  it('takes another authority between hosts only after both', async () => {
+    const other = { ...textsOf(foreign.issue('other')), traits: ['client', 'mutual'] } as const;
+    const both = pairs.authority + foreign.authority;
+    await serve({ ...other, ...good, authority: pairs.authority });
+    expect(await checked({ ...other, authority: both })).toContain(
+      'hosts would not trust each other meanwhile',
     );
-    expect(await complaint(between(good, authority + other), between(foreign, authority + other))).toBe('');
+    await serve({ ...other, ...good, authority: both });
+    expect(await checked({ ...other, authority: both })).toBe('');
   });
 });

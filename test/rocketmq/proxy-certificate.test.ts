@@ -2,7 +2,6 @@ import { Fn } from 'cdktf';
 import { Secret } from '../../lib/core/secret';
 import { ISecret } from '../../lib/core/model/secret';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
-import { certificateParts } from '../../lib/rocketmq/proxy-certificate';
 import { problemsOf } from '../docs/compiler';
 import { Authority } from '../certificates/authority';
 import { certificateFor } from '../rabbitmq/certificates';
@@ -10,16 +9,14 @@ import { refusalOf } from '../refusal';
 import { clusterOf, fileOf, warningsOf } from './cluster-fixture';
 
 it('a new version of a fetched pair gets new names, so that machines fetch it', () => {
-  const partsOf = (versionId: string): ReturnType<typeof certificateParts> =>
-    certificateParts({
+  const namesOf = (versionId: string): readonly string[] => {
+    const tls = {
       certificate: Secret.fromKms('certificate', { versionId }),
       key: Secret.fromKms('key', { versionId }),
-    });
-  const names = ['1', '2'].flatMap((version) => partsOf(version).secrets.map(({ name }) => name));
-  expect(new Set(names).size).toBe(4);
-  // The scripts of a proxy find the key by the beginning of its name.
-  expect(names[0]).toMatch(/^proxy-tls-key-/);
-  expect(partsOf('1').files).toMatchObject([{ text: `@@secret:${String(names[1])}@@` }]);
+    };
+    return fileOf(clusterOf({ tls }), 'proxy', 'tls.pem')?.match(/(?<=:)proxy-tls-[\w-]+/g) ?? [];
+  };
+  expect(new Set(['1', '2'].flatMap(namesOf)).size).toBe(4);
 });
 
 describe('a pair that a synth can read', () => {

@@ -1,7 +1,8 @@
 import { App } from 'cdktf';
 import { ImageNames, Images, Secret } from '../../../lib';
-import { addOutputs, dockerStack, Place } from './stack';
-import { Row } from '../contract/row';
+import { PairFiles } from '../../../lib/certificates/pair-folder';
+import { addOutputs, dockerStack, Place, unreadPair } from './stack';
+import { Row, Wanted } from '../contract/row';
 import { Product, ROWS } from '../contract/rows';
 
 /** Holds what the contract test varies. */
@@ -11,12 +12,15 @@ export interface ContractSettings extends Place {
   readonly users: readonly string[];
   /** Value of the row's setting. */
   readonly value: number;
+  /** Only the nodes see the pairs. @default none */
+  readonly tls?: { readonly authority: string; readonly shown: PairFiles; readonly betweenNodes?: PairFiles };
 }
 
 /** Describes the outputs of the stack. */
 export interface ContractOutputs {
   readonly endpoint: string;
   readonly administrator: string;
+  readonly addresses: readonly string[];
   /** By user, the administrator too. */
   readonly passwords: Readonly<Record<string, string>>;
 }
@@ -30,8 +34,21 @@ export function declareRow(app: App, settings: ContractSettings, row: Pick<Row, 
   const { stack, platform } = dockerStack(app, settings, Images.onEngine(settings.images ?? {}));
   const users = settings.users.map((name) => [name, Secret.generate(stack, `${name}-password`)] as const);
   const common = { platform, name: `${settings.prefix}-it`, readyTimeoutSeconds: 600 };
-  const { product, endpoint } = row.declare(stack, { common, users, value: settings.value });
+  const { product, endpoint } = row.declare(stack, {
+    common,
+    users,
+    value: settings.value,
+    ...tlsOf(settings),
+  });
   const logins = [...users, [product.administratorName, product.administratorPassword] as const];
   const passwords = Object.fromEntries(logins.map(([name, { value }]) => [name, value]));
-  addOutputs(stack, { endpoint, administrator: product.administratorName, passwords });
+  const addresses = product.nodes.map(({ address }) => address);
+  addOutputs(stack, { endpoint, administrator: product.administratorName, passwords, addresses });
+}
+
+function tlsOf({ tls }: ContractSettings): Pick<Wanted, 'tls'> {
+  if (tls === undefined) return {};
+  const { authority, shown, betweenNodes } = tls;
+  const inner = betweenNodes && { betweenNodes: { ...unreadPair(betweenNodes), authority } };
+  return { tls: { ...unreadPair(shown), authority, ...inner } };
 }

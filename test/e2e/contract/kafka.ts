@@ -11,15 +11,16 @@ function loginOf({ endpoint, ...user }: Login): KafkaLogin {
 
 export const ROW: Row = {
   images: (kafka) => buildFrugalImage(kafka).then(() => ({ kafka })),
-  declare: (stack, { common, users, value }) => {
+  declare: (stack, { common, users, value, tls }) => {
     const product = new KafkaCluster(stack, 'kafka', {
       ...common,
+      ...(tls && { tls }),
       dedicatedControllers: { hosts: 1 },
       memoryMiB: { broker: 512, controller: 256 },
       // Starts sooner with quick heartbeats. A busy machine must not fence a broker.
       timeouts: 'fast',
       controllerProperties: { 'broker.session.timeout.ms': 9000 },
-      settings: { ...FEW_PARTITIONS, 'num.replica.fetchers': value },
+      settings: { ...FEW_PARTITIONS, 'queued.max.requests': value },
     });
     const orders = product.addTopic('orders');
     for (const [name, password] of users) {
@@ -30,12 +31,23 @@ export const ROW: Row = {
     return { product, endpoint: product.bootstrapServers.join(',') };
   },
   servers: ['1', '2', '3'],
-  values: [1, 2],
+  values: [400, 450],
   valuesOf: async ({ administrator }) => {
     const all = ['--describe', '--all', '--entity-type=brokers'];
     const settings = await kafkaTool(loginOf(administrator), 'ConfigCommand', ...all);
-    return [...settings.matchAll(/^ *num\.replica\.fetchers=(\d+) /gm)].map(([, value]) => Number(value));
+    return [...settings.matchAll(/^ *queued\.max\.requests=(\d+) /gm)].map(([, value]) => Number(value));
   },
+  drift: ({ administrator }) =>
+    kafkaTool(
+      loginOf(administrator),
+      'AclCommand',
+      '--add',
+      '--allow-principal=User:app',
+      '--operation=All',
+      '--topic=*',
+    ),
+  drifted: [/right All of user app on topic \* is not declared/],
+  tlsPorts: [9092],
   client: (login) => kafkaClient(loginOf(login), 'orders'),
   refusalOf: async (login) => (await roundTrip(loginOf(login), 'orders')).error,
   wrongPassword: /SaslAuthenticationException/,

@@ -6,7 +6,11 @@ import { frugalImages } from '../support/test-images';
 import { Access, open, rabbitMqClient } from '../traffic/rabbitmq';
 import { Login, reasonOf, Row } from './row';
 
-const SHOW_SETTING = ['/opt/brokers/bin/rabbitmq-eval', 'application:get_env(rabbit, channel_max, 0).'];
+const EVALUATE = '/opt/brokers/bin/rabbitmq-eval';
+const SHOW_SETTING = [EVALUATE, 'application:get_env(rabbit, channel_max, 0).'];
+const BY_HAND = `{ok, Queue} = rabbit_amqqueue:lookup({resource, <<"/">>, queue, <<"orders">>}),
+  {ok, _} = rabbit_amqqueue:delete(Queue, false, false, <<"night">>),
+  rabbit_auth_backend_internal:set_permissions(<<"app">>, <<"/">>, <<".*">>, <<".*">>, <<".*">>, <<"night">>).`;
 
 export function accessOf({ endpoint, user, password }: Login): Access {
   return { amqp_endpoint: endpoint, administrator_name: user, administrator_password: password };
@@ -17,9 +21,10 @@ export const ROW: Row = {
     const { rabbitmq, proxy } = frugalImages();
     return Promise.resolve({ rabbitmq, proxy });
   },
-  declare: (stack, { common, users, value }) => {
+  declare: (stack, { common, users, value, tls }) => {
     const product = new RabbitMqCluster(stack, 'rabbitmq', {
       ...common,
+      ...(tls && { tls }),
       version: RabbitMqVersion.of(engineImages().rabbitmqVersion),
       memoryMiB: 1024,
       extraLines: [`channel_max = ${value}`],
@@ -38,6 +43,12 @@ export const ROW: Row = {
   values: [512, 1024],
   valuesOf: ({ servers }) =>
     Promise.all(servers.map(async (server) => Number(await must('docker', 'exec', server, ...SHOW_SETTING)))),
+  drift: ({ servers: [server = ''] }) => must('docker', 'exec', server, EVALUATE, BY_HAND),
+  drifted: [
+    /queue orders in vhost \/ is missing/,
+    /right of user app in vhost \/ differs in configure, read/,
+  ],
+  tlsPorts: [5671, 15_671],
   client: (login) => rabbitMqClient(accessOf(login), 'orders'),
   refusalOf: (login) => {
     const connection = open(accessOf(login), 30_000);

@@ -4,13 +4,14 @@ import { request } from '../rocketmq/servers';
 import { logIn, rocketMqClient } from '../traffic/rocketmq';
 import { reasonOf, Row } from './row';
 
-const GET_BROKER_CONFIG = 26;
+const [GET_BROKER_CONFIG, DELETE_GROUP, UPDATE_ACL] = [26, 207, 3007];
 
 export const ROW: Row = {
   images: (rocketmq) => buildFrugalImage(rocketmq).then(() => ({ rocketmq })),
-  declare: (stack, { common, users, value }) => {
+  declare: (stack, { common, users, value, tls }) => {
     const product = new RocketMqCluster(stack, 'rocketmq', {
       ...common,
+      ...(tls && { tls }),
       // One group takes the messages while the broker of the other restarts.
       hosts: 2,
       groups: 2,
@@ -42,6 +43,15 @@ export const ROW: Row = {
         return Number(/^maxTransferCountOnMessageInMemory=(\d+)/m.exec(settings)?.[1]);
       }),
     ),
+  drift: async ({ servers: [server = ''] }) => {
+    const subject = 'User:app';
+    const entries = [{ resource: 'Topic:*', actions: ['All'], decision: 'Allow' }];
+    const policies = [{ policyType: 'Custom', entries }];
+    await request(server, UPDATE_ACL, { subject }, JSON.stringify({ subject, policies }));
+    await request(server, DELETE_GROUP, { groupName: 'orders' });
+  },
+  drifted: [/right of user app on Topic:\* is not declared/, /consumer group orders is missing/],
+  tlsPorts: [8080, 8081],
   client: (login) => rocketMqClient(login, 'orders'),
   refusalOf: (login) => reasonOf(logIn(login)),
   // The client does not say why a proxy refuses it.

@@ -1,6 +1,8 @@
 import { TerraformStack } from 'cdktf';
 import { ImageNames } from '../../../lib/core/images';
 import { ISecret } from '../../../lib/core/model/secret';
+import { HostAlias } from '../../../lib/core/model/host';
+import { ServerTlsOptions } from '../../../lib/core/model/tls';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { ITrafficClient } from '../traffic/traffic';
 
@@ -16,6 +18,8 @@ export interface Wanted {
   readonly users: readonly (readonly [string, ISecret])[];
   /** Value of the row's setting. */
   readonly value: number;
+  /** @default none */
+  readonly tls?: ServerTlsOptions;
   /** Whether each message of `orders` is flushed before it is acknowledged. @default the product's way */
   readonly flushed?: boolean;
 }
@@ -25,6 +29,8 @@ export interface Login {
   readonly endpoint: string;
   readonly user: string;
   readonly password: string;
+  /** Verifies the servers, for a client that must speak TLS to them. @default the product has no TLS */
+  readonly authority?: string;
 }
 
 /** Describes a deployed product. */
@@ -44,7 +50,11 @@ export interface Row {
     wanted: Wanted,
   ) => {
     readonly endpoint: string;
-    readonly product: { readonly administratorName: string; readonly administratorPassword: ISecret };
+    readonly product: {
+      readonly administratorName: string;
+      readonly administratorPassword: ISecret;
+      readonly nodes: readonly HostAlias[];
+    };
   };
   /** Containers that a change of the setting restarts, each without the product's name before it. */
   readonly servers: readonly string[];
@@ -52,6 +62,12 @@ export interface Row {
   readonly values: readonly [number, number];
   /** Asks each running server for its value of the setting. */
   readonly valuesOf: (deployed: Deployed) => Promise<readonly number[]>;
+  /** Changes something declared by hand, as somebody might in the night. */
+  readonly drift: (deployed: Deployed) => Promise<unknown>;
+  /** Lists the lines in which `status` tells of that. */
+  readonly drifted: readonly RegExp[];
+  /** Lists the ports of each host that show the certificate. */
+  readonly tlsPorts: readonly number[];
   /** Makes a real client for `orders`. */
   readonly client: (login: Login) => ITrafficClient;
   /** Logs in with a real client. Resolves to the reason of a refusal. */

@@ -52,12 +52,13 @@ export class CommandLines {
   }
 
   /** Looks twice a second while `work` runs, and once after it. */
-  public async during(work: Promise<void>): Promise<void> {
+  public async during<Result>(work: Promise<Result>): Promise<Result> {
     const timer = setInterval(() => void this.look(), LOOK_MILLISECONDS);
-    await work.finally(() => {
+    const result = await work.finally(() => {
       clearInterval(timer);
     });
     await this.look();
+    return result;
   }
 
   private async look(): Promise<void> {

@@ -5,20 +5,21 @@ import { valkeyClient } from '../traffic/valkey';
 import { ask, imagesWith, Login as ValkeyLogin } from '../valkey/replication';
 import { Login, reasonOf, Row } from './row';
 
-export function loginOf({ endpoint, user, password }: Login): ValkeyLogin {
+export function loginOf({ endpoint, user, password, authority }: Login): ValkeyLogin {
   const [host = '', port] = endpoint.split(':');
-  return { host, port: Number(port), username: user, password };
+  return { host, port: Number(port), username: user, password, ...(authority && { ca: authority }) };
 }
 
 export const ROW: Row = {
   images: () => Promise.resolve(imagesWith(registryImages().valkey)),
-  declare: (stack, { common, users, value }) => {
+  declare: (stack, { common, users, value, tls }) => {
     const product = new ValkeyReplication(stack, 'valkey', {
       ...common,
+      ...(tls && { tls }),
       memoryMiB: 128,
       // A busy machine must not cause a fail-over.
       downAfterMilliseconds: 5000,
-      settings: { maxclients: value },
+      settings: { 'tcp-backlog': value },
     });
     for (const [name, password] of users) product.addUser(name, { password, keys: ['orders:*'] });
     const pair = new HaproxyPair(stack, 'proxy', {
@@ -34,10 +35,16 @@ export const ROW: Row = {
     Promise.all(
       servers.map(async (server) => {
         const host = await addressOf(server.replace(/-server$/, ''));
-        const answer = await ask({ ...loginOf(administrator), host }, 'CONFIG', 'GET', 'maxclients');
+        const answer = await ask({ ...loginOf(administrator), host }, 'CONFIG', 'GET', 'tcp-backlog');
         return Number((answer as readonly string[])[1]);
       }),
     ),
+  drift: async ({ administrator }) => {
+    await ask(loginOf(administrator), 'ACL', 'SETUSER', 'app', 'allkeys');
+    await ask(loginOf(administrator), 'CONFIG', 'SET', 'appendfsync', 'no');
+  },
+  drifted: [/user app has other rights/, /appendfsync is no, declared is always/],
+  tlsPorts: [6380, 26_380],
   client: (login) => valkeyClient(loginOf(login)),
   refusalOf: (login) => reasonOf(ask(loginOf(login), 'PING')),
   wrongPassword: /WRONGPASS/,

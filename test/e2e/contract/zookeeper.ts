@@ -8,9 +8,14 @@ const SHOW_SETTINGS = 'exec 3<>/dev/tcp/127.0.0.1/2181; echo conf >&3; cat <&3';
 
 export const ROW: Row = {
   images: (zookeeper) => buildFrugalImage(zookeeper).then(() => ({ zookeeper })),
-  declare: (stack, { common, users, value }) => {
+  declare: (stack, { common, users, value, tls }) => {
     const settings = { ...PATIENT, maxClientCnxns: value };
-    const product = new ZooKeeperEnsemble(stack, 'zookeeper', { ...common, memoryMiB: 256, settings });
+    const product = new ZooKeeperEnsemble(stack, 'zookeeper', {
+      ...common,
+      ...(tls && { tls: { ...tls, plain: true } }),
+      memoryMiB: 256,
+      settings,
+    });
     for (const [name, password] of users) product.addUser(name, { password });
     return { product, endpoint: product.connectString };
   },
@@ -23,7 +28,12 @@ export const ROW: Row = {
         return Number(/^maxClientCnxns=(\d+)/m.exec(settings)?.[1]);
       }),
     ),
-  client: ({ endpoint: servers, ...user }) => zooKeeperClient({ servers, ...user }),
-  refusalOf: async ({ endpoint: servers, ...user }) => (await roundTrip({ servers, ...user })).error,
+  drift: ({ servers: [server = ''] }) =>
+    must('docker', 'exec', server, '/opt/brokers/bin/zookeeper-node', 'client', 'reconfig', '-remove', '3'),
+  drifted: [/-3 has no vote/],
+  tlsPorts: [2181],
+  client: ({ endpoint: servers, user, password }) => zooKeeperClient({ servers, user, password }),
+  refusalOf: async ({ endpoint: servers, user, password }) =>
+    (await roundTrip({ servers, user, password })).error,
   wrongPassword: /Auth/,
 };

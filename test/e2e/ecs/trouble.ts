@@ -29,7 +29,7 @@ export function describeTrouble(prod: () => EcsProd): void {
       );
       await onMachine(FIRST, size('50%'));
       await onMachine(SECOND, `iptables -w -D ${unreached}`);
-      expect(said).toMatch(new RegExp(`${FIRST}: an image cannot be had: [^:]*.*no space left on device`));
+      expect(said).toMatch(new RegExp(`${FIRST}: (?:(?!${SECOND}).)*no space left on device`, 'i'));
       expect(said).toMatch(new RegExp(`${SECOND}: an image cannot be had: .*(refused|no route|unreachable)`));
       expect(startedAnew(before, await prod().uptimes(), 'container')).toEqual([]);
     });

@@ -94,7 +94,10 @@ async function servicesOf(directory: string, group: string): Promise<readonly Se
   const all = groups.find(({ name }) => name === group)?.hosts;
   if (all === undefined) throw new Error(`no group ${group} among ${groups.map(({ name }) => name).join()}`);
   return all.map((each) => {
-    const host = { name: each.host, services: all.filter((other) => other.host === each.host) };
+    const host = {
+      name: each.host,
+      services: all.flatMap((other) => (other.host === each.host ? { name: other.service } : [])),
+    };
     return { ...each, container: containerName(host, { name: each.service }) };
   });
 }

@@ -162,6 +162,29 @@ export class Deployment<S extends CommonSettings = Settings> {
     if (code !== 0) throw new Error(output);
   }
 
+  /** Deploys with `settings` changed. Resolves to Terraform's error on one line. @throws Error for a success */
+  public async refusalOf(settings: Partial<S>): Promise<string> {
+    this.change(settings);
+    const { code, output } = await this.apply();
+    if (code === 0) throw new Error(`the deploy has succeeded:\n${output}`);
+    return output.replace(/^[^]*?^Error: /m, '').replace(/\s+/g, ' ');
+  }
+
+  /** Deploys with `settings` changed. Resolves to the lines of the agents. @throws Error when it fails */
+  public async toldOf(settings: Partial<S>): Promise<string> {
+    const before = this.transcript.length;
+    this.change(settings);
+    await this.mustApply();
+    return [...this.transcript.slice(before).matchAll(/\(local-exec\): (.*)/g)]
+      .map(([, line]) => line)
+      .join('\n');
+  }
+
+  /** Runs a command of `cdktf-brokers` on the stack. */
+  public command(name: 'status' | 'repair'): Promise<CommandResult> {
+    return this.run(process.execPath, join(ROOT, 'dist/lib/command/main.js'), name, 'local');
+  }
+
   /** Takes away what `destroy` would, by Terraform itself. */
   public applyDestroy(): Promise<CommandResult> {
     return this.terraform('apply', '-destroy', '-auto-approve');

@@ -31,6 +31,8 @@ export interface TwoServicesProps extends HostGroupProps {
   readonly hosts?: number;
   /** What the page says before its password. @default 'hello' */
   readonly greeting?: string;
+  /** Puts the store first, with this `isMain`, and leaves the page out unless wanted. @default both, no main */
+  readonly store?: { readonly isMain?: boolean; readonly withPage: boolean };
 }
 
 /**
@@ -46,7 +48,13 @@ export class TwoServices extends HostGroup {
     super(scope, id, props);
     const { hosts: count = 1, greeting = 'hello' } = props;
     this.hosts = this.reserveHosts({ count, kinds: ['page', 'store'] });
-    this.services = [page(greeting, Secret.generate(this, 'page')), store(Secret.generate(this, 'store'))];
+    const both = [
+      page(greeting, Secret.generate(this, 'page')),
+      store(Secret.generate(this, 'store')),
+    ] as const;
+    const { withPage, ...layout } = props.store ?? { withPage: true };
+    this.services =
+      props.store === undefined ? both : [{ ...both[1], ...layout }, ...(withPage ? [both[0]] : [])];
     this.place();
   }
 

@@ -1,4 +1,5 @@
-import { ContainerService, ServiceStatus } from '../../../lib/rollout/agent/container-service';
+import { ContainerService } from '../../../lib/rollout/agent/container-service';
+import { ServiceStatus } from '../../../lib/rollout/agent/service-status';
 import { AgentError } from '../../../lib/rollout/agent/engine';
 import { ContainerHost } from '../../../lib/rollout/agent/group-control';
 import { hostStatuses } from '../../../lib/rollout/agent/host-status';

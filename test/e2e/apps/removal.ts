@@ -1,0 +1,124 @@
+import { App, TerraformStack } from 'cdktf';
+import {
+  DockerPlatform,
+  ImageNames,
+  Images,
+  KafkaCluster,
+  RabbitMqCluster,
+  RabbitMqVersion,
+  RemovalPolicy,
+  RocketMqCluster,
+  Secret,
+  ServerGroup,
+  ValkeyReplication,
+} from '../../../lib';
+import { FEW_PARTITIONS } from '../kafka/frugal-servers';
+import { addOutputs, dockerStack, Place } from './stack';
+
+/** Holds what the tests of removals vary. */
+export interface RemovalSettings extends Place {
+  readonly product: keyof typeof PRODUCTS;
+  readonly images: ImageNames;
+  /** Whether the user `leaver`, the things `kept` and `doomed`, and what goes with them are declared. */
+  readonly whole: boolean;
+  /** @default 'delete' */
+  readonly doomed?: RemovalPolicy;
+  /** @default 1 */
+  readonly hosts?: number;
+  /** Series of RabbitMQ. */
+  readonly series?: string;
+  /** Of RabbitMQ's queue `orders`. @default 5 */
+  readonly maxLength?: number;
+  /** Of Kafka's brokers or Valkey's servers. @default none */
+  readonly settings?: Readonly<Record<string, string | number>>;
+  /** @default 5000 */
+  readonly downAfterMilliseconds?: number;
+}
+
+interface Given extends RemovalSettings {
+  readonly common: {
+    readonly platform: DockerPlatform;
+    readonly name: string;
+    readonly readyTimeoutSeconds: number;
+  };
+  readonly password: Secret;
+}
+
+type Declare = (stack: TerraformStack, given: Given) => ServerGroup;
+
+const rabbitmq: Declare = (stack, given) => {
+  const {
+    common,
+    password,
+    whole,
+    hosts = 1,
+    series = '4.3',
+    maxLength = 5,
+    doomed: removalPolicy = 'delete',
+  } = given;
+  const cluster = new RabbitMqCluster(stack, 'it', { ...common, hosts, version: RabbitMqVersion.of(series) });
+  cluster.addQueue('orders', { maxLength });
+  cluster.addExchange('events', { type: 'headers', internal: true });
+  cluster.addBinding({ source: 'amq.topic', destination: 'orders', routingKey: whole ? 'old' : 'new' });
+  cluster.addUser('app', { password, permissions: [{ write: '.*', read: whole ? '.*' : '^kept$' }] });
+  if (!whole) return cluster;
+  cluster.addUser('leaver', { password, tags: ['administrator'], permissions: [{ read: '.*' }] });
+  cluster.addQueue('kept');
+  cluster.addQueue('log', { type: 'stream', maxAgeSeconds: 600 });
+  cluster.addQueue('doomed', { type: 'classic', removalPolicy });
+  cluster.addExchange('doomed', { removalPolicy });
+  cluster.addVhost('doomed', { removalPolicy });
+  cluster.addBinding({ source: 'events', destination: 'orders', arguments: { 'x-match': 'all', size: 1 } });
+  cluster.addPolicy('bounded', { pattern: '^kept$', definition: { 'max-length': 1000 } });
+  cluster.addGlobalParameter('colour', { of: ['sky'] });
+  cluster.addShovel('mover', { source: { queue: 'doomed' }, destination: { queue: 'log' } });
+  return cluster;
+};
+
+const kafka: Declare = (stack, { common, password, whole, settings, doomed: removalPolicy = 'delete' }) => {
+  const cluster = new KafkaCluster(stack, 'it', {
+    ...common,
+    hosts: 1,
+    memoryMiB: { broker: 512, controller: 256 },
+    settings: { ...FEW_PARTITIONS, ...settings },
+  });
+  cluster.addTopic('orders').grantProduce(cluster.addUser('app', { password }));
+  if (!whole) return cluster;
+  cluster.addUser('leaver', { password, quota: { producerBytesPerSecond: 100_000 } });
+  cluster.addTopic('kept');
+  cluster.addTopic('doomed', { removalPolicy });
+  return cluster;
+};
+
+const rocketmq: Declare = (stack, { common, password, whole, doomed: removalPolicy = 'delete' }) => {
+  const cluster = new RocketMqCluster(stack, 'it', { ...common, hosts: 1, replication: 'async' });
+  const orders = cluster.addTopic('orders');
+  orders.grantProduce(cluster.addUser('app', { password }));
+  if (!whole) return cluster;
+  orders.grantProduce(cluster.addUser('leaver', { password }));
+  cluster.addTopic('kept');
+  cluster.addTopic('doomed', { removalPolicy });
+  cluster.addConsumerGroup('kept');
+  cluster.addConsumerGroup('doomed', { removalPolicy });
+  return cluster;
+};
+
+const valkey: Declare = (stack, { common, password, whole, settings = {}, downAfterMilliseconds = 5000 }) => {
+  const replication = new ValkeyReplication(stack, 'it', { ...common, settings, downAfterMilliseconds });
+  if (whole) replication.addUser('leaver', { password });
+  return replication;
+};
+
+const PRODUCTS = { rabbitmq, kafka, rocketmq, valkey };
+
+export function declare(app: App, settings: RemovalSettings): void {
+  const { stack, platform } = dockerStack(app, settings, Images.onEngine(settings.images));
+  const password = Secret.generate(stack, 'user-password');
+  const common = { platform, name: `${settings.prefix}-it`, readyTimeoutSeconds: 600 };
+  const group = PRODUCTS[settings.product](stack, { ...settings, common, password });
+  addOutputs(stack, {
+    endpoints: group.endpoints,
+    password: password.value,
+    administratorPassword: group.administratorPassword.value,
+  });
+}

@@ -1,0 +1,113 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { must } from '../../../scripts/command';
+import type { ContractOutputs } from '../apps/contract';
+import { containers } from '../support/containers';
+import { Traffic } from '../traffic/traffic';
+import { DeployedRow } from './deployed-row';
+import { RSA_1024 } from '../../certificates/pairs';
+import { Login } from './row';
+import { Product } from './rows';
+import { CommandLines, generatedSecrets, logsOf, synthesisedText } from './secrets';
+
+/** Describes what every product must do. */
+export function describeContract(product: Product, subnet: string): void {
+  describe(product, () => {
+    const prefix = `e2e-contract-${product}`;
+    const commandLines = new CommandLines();
+    let deployment: DeployedRow;
+    let leaver: Login;
+
+    async function expectRoundTrip(user: string): Promise<void> {
+      const traffic = await Traffic.start(deployment.row.client(await deployment.loginOf(user)));
+      expect(await traffic.stop()).toMatchObject({ lost: [] });
+    }
+
+    beforeAll(async () => {
+      deployment = await DeployedRow.of(product, { prefix, subnet, users: ['app', 'leaver'] });
+      await commandLines.during(deployment.mustApply());
+      leaver = await deployment.loginOf('leaver');
+    });
+
+    afterAll(() => deployment.remove());
+
+    it('serves a round trip when its deploy ends', () => expectRoundTrip('leaver'));
+
+    it('refuses a wrong password', async () => {
+      const { row } = deployment;
+      const login = await deployment.loginOf('app');
+      expect(await row.refusalOf({ ...login, password: 'wrong' })).toMatch(row.wrongPassword);
+    });
+
+    it('refuses a bad certificate, and rolls a changed setting and other users, with nothing lost', async () => {
+      const { row, servers, pairs, tls } = deployment;
+      const [, value] = row.values;
+      await deployment.underTraffic(product, async (traffic) => {
+        const began = Date.now();
+        const weak = { tls: { ...tls, shown: pairs.issue('weak', RSA_1024) } };
+        expect(await deployment.refusalOf(weak)).toMatch(/tls is refused: .*key too weak/);
+        expect(await deployment.shown()).toEqual(['first']);
+        await commandLines.during(deployment.toldOf({ tls, users: ['app', 'late'], value }));
+
+        const rolled = (await containers(servers)).sort((one, other) => one.startedAt - other.startedAt);
+        const times = [began, ...rolled.flatMap(({ stoppedAt, startedAt }) => [stoppedAt, startedAt])];
+        expect(times, 'each server stops after the one before has started').toEqual(
+          [...times].sort((one, other) => one - other),
+        );
+        const [firstStart = 0, lastStop = 0] = [rolled[0]?.startedAt, rolled.at(-1)?.stoppedAt];
+        expect(traffic.countBetween(firstStart, lastStop), 'acknowledged in the roll').toBeGreaterThan(0);
+      });
+      expect(await row.valuesOf(await deployment.described())).toEqual(servers.map(() => value));
+    });
+
+    it('refuses the removed user', async () => {
+      expect(await deployment.row.refusalOf(leaver)).toMatch(deployment.row.wrongPassword);
+    });
+
+    it('shows what was changed by hand, and repairs it', async () => {
+      await deployment.row.drift(await deployment.described());
+      const status = await deployment.command('status');
+      for (const line of deployment.row.drifted) expect(status.output).toMatch(line);
+      expect(status.code, status.output).toBe(3);
+      // The command compares again before it says this.
+      const repaired = await commandLines.during(deployment.command('repair'));
+      expect(repaired.output).toContain('is as declared again');
+      expect(repaired.code, repaired.output).toBe(0);
+    });
+
+    it('serves the new user', () => expectRoundTrip('late'));
+
+    it('has an empty second diff', async () => {
+      expect((await deployment.plan()).output).toContain('No changes.');
+    });
+
+    it('shows no secret', async () => {
+      const secrets = generatedSecrets(deployment.directory);
+      const { passwords } = await deployment.outputs<ContractOutputs>();
+      expect(secrets).toEqual(expect.arrayContaining(Object.values(passwords)));
+      const names = (
+        await must('docker', 'ps', '--all', `--filter=name=^${prefix}-`, '--format={{.Names}}')
+      ).split('\n');
+      const tops = await Promise.all(deployment.servers.map((server) => must('docker', 'top', server)));
+      // Each sign proves that the right text was read.
+      const places = [
+        { place: 'transcript', text: deployment.transcript, sign: 'Apply complete!' },
+        { place: 'cdktf.out', text: synthesisedText(deployment.directory), sign: prefix },
+        { place: 'logs', text: await logsOf(names), sign: ':' },
+        { place: 'docker inspect', text: await must('docker', 'inspect', ...names), sign: '"Env"' },
+        { place: 'docker top', text: tops.join('\n'), sign: 'PID' },
+        { place: 'process list', text: commandLines.text, sign: deployment.directory },
+      ];
+      for (const { place, text, sign } of places) {
+        const shown = secrets.filter((secret) => text.includes(secret)).length;
+        expect({ place, read: text.includes(sign), shown }).toEqual({ place, read: true, shown: 0 });
+      }
+    });
+
+    it('leaves nothing when it is destroyed', async () => {
+      expect(await deployment.leftovers()).toEqual(expect.arrayContaining([...deployment.servers]));
+      const { code, output } = await deployment.applyDestroy();
+      expect(code, output).toBe(0);
+      expect(await deployment.leftovers()).toEqual([]);
+    });
+  });
+}

@@ -1,0 +1,59 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { DeployedRow } from './contract/deployed-row';
+import { ODD_CURVE } from '../certificates/pairs';
+import { Product, ROWS } from './contract/rows';
+import { containers } from './support/containers';
+import { Traffic } from './traffic/traffic';
+
+/** Has the port at which hosts reach each other, and the name of the certificate that it shows. */
+const BETWEEN_NODES: Partial<Record<Product, readonly [number, string]>> = {
+  kafka: [9091, 'nodes'],
+  zookeeper: [3888, 'nodes'],
+  valkey: [6380, 'renewed'],
+  rabbitmq: [25_672, 'nodes'],
+};
+
+describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
+  const subnet = `172.31.${101 + Object.keys(ROWS).indexOf(product)}.0/24`;
+  let deployment: DeployedRow;
+
+  beforeAll(async () => {
+    deployment = await DeployedRow.of(product, { prefix: `e2e-tls-${product}`, subnet, users: ['app'] });
+    await deployment.mustApply();
+  });
+  afterAll(() => deployment.remove());
+
+  it('puts the former pair back when the new one makes no handshake, then takes a pair in one file', async () => {
+    const { pairs, tls, servers } = deployment;
+    const before = await containers(servers);
+    await deployment.underTraffic(`certificates of ${product}`, async () => {
+      const refusal = await deployment.refusalOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
+      expect(refusal).toContain('the former certificate is back');
+      expect(await deployment.shown()).toEqual(['first']);
+      await deployment.toldOf({ tls: { ...tls, shown: pairs.joined(pairs.issue('renewed')) } });
+    });
+    expect(await deployment.shown()).toEqual(['renewed']);
+    expect(await containers(servers)).toEqual(before);
+    expect(await deployment.command('status')).toMatchObject({ code: 0 });
+  });
+
+  const [port, name] = BETWEEN_NODES[product] ?? [];
+  if (port === undefined) return;
+
+  it('replicates over TLS by tls.betweenNodes, takes a new pair for that, and goes back', async () => {
+    const { pairs, row } = deployment;
+    const tls = { ...deployment.tls, shown: pairs.issue('renewed') };
+    const traffic = await Traffic.start(row.client(await deployment.loginOf('app')));
+    await traffic.goesOn();
+    const told = await deployment.toldOf({ tls: { ...tls, betweenNodes: pairs.issue('former') } });
+    expect(told).toContain('stop now, all at the same time');
+    await traffic.goesOn();
+    const renewal = await deployment.toldOf({ tls: { ...tls, betweenNodes: pairs.issue('nodes') } });
+    expect(renewal).not.toContain('stop now');
+    expect(await deployment.shown([port])).toEqual([name]);
+    await traffic.goesOn();
+    expect(await deployment.toldOf({ tls })).toContain('stop now, all at the same time');
+    await traffic.goesOn();
+    expect(await traffic.stop()).toMatchObject({ lost: [] });
+  });
+});
