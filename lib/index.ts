@@ -121,9 +121,10 @@ export * from './rocketmq/index';
 export * from './valkey/index';
 export * from './zookeeper/index';
 export type { ClientCertificates, NodeTls, ServedTls, ServerTlsOptions, TlsOptions } from './core/model/tls';
+export { clientPair, nodePair, type ServedPair, withPairs } from './core/tls/served-pair';
 export type { IFrontEnd, Listener, ListenerTarget } from './core/listener';
 export { type Login, userNameCheck } from './core/model/login';
-export type { ClientPort, Product, Reach } from './core/model/product';
+export type { ClientPort, Product, ProductTls, Reach } from './core/model/product';
 export { privateFile, readableFile, type Server, serverService } from './core/model/server-service';
 export { type KnownSeries, SoftwareVersion } from './core/model/software-version';
 export {

@@ -184,7 +184,11 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     const former = { BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}', ...OWN_STATE };
     return new TerraformData(this, 'members', {
       input: this.props.state,
-      triggersReplace: { hosts: hosts.map(({ name }) => name), ...severalServices(hosts) },
+      triggersReplace: {
+        hosts: hosts.map(({ name }) => name),
+        ...severalServices(hosts),
+        ...defined({ isMain: hosts[0]?.services[0]?.isMain }),
+      },
       dependsOn: [containers],
       provisioners: [this.props.agent.onDestroy('leave', this.request.withoutValues(former))],
     });

@@ -87,13 +87,16 @@ export const TABLE = [
     suite: 'extended',
     runs: 'beside',
     affectedBy: [],
-    files: [...e2e('checker/fault'), ...node('script'), ...parsers('certificate-check', 'proxy-names')],
+    files: [...e2e('checker/fault'), ...node('script'), ...parsers('proxy-names')],
   },
   {
     suite: 'extended',
     runs: 'beside',
     affectedBy: DOCKER,
-    files: [...e2e('deletion-protection', 'proxies', 'proxy-hosts'), ...parsers('docker-service')],
+    files: [
+      ...e2e('deletion-protection', 'proxies', 'proxy-hosts'),
+      ...parsers('certificate-check', 'docker-service'),
+    ],
   },
   {
     suite: 'extended',

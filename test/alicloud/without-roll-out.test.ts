@@ -38,16 +38,28 @@ function withLargeScript(name: string, isLeave: boolean): TerraformStack {
 }
 
 describe('a machine without a roll-out', () => {
-  it.each(
-    [
+  const outcomeOf = (settings: object) =>
+    outcome(
+      new ProdStack(new App(), 'prod', parseSettings('test', { ...FEWEST, rollOut: false, ...settings })),
+    );
+  const KMS = { secrets: 'kms', ramRole: 'brokers' };
+
+  it.each([
+    { architecture: 'rocketmq' },
+    ...[
       { architecture: 'quorum' },
-      { architecture: 'rocketmq' },
       { architecture: 'zookeeper', frontEnd: 'none' },
       { architecture: 'valkey', frontEnd: 'haproxy-keepalived' },
-    ].flatMap((each) => [each, { ...each, secrets: 'kms', ramRole: 'brokers' }]),
-  )('has all in its user data with %j', (settings) => {
-    const parsed = parseSettings('test', { ...FEWEST, rollOut: false, ...settings });
-    expect(outcome(new ProdStack(new App(), 'prod', parsed))).toEqual({ lacking: [], planned: true });
+    ].flatMap((each) => [each, { ...each, ...KMS }]),
+  ])('has all in its user data with %j', (settings) => {
+    expect(outcomeOf(settings)).toEqual({ lacking: [], planned: true });
+  });
+
+  it('serves RocketMQ with secrets from KMS, whose program takes the room of the commands for people', () => {
+    expect(outcomeOf({ architecture: 'rocketmq', ...KMS })).toEqual({
+      lacking: ['the commands ready and leave'],
+      planned: true,
+    });
   });
 
   it('serves without the commands for people, where these take the room', () => {

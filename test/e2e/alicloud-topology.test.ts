@@ -1,11 +1,10 @@
 import { AlicloudProvider as ProviderBlock } from '@cdktf/provider-alicloud/lib/provider';
 import { App, TerraformStack } from 'cdktf';
-import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { platformIn, topology } from '../alicloud/ecs-fixture';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../stacks/settings';
+import { platformIn, topology } from '../alicloud/ecs-fixture';
 import { FEWEST } from '../stacks/fewest-settings';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
@@ -70,13 +69,9 @@ describe('Kafka on ECS', () => {
     expect(applied.code, applied.output).toBe(0);
     const name = provider.resources('alicloud_nlb_load_balancer')[0]?.values['dns_name'] as string;
     expect(applied.output).toContain(`bootstrap_servers = "${name}:19091,${name}:19092,${name}:19093"`);
-    const told = provider.resources('alicloud_instance').flatMap(({ values }) => {
-      const document = Buffer.from(values['user_data'] as string, 'base64').toString();
-      const packed = document.match(/H4sI[\w+/=]+/g) ?? [];
-      const texts = packed.map((text) => gunzipSync(Buffer.from(text, 'base64')).toString());
-      return /FORWARDED:\/\/([a-z][\w.-]+:\d+)/.exec(texts.join(''))?.[1];
-    });
-    expect(told.sort()).toEqual([19_091, 19_092, 19_093].map((port) => `${name}:${port}`));
+    // The roll-out keeps the files that it delivers as text.
+    const told = new Set(folder.state().match(/(?<=FORWARDED:\/\/)[a-z][\w.-]+:\d+/g));
+    expect([...told].sort()).toEqual([19_091, 19_092, 19_093].map((port) => `${name}:${port}`));
     const second = await folder.plan(provider.environment);
     expect(second.code, second.output).toBe(0);
   });

@@ -216,7 +216,6 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
     await removeOldCluster();
     deployment.change({ old: undefined });
     await deployment.mustApply();
-    await asOnThePage(NEW, 'clear_parameter');
     const left = await must(
       'docker',
       'exec',

@@ -35,7 +35,13 @@ describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (pro
   beforeAll(async () => {
     row = (await ROWS[product]()).ROW;
     const images = { proxy: engineImages().proxy, ...(await row.images(image)) };
-    deployment = new Deployment<ReleasedSettings>({ prefix, subnet: SUBNET, product, images });
+    deployment = new Deployment<ReleasedSettings>({
+      prefix,
+      subnet: SUBNET,
+      product,
+      images,
+      others: ['leaver'],
+    });
     deployment.use(earlier.compiled(PROGRAM));
     await deployment.mustApply();
   });
@@ -46,16 +52,20 @@ describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (pro
     await run('docker', ['rmi', image]);
   });
 
-  it('is taken over under traffic, with nothing lost and at most one restart a server', async () => {
+  it('is taken over under traffic, with nothing lost, at most one restart a server, and a user less', async () => {
     const outputs = await deployment.outputs<{ endpoint: string; password: string }>();
+    const leaver = { ...outputs, user: 'leaver' };
+    expect(await row.refusalOf(leaver)).toBeUndefined();
     const client = row.client({ ...outputs, user: 'app' });
     onTestFinished(() => client.close());
     const traffic = await Traffic.start(client);
     await traffic.goesOn();
     const said = deployment.transcript.length;
     deployment.use(join(ROOT, 'dist', `${PROGRAM}.js`));
+    deployment.change({ others: [] });
     await deployment.mustApply();
     await expectNoLoss(`a takeover of ${product}`, traffic);
+    expect(await row.refusalOf(leaver)).toMatch(row.wrongPassword);
 
     const output = deployment.transcript.slice(said);
     const stopped = [...output.matchAll(/\(local-exec\): (.+): (?:restarting|replaced) \(/g)].map(
@@ -67,7 +77,9 @@ describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (pro
     expect(await deployment.outputs()).toEqual(outputs);
   });
 
-  it('has an empty diff then', async () => {
+  it('has an empty diff and no drift then', async () => {
+    const status = await deployment.command('status');
+    expect(status.code, status.output).toBe(0);
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 });

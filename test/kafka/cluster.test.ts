@@ -133,8 +133,8 @@ describe('a KafkaCluster', () => {
     const pair = service('kafka-1', 'broker').files.find(({ path }) => path === '/etc/kafka/tls.pem');
     expect(pair).toMatchObject({
       onChange: 'reload',
-      mode: '0600',
-      text: `@@secret:tls-key@@\n${certificate}\n`,
+      mode: '0400',
+      text: `${certificate.trim()}\n@@secret-key:tls-key@@\n`,
     });
   });
 

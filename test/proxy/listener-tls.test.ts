@@ -85,8 +85,8 @@ describe('a listener that ends TLS', () => {
   it('keeps its key, and a secret certificate, out of the files', () => {
     const { files, secrets } = serviceOf({ tls: { certificate: tls.key, key: tls.key } });
     expect(files.find(({ path }) => path.endsWith('amqp.pem'))).toMatchObject({
-      text: '@@secret:tls-certificate-amqp@@\n@@secret:tls-key-amqp@@\n',
-      mode: '0600',
+      text: '@@secret-chain:tls-certificate-amqp@@\n@@secret-key:tls-key-amqp@@\n',
+      mode: '0400',
     });
     expect(secrets.map(({ name }) => name)).toContain('tls-key-amqp');
   });
@@ -120,7 +120,7 @@ describe('a listener that ends TLS', () => {
 
   it('brings scripts that other proxies do not get', () => {
     const names = (options: AmqpListenerOptions) => serviceOf(options).scripts.map(({ name }) => name);
-    expect(names({ tls })).toEqual([...names({}), 'proxy-certificates', 'proxy-tls-reload']);
+    expect(names({ tls })).toEqual([...names({}), 'proxy-tls-reload', 'certificates']);
   });
 
   it.each<[Partial<Record<keyof ListenerTls | 'cert', unknown>>, string]>([

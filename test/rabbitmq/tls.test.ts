@@ -4,11 +4,11 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { Warren } from '../../lib/rabbitmq/warren';
 import { platformIn } from '../alicloud/ecs-fixture';
+import { stackOf } from '../alicloud/synthesis';
 import { Authority } from '../certificates/authority';
 import { FakePlatform } from '../proxy/fake-platform';
 import { certificateFor } from './certificates';
 import { OWN_CONF, placeCluster, placing, SECRET } from './placed-cluster';
-import { stackOf } from '../alicloud/synthesis';
 
 const serverName = 'mq.example.com';
 const tls = { ...certificateFor('*.example.com', 'mq-1', 'mq-2', 'mq-3'), serverName };
@@ -31,6 +31,7 @@ describe('the option tls', () => {
     expect(cluster.managementUrls[0]).toBe('https://10.0.0.21:15671');
     expect(cluster.tls).toEqual({
       amqpPort: 5671,
+      wildcard: '*.example.com',
       only: false,
       clientCertificates: 'none',
       authority,
@@ -75,7 +76,9 @@ describe('the option tls', () => {
       (each) => placeCluster({ tls: each }).platform.service(0).files,
     );
     const changed = after.filter(({ text }, index) => text !== before[index]?.text);
-    expect(changed).toMatchObject([{ path: '/etc/rabbitmq/tls/server.pem', mode: '0400', onChange: 'none' }]);
+    expect(changed).toMatchObject([
+      { path: '/etc/rabbitmq/tls/server.pem', mode: '0400', onChange: 'reload' },
+    ]);
   });
 
   it('renders a certificate that was saved on Windows as any other', () => {
@@ -95,7 +98,7 @@ describe('the option tls', () => {
     );
     expect([plain, encrypted]).toEqual([['erlang-cookie'], ['erlang-cookie-over-tls']]);
     const { metadata } = placeCluster({ tls: { ...tls, betweenNodes } }).cluster.node;
-    expect(JSON.stringify(metadata)).toContain('stops all nodes at once');
+    expect(JSON.stringify(metadata)).toContain('stops all hosts at once');
   });
 
   it('leaves out the setting for the plain port of metrics where the version has none', () => {

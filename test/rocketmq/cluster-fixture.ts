@@ -18,9 +18,14 @@ export function clusterOf(
 }
 
 /** Synthesises the stack of `cluster`, and returns a file of a service on its first host. */
-export function fileOf(cluster: RocketMqCluster, service: string, name: string): string | undefined {
+export function deliveredTo(cluster: RocketMqCluster, service: string, path: string): string | undefined {
   const { delivered } = agentService(resourcesOf(TerraformStack.of(cluster)), 'mq-1', service);
-  return delivered[`/etc/brokers/delivered/etc/rocketmq/${name}`];
+  return delivered[`/etc/brokers/delivered${path}`];
+}
+
+/** Returns one of RocketMQ's own files. */
+export function fileOf(cluster: RocketMqCluster, service: string, name: string): string | undefined {
+  return deliveredTo(cluster, service, `/etc/rocketmq/${name}`);
 }
 
 /** Lists the lines of the first broker's configuration. */

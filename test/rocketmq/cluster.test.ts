@@ -1,12 +1,13 @@
 import { App, TerraformStack, Testing } from 'cdktf';
-import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { Images } from '../../lib/core/images';
 import { GroupSpec, hostNamed, serviceNamed } from '../../lib/core/model/host';
 import { defined } from '../../lib/core/model/options';
 import { IPlacedGroup } from '../../lib/core/platform';
+import { Secret } from '../../lib/core/secret';
+import { DockerPlatform } from '../../lib/docker/docker-platform';
 import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { RocketMqClusterProps } from '../../lib/rocketmq/cluster-props';
-import { Secret } from '../../lib/core/secret';
+import { certificateFor } from '../rabbitmq/certificates';
 
 /** Keeps what a construct asks to be placed. */
 class KeepingPlatform extends DockerPlatform {
@@ -135,12 +136,15 @@ describe('a RocketMqCluster', () => {
     const tls = { certificate: Secret.fromVariable(scope, 'crt'), key: Secret.fromVariable(scope, 'key') };
     const spec = made({ tls }).spec();
     const { files, secrets, operations } = serviceNamed(hostNamed(spec, 'mq-1'), 'proxy');
-    expect(files.at(-1)).toMatchObject({ text: '@@secret:proxy-tls-certificate@@', onChange: 'reload' });
+    expect(files.find(({ path }) => path.endsWith('/tls.pem'))).toMatchObject({
+      text: '@@secret-chain:proxy-tls-certificate@@\n@@secret-key:proxy-tls-key@@\n',
+      onChange: 'reload',
+    });
     expect(secrets.slice(1)).toMatchObject([
-      { secret: tls.key, onChange: 'reload' },
       { name: 'proxy-tls-certificate', secret: tls.certificate },
+      { name: 'proxy-tls-key', secret: tls.key },
     ]);
-    expect(Object.keys(operations)).toEqual(expect.arrayContaining(['check', 'reload']));
+    expect(Object.keys(operations)).toEqual(expect.arrayContaining(['certificates', 'reload']));
     expect(file(spec, 'mq-1', 'proxy', 'proxy.json')).toBe(
       file(made().spec(), 'mq-1', 'proxy', 'proxy.json'),
     );
@@ -148,10 +152,10 @@ describe('a RocketMqCluster', () => {
   });
 
   it('gives the proxies the certificate that clients check, and its key as a secret', () => {
-    const certificate = '-----BEGIN CERTIFICATE-----\nMII=\n-----END CERTIFICATE-----\n';
+    const { certificate } = certificateFor('mq.example.com');
     const key = Secret.generate(new TerraformStack(new App(), 'other'), 'key');
     const { spec } = made({ tls: { certificate, key } });
-    expect(file(spec(), 'mq-2', 'proxy', 'tls.crt')).toBe(certificate);
+    expect(file(spec(), 'mq-2', 'proxy', 'tls.pem')).toContain(certificate.trim());
     const secrets = hostNamed(spec(), 'mq-2').services.map((service) => [
       service.name,
       service.secrets.map(({ name }) => name),
@@ -161,7 +165,7 @@ describe('a RocketMqCluster', () => {
       'broker-a': ['inner-password'],
     });
     expect(() => made({ tls: { certificate: 'proxy.crt', key } })).toThrow(
-      'tls.certificate must be the text of a certificate as PEM: read its file',
+      'tls.certificate must be PEM text',
     );
   });
 

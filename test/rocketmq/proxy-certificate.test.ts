@@ -1,12 +1,15 @@
 import { Fn } from 'cdktf';
-import { Secret } from '../../lib/core/secret';
+import { ServiceSpec } from '../../lib/core/model/service';
 import { ISecret } from '../../lib/core/model/secret';
+import { Secret } from '../../lib/core/secret';
+import { RocketMqCluster } from '../../lib/rocketmq/cluster';
 import { RocketMqTls } from '../../lib/rocketmq/cluster-props';
-import { problemsOf } from '../docs/compiler';
 import { Authority } from '../certificates/authority';
+import { withCertificate } from '../../lib/rocketmq/proxy-certificate';
+import { problemsOf } from '../docs/compiler';
 import { certificateFor } from '../rabbitmq/certificates';
 import { refusalOf } from '../refusal';
-import { clusterOf, fileOf, warningsOf } from './cluster-fixture';
+import { clusterOf, deliveredTo, fileOf, warningsOf } from './cluster-fixture';
 
 it('a new version of a fetched pair gets new names, so that machines fetch it', () => {
   const namesOf = (versionId: string): readonly string[] => {
@@ -14,7 +17,8 @@ it('a new version of a fetched pair gets new names, so that machines fetch it', 
       certificate: Secret.fromKms('certificate', { versionId }),
       key: Secret.fromKms('key', { versionId }),
     };
-    return fileOf(clusterOf({ tls }), 'proxy', 'tls.pem')?.match(/(?<=:)proxy-tls-[\w-]+/g) ?? [];
+    const proxy = { files: [], scripts: [], secrets: [], volumes: [] } as unknown as ServiceSpec;
+    return withCertificate(proxy, '10.0.0.1', tls).secrets.map(({ name }) => name);
   };
   expect(new Set(['1', '2'].flatMap(namesOf)).size).toBe(4);
 });
@@ -25,13 +29,14 @@ describe('a pair that a synth can read', () => {
     clusterOf({ tls: { certificate, key, ...tls } });
 
   it('tells the proxies serverName, if there is one', () => {
-    expect(fileOf(made({ serverName: 'mq.example.com' }), 'proxy', 'tls.name')).toBe('mq.example.com\n');
-    expect(fileOf(made({}), 'proxy', 'tls.name')).toBeUndefined();
+    const listOf = (cluster: RocketMqCluster) => deliveredTo(cluster, 'proxy', '/etc/brokers/certificates');
+    expect(listOf(made({ serverName: 'mq.example.com' }))).toContain('|mq.example.com|');
+    expect(listOf(made({}))).not.toContain('mq.example.com');
   });
 
   it.each<[Partial<RocketMqTls<string | ISecret>>, string]>([
     [{ serverName: 'other.example.com' }, 'must name other.example.com, got DNS:mq.example.com'],
-    [{ serverName: 'mq.example.com:8081' }, 'tls.serverName must be a DNS name or IPv4 address'],
+    [{ serverName: 'mq.example.com:8081' }, 'tls.serverName must be one name or address'],
     [{ key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
   ])('is refused when it is wrong (%#)', (wrong, message) => {
     expect(refusalOf(() => made(wrong))).toContain(message);
@@ -41,15 +46,13 @@ describe('a pair that a synth can read', () => {
     expect(warningsOf(made({ certificate: `\uFEFF${certificate.replaceAll('\n', '\r\n')}` }))).toEqual([]);
   });
 
-  it('gets warnings for what an earlier release took: an expiry, and a key in the certificate', () => {
+  it('may be what an earlier release took: expired, and with a key, which is left out', () => {
     const authority = new Authority('own');
     const old = authority.issue('mq', 'DNS:mq', [2020, 2021]);
     authority.remove();
     const cluster = made({ certificate: old.cert + old.key, key: Secret.of(Fn.file('key.pem')) });
-    expect(warningsOf(cluster)).toEqual([
-      expect.stringContaining('tls.certificate expired on'),
-      expect.stringContaining('tls.certificate contains a private key'),
-    ]);
+    expect(warningsOf(cluster)).toEqual([expect.stringContaining('tls.certificate expired on')]);
+    expect(fileOf(cluster, 'proxy', 'tls.pem')).toBe(`${old.cert.trim()}\n@@secret-key:proxy-tls-key@@\n`);
   });
 });
 

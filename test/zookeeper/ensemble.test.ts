@@ -34,10 +34,10 @@ describe('a ZooKeeperEnsemble', () => {
     const tls = tlsFor(...ADDRESSES);
     const { file, services, warnings } = made({ tls });
     await expect(file('zoo.cfg')).toMatchFileSnapshot('../golden/zookeeper/tls-zoo.cfg');
-    expect(services()[0]?.files.at(-1)).toMatchObject({
+    expect(services()[0]?.files.find(({ path }) => path.endsWith('/tls.pem'))).toMatchObject({
       onChange: 'reload',
-      mode: '0600',
-      text: `@@secret:tls-key@@\n${tls.certificate}\n`,
+      mode: '0400',
+      text: `${tls.certificate.trim()}\n@@secret-key:tls-key@@\n`,
     });
     expect(warnings()).toEqual([]);
   });
@@ -84,11 +84,12 @@ describe('a ZooKeeperEnsemble', () => {
   });
 
   it('warns of an unknown series, of anonymous clients, and of addresses that the certificate lacks', () => {
-    const { warnings } = made({
+    const { ensemble, warnings } = made({
       version: ZooKeeperVersion.of('3.10.1'),
       anonymousClients: true,
       tls: tlsFor('zookeeper.example.com', '172.29.0.11'),
     });
+    ensemble.node.validate();
     expect(warnings()).toEqual([
       expect.stringContaining('version 3.10.1 is newer'),
       expect.stringContaining('anonymousClients is true'),

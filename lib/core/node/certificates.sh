@@ -200,11 +200,12 @@ assert_handshake() {
 }
 
 listeners() {
-  if ! is_in_service "$file" || { [ -e "$FORMER$file" ] && ! cmp -s "$FORMER$file" "$file"; }; then
+  if ! is_in_service "$file" || [ -e "$FORMER$file.back" ] ||
+    { [ -e "$FORMER$file" ] && ! cmp -s "$FORMER$file" "$file"; }; then
     for port in $ports; do assert_handshake "$port"; done
     note_in_service
   fi
-  rm -f "$FORMER$file" "$FORMER${authority:-$file}"
+  rm -f "$FORMER$file" "$FORMER$file.back" "$FORMER${authority:-$file}"
 }
 
 # A copy has its key in it, and needs no secret. It stays until the next deploy, also over a restart.
@@ -213,6 +214,7 @@ restore() {
     [ -e "$FORMER$file" ] && [ -e "$FORMER$path" ] && ! cmp -s "$FORMER$path" "$path" || continue
     rm -f "$DELIVERED$path"
     cp -p "$FORMER$path" "$DELIVERED$path"
+    touch "$FORMER$file.back"
     echo "$path"
   done
 }

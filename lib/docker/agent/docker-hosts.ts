@@ -1,11 +1,10 @@
+import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
 import { ContainerHost, groupControlOf } from '../../rollout/agent/group-control';
+import { Turns } from '../../rollout/agent/turns';
 import { removeContainer } from './container';
-import { GROUP_LABEL, HOST_LABEL } from './labels';
-import { mainServiceOf } from '../../core/model/host';
 import { containerName, holderBesideMain, holderName } from './container-name';
 import { DockerService } from './docker-service';
-import { AgentError, Engine, lastLine } from '../../rollout/agent/engine';
-import { Turns } from '../../rollout/agent/turns';
+import { GROUP_LABEL, HOST_LABEL } from './labels';
 import { AgentGroup, AgentGroups, AgentPlatform } from './request';
 
 /** Stop timeout of a container whose settings the stack no longer has. */
@@ -87,12 +86,6 @@ export async function formerServices(engine: Engine, group: AgentGroup): Promise
   return containers.filter(({ name, host }) => {
     const declared = group.hosts.find((each) => each.name === host);
     if (declared === undefined || name === host || name === holderBesideMain(host)) return false;
-    // The roll-out refuses a host that has had no main service, so all its services stay.
-    if (
-      mainServiceOf(declared) !== undefined &&
-      !containers.some((each) => each.name === holderBesideMain(host))
-    )
-      return false;
     return !declared.services.some((service) => containerName(declared, service) === name);
   });
 }

@@ -1,8 +1,12 @@
-import { Engine } from '../../rollout/agent/engine';
+import { mainServiceOf } from '../../core/model/host';
+import { SETTINGS_LABEL } from '../../core/node/container-options';
+import { AgentError, Engine } from '../../rollout/agent/engine';
 import { Member, takeOut } from '../../rollout/agent/leave';
-import { removeContainer } from './container';
+import { otherMainService } from '../../rollout/agent/main-service';
+import { removeContainer, valueOf } from './container';
 import { containerName, holderName, starterName } from './container-name';
 import { formerServices, removeContainers, removeHosts } from './docker-hosts';
+import { GROUP_LABEL } from './labels';
 import { AgentGroup } from './request';
 
 /**
@@ -19,6 +23,7 @@ export async function leave(engine: Engine, group: AgentGroup, members: readonly
     const { services = [] } = hosts.find(({ name }) => name === host) ?? hosts.at(-1) ?? {};
     return { host, container: containerName({ name: host, services }, { name: commandService }), engine };
   };
+  await assertSameMain(engine, group);
   const leaving = members.filter((host) => !declared.includes(host));
   const former = await formerServices(engine, group);
   await takeOut(
@@ -31,4 +36,17 @@ export async function leave(engine: Engine, group: AgentGroup, members: readonly
   await removeContainers(engine, former);
   if (former.length > 0 && hosts.every((host) => holderName(host) === undefined))
     await removeContainer(engine, starterName(group.name), 0);
+}
+
+/** Refuses a host that gains or loses its main service, before Terraform turns to the volumes of its data. */
+async function assertSameMain(engine: Engine, { hosts }: AgentGroup): Promise<void> {
+  for (const host of hosts) {
+    const found = await engine.inspect(host.name, `${valueOf(GROUP_LABEL)}\n${valueOf(SETTINGS_LABEL)}`);
+    if (found === undefined) continue;
+    // Only a holder of an address has a group and no settings.
+    const [group = '', settings = ''] = found.split('\n');
+    const wasMain = group === '' || settings !== '';
+    if (wasMain !== (mainServiceOf(host) !== undefined))
+      throw new AgentError(`${host.name}: ${otherMainService(wasMain)}`);
+  }
 }

@@ -46,6 +46,8 @@ def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[Broke
     # The former series may lack a config that the declared one has. A silent controller tells nothing.
     if cluster.series_of(cluster.release()) >= cluster.series_of(DECLARED["series"]):
         with contextlib.suppress(NoAnswer):
+            # A broker would wait long for controllers that are down.
+            cluster.quorum()
             for topic in topics:
                 problems += topic.refusals(broker, DECLARED)
     if found := list(dict.fromkeys(problems)):

@@ -1,15 +1,15 @@
-import { DefinitionValue, DefinitionValues, QueueDefinition } from '../config/definitions';
+import { assertOneOf } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options';
-import { assertArguments } from './arguments';
-import { assertDeclarableName, assertText } from './entity-name';
-import { assertCount, MAX_COUNT, MAX_MILLISECONDS } from '../numbers';
-import { RabbitMqVersion } from '../version';
-import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
 import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
+import { DefinitionValue, DefinitionValues, QueueDefinition } from '../config/definitions';
+import { assertCount, MAX_COUNT, MAX_MILLISECONDS } from '../numbers';
 import { OPTIONS } from '../options.generated';
+import { RabbitMqVersion } from '../version';
+import { assertArguments } from './arguments';
 import { DeclarationHost } from './declarations';
-import { assertOneOf } from '../../core/config/values';
+import { assertDeclarableName, assertText } from './entity-name';
+import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
 
 /** Settings of a queue. Each names the types that have it. Other types and versions refuse it. */
 export interface QueueOptions extends RemovalOptions {
@@ -244,7 +244,7 @@ export function queueDefinition(
     values[argumentOf(option, type)] = rule.render === undefined ? value : rule.render(value);
   }
   assertDeadLettering(subject, options);
-  const { vhost = DEFAULT_VHOST } = options;
+  const vhost = options.vhost ?? DEFAULT_VHOST;
   return { vhost, name, durable, auto_delete: autoDelete, arguments: values, ...removalOf(subject, options) };
 }
 

@@ -5,6 +5,7 @@ import {
   SECRETS_DIRECTORY,
   ServiceCommand,
 } from '../../core/model/service';
+import { MANIFEST_PATH } from '../../core/node/bundle';
 import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { changeIn, COMPARE, Difference, differenceIn, digestOfText, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
@@ -12,7 +13,6 @@ import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from '.
 import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
 import { ServiceStatus } from './service-status';
 import { STAGED, stagedCheck } from './staged-check';
-import { MANIFEST_PATH } from '../../core/node/bundle';
 
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
@@ -152,6 +152,7 @@ export abstract class ContainerService implements IServiceControl {
           await this.restart();
           await this.ready({ without: [], waitSeconds: START_TIMEOUT_SECONDS });
         } else await this.reloadFiles();
+        await this.certificates('listeners');
       } catch (other) {
         if (!(other instanceof AgentError)) throw other;
         throw new AgentError(`${error.message}; and with the former certificate: ${other.message}`);
@@ -258,8 +259,9 @@ export abstract class ContainerService implements IServiceControl {
   /** Runs `command` and returns its output. @throws AgentError with its last line when it fails */
   public async requireAnswer(command: readonly string[], limitSeconds: number): Promise<string> {
     const answer = await this.exec(command, { limitSeconds });
-    if (answer.code !== 0) throw new AgentError(lastLine(answer.stderr) || lastLine(answer.stdout));
-    return answer.stdout.trim();
+    if (answer.code === 0) return answer.stdout.trim();
+    const silent = `a command in its container was ended with code ${answer.code}: try again`;
+    throw new AgentError(lastLine(answer.stderr) || lastLine(answer.stdout) || silent);
   }
 
   private limit(command: ServiceCommand, seconds = ASK_SECONDS): number {

@@ -21,6 +21,8 @@ export interface ReleasedSettings {
   readonly subnet: string;
   readonly product: keyof typeof PRODUCTS;
   readonly images: Readonly<Record<string, string>>;
+  /** Lists the users besides `app`. They have its password and its rights. */
+  readonly others: readonly string[];
 }
 
 interface Common {
@@ -29,7 +31,7 @@ interface Common {
   readonly readyTimeoutSeconds: number;
 }
 
-/** Declares `orders` and the user `app`, and returns the endpoint for the client of the contract's row. */
+/** Declares `orders` and `USERS`, and returns the endpoint for the client of the contract's row. */
 type Declare = (stack: TerraformStack, common: Common, password: Secret) => string;
 
 function pairBefore(stack: TerraformStack, common: Common, listener: HaproxyListener): string {
@@ -37,44 +39,51 @@ function pairBefore(stack: TerraformStack, common: Common, listener: HaproxyList
   return new HaproxyPair(stack, 'proxy', props).endpoint(listener.name);
 }
 
+const SETTINGS = JSON.parse(readFileSync('settings.json', 'utf8')) as ReleasedSettings;
+const USERS = ['app', ...SETTINGS.others];
+
 const PRODUCTS = {
   rabbitmq: (stack, common, password) => {
     const cluster = new RabbitMqCluster(stack, 'rabbitmq', { ...common, version: RabbitMqVersion.of('4.3') });
     cluster.addQueue('orders');
-    cluster.addUser('app', { password, permissions: [{ write: '.*', read: '^orders$' }] });
+    for (const user of USERS)
+      cluster.addUser(user, { password, permissions: [{ write: '.*', read: '^orders$' }] });
     return pairBefore(stack, common, HaproxyListener.amqp(cluster));
   },
   kafka: (stack, common, password) => {
     const brokerProperties = { 'offsets.topic.num.partitions': 3, 'log.retention.hours': 240 };
     const cluster = new KafkaCluster(stack, 'kafka', { ...common, brokerProperties });
-    const [orders, app] = [cluster.addTopic('orders'), cluster.addUser('app', { password })];
-    orders.grantProduce(app);
-    orders.grantConsume(app, { groups: ['app'] });
+    const orders = cluster.addTopic('orders');
+    for (const name of USERS) {
+      const user = cluster.addUser(name, { password });
+      orders.grantProduce(user);
+      orders.grantConsume(user, { groups: [name] });
+    }
     return cluster.bootstrapServers.join(',');
   },
   rocketmq: (stack, common, password) => {
     const cluster = new RocketMqCluster(stack, 'rocketmq', { ...common, groups: 1 });
     cluster.addTopic('orders');
     cluster.addConsumerGroup('orders');
-    cluster.addUser('app', { password });
-    cluster.addAcl('app', { topics: ['*'], consumerGroups: ['*'], actions: ['Pub', 'Sub', 'Get'] });
+    for (const user of USERS) {
+      cluster.addUser(user, { password });
+      cluster.addAcl(user, { topics: ['*'], consumerGroups: ['*'], actions: ['Pub', 'Sub', 'Get'] });
+    }
     return cluster.endpoints[0] ?? '';
   },
   zookeeper: (stack, common, password) => {
     const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', common);
-    ensemble.addUser('app', { password });
+    for (const user of USERS) ensemble.addUser(user, { password });
     return ensemble.connectString;
   },
   valkey: (stack, common, password) => {
     const replication = new ValkeyReplication(stack, 'valkey', { ...common, downAfterMilliseconds: 5000 });
-    replication.addUser('app', { password, keys: ['orders:*'] });
+    for (const user of USERS) replication.addUser(user, { password, keys: ['orders:*'] });
     return pairBefore(stack, common, replication.primaryListener());
   },
 } satisfies Record<string, Declare>;
 
-const { prefix, subnet, product, images } = JSON.parse(
-  readFileSync('settings.json', 'utf8'),
-) as ReleasedSettings;
+const { prefix, subnet, product, images } = SETTINGS;
 const app = new App();
 const stack = new TerraformStack(app, 'local');
 const platform = new DockerPlatform(stack, 'docker', {

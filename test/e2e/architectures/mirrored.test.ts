@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually, must } from '../../../scripts/command';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
 import { within } from '../checker/clients';
 import { diskAlarm } from '../checker/disk-alarm';
@@ -7,7 +8,6 @@ import { cutOff } from '../checker/network-cut';
 import { WINDOW } from '../checker/publisher';
 import { broken } from '../checker/report';
 import { endpointOf, pinnedPublishers, programOf, siteOf } from '../support/broker';
-import { eventually, must } from '../../../scripts/command';
 import { Deployment } from '../support/deployment';
 import { brokersOf, LocalCluster } from '../support/local-cluster';
 import { QueueDescription } from '../support/management';
@@ -239,7 +239,7 @@ describe('the migration', () => {
 
     deployment.change({ phase: 'moved' });
     await deployment.mustApply();
-    await rabbitmqctl(HOME, 'clear_parameter', 'shovel', 'orders');
+    expect(await rabbitmqctl(HOME, 'list_parameters', '--silent')).not.toMatch(/^shovel\torders\t/m);
     await rabbitmqctl(HOME, 'delete_queue', 'orders', '--if-empty');
     const queues = await rabbitmqctl(HOME, 'list_queues', '--no-table-headers', 'name', 'type');
     expect(queues).toContain(`${SUCCESSOR}\tquorum`);

@@ -71,8 +71,8 @@ describe('a link to a cluster with TLS', () => {
     );
     expect(delivered(of, 'north-1')).toMatchObject({
       [`${FILES}-ca.pem`]: AUTHORITY,
-      [`${FILES}-certificate.pem`]: '@@secret:certificate-of-shovel-destination-s@@\n',
-      [`${FILES}-key.pem`]: '@@secret:key-of-shovel-destination-s@@\n',
+      [`${FILES}-certificate.pem`]: '@@secret-chain:certificate-of-shovel-destination-s@@\n',
+      [`${FILES}-key.pem`]: '@@secret-key:key-of-shovel-destination-s@@\n',
     });
   });
 

@@ -1,22 +1,23 @@
 import { App, TerraformStack, Testing } from 'cdktf';
-import { INNER_PASSWORD_FORM } from '../../../lib/rocketmq/config/broker-conf';
-import { SecretConditions } from '../../../lib/rollout/delivery/secrets';
-import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { Images } from '../../../lib/core/images';
 import { NamedSecret } from '../../../lib/core/model/secret';
 import { PASSWORD_FORM, PRIVATE_KEY_FORM, SecretForm } from '../../../lib/core/model/secret-form';
+import { Secret } from '../../../lib/core/secret';
+import { TerraformData } from '../../../lib/core/terraform/terraform-data';
+import { DockerPlatform } from '../../../lib/docker/docker-platform';
 import { HaproxyListener } from '../../../lib/proxy/haproxy-listener';
 import { HaproxyPair } from '../../../lib/proxy/haproxy-pair';
 import { RabbitMqCluster } from '../../../lib/rabbitmq/cluster';
 import { COOKIE_FORM } from '../../../lib/rabbitmq/cluster-files';
 import { RabbitMqVersion } from '../../../lib/rabbitmq/version';
 import { RocketMqCluster } from '../../../lib/rocketmq/cluster';
-import { Secret } from '../../../lib/core/secret';
-import { TerraformData } from '../../../lib/core/terraform/terraform-data';
+import { INNER_PASSWORD_FORM } from '../../../lib/rocketmq/config/broker-conf';
+import { SecretConditions } from '../../../lib/rollout/delivery/secrets';
 import { platformIn } from '../../alicloud/ecs-fixture';
 import { resourcesOf } from '../../alicloud/synthesis';
-import { refusalOf } from '../../refusal';
 import { TerraformFolder } from '../../core/terraform/folder';
+import { certificateFor } from '../../rabbitmq/certificates';
+import { refusalOf } from '../../refusal';
 
 interface Synthesised {
   readonly variable?: Record<string, { default?: string }>;
@@ -85,7 +86,7 @@ describe('the secrets of a stack', () => {
       new RocketMqCluster(stack, 'mq', {
         platform,
         innerPassword: given('inner'),
-        tls: { certificate: '-----BEGIN CERTIFICATE-----\n', key: given('key') },
+        tls: { certificate: certificateFor('mq').certificate, key: given('key') },
       });
     });
     const after = 'give it another value.';
