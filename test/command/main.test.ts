@@ -37,6 +37,8 @@ describe('cdktf-brokers', () => {
   it.each([
     ['--help', 0, 'certificates client NAME'],
     ['status --help', 0, 'Usage: cdktf-brokers status STACK'],
+    ['repair --help', 0, 'Usage: cdktf-brokers repair STACK'],
+    ['repair', 2, 'Usage: cdktf-brokers repair STACK'],
     ['certificates --help', 0, 'Repeat a call to renew'],
     ['', 2, 'Usage: cdktf-brokers COMMAND'],
     ['certificate', 2, 'there is no command "certificate"'],

@@ -142,6 +142,29 @@ new HaproxyPair(stack, 'proxy', { platform, listeners });
 app.synth();
 `;
 
+/** Adds the other four products to such a program, each with a user. */
+function withAllProducts(program: string): string {
+  const kinds = ['rocketmq', 'kafka', 'zookeeper', 'valkey'];
+  const images = kinds.map((kind) => `${kind}: 'registry.example.com/${kind}:1', `).join('');
+  const machines = kinds.map((kind) => `${kind}: { instanceType: 'ecs.g8i.2xlarge' }, `).join('');
+  const products = `
+const mq = new brokers.RocketMqCluster(stack, 'mq', { platform, brokerProperties: { fileReservedTime: 96 } });
+mq.addTopic('orders');
+mq.addUser('shop', { password: brokers.Secret.generate(stack, 'shop-password') });
+mq.addAcl('shop', { topics: ['orders'], actions: ['Pub'] });
+const kafka = new brokers.KafkaCluster(stack, 'events', { platform, brokerProperties: { 'num.io.threads': 4 } });
+kafka.addTopic('orders').grantProduce(kafka.addUser('shop'));
+new brokers.ZooKeeperEnsemble(stack, 'locks', { platform }).addUser('shop');
+const valkey = new brokers.ValkeyReplication(stack, 'cache', { platform });
+valkey.addUser('shop', { keys: ['orders:*'] });
+new brokers.HaproxyPair(stack, 'cache-front', { platform, listeners: [valkey.primaryListener()] });
+`;
+  return program
+    .replace('fromRegistry({', `$& ${images}`)
+    .replace('machines: {', `$& ${machines}`)
+    .replace('app.synth();', `${products}$&`);
+}
+
 export const PROGRAMS: readonly Program[] = [
   {
     commit: 'f50f43c',
@@ -159,4 +182,12 @@ export const PROGRAMS: readonly Program[] = [
     text: onDocker("{ rabbitmq: 'rabbitmq:4.3.5', proxy: 'cdktf-brokers/proxy:3.2' }", 'V4_3'),
   },
   { commit: 'cba69cf', about: 'on machines', text: onMachines('V4_3') },
+  {
+    commit: '8d32646',
+    about: 'on Docker',
+    text: withAllProducts(
+      onDocker("{ rabbitmq: 'rabbitmq:4.3.5', proxy: 'cdktf-brokers/proxy:3.2' }", 'V4_3'),
+    ),
+  },
+  { commit: '8d32646', about: 'on machines', text: withAllProducts(onMachines('V4_3')) },
 ];

@@ -53,7 +53,7 @@ def wanted_topic(topic, held):
 def wanted_group(group, held):
   """Puts the options that the code names over the settings of an existing consumer group."""
   names = {'name': 'groupName', 'ordered': 'consumeMessageOrderly', 'retries': 'retryMaxTimes'}
-  return {**held, **{names[option]: value for option, value in group.items()}}
+  return {**held, **{names[option]: group[option] for option in names if option in group}}
 
 def as_request(wanted, held):
   """Names only new attributes. A broker keeps the others, and refuses some even with their own values."""

@@ -97,3 +97,18 @@ it.each<[Partial<GroupSpec>, Partial<ServiceOperations>, string]>([
     assertServices('app', { ...made, ...spec });
   }).toThrow(message);
 });
+
+describe('the main service of a host', () => {
+  it('is the first', () => {
+    expect(check({ name: 'a', ports: [] }, { name: 'b', ports: [], isMain: true })).toThrow(
+      'only the first service of a host can be main, got isMain for b on app-1',
+    );
+  });
+
+  it('has no volume with the name of another service, whose folder that would be', () => {
+    const volumes = [{ name: 'data', mountPath: '/data' }];
+    expect(check({ name: 'a', isMain: true, volumes }, { name: 'data', ports: [] })).toThrow(
+      'a service must not be called like a volume of the main one, got data on app-1',
+    );
+  });
+});
