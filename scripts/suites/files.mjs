@@ -11,6 +11,7 @@ import { FOLDERS, TABLE, UNNAMED } from './table.mjs';
  * @property {string} path
  * @property {Suite} suite
  * @property {boolean} alone
+ * @property {boolean} together Shares its time alone with the suite's other such files.
  * @property {Stage} needs
  * @property {boolean} frugal Lets its brokers boot from an image that takes less processor time.
  * @property {readonly string[] | undefined} affectedBy
@@ -24,7 +25,7 @@ export const TIMES = 'test/seconds.json';
 export const AT_A_TIME = 3;
 /** @type {readonly Suite[]} */
 export const SUITES = ['quick', 'ci', 'extended', 'scenario'];
-const GUESSED_SECONDS = { alone: 180, beside: 20 };
+const GUESSED_SECONDS = { alone: 180, together: 180, beside: 20 };
 
 /** @param {Pick<TestFile, 'suite'>} file */
 export const isInCi = ({ suite }) => suite === 'quick' || suite === 'ci';
@@ -65,7 +66,8 @@ function described(path, seconds) {
   return {
     path,
     suite,
-    alone: runs === 'alone',
+    alone: runs !== 'beside',
+    together: runs === 'together',
     needs,
     frugal: suite !== 'scenario' && needs !== 'basic',
     affectedBy,

@@ -5,14 +5,16 @@ import { AT_A_TIME, SUITES } from './files.mjs';
 /** @import { TestFile } from './files.mjs' */
 
 /**
- * Groups files into batches that follow each other. A batch is one file that runs alone, or a suite's other files.
+ * Groups files into batches that follow each other. A batch is one file that runs alone, the files of a suite that
+ * run together, or its other files.
  * @param {readonly TestFile[]} files
  * @returns {TestFile[][]}
  */
 export function batchesOf(files) {
   return SUITES.flatMap((suite) => {
     const own = files.filter((file) => file.suite === suite);
-    return [own.filter(({ alone }) => !alone), ...own.filter(({ alone }) => alone).map((file) => [file])];
+    const single = own.filter(({ alone, together }) => alone && !together).map((file) => [file]);
+    return [own.filter(({ alone }) => !alone), own.filter(({ together }) => together), ...single];
   }).filter((batch) => batch.length > 0);
 }
 

@@ -13,7 +13,8 @@
 /**
  * @typedef {object} Row
  * @property {Suite} suite
- * @property {'alone' | 'beside'} runs `alone` is for files that hold a time against a bound, or that fill the cores.
+ * @property {'alone' | 'beside' | 'together'} runs `alone` is for files that hold a time against a bound, or that fill
+ *   the cores. Files that fill them `together` run beside each other only.
  * @property {Stage} [needs] Defaults to `everything`.
  * @property {readonly string[]} [affectedBy] Lists how the paths begin that concern these files. Defaults to all paths.
  *   A path that no row lists, such as the core's, affects every file.
@@ -81,7 +82,7 @@ export const TABLE = [
     needs: 'images',
     files: [...e2e('current-engine', 'prod'), ...parsers('shell-scripts')],
   },
-  { suite: 'ci', runs: 'alone', needs: 'images', files: e2e('contract') },
+  { suite: 'ci', runs: 'together', needs: 'images', files: e2e('contract', 'contract-second-lane') },
 
   {
     suite: 'extended',
@@ -186,7 +187,7 @@ export const TABLE = [
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
       ...e2e('roll-out', 'tls-cluster', 'recovery/rabbitmq', 'removal/rabbitmq'),
-      ...e2e('rabbitmq/declared', 'rabbitmq/full-disk', 'rabbitmq/lost-disks'),
+      ...e2e('rabbitmq/declared', 'rabbitmq/full-disk', 'rabbitmq/lost-disks', 'rabbitmq/tls-clients'),
       ...architectures('federation', 'mirrored', 'ordinary', 'ram-nodes', 'shovel', 'single'),
       ...architectures('warren', 'warren-moving-store'),
     ],

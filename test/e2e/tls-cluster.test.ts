@@ -107,7 +107,7 @@ describe('a cluster that runs', () => {
 
   it('refuses a sudden other authority between nodes, and takes a renewal without a restart', async () => {
     issue('other', BROKERS);
-    expect(await refusal({ betweenNodes: 'other' })).toContain('nodes would not trust each other meanwhile');
+    expect(await refusal({ betweenNodes: 'other' })).toContain('hosts would not trust each other meanwhile');
     const before = await containers(BROKERS);
     issue('nodes', BROKERS);
     expect(await change({ betweenNodes: 'nodes' })).toMatch(/: changed .*\/node\.pem/);

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:http2';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { DeployedRow } from './contract/deployed-row';
 import { ODD_CURVE } from '../certificates/pairs';
@@ -12,6 +14,17 @@ const BETWEEN_NODES: Partial<Record<Product, readonly [number, string]>> = {
   valkey: [6380, 'renewed'],
   rabbitmq: [25_672, 'nodes'],
 };
+
+/** Greets a port as a client of HTTP/2 without TLS. Resolves to the settings that a server answers with. */
+async function plainAnswer(endpoint: string): Promise<string> {
+  const session = connect(`http://${endpoint}`);
+  const answered = once(session, 'remoteSettings', { signal: AbortSignal.timeout(10_000) });
+  return answered
+    .then(JSON.stringify, () => '')
+    .finally(() => {
+      session.destroy();
+    });
+}
 
 describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
   const subnet = `172.31.${101 + Object.keys(ROWS).indexOf(product)}.0/24`;
@@ -36,6 +49,17 @@ describe.each(Object.keys(ROWS) as Product[])('%s', (product) => {
     expect(await containers(servers)).toEqual(before);
     expect(await deployment.command('status')).toMatchObject({ code: 0 });
   });
+
+  if (product === 'rocketmq') {
+    it('answers only clients with TLS by tls.plain false', async () => {
+      const login = await deployment.loginOf('app');
+      expect(await plainAnswer(login.endpoint)).not.toBe('');
+      await deployment.toldOf({ tls: { ...deployment.tls, plain: false } });
+      expect(await plainAnswer(login.endpoint)).toBe('');
+      expect(await deployment.shown()).toEqual(['first']);
+      expect(await deployment.command('status')).toMatchObject({ code: 0 });
+    });
+  }
 
   const [port, name] = BETWEEN_NODES[product] ?? [];
   if (port === undefined) return;

@@ -13,7 +13,12 @@ export interface ContractSettings extends Place {
   /** Value of the row's setting. */
   readonly value: number;
   /** Only the nodes see the pairs. @default none */
-  readonly tls?: { readonly authority: string; readonly shown: PairFiles; readonly betweenNodes?: PairFiles };
+  readonly tls?: {
+    readonly authority: string;
+    readonly shown: PairFiles;
+    readonly betweenNodes?: PairFiles;
+    readonly plain?: boolean;
+  };
 }
 
 /** Describes the outputs of the stack. */
@@ -48,7 +53,7 @@ export function declareRow(app: App, settings: ContractSettings, row: Pick<Row, 
 
 function tlsOf({ tls }: ContractSettings): Pick<Wanted, 'tls'> {
   if (tls === undefined) return {};
-  const { authority, shown, betweenNodes } = tls;
+  const { authority, shown, betweenNodes, ...others } = tls;
   const inner = betweenNodes && { betweenNodes: { ...unreadPair(betweenNodes), authority } };
-  return { tls: { ...unreadPair(shown), authority, ...inner } };
+  return { tls: { ...unreadPair(shown), authority, ...inner, ...others } };
 }

@@ -9,6 +9,9 @@ import { Login } from './row';
 import { Product } from './rows';
 import { CommandLines, generatedSecrets, logsOf, synthesisedText } from './secrets';
 
+/** Lists the rows that run beside the others, since a roll-out mostly waits. Both lanes take about as long. */
+export const SECOND_LANE: readonly Product[] = ['kafka', 'valkey', 'zookeeper'];
+
 /** Describes what every product must do. */
 export function describeContract(product: Product, subnet: string): void {
   describe(product, () => {

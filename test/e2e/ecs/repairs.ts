@@ -10,6 +10,18 @@ const [FIRST = '', , LAST = ''] = BROKERS;
 /** Tests of deploys over machines of `prod` that something has happened to; the ordinary ones are those of the pages. */
 export function describeRepairs(prod: () => EcsProd): void {
   describe('a deploy over machines that run', () => {
+    it('is not needed for a queue that was deleted by hand: status tells, and repair makes it', async () => {
+      const { environments } = prod();
+      await prod().machine(FIRST).must('docker exec rabbitmq rabbitmqctl delete_queue orders');
+      const status = await environments.status('prod');
+      expect(status.output).toContain('differs: queue orders in vhost / is missing');
+      expect(status.code).toBe(3);
+      const repaired = await environments.repair('prod');
+      expect(repaired.code, repaired.output).toBe(0);
+      expect(await prod().membersOf('orders')).toEqual(BROKERS);
+      expect((await environments.status('prod')).code).toBe(0);
+    });
+
     it('repairs what was changed by hand, and a node that lost its disk joins anew', async () => {
       const { provider, instances } = prod();
       const connection = connect(prod().outputs);

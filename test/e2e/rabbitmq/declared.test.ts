@@ -175,7 +175,7 @@ describe('one broker', () => {
       options: limited,
       queues: { orders: {}, eighth: {} },
     });
-    expect(output).toContain('the broker has not made queues (name eighth, vhost /)');
+    expect(output).toContain('the broker has not made queue eighth in vhost /');
     expect(code).toBe(1);
   });
 });

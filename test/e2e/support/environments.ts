@@ -10,7 +10,7 @@ import { killTree } from './process-tree';
 const CDKTF = join(ROOT, 'node_modules/cdktf-cli/bundle/bin/cdktf');
 const APP = join(ROOT, 'dist/stacks/main.js');
 const ENVIRONMENTS_APP = join(ROOT, 'dist/test/e2e/environments-app.js');
-const STATUS = join(ROOT, 'dist/lib/command/main.js');
+const COMMAND = join(ROOT, 'dist/lib/command/main.js');
 const LOOK_MILLISECONDS = 20;
 
 /**
@@ -104,9 +104,13 @@ export class Environments {
     writeFileSync(join(this.directory, `terraform.${name}.tfstate`), '');
   }
 
+  public repair(name: string): Promise<CommandResult> {
+    return this.run(process.execPath, COMMAND, 'repair', name);
+  }
+
   /** What `npm run status` tells of an environment. */
   public status(name: string): Promise<CommandResult> {
-    return this.run(process.execPath, STATUS, 'status', name);
+    return this.run(process.execPath, COMMAND, 'status', name);
   }
 
   /** Runs a script as somebody types it in a checkout; its deploys ask nothing. */
@@ -117,7 +121,7 @@ export class Environments {
       join(this.directory, 'cdktf.sh'),
       `case $1 in\n${options.join('\n')}\nesac\nexec node ${CDKTF} "$@"\n`,
     );
-    const scripts = { cdktf: 'sh cdktf.sh', status: `node ${STATUS} status` };
+    const scripts = { cdktf: 'sh cdktf.sh', status: `node ${COMMAND} status` };
     writeFileSync(join(this.directory, 'package.json'), JSON.stringify({ scripts }));
     return this.run('sh', '-euc', script);
   }

@@ -126,7 +126,7 @@ describe('npm test', () => {
         export const provideTestImages = async () => { throw new SetupError('No mirror answers.'); };
         export const provideFrugalBroker = () => {};`,
     });
-    const { status, stdout } = checkout.test('--only', 'package/api', '--only', 'contract');
+    const { status, stdout } = checkout.test('--only', 'package/api', '--only', 'contract.test');
     expect(stdout).toContain('\nNo mirror answers.\n');
     expect(checkout.takeStarted()).toEqual(['test/package/api.test.ts']);
     expect([status, lastLine(stdout)]).toEqual([1, '2 passed, 1 failed']);
@@ -139,7 +139,7 @@ describe('.ci/run', () => {
     const { status, stdout } = checkout.run('.ci/run');
     const started = checkout.takeStarted();
     expect(started.slice(3, 4)).toEqual(['test/e2e/one-cluster.test.ts']);
-    expect(started.at(-1)).toBe('test/e2e/contract.test.ts');
+    expect(started.slice(-2)).toContain('test/e2e/contract.test.ts');
     expect(stdout).toMatch(
       new RegExp(`\ntotal time +\\d+ min \\d+ s\n${started.length + 2} passed, 1 failed\n$`),
     );

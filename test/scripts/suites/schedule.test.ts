@@ -35,9 +35,16 @@ describe('the schedule', () => {
       file('c', { suite: 'quick' }),
       file('d'),
       file('e', { alone: true }),
+      ...['f', 'g'].map((path) => file(path, { alone: true, together: true })),
     ];
     const batches = (await schedule()).batchesOf(files);
-    expect(batches.map((batch) => batch.map(({ path }) => path).join(''))).toEqual(['c', 'bd', 'a', 'e']);
+    expect(batches.map((batch) => batch.map(({ path }) => path).join(''))).toEqual([
+      'c',
+      'bd',
+      'fg',
+      'a',
+      'e',
+    ]);
   });
 
   it('starts three files: the longest, and two whose images are there', async () => {

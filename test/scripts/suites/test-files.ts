@@ -5,6 +5,7 @@ export interface TestFile {
   readonly path: string;
   readonly suite: string;
   readonly alone: boolean;
+  readonly together?: boolean;
   readonly needs: string;
   readonly frugal: boolean;
   readonly affectedBy?: readonly string[];

@@ -1,0 +1,34 @@
+import { App } from 'cdktf';
+import { Images, LinkEndpoint, RabbitMqCluster, Secret } from '../../../lib';
+import { PairFiles } from '../../../lib/certificates/pair-folder';
+import { frugalImages } from '../support/test-images';
+import { addOutputs, dockerStack, Place } from './stack';
+
+/** Holds the settings that a test varies. */
+export interface TlsClientsSettings extends Place {
+  readonly authority: string;
+  /** Names `*.example.test` alone. */
+  readonly shown: PairFiles;
+  readonly clientAuthority: string;
+}
+
+/** Declares the broker `far`, and `near`, which shovels to it and wants the PROXY protocol. */
+export function declare(app: App, settings: TlsClientsSettings): void {
+  const { prefix, authority, shown, clientAuthority } = settings;
+  const { stack, platform } = dockerStack(
+    app,
+    settings,
+    Images.onEngine({ rabbitmq: frugalImages().rabbitmq }),
+  );
+  const pair = { certificate: Secret.fromFile(shown.certificate), key: Secret.fromFile(shown.key) };
+  const tls = { ...pair, authority, serverName: 'mq.example.test' };
+  const common = { platform, hosts: 1, readyTimeoutSeconds: 600 };
+  const far = new RabbitMqCluster(stack, `${prefix}-far`, { ...common, tls: { ...tls, clientAuthority } });
+  const near = new RabbitMqCluster(stack, `${prefix}-near`, { ...common, tls });
+  near.expectProxyProtocol();
+  for (const each of [far, near]) each.addQueue('orders');
+  const user = far.addUser('app', { permissions: [{ configure: '.*', write: '.*', read: '.*' }] });
+  const endpoint = LinkEndpoint.cluster(far, { user: user.name });
+  near.addShovel('out', { source: { queue: 'orders' }, destination: { endpoint, queue: 'orders' } });
+  addOutputs(stack, { address: far.nodes[0]?.address, password: user.password?.value });
+}

@@ -1,0 +1,73 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { Connection } from 'rabbitmq-client';
+import { eventually, must } from '../../../scripts/command';
+import { ODD_CURVE, Pairs } from '../../certificates/pairs';
+import type { TlsClientsSettings } from '../apps/tls-clients';
+import { reasonOf } from '../contract/row';
+import { containers } from '../support/containers';
+import { Deployment } from '../support/deployment';
+
+const PREFIX = 'e2e-tls-clients';
+const [FAR, NEAR] = [`${PREFIX}-far-1`, `${PREFIX}-near-1`];
+const servers = new Pairs(['DNS:*.example.test']);
+const [former, next] = [new Pairs(['DNS:app']), new Pairs(['DNS:app'])];
+const deployment = new Deployment<TlsClientsSettings>(
+  {
+    prefix: PREFIX,
+    subnet: '172.31.111.0/24',
+    authority: servers.authority,
+    shown: servers.issue('first'),
+    clientAuthority: former.authority,
+  },
+  'tls-clients',
+);
+
+/** Connects to `far` with a certificate of `issuer`. Resolves once it has logged in. */
+async function logIn(issuer: Pairs): Promise<Connection> {
+  const { address, password } = await deployment.outputs<{ address: string; password: string }>();
+  const { certificate, key } = issuer.issue('app');
+  const own = { cert: readFileSync(certificate), key: readFileSync(key) };
+  const tls = { ca: servers.authority, servername: 'mq.example.test', ...own };
+  const connection = new Connection({ hostname: address, port: 5671, username: 'app', password, tls });
+  onTestFinished(() => {
+    connection.unsafeDestroy();
+  });
+  await once(connection, 'connection');
+  return connection;
+}
+
+beforeAll(() => deployment.mustApply());
+
+afterAll(async () => {
+  await deployment.remove();
+  for (const each of [servers, former, next]) each.remove();
+});
+
+it('links to a broker whose certificate has a wildcard', async () => {
+  const shovels = () => must('docker', 'exec', NEAR, 'rabbitmqctl', 'shovel_status', '--formatter=json');
+  const told = await eventually(
+    'the shovel runs',
+    60,
+    async () => /"state":"\w+"/.exec(await shovels())?.[0],
+  );
+  expect(told).toBe('"state":"running"');
+});
+
+it('takes another authority of clients at once, while a client is connected', async () => {
+  const before = await containers([FAR]);
+  const open = await logIn(former);
+  const cuts: unknown[] = [];
+  open.on('error', (error) => cuts.push(error));
+  expect(await reasonOf(logIn(next))).toMatch(/unknown ca|ECONNRESET/i);
+  await deployment.toldOf({ clientAuthority: next.authority });
+  expect(await reasonOf(logIn(next))).toBeUndefined();
+  expect(await reasonOf(logIn(former))).toMatch(/unknown ca|ECONNRESET/i);
+  expect([cuts, open.ready, await containers([FAR])]).toEqual([[], true, before]);
+});
+
+it('proves a pair also on a port that wants the PROXY protocol', async () => {
+  const refusal = await deployment.refusalOf({ shown: servers.issue('odd', ODD_CURVE) });
+  expect(refusal).toMatch(new RegExp(`${NEAR}: tls is refused: port 5671 makes no handshake`));
+  expect(await deployment.toldOf({ shown: servers.issue('renewed') })).toContain(`${NEAR}: changed`);
+});
