@@ -39,6 +39,8 @@ if [[ $ROLE == proxy ]]; then
       -keyout /run/rocketmq/tls.key -out /run/rocketmq/tls.crt 2>/dev/null
   fi
   chown rocketmq: /run/rocketmq/tls.*
+  # A consumer's batch has up to 32 messages. Over 16 MiB a proxy would drop it, and tell the consumer of none.
+  options+=(-Dcom.rocketmq.remoting.frameMaxLength=1073741824)
   steps=('prepare masters')
 else
   # Nobody uses TLS with the other servers, and generating a certificate takes half of their start.

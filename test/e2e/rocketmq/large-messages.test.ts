@@ -43,10 +43,17 @@ it.for([
   try {
     // A broker refuses what has waited 200 ms in its queue.
     const send = () => eventually('a confirm', 60, () => producer.send({ topic: 'orders', body: BODY }));
-    await Promise.all(Array.from({ length: count }, send));
-    // Each call asks one queue, which may be empty.
-    const first = await eventually('a message', 90, async () => (await consumer.receive(32, 600_000))[0]);
-    expect(first.body.equals(BODY)).toBe(true);
+    const sent = await Promise.all(Array.from({ length: count }, send));
+    const awaited = new Set(sent.map(({ messageId }) => messageId));
+    // One call takes a message of each of the 8 queues, which is more than the 16 MiB of RocketMQ's own limit.
+    await eventually('all messages', 90, async () => {
+      for (const message of await consumer.receive(32, 600_000)) {
+        expect(message.body.equals(BODY)).toBe(true);
+        awaited.delete(message.messageId);
+        await consumer.ack(message);
+      }
+      return awaited.size === 0 || undefined;
+    });
   } finally {
     await Promise.allSettled([producer.shutdown(), consumer.shutdown()]);
   }
