@@ -23,7 +23,7 @@ from kafka_topics import Topic
 from node_command import Trouble, main, until
 
 DECLARED: Message = json.loads(Path("/etc/kafka/declared.json").read_text())
-ENTRIES = ledger.entries_of("topic", DECLARED["topics"])
+ENTRIES = ledger.entries_of("topic", DECLARED["topics"]) | kafka_users.entries_of(DECLARED)
 # REQUEST_TIMED_OUT and NOT_CONTROLLER come from a controller that hands over.
 # INVALID_PARTITIONS and TOPIC_ALREADY_EXISTS come from a slow one, which a broker has asked twice.
 # The latter also comes when a client was first. The next attempt then compares its topic.

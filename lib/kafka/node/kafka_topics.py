@@ -130,7 +130,7 @@ def read(broker: Connection, declared: Message) -> list[Topic]:
 def retire(broker: Connection, left: Iterable[Entry]) -> list[str]:
     """Deletes the topics that have left the code with that policy, and says what has become of each."""
     existing = {each.topic for each in cluster.partitions(broker)}
-    present = [entry for entry in left if entry.name in existing]
+    present = [entry for entry in left if entry.kind == "topic" and entry.name in existing]
     for name in [entry.name for entry in present if entry.policy == DELETE]:
         try:
             broker.ask("DeleteTopics", (UNKNOWN_TOPIC_OR_PARTITION,), TopicNames=[name], TimeoutMs=60_000)

@@ -9,11 +9,17 @@ import kafka_acls
 import kafka_cluster as cluster
 from kafka_acls import ALLOW, DENY, LITERAL, OPERATIONS, PREFIXED, RESOURCES, Acl, batches
 from kafka_protocol import Connection, Message
+from ledger import DELETE, Entry
 
 SCRAM_SHA_512, ITERATIONS = 2, 4096
 RESOURCE_NOT_FOUND = 91
 # Has the quota of each user. None names the default.
 Quotas = dict[str | None, dict[str, float]]
+
+
+def entries_of(declared: Message) -> set[Entry]:
+    """Enters a declared default quota into the ledger, so that one that was set by hand stays."""
+    return {Entry(DELETE, "quota", "default")} if declared.get("defaultQuota") else set()
 
 
 def mark_of(principal: str) -> Acl:
@@ -123,7 +129,8 @@ def read(broker: Connection, declared: Message, existing: set[Acl]) -> Users:
     surplus = {acl for acl in existing - wanted if acl.Principal in marked | principals}
     quotas: Quotas = {user["name"]: user["quota"] for user in declared["users"]}
     quotas |= {name: {} for name in former}
-    quotas[None] = declared["defaultQuota"]
+    if any(entry.kind == "quota" for entry in kafka_acls.ledger_in(existing) | entries_of(declared)):
+        quotas[None] = declared["defaultQuota"]
     present = quotas_of(broker)
     pairs = {name: (quota, present.get(name, {})) for name, quota in quotas.items()}
     differing = {name: pair for name, pair in pairs.items() if pair[0] != pair[1]}

@@ -81,6 +81,7 @@ const kafka: Declare = (stack, { common, password, whole, settings, doomed: remo
     hosts: 1,
     memoryMiB: { broker: 512, controller: 256 },
     settings: { ...FEW_PARTITIONS, ...settings },
+    ...(whole ? { defaultQuota: { requestPercentage: 200 } } : {}),
   });
   cluster.addTopic('orders').grantProduce(cluster.addUser('app', { password }));
   if (!whole) return cluster;

@@ -12,7 +12,7 @@ export interface TlsClientsSettings extends Place {
   readonly clientAuthority: string;
 }
 
-/** Declares the broker `far`, and `near`, which shovels to it and wants the PROXY protocol. */
+/** Declares the broker `far`, and `near`, which links to it and wants the PROXY protocol. */
 export function declare(app: App, settings: TlsClientsSettings): void {
   const { prefix, authority, shown, clientAuthority } = settings;
   const { stack, platform } = dockerStack(
@@ -30,5 +30,8 @@ export function declare(app: App, settings: TlsClientsSettings): void {
   const user = far.addUser('app', { permissions: [{ configure: '.*', write: '.*', read: '.*' }] });
   const endpoint = LinkEndpoint.cluster(far, { user: user.name });
   near.addShovel('out', { source: { queue: 'orders' }, destination: { endpoint, queue: 'orders' } });
+  near.addUpstream('far', { endpoint });
+  const definition = { 'federation-upstream': 'far' };
+  near.addPolicy('federated', { pattern: '^amq.fanout$', applyTo: 'exchanges', definition });
   addOutputs(stack, { address: far.nodes[0]?.address, password: user.password?.value });
 }

@@ -45,13 +45,16 @@ afterAll(async () => {
 });
 
 it('links to a broker whose certificate has a wildcard', async () => {
-  const shovels = () => must('docker', 'exec', NEAR, 'rabbitmqctl', 'shovel_status', '--formatter=json');
-  const told = await eventually(
-    'the shovel runs',
-    60,
-    async () => /"state":"\w+"/.exec(await shovels())?.[0],
-  );
-  expect(told).toBe('"state":"running"');
+  for (const command of ['shovel_status', 'federation_status']) {
+    const ask = () => must('docker', 'exec', NEAR, 'rabbitmqctl', command, '--formatter=json');
+    await eventually(
+      `${command} says running`,
+      60,
+      async () => (await ask()).includes('"running"') || undefined,
+    );
+  }
+  const status = await deployment.command('status');
+  expect(status.code, status.output).toBe(0);
 });
 
 it('takes another authority of clients at once, while a client is connected', async () => {

@@ -77,3 +77,12 @@ it('keeps a topic that has left the code, unless its last deploy said delete', a
   expect(await cluster.toldOf({ whole: false })).toContain(`topic doomed ${STAYS}`);
   expect(await cluster.command('status')).toMatchObject({ code: 0 });
 });
+
+it('has removed its default quota, and leaves one that was set by hand', async () => {
+  const quota = (...words: string[]) =>
+    tool('ConfigCommand', '--entity-type=users', '--entity-default', ...words);
+  expect(await quota('--describe')).not.toContain('request_percentage');
+  await quota('--alter', '--add-config=request_percentage=300');
+  await cluster.toldOf({ settings: { 'num.io.threads': 2 } });
+  expect(await quota('--describe')).toContain('request_percentage=300');
+});

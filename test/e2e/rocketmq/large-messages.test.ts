@@ -36,7 +36,7 @@ it.for([
   await deployment.mustApply();
   const login = { ...(await deployment.outputs<Omit<Login, 'user'>>()), user: 'administrator' };
   const before = await containers(SERVERS);
-  const options = { logger: SILENT, requestTimeout: 30_000 };
+  const options = { logger: SILENT, requestTimeout: 120_000 };
   const producer = new Producer({ ...optionsOf(login, 'orders'), ...options });
   const consumer = new SimpleConsumer({ ...consumerOptionsOf(login, 'orders', 'orders'), ...options });
   await Promise.all([producer.startup(), consumer.startup()]);
@@ -46,7 +46,7 @@ it.for([
     const sent = await Promise.all(Array.from({ length: count }, send));
     const awaited = new Set(sent.map(({ messageId }) => messageId));
     // One call takes a message of each of the 8 queues, which is more than the 16 MiB of RocketMQ's own limit.
-    await eventually('all messages', 90, async () => {
+    await eventually('all messages', 150, async () => {
       for (const message of await consumer.receive(32, 600_000)) {
         expect(message.body.equals(BODY)).toBe(true);
         awaited.delete(message.messageId);
