@@ -181,7 +181,7 @@ handshake() {
   reason=$(echo "$report" | awk -F : '/:error:/ { print $6; exit }')
   if echo "$report" | grep -q '^connect:errno'; then outcome=closed
   # A listener that requires a certificate of its clients ends the handshake after it has shown its own.
-  elif [ $status != 0 ] && ! echo "$report" | grep -q '^Requested Signature'; then outcome=failed
+  elif [ "$status" != 0 ] && ! echo "$report" | grep -q '^Requested Signature'; then outcome=failed
   elif [ "$(echo "$report" | fingerprint)" = "$(fingerprint -in "$file")" ]; then outcome=served
   else outcome=another reason='it shows another certificate'
   fi
@@ -211,7 +211,7 @@ listeners() {
 # A copy has its key in it, and needs no secret. It stays until the next deploy, also over a restart.
 restore() {
   for path in $authority $file; do
-    [ -e "$FORMER$file" ] && [ -e "$FORMER$path" ] && ! cmp -s "$FORMER$path" "$path" || continue
+    if [ ! -e "$FORMER$file" ] || [ ! -e "$FORMER$path" ] || cmp -s "$FORMER$path" "$path"; then continue; fi
     rm -f "$DELIVERED$path"
     cp -p "$FORMER$path" "$DELIVERED$path"
     touch "$FORMER$file.back"

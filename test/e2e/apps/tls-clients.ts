@@ -33,5 +33,5 @@ export function declare(app: App, settings: TlsClientsSettings): void {
   near.addUpstream('far', { endpoint });
   const definition = { 'federation-upstream': 'far' };
   near.addPolicy('federated', { pattern: '^amq.fanout$', applyTo: 'exchanges', definition });
-  addOutputs(stack, { address: far.nodes[0]?.address, password: user.password?.value });
+  addOutputs(stack, { address: far.nodes[0]?.address, password: user.password.value });
 }
