@@ -125,7 +125,7 @@ function declare({ authority, linkCertificate }: Certificates): Readonly<Record<
 function withSecrets(text: string, { linkKey }: Certificates): string {
   const inner = (password: string): string => JSON.stringify(password).slice(1, -1);
   return text
-    .replaceAll('@@secret:key-of-shovel-destination-mutual@@', linkKey)
+    .replaceAll('@@secret-key:key-of-shovel-destination-mutual@@', linkKey)
     .replaceAll('@@secret-json:administrator-password@@', inner(ADMINISTRATOR.password))
     .replaceAll(/@@secret-json:[a-z0-9-]+@@/g, () => inner(PASSWORD))
     .replaceAll(/@@secret-uri:[a-z0-9-]+@@/g, () => encodeURIComponent(PASSWORD));

@@ -89,6 +89,14 @@ describe('the option tls', () => {
     expect(windows).toBe(plain);
   });
 
+  it('restarts a node for another authority between nodes, and not for another pair', () => {
+    const { files } = placeCluster({ tls: { ...tls, betweenNodes } }).platform.service(0);
+    const effects = files
+      .filter(({ path }) => /\/node[\w-]*\.pem$/.test(path))
+      .map(({ onChange }) => onChange);
+    expect(effects).toEqual(['reload', 'restart']);
+  });
+
   it('stops all nodes to encrypt their traffic, and to take that back', () => {
     const [plain, encrypted] = [tls, { ...tls, betweenNodes }].map((each) =>
       placeCluster({ tls: each })

@@ -128,8 +128,8 @@ function filesOf(pair: ServedPair): readonly FileSpec[] {
   const own: FileSpec = { path, text: `${parts.join('\n')}\n`, mode: '0400', owner, onChange };
   if (authority === undefined) return [own];
   const text = `${certificatesIn(authority)}\n`;
-  // Only the check reads the authority of a pair for clients.
-  const effect = traits.includes('mutual') ? onChange : 'none';
+  // Only the check reads the authority of a pair for clients. Erlang reads that of its nodes only at a start.
+  const effect = traits.includes('mutual') ? 'restart' : 'none';
   return [own, { ...own, path: authorityPathOf(pair), text, onChange: effect }];
 }
 

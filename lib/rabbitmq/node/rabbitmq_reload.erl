@@ -11,7 +11,7 @@
 -spec reload([], rabbitmq_node:context()) -> term().
 reload([], #{nodes := Nodes} = Context) ->
   %% Erlang keeps an authority for as long as a connection uses it, whatever the file says by then.
-  catch ssl:clear_pem_cache(),
+  whereis(ssl_manager) =:= undefined orelse ssl:clear_pem_cache(),
   is_unapplied(?PLUGINS) andalso set_plugins(),
   lists:any(fun awaits_plugins/1, Nodes -- [node()]) orelse apply_file(all, Context).
 

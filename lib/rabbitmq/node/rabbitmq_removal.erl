@@ -10,10 +10,10 @@
 -spec remove({rabbitmq_items:id(), rabbitmq_items:items()}) -> term().
 remove({{<<"limits">>, #{<<"user">> := User, <<"name">> := Name}}, Live}) ->
   maps:is_key({<<"users">>, #{<<"name">> => User}}, Live) andalso
-    (catch rabbit_auth_backend_internal:clear_user_limits(User, Name, ?ACTOR));
+    rabbit_auth_backend_internal:clear_user_limits(User, Name, ?ACTOR);
 remove({{Kind, Names} = Id, Live}) ->
   %% An item goes with its user, its queue or its vhost.
-  Answer = maps:is_key(Id, Live) andalso (catch delete(Kind, Names)),
+  Answer = maps:is_key(Id, Live) andalso try delete(Kind, Names) catch _:Why -> {error, Why} end,
   case Answer of
     _ when Answer =:= ok; Answer =:= false; element(1, Answer) =:= ok -> disconnect(Id);
     _ -> maps:is_key(Id, rabbitmq_items:live()) andalso

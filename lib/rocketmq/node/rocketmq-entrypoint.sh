@@ -31,7 +31,8 @@ options=(--add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetA
 if [[ $ROLE == proxy ]]; then
   if [[ -e /etc/rocketmq/tls.pem ]]; then
     /opt/brokers/bin/rocketmq-pair
-    options+=("-Dtls.server.mode=${TLS_MODE:-permissive}")
+    # A proxy that enforces TLS would also speak it to the brokers.
+    options+=("-Dtls.server.mode=${TLS_MODE:-permissive}" -Dtls.enable=false)
     # A proxy looks for a new pair once an hour by default.
     sed -i '1a"tlsCertWatchIntervalMs":1000,' /run/rocketmq/proxy.json
   else
