@@ -5,6 +5,7 @@ import { assertLimits } from '../core/config/limits';
 import { assertInteger } from '../core/config/values';
 import { HostGroup } from '../core/host-group';
 import { isListener, Listener } from '../core/listener';
+import { wildcardFor } from '../core/model/certificate';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec } from '../core/model/host';
 import { assertOptions, defined, withDefaults } from '../core/model/options';
@@ -12,8 +13,7 @@ import { tcpPort } from '../core/model/ports';
 import { renamedOption } from '../core/model/renamed-option';
 import { ISecret } from '../core/model/secret';
 import { readableFile } from '../core/model/server-service';
-import { FileSpec, PortSpec, SCRIPTS_DIRECTORY } from '../core/model/service';
-import { wildcardFor } from '../core/model/certificate';
+import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { FloatingAddress } from '../core/platform';
@@ -23,7 +23,7 @@ import { renderKeepalived } from './config/keepalived';
 import { HaproxyListener } from './haproxy-listener';
 import { HAPROXY_PAIR_PROPS, HaproxyPairProps } from './haproxy-pair-props';
 import { checkHaproxyVersion, DEFAULT_HAPROXY_VERSION } from './haproxy-version';
-import { dateWarnings, endsTls } from './listener-certificates';
+import { dateWarnings } from './listener-certificates';
 import { OPTIONS } from './options.generated';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 
@@ -270,8 +270,6 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
         : {}),
       hosts: this.#hosts.map(describe),
       readyTimeoutSeconds: this.props.readyTimeoutSeconds ?? 60,
-      // New hosts run no check before their start, so a first deploy checks its certificates here.
-      ...(endsTls(haproxy.listeners) ? { joinedCommand: [`${SCRIPTS_DIRECTORY}/proxy-certificates`] } : {}),
     };
   }
 

@@ -116,7 +116,7 @@ describe('proxies and TLS', () => {
       deploy(authority.issue('old', `DNS:${PROXY_NAME}`, [2020, 2021])),
       listen(),
     ]);
-    expect(output).toContain('the certificate of listener ended expired on 2021-01-01 00:00 UTC');
+    expect(output).toContain('tls of listener ended is refused: certificate has expired');
     expect(code).toBe(1);
     await mustDeploy(first);
   });
@@ -147,7 +147,9 @@ describe('proxies and TLS', () => {
 
   it('refuse a key that does not fit before it is installed', async () => {
     const { code, output } = await deploy({ cert: first.cert, key: second.key });
-    expect(output).toContain('the key of listener ended does not fit its certificate');
+    expect(output).toContain(
+      'tls of listener ended is refused: the key does not belong to the first certificate',
+    );
     expect(code).toBe(1);
     expect(await must('docker', 'exec', HOST, 'cat', '/etc/haproxy/tls/ended.pem')).toContain(second.cert);
     expect(await seen('ended')).toBe('second: plain');
