@@ -7,12 +7,15 @@ const GROUP: AgentGroup = { ...AGENT_GROUP, leaveCommand: ['leave'] };
 const MEMBERS = ['app-1', 'app-2', 'app-3', 'app-4'];
 const NOTE = /^exec (\S+) sh -c .*echo 'restart app' >>\/run\/brokers\/unapplied/;
 const TAKEN_BACK = /^exec (\S+) sh -c sed -i '\$d' \/run\/brokers\/unapplied/;
+/** Answers the question for the labels of a service, and of a holder of an address. */
+const [OF_SERVICE, OF_HOLDER] = [{ stdout: 'app\n{}\n' }, { stdout: 'app\n\n' }];
 
 /** An engine on which all containers run but `down`, and that answers a leave of `host` with `answer`. */
 function engineWith(host = '', answer: Partial<CommandResult> = {}, down = ''): FakeEngine {
   return new FakeEngine((line) => {
     if (line.startsWith(`exec app-1 leave ${host} `)) return answer;
     if (!line.startsWith('inspect')) return undefined;
+    if (line.includes('.Labels')) return OF_SERVICE;
     return { stdout: line.endsWith(` ${down}`) ? 'exited 1 0 now\n' : 'running 0 0 now\n' };
   });
 }
@@ -78,6 +81,7 @@ describe('services that a host has not any more', () => {
   const engineAnswering = (answer: Partial<CommandResult>): FakeEngine =>
     new FakeEngine((line) => {
       if (line.startsWith('ps ')) return { stdout: listing };
+      if (line.includes('.Labels')) return line.endsWith(' app-1') ? OF_HOLDER : OF_SERVICE;
       if (line.startsWith('inspect')) return { stdout: 'running 0 0 now\n' };
       return line.startsWith('exec') ? answer : undefined;
     });
@@ -87,6 +91,14 @@ describe('services that a host has not any more', () => {
     await leave(engine, group, ['app-1', 'app-2']);
     expect(engine.with('exec')).toEqual(['exec app-1-a leave app-1/c app-1/d']);
     expect(engine.with('rm')).toEqual(['rm --force --volumes app-1-c', 'rm --force --volumes app-1-d']);
+  });
+
+  it('stay where the one that is left would look for its data elsewhere', async () => {
+    const engine = engineAnswering({});
+    await expect(leave(engine, GROUP, ['app-1', 'app-2'])).rejects.toThrow(
+      'app-1: has had no main service so far',
+    );
+    expect([engine.with('exec'), engine.with('rm')]).toEqual([[], []]);
   });
 
   it.each([

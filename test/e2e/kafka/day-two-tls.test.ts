@@ -67,10 +67,10 @@ describe('a Kafka broker with TLS, a published port and dedicated controllers', 
     const [other, expired] = [issue('other', 'other.example.com'), issue('expired', '127.0.0.1')];
     await expire(expired);
     expect(await cluster.refused({ pair: { ...pair, key: other.key } })).toContain(
-      'tls.key does not fit tls.certificate',
+      'the key does not belong to the first certificate',
     );
-    expect(await cluster.refused({ pair: expired })).toContain('give one that is valid now');
-    expect(await cluster.refused({ pair: other })).toContain('tls.certificate must name 127.0.0.1');
+    expect(await cluster.refused({ pair: expired })).toContain('tls is refused: certificate has expired');
+    expect(await cluster.refused({ pair: other })).toContain('its certificate does not name 127.0.0.1');
     cluster.change({ pair });
   });
 

@@ -127,13 +127,13 @@ describe('a new certificate', () => {
 
   it('is refused before it is installed when its key does not fit', async () => {
     usePair('first', 'second');
-    await expectRefusal('tls.key does not fit tls.certificate');
+    await expectRefusal('the key does not belong to the first certificate');
   });
 
   it('is refused before it is installed when it names another host', async () => {
     await certify('foreign', 'second', 'other.example.com');
     usePair('foreign', 'second');
-    await expectRefusal('tls.certificate must name mq.example.com');
+    await expectRefusal('its certificate does not name mq.example.com');
   });
 
   it('is refused before it is installed when it is expired', async () => {
@@ -143,7 +143,7 @@ describe('a new certificate', () => {
     const end = Date.parse(new X509Certificate(readFileSync(pathOf('expired.crt'))).validTo);
     await eventually('it has expired', 10, () => Promise.resolve(Date.now() > end ? true : undefined));
     usePair('expired', 'second');
-    await expectRefusal('tls.certificate expired on');
+    await expectRefusal('tls is refused: certificate has expired');
   });
 });
 
@@ -200,8 +200,8 @@ async function expectRefusal(reason: string): Promise<void> {
   expect(code).not.toBe(0);
   expect(output.replace(/\s+/g, ' ')).toContain(reason);
   expect(await shown()).toEqual(['second', 'second']);
-  const installed = await must('docker', 'exec', PROXY, 'cat', '/etc/rocketmq/tls.crt');
-  expect(installed.trim()).toBe(readFileSync(pathOf('second.crt'), 'utf8').trim());
+  const installed = await must('docker', 'exec', PROXY, 'cat', '/etc/rocketmq/tls.pem');
+  expect(installed).toContain(readFileSync(pathOf('second.crt'), 'utf8').trim());
 }
 
 function startOf(container: string): Promise<string> {

@@ -19,6 +19,8 @@ const valkey = new Replication({
   subnet: '172.26.46.0/24',
   downAfterMilliseconds: 5000,
 });
+/** Valkey takes the second only at its start. */
+const SETTINGS = { maxclients: 500, 'tcp-backlog': 600 };
 const HOSTS = [1, 2, 3];
 const servers = () => containers(valkey.containers(HOSTS, ['server']));
 let traffic: Traffic;
@@ -57,7 +59,7 @@ afterAll(() => valkey.remove());
 
 describe('a ValkeyReplication under traffic, with no write lost', () => {
   it('takes settings of servers and sentinels, the primary last', async () => {
-    const output = await valkey.deployed({ settings: { maxclients: 500 }, downAfterMilliseconds: 6000 });
+    const output = await valkey.deployed({ settings: SETTINGS, downAfterMilliseconds: 6000 });
     expect(output.match(/\d(?=, server: restarting)/g)).toEqual(['2', '3', '1']);
     for (const host of HOSTS) {
       const administrator = await valkey.login('administrator', host);
@@ -69,7 +71,7 @@ describe('a ValkeyReplication under traffic, with no write lost', () => {
   it('refuses a misspelt setting and an unknown command before anything stops', async () => {
     const before = await servers();
     expect(await valkey.refused({ settings: { maxclient: 500 } })).toContain("refuses 'maxclient 500' Bad");
-    const misspelt = { settings: { maxclients: 500 }, guest: { commands: ['+gett'] } };
+    const misspelt = { settings: SETTINGS, guest: { commands: ['+gett'] } };
     const told = await valkey.refused(misspelt);
     expect(told).toContain("'+gett': Unknown command");
     expect(told).not.toMatch(/>[\da-f]{64}/);
@@ -130,8 +132,8 @@ describe('a ValkeyReplication under traffic, with no write lost', () => {
     const before = await servers();
     const [pair, expired] = [await issue('renewed'), await issue('expired')];
     await expire(expired);
-    expect(await valkey.refused({ pair: { ...pair, key: expired.key } })).toContain('tls.key does not fit');
-    expect(await valkey.refused({ pair: expired })).toContain('tls.certificate has expired');
+    expect(await valkey.refused({ pair: { ...pair, key: expired.key } })).toContain('the key does not belong to the first certificate');
+    expect(await valkey.refused({ pair: expired })).toContain('tls is refused: certificate has expired');
     await valkey.deployed({ pair });
     const ca = readFileSync(pair.authority.certificate, 'utf8');
     const { host } = await valkey.login('app', 2);

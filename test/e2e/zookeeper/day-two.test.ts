@@ -135,9 +135,9 @@ describe('a ZooKeeper ensemble on day two', () => {
     const [renewed, expired] = [issue('renewed'), issue('expired')];
     await expire(expired);
     expect(await ensemble.refused({ pair: { ...pair, key: renewed.key } })).toContain(
-      'tls.key does not fit tls.certificate',
+      'the key does not belong to the first certificate',
     );
-    expect(await ensemble.refused({ pair: expired })).toContain('give one that is valid now');
+    expect(await ensemble.refused({ pair: expired })).toContain('tls is refused: certificate has expired');
     await underTraffic({ pair: renewed }, { authority });
     const { fingerprint256 } = new X509Certificate(readFileSync(renewed.certificate));
     for (const host of THREE)

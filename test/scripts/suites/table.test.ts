@@ -80,7 +80,7 @@ describe('a checkout that differs from the table', () => {
     expect((await filesOf()).filter(({ suite }) => !['quick', 'ci'].includes(suite))).toEqual([
       {
         ...{ path: 'test/e2e/new/thing.test.ts', suite: 'scenario', alone: true, needs: 'everything' },
-        ...{ frugal: false, affectedBy: undefined, seconds: 180, measured: false },
+        ...{ together: false, frugal: false, affectedBy: undefined, seconds: 180, measured: false },
       },
     ]);
   });
