@@ -20,7 +20,7 @@ import { summaryOf, tallied } from './suites/summary.mjs';
 const HELP = `Usage: npm test [-- OPTION]
 
 Sets up what is missing on this machine, then runs lint, types, unit tests, the programs that read our files, and one
-cluster of RabbitMQ from its deploy to its end: about 4 minutes, 7 on a new machine. Ends with the slowest files, the
+cluster of RabbitMQ from its deploy to its end: about 5 minutes, 8 on a new machine. Ends with the slowest files, the
 time and the line "N passed, N failed"; a skipped test counts as failed.
 
 Runs instead, with one of these:

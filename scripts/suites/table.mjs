@@ -70,11 +70,7 @@ export const TABLE = [
     suite: 'ci',
     runs: 'beside',
     needs: 'basic',
-    files: [
-      ...packaged('alicloud', 'api', 'package'),
-      ...e2e('installed'),
-      ...parsers('python-scripts', 'workflows'),
-    ],
+    files: [...packaged('alicloud', 'api', 'package'), ...parsers('python-scripts', 'workflows')],
   },
   {
     suite: 'ci',
@@ -116,7 +112,19 @@ export const TABLE = [
     affectedBy: [...RABBITMQ, ...DOCKER, 'scripts/demo'],
     files: e2e('demo'),
   },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...RABBITMQ, ...DOCKER, ...ECS, 'README.md'],
+    files: e2e('installed'),
+  },
   { suite: 'extended', runs: 'beside', affectedBy: [...DOCKER, ...ECS], files: e2e('engine-restart') },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...VALKEY, ...DOCKER, ...ECS],
+    files: e2e('current-engine-services'),
+  },
   { suite: 'extended', runs: 'beside', affectedBy: [...PRODUCTS, ...DOCKER], files: e2e('images') },
   {
     suite: 'extended',

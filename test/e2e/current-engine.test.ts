@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { eventually, must, run } from '../../scripts/command';
+import { must, run } from '../../scripts/command';
 import { MachineNetwork } from '../../simulator/lib';
-import { registryImages } from '../../stacks/images';
 import { composingSnippet, ROOT } from '../docs/repository';
 import { CurrentEngine } from './engine/current-engine';
 import { useProgram } from './engine/program';
+import { expectBackAfterRestart, runningOn } from './engine/restart';
 import { Deployment } from './support/deployment';
 import { frugalImages } from './support/test-images';
 
@@ -12,20 +12,10 @@ const PREFIX = 'e2e-current';
 const SUBNET = '172.30.78.0/24';
 const BROKER = { name: 'orders-1', address: '172.29.1.11' };
 const CONNECTIONS = 3000;
-/** The services of these hosts share the network of another container, which the engine may start after them. */
-const VALKEY = `new brokers.ValkeyReplication(stack, 'cache', { platform, memoryMiB: 128, downAfterMilliseconds: 10_000 });`;
 
 const deployment = new Deployment({ prefix: `${PREFIX}-stack`, subnet: SUBNET });
 let network: MachineNetwork;
 let engine: CurrentEngine;
-
-/** Returns the README's program, with Valkey beside its cluster. */
-function program(): string {
-  return composingSnippet()
-    .replace("'messaging'", "'local'")
-    .replace('fromRegistry({ ', `fromRegistry({ valkey: '${registryImages().valkey}', `)
-    .replace('app.synth();', `${VALKEY}\napp.synth();`);
-}
 
 /** Connects `count` clients from the engine's machine, and has one more send and receive a message. */
 async function clients(address: string, count: number): Promise<string> {
@@ -36,20 +26,11 @@ async function clients(address: string, count: number): Promise<string> {
     .output;
 }
 
-async function status(): Promise<{ code: number; output: string }> {
-  const env = { ...process.env, ...engine.environment };
-  const command = [join(ROOT, 'dist/lib/command/main.js'), 'status', 'local'];
-  return run(process.execPath, command, { cwd: deployment.directory, env });
-}
-
-const running = async (): Promise<readonly string[]> =>
-  (await engine.docker('ps', '--filter=status=running', '--format={{.Names}}')).split('\n').sort();
-
 beforeAll(async () => {
   network = await MachineNetwork.create(PREFIX, SUBNET);
   engine = await CurrentEngine.start(network, '172.30.78.11');
   const { rabbitmq, proxy } = frugalImages();
-  await engine.load(rabbitmq, proxy, registryImages().valkey);
+  await engine.load(rabbitmq, proxy);
   await engine.docker('tag', rabbitmq, 'rabbitmq:4.3.5');
   await engine.docker('tag', proxy, 'cdktf-brokers/proxy:3.2');
   await engine.machine.must('mkdir /opt/node_modules');
@@ -60,7 +41,7 @@ beforeAll(async () => {
   ] as const)
     await must('docker', 'cp', '--follow-link', from, `${engine.machine.container}:/opt/${to}`);
   deployment.environment = engine.environment;
-  useProgram(deployment, program());
+  useProgram(deployment, composingSnippet().replace("'messaging'", "'local'"));
 });
 
 afterAll(async () => {
@@ -81,7 +62,7 @@ describe("the README's stack on a current Docker, which a context names", () => 
     const { code, output } = await deployment.deploy();
     expect(code, output).toBe(0);
     expect(output).not.toContain('may stay down');
-    expect(await running()).toEqual(expect.arrayContaining([BROKER.name, 'front-2', 'cache-3-sentinel']));
+    expect(await runningOn(engine)).toEqual(expect.arrayContaining([BROKER.name, 'front-2']));
     for (const kind of ['network', 'volume']) {
       const own = [kind, 'ls', '--quiet', '--filter=label=cdktf-brokers.network=local-docker'];
       expect(await engine.docker(...own)).not.toBe('');
@@ -95,19 +76,7 @@ describe("the README's stack on a current Docker, which a context names", () => 
   });
 
   it('serves again after a restart of the engine, without a deploy', async () => {
-    const before = await running();
-    await engine.restart();
-    await eventually(
-      'every host serves',
-      180,
-      async () => {
-        const { code, output } = await status();
-        if (code !== 0) throw new Error(output);
-        return true;
-      },
-      5000,
-    );
-    expect(await running()).toEqual(before);
+    await expectBackAfterRestart(engine, deployment);
     const { address } = await deployment.outputs<{ address: string }>();
     expect(await clients(address, 1)).toBe('1 served\n');
     expect((await deployment.plan()).output).toContain('No changes.');

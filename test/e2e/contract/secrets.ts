@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { must, run } from '../../../scripts/command';
+import { run } from '../../../scripts/command';
 
 const LOOK_MILLISECONDS = 500;
 
@@ -53,15 +53,24 @@ export class CommandLines {
 
   /** Looks twice a second while `work` runs, and once after it. */
   public async during<Result>(work: Promise<Result>): Promise<Result> {
-    const timer = setInterval(() => void this.look(), LOOK_MILLISECONDS);
+    const timer = setInterval(() => {
+      this.look();
+    }, LOOK_MILLISECONDS);
     const result = await work.finally(() => {
       clearInterval(timer);
     });
-    await this.look();
+    this.look();
     return result;
   }
 
-  private async look(): Promise<void> {
-    for (const line of (await must('ps', '-eww', '-o', 'args')).split('\n')) this.seen.add(line);
+  /** Reads what `ps` reads. Starting that twice a second would take a tenth of the processor. */
+  private look(): void {
+    for (const id of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
+      try {
+        this.seen.add(readFileSync(`/proc/${id}/cmdline`, 'utf8').replaceAll('\0', ' '));
+      } catch {
+        // The process has ended.
+      }
+    }
   }
 }

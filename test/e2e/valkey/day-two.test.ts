@@ -132,7 +132,9 @@ describe('a ValkeyReplication under traffic, with no write lost', () => {
     const before = await servers();
     const [pair, expired] = [await issue('renewed'), await issue('expired')];
     await expire(expired);
-    expect(await valkey.refused({ pair: { ...pair, key: expired.key } })).toContain('the key does not belong to the first certificate');
+    expect(await valkey.refused({ pair: { ...pair, key: expired.key } })).toContain(
+      'the key does not belong to the first certificate',
+    );
     expect(await valkey.refused({ pair: expired })).toContain('tls is refused: certificate has expired');
     await valkey.deployed({ pair });
     const ca = readFileSync(pair.authority.certificate, 'utf8');
