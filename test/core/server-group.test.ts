@@ -21,8 +21,9 @@ import { LoadBalancer, LoadBalancerListener, Network, NetworkLoadBalancer } from
 import { platformIn } from '../alicloud/ecs-fixture';
 import { resourcesOf } from '../alicloud/synthesis';
 import { stack as newStack } from '../docker/fixture';
+import { TwoServices } from '../e2e/support/two-services';
 
-const KINDS = ['rabbitmq', 'rocketmq', 'kafka', 'zookeeper', 'valkey', 'proxy'];
+const KINDS = ['rabbitmq', 'rocketmq', 'kafka', 'zookeeper', 'valkey', 'proxy', 'page', 'store'];
 const NAMES = Object.fromEntries(KINDS.map((kind) => [kind, `registry.example.com/${kind}`]));
 const CLIENTS = Peer.ipv4('10.2.0.0/16');
 type Make = (stack: TerraformStack, props: { platform: IPlatform }) => ServerGroup;
@@ -72,6 +73,14 @@ const ROWS: readonly Row[] = [
     port: 26_379,
     listeners: { primary: 6379 },
     setting: [{ maxclients: 777 }, 'maxclients 777'],
+  },
+  {
+    product: 'a sixth product, of which the library knows nothing,',
+    make: (stack, props: { platform: IPlatform; settings?: object }) =>
+      new TwoServices(stack, 'it', { ...props, ...props.settings, hosts: 3 }),
+    port: 8000,
+    listeners: { page: 8000 },
+    setting: [{ greeting: 'welcome' }, 'welcome @@secret'],
   },
 ];
 const BALANCED = ROWS.filter(({ product }) => product !== 'valkey');

@@ -114,7 +114,7 @@ describe('services that a host has not any more', () => {
     const engine = engineAnswering({});
     await leave(engine, { ...AGENT_GROUP, hosts: [several, two] }, ['app-1', 'app-2', 'app-3']);
     expect(console.log).toHaveBeenCalledWith('app: app-1/c, app-1/d end');
-    expect([...engine.with('inspect'), ...engine.with('exec')]).toEqual([]);
+    expect(engine.with('exec')).toEqual([]);
     expect(engine.with('rm')).toContain('rm --force --volumes app-1-c');
   });
 

@@ -24,7 +24,7 @@ export function declare(app: App, settings: ChangingSettings): void {
       : machines(app, subnet, registry);
   const group = new TwoServices(stack, 'two', { platform, name: `${prefix}-two`, store });
   group.connections.allowFrom(Peer.ipv4(subnet), Port.tcp(PAGE_PORT));
-  addOutputs(stack, { address: group.hosts[0]?.address });
+  addOutputs(stack, { address: group.nodes[0]?.address });
 }
 
 function machines(

@@ -17,7 +17,7 @@ export function declare(app: App, { prefix, greeting, group }: ServicesSettings)
     { prefix, subnet: '172.30.14.0/24' },
     Images.onEngine(TWO_IMAGES),
   );
-  const { hosts } = new TwoServices(stack, 'two', {
+  const { nodes: hosts } = new TwoServices(stack, 'two', {
     platform,
     name: `${prefix}-${group}`,
     hosts: 2,

@@ -1,11 +1,12 @@
 import { Construct } from 'constructs';
-import { HostGroup, HostGroupProps } from '../../../lib/core/host-group';
 import { GroupSpec, HostAlias } from '../../../lib/core/model/host';
 import { FileSpec, HealthCheck, SCRIPTS_DIRECTORY, ServiceSpec } from '../../../lib/core/model/service';
 import { tcpPort } from '../../../lib/core/model/ports';
-import { secretPlaceholder } from '../../../lib/core/model/secret';
+import { Product } from '../../../lib/core/model/product';
+import { ISecret, secretPlaceholder } from '../../../lib/core/model/secret';
+import { SoftwareVersion } from '../../../lib/core/model/software-version';
 import { nodeScript } from '../../../lib/core/node/script';
-import { Secret } from '../../../lib/core/secret';
+import { ServerGroup, ServerGroupProps } from '../../../lib/core/server-group';
 
 /** Images of both kinds of software, which the tests build themselves. */
 export const TWO_IMAGES = {
@@ -25,8 +26,21 @@ while [ $# -gt 0 ]; do
 done
 `;
 
+class TwoVersion extends SoftwareVersion {
+  public static readonly V1_0 = new TwoVersion({ kind: 'two', oldest: '1.0', newest: '1.0' }, '1.0');
+}
+
+const TWO: Product = {
+  kind: 'two',
+  title: 'Two services',
+  defaultVersion: TwoVersion.V1_0,
+  readyTimeoutSeconds: 60,
+  endpoint: { port: PAGE_PORT },
+  clients: [{ name: 'page', port: PAGE_PORT, reach: 'any' }],
+};
+
 /** Settings of `TwoServices`. */
-export interface TwoServicesProps extends HostGroupProps {
+export interface TwoServicesProps extends ServerGroupProps {
   /** @default 1 */
   readonly hosts?: number;
   /** What the page says before its password. @default 'hello' */
@@ -36,21 +50,21 @@ export interface TwoServicesProps extends HostGroupProps {
 }
 
 /**
- * Hosts with two services that have nothing to do with each other, but the same names for what is theirs alone: each has a
+ * A sixth product. Its hosts have two services that have nothing to do with each other, but the same names for what is theirs alone: each has a
  * secret `password` and a volume `data`. `page` says its text to whoever connects, `store` is a Redis. Each notes its starts
  * on its volume, in `starts`.
  */
-export class TwoServices extends HostGroup {
-  public readonly hosts: readonly HostAlias[];
+export class TwoServices extends ServerGroup {
+  public readonly nodes: readonly HostAlias[];
   private readonly services: readonly ServiceSpec[];
 
   public constructor(scope: Construct, id: string, props: TwoServicesProps) {
-    super(scope, id, props);
+    super(scope, id, props, TWO);
     const { hosts: count = 1, greeting = 'hello' } = props;
-    this.hosts = this.reserveHosts({ count, kinds: ['page', 'store'] });
+    this.nodes = this.reserveHosts({ count, kinds: ['page', 'store'] });
     const both = [
-      page(greeting, Secret.generate(this, 'page')),
-      store(Secret.generate(this, 'store')),
+      page(greeting, this.administratorPassword),
+      store(this.commonSettings.innerPassword),
     ] as const;
     const { withPage, ...layout } = props.store ?? { withPage: true };
     this.services =
@@ -59,16 +73,16 @@ export class TwoServices extends HostGroup {
   }
 
   protected groupSpec(): GroupSpec {
-    const { hosts, services } = this;
+    const { nodes: hosts, services } = this;
     return {
       name: this.hostGroupName,
-      readyTimeoutSeconds: 60,
+      readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
       hosts: hosts.map((host) => ({ ...host, aliases: [...hosts, NEIGHBOUR], services })),
     };
   }
 }
 
-function page(greeting: string, password: Secret): ServiceSpec {
+function page(greeting: string, password: ISecret): ServiceSpec {
   return service('page', password, {
     serves: `exec perl -MIO::Socket::INET -e '
   $SIG{TERM} = sub { exit };
@@ -91,7 +105,7 @@ function page(greeting: string, password: Secret): ServiceSpec {
   });
 }
 
-function store(password: Secret): ServiceSpec {
+function store(password: ISecret): ServiceSpec {
   return service('store', password, {
     serves: 'exec redis-server /etc/store/redis.conf\n',
     answers:
@@ -126,7 +140,7 @@ interface Difference extends Pick<ServiceSpec, 'ports'> {
   readonly file: FileSpec;
 }
 
-function service(name: 'page' | 'store', password: Secret, difference: Difference): ServiceSpec {
+function service(name: 'page' | 'store', password: ISecret, difference: Difference): ServiceSpec {
   const { serves, answers, file, ports } = difference;
   const healthCheck: HealthCheck = {
     command: [`${SCRIPTS_DIRECTORY}/${name}-ready`],
