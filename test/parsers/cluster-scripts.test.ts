@@ -157,7 +157,10 @@ it('three nodes take a queue more while five are declared, two of which never ca
     'echo "$0" >/etc/rabbitmq/definitions.json',
     `${BIN}/rabbitmq-reload`,
   ];
-  await must('docker', 'exec', FIRST, 'sh', '-euc', steps.join('\n'), JSON.stringify({ queues: [queue] }));
+  const text = await must('docker', 'exec', FIRST, 'cat', '/etc/rabbitmq/definitions.json');
+  const declared = JSON.parse(text) as { queues: object[] };
+  declared.queues.push(queue);
+  await must('docker', 'exec', FIRST, 'sh', '-euc', steps.join('\n'), JSON.stringify(declared));
   expect(await membersOf('more')).toEqual(NODES);
 });
 
