@@ -225,7 +225,7 @@ describe('the move of a cluster from 3.13 to 4.3', () => {
       '--vhost=shop',
       '--silent',
     );
-    expect(left.match(/^shovel\t\S+/gm)).toEqual(['shovel\tinvoices']);
+    expect(left.match(/^\S+\t\S+/gm)).toEqual(['federation-upstream\tshop']);
     expect(await containers([NEW])).toEqual(started);
   });
 });
