@@ -47,7 +47,7 @@ const MOST_COPIES = 7;
  * A cluster that something else runs; see `RabbitMqCluster.fromAttributes`.
  *
  * The `add` methods take what those of `RabbitMqCluster` take, and need the attribute `management`. A deploy
- * applies the declarations when they change. It never deletes anything, and neither does `destroy`.
+ * applies the declarations when they change. It removes what has left the code. `destroy` removes nothing.
  */
 export class ExistingRabbitMqCluster extends Construct implements IExistingCluster {
   public readonly version: RabbitMqVersion;
