@@ -1,7 +1,7 @@
 import { Fn, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
 import { gzipSync } from 'node:zlib';
-import { terraformText } from '../core/terraform/text';
+import { terraformText, TOKEN } from '../core/terraform/text';
 
 /** A script as it stands in user data. */
 export interface PackedScript {
@@ -39,4 +39,9 @@ export function packedExpression(scope: Construct, path: string, text: string): 
 /** Estimates the value of `packedExpression`. Terraform compresses a little differently. */
 export function packedEstimate(text: string): string {
   return gzipSync(text).toString('base64');
+}
+
+/** Puts a typical id in the place of each token, whose own text grows with the tokens of the process. */
+export function withoutTokens(text: string): string {
+  return text.replace(TOKEN, '2ze5ybdq3c7w1kz3lh4x8fgu');
 }

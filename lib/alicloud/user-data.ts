@@ -27,7 +27,7 @@ import {
 import { nodeScript } from '../core/node/script';
 import { fetchedSecrets, renderSecretReferences } from '../core/node/secret-references';
 import { terraformText } from '../core/terraform/text';
-import { packedEstimate, packedExpression, PackedScripts } from './packed-scripts';
+import { packedEstimate, packedExpression, PackedScripts, withoutTokens } from './packed-scripts';
 import { HOST_DIRECTORY, UPDATES } from '../core/node/machine-folders';
 import { ServicePlace } from '../machine/service-place';
 import {
@@ -188,13 +188,16 @@ export class UserData extends Construct {
     const parts = this.bootParts();
     // `fitting` has measured the parts that it leaves as they are.
     if (parts === this.parts()) return;
-    const shares = parts.map((part) => ({ name: part.path, bytes: this.estimate(part).length }));
+    const shares = parts.map((part) => ({
+      name: part.path,
+      bytes: withoutTokens(this.estimate(part)).length,
+    }));
     assertUserDataSize(this, this.sizeOf(parts), shares);
   }
 
   /** Estimates the size of a document in bytes. Every secret counts as 64 characters. */
   private sizeOf(parts: readonly Part[]): number {
-    return Buffer.byteLength(this.render(parts, (part) => this.estimate(part)));
+    return Buffer.byteLength(withoutTokens(this.render(parts, (part) => this.estimate(part))));
   }
 
   /** Leaves the services to the roll-out where they may not fit. */
@@ -213,7 +216,7 @@ export class UserData extends Construct {
   private tightest(parts: readonly Part[]): Boot {
     const fits = (all: readonly Part[]): boolean => this.sizeOf(all) <= USER_DATA_LIMIT_BYTES;
     const whole = inOneBundle(parts);
-    if (fits(whole)) return { parts: whole };
+    if (this.sizeOf(whole) + ESTIMATE_MARGIN_BYTES <= USER_DATA_LIMIT_BYTES) return { parts: whole };
     const host = this.props.leanHost();
     const lean = inOneBundle(this.takeApart(host));
     if (fits(lean)) return { parts: lean, lacks: 'commands' };
@@ -264,7 +267,7 @@ export class UserData extends Construct {
       case 'plain':
         return part.text;
       case 'packed':
-        return packedEstimate(part.text);
+        return packedEstimate(withoutTokens(part.text));
       case 'script':
         return this.props.scripts.pack(part.path, part.text).estimate;
       case 'secret':

@@ -1,4 +1,4 @@
-import { App, TerraformStack, Testing } from 'cdktf';
+import { App, TerraformStack, Testing, Token } from 'cdktf';
 import { createHash } from 'node:crypto';
 import { GroupSpec } from '../../lib/core/model/host';
 import { SCRIPTS_DIRECTORY } from '../../lib/core/model/service';
@@ -44,22 +44,44 @@ describe('a machine without a roll-out', () => {
     );
   const KMS = { secrets: 'kms', ramRole: 'brokers' };
 
-  it.each([
-    { architecture: 'rocketmq' },
-    ...[
+  it.each(
+    [
       { architecture: 'quorum' },
       { architecture: 'zookeeper', frontEnd: 'none' },
       { architecture: 'valkey', frontEnd: 'haproxy-keepalived' },
     ].flatMap((each) => [each, { ...each, ...KMS }]),
-  ])('has all in its user data with %j', (settings) => {
+  )('has all in its user data with %j', (settings) => {
     expect(outcomeOf(settings)).toEqual({ lacking: [], planned: true });
   });
 
-  it('serves RocketMQ with secrets from KMS, whose program takes the room of the commands for people', () => {
-    expect(outcomeOf({ architecture: 'rocketmq', ...KMS })).toEqual({
-      lacking: ['the commands ready and leave'],
-      planned: true,
-    });
+  it.each([{}, KMS])(
+    'serves RocketMQ, whose scripts take the room of the commands for people: %j',
+    (more) => {
+      expect(outcomeOf({ architecture: 'rocketmq', ...more })).toEqual({
+        lacking: ['the commands ready and leave'],
+        planned: true,
+      });
+    },
+  );
+
+  it('is estimated alike, however many tokens the process has made', () => {
+    const noise = createHash('shake256', { outputLength: 40_000 }).update('noise').digest('hex');
+    const tooLarge = (): string => {
+      const stack = stackOf((scope) => {
+        const platform = platformIn(scope, { rollOut: false });
+        const cluster = new RabbitMqCluster(scope, 'mq', { platform, hosts: 1 });
+        for (const name of noise.match(/.{200}/g) ?? []) cluster.addQueue(name);
+      });
+      try {
+        return Testing.synth(stack, true);
+      } catch (error) {
+        return String(error);
+      }
+    };
+    const before = tooLarge();
+    for (let count = 0; count < 100_000; count++) Token.asString({});
+    expect(before).toMatch(/bytes/);
+    expect(tooLarge()).toBe(before);
   });
 
   it('serves without the commands for people, where these take the room', () => {
