@@ -1,9 +1,8 @@
-import { eventually } from '../../scripts/command';
 import { stepsOf } from '../docs/repository';
 import { OPERATIONS } from './ecs/operations';
 import { EcsProd, startedAnew } from './ecs/prod';
 import { BROKERS } from './support/prod-settings';
-import { expectServed, SteadyTraffic } from './support/steady-traffic';
+import { expectServed } from './support/steady-traffic';
 import { connect, drain, publish } from './support/traffic';
 
 const [FIRST = ''] = BROKERS;
@@ -21,22 +20,13 @@ afterAll(async () => {
   await prod.remove();
 });
 
-it('a machine that cannot be had keeps the others from nothing, and the next deploy goes on', async () => {
+// Empty nodes found a cluster only when all of them answer, since a silent one may have the data.
+it('a first deploy fails for a machine that cannot be had, and the next one goes on', async () => {
   const sold = await prod.environments.deploy('prod');
   expect(sold.code).not.toBe(0);
   expect(sold.output).toContain('OperationDenied.NoStock');
-  // RabbitMQ makes the queues of its configuration once all nodes are there.
-  const type = { 'x-queue-type': 'quorum' } as const;
-  const connection = connect(prod.outputs);
-  await eventually('the others serve', 600, async () => {
-    await connection.queueDeclare({ queue: 'early', durable: true, arguments: type });
-    return true;
-  });
-  await connection.close();
-  const traffic = new SteadyTraffic(prod.outputs, 'early');
   const { code, output } = await prod.environments.apply('prod');
   expect(code, output).toBe(0);
-  await expectServed('a machine more on the first day', traffic);
   expect(await prod.membersOf('orders')).toEqual(BROKERS);
 });
 
