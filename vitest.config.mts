@@ -1,11 +1,13 @@
 import { defineConfig } from 'vitest/config';
 import { FOLDERS } from './scripts/suites/table.mjs';
+import { PACKAGE_ENTRIES } from './test/package-entries.mjs';
 
 export default defineConfig({
   test: {
     include: ['test/**/*.test.ts', 'simulator/test/**/*.test.ts'],
     // Those that pack and install, start programs, or need an engine are in vitest.e2e.config.mts.
     exclude: FOLDERS.map((folder) => `${folder}/**`),
+    alias: PACKAGE_ENTRIES,
     globals: true,
     setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
     // A synth reads the Docker context of whoever runs it.

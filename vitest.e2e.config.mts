@@ -1,8 +1,10 @@
 import { defineConfig } from 'vitest/config';
 import { AT_A_TIME, testFiles } from './scripts/suites/files.mjs';
+import { PACKAGE_ENTRIES } from './test/package-entries.mjs';
 
 /** Against what hangs for ever: waits have limits of their own, and a busy machine needs three times as long for a deploy. */
 const shared = {
+  alias: PACKAGE_ENTRIES,
   globals: true,
   setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
   // Terraform and the docker command end within seconds: they may collect less garbage.

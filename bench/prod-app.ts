@@ -2,7 +2,7 @@
 import { App } from 'cdktf';
 import { join } from 'node:path';
 import { ProdStack } from '../stacks/prod';
-import { readEnvironments } from '../stacks/environments';
+import { readEnvironments } from '../lib/environments/environments';
 import { ROOT } from './names';
 
 const app = new App();

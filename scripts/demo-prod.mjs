@@ -33,7 +33,7 @@ Needs ${NEEDED_GIB} GiB of free memory and two cores, and takes about 10 minutes
 Exit code: 0 done, 1 failed, 2 wrong usage, 130 interrupted.`;
 
 /** As somebody writes them for the cloud; the simulator says by variables what is another here. */
-const SETTINGS = `# Settings of the demo: change them and run it again. All of them are explained in stacks/settings.ts.
+const SETTINGS = `# Settings of the demo: change them and run it again. All of them are explained in docs/environments.md.
 region: cn-hangzhou
 zones: [cn-hangzhou-h, cn-hangzhou-i, cn-hangzhou-j]
 instanceType: ecs.g8i.large

@@ -1,14 +1,17 @@
 import { App } from 'cdktf';
-import { ValidationError } from '../lib/core/model/errors';
-import { ArchitectureName } from './architectures';
+import {
+  addEnvironment,
+  ARCHITECTURE_NAMES,
+  ArchitectureName,
+  readEnvironments,
+} from 'cdktf-brokers/environments';
 import { FederationStack } from './federation';
 import { localImages } from './images';
 import { KafkaStack } from './kafka';
 import { LocalStack } from './local';
 import { ProdStack } from './prod';
-import { ProdSitesStack } from './prod-sites';
-import { readEnvironments } from './environments';
 import { RocketMqStack } from './rocketmq';
+import { ShopStack } from './shop';
 import { ShovelStack } from './shovel';
 import { ValkeyStack } from './valkey';
 import { ZooKeeperStack } from './zookeeper';
@@ -24,6 +27,8 @@ const SUBNETS: Readonly<Record<Exclude<ArchitectureName, 'quorum'>, string>> = {
 };
 /** Their warnings would stand in the output of every command, whatever stack it is for. */
 const DEPRECATED: readonly ArchitectureName[] = ['ram-nodes'];
+/** Names that no environment may have. */
+const TAKEN = ['local', ...ARCHITECTURE_NAMES, 'federation', 'shovel', 'rocketmq', 'rocketmq-2m-2s'];
 
 /**
  * Every stack of the project, those that RabbitMQ advises against with `BROKERS_DEPRECATED=1` only.
@@ -52,27 +57,13 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   const warn = (sentence: string): void => {
     console.error(sentence);
   };
-  const environments = readEnvironments(folder, variables, warn);
+  const environments = readEnvironments(folder, variables, warn, TAKEN);
   // An environment may have one of these names. It then takes the place of the stack.
   const isFree = (id: string): boolean => !environments.some(({ name }) => name === id);
   if (isFree('kafka')) new KafkaStack(app, 'kafka', { images, subnet: '172.29.11.0/24' });
   if (isFree('zookeeper')) new ZooKeeperStack(app, 'zookeeper', { images, subnet: '172.29.12.0/24' });
   if (isFree('valkey')) new ValkeyStack(app, 'valkey', { images, subnet: '172.29.13.0/24' });
-  for (const environment of environments) {
-    const { name } = environment;
-    sayingWhere(environment.source, () => {
-      if ('sites' in environment) new ProdSitesStack(app, name, environment.sites);
-      else new ProdStack(app, name, environment.settings);
-    });
-  }
+  if (isFree('shop')) new ShopStack(app, 'shop', { images, subnet: '172.29.14.0/24' });
+  for (const environment of environments) addEnvironment(app, environment, ProdStack);
   return app;
-}
-
-/** Adds the file of the settings to a construct's refusal, since no construct knows it. */
-function sayingWhere(file: string, create: () => void): void {
-  try {
-    create();
-  } catch (error) {
-    throw error instanceof ValidationError ? new ValidationError(file, error.message) : error;
-  }
 }

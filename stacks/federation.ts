@@ -1,6 +1,6 @@
+import { RabbitMqCluster } from 'cdktf-brokers';
+import { createFederatedSites } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
-import { RabbitMqCluster } from '../lib/rabbitmq/cluster';
-import { createFederatedSites } from './architectures/federation';
 import { SitesStack, SitesStackProps } from './sites';
 
 /** Configures the stack with a federation. */

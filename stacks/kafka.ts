@@ -1,7 +1,5 @@
+import { KafkaCluster, KafkaClusterProps, KafkaTopicOptions, ValidationError } from 'cdktf-brokers';
 import { Construct } from 'constructs';
-import { KafkaCluster, KafkaClusterProps, KafkaTopicOptions } from '../lib/kafka';
-import { declareTopics } from './kafka-topics';
-import { outputLogins } from './logins';
 import { ProductStack, ProductStackProps } from './product-stack';
 
 /** Settings of the stack. */
@@ -38,11 +36,23 @@ export class KafkaStack extends ProductStack {
 
   public constructor(scope: Construct, id: string, props: KafkaStackProps) {
     super(scope, id);
-    const { topics = ['orders'], topicOptions, ...settings } = props;
+    const { topics = ['orders'], topicOptions = {}, ...settings } = props;
     this.cluster = new KafkaCluster(this, 'kafka', this.place('kafka', settings));
     const password = this.createAppPassword();
-    declareTopics(this.cluster, topics, password, topicOptions);
+    const options = new Map(Object.entries(topicOptions));
+    const strangers = [...options.keys()].filter((name) => !topics.includes(name)).join(', ');
+    if (strangers !== '')
+      throw new ValidationError(
+        this.cluster,
+        `topicOptions must be for topics, got ${strangers}: add it to topics`,
+      );
+    const app = this.cluster.addUser('app', { password });
+    for (const name of topics) {
+      const topic = this.cluster.addTopic(name, options.get(name));
+      topic.grantProduce(app, { transactionalIds: ['app-*'] });
+      topic.grantConsume(app, { groups: ['*'] });
+    }
     this.output('bootstrap_servers', this.cluster.bootstrapServers.join(','));
-    outputLogins(this, this.cluster, password);
+    this.outputLogins(this.cluster, password);
   }
 }

@@ -1,14 +1,14 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
+import {
+  DockerPlatform,
+  HaproxyListener,
+  HaproxyPair,
+  IImageSource,
+  MetadataStore,
+  RabbitMqBrokers,
+} from 'cdktf-brokers';
+import { ArchitectureName, RABBITMQ_ARCHITECTURES } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
-import { DockerPlatform } from '../lib/docker/docker-platform';
-import { IImageSource } from '../lib/core/images';
-import { HaproxyListener } from '../lib/proxy/haproxy-listener';
-import { HaproxyPair } from '../lib/proxy/haproxy-pair';
-import { RabbitMqBrokers } from '../lib/rabbitmq/brokers';
-import { RABBITMQ_ARCHITECTURES, ArchitectureName } from './architectures';
-import { renamedOption } from '../lib/core/model/renamed-option';
-import { defined } from '../lib/core/model/options';
-import { MetadataStore } from '../lib/rabbitmq/version';
 
 /** Configures the local stack. */
 export interface LocalStackProps {
@@ -48,12 +48,14 @@ export class LocalStack extends TerraformStack {
 
   public constructor(scope: Construct, id: string, props: LocalStackProps) {
     super(scope, id);
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- the brokers refuse two different numbers
+    const { hosts, nodes, metadataStore, readyTimeoutSeconds, engine, frontEnd } = props;
     const { prefix = '', architecture = 'quorum' } = props;
     this.platform = new DockerPlatform(this, 'docker', {
       subnet: props.subnet ?? '172.29.0.0/24',
       images: props.images,
       networkName: `${prefix}brokers`,
-      ...defined({ engine: props.engine }),
+      ...(engine === undefined ? {} : { engine }),
     });
 
     this.brokers = RABBITMQ_ARCHITECTURES[architecture].create(this, 'rabbitmq', {
@@ -63,29 +65,28 @@ export class LocalStack extends TerraformStack {
       quorumQueues: props.quorumQueues ?? [],
       // All brokers share this machine: each takes its limits from a memory of its own.
       memoryMiB: 1024,
-      ...defined({
-        hosts: renamedOption(this, props, 'hosts', 'nodes'),
-        metadataStore: props.metadataStore,
-        readyTimeoutSeconds: props.readyTimeoutSeconds,
-      }),
+      ...(hosts === undefined ? {} : { hosts }),
+      ...(nodes === undefined ? {} : { nodes }),
+      ...(metadataStore === undefined ? {} : { metadataStore }),
+      ...(readyTimeoutSeconds === undefined ? {} : { readyTimeoutSeconds }),
     });
-    const frontEnd = props.frontEnd ?? (this.brokers.nodes.length === 1 ? 'none' : 'haproxy-keepalived');
-    if (frontEnd === 'none') this.output('amqp_endpoint', this.brokers.endpoints.join(','));
-    else this.createProxies(props);
+    const isDirect = frontEnd === undefined ? this.brokers.nodes.length === 1 : frontEnd === 'none';
+    if (isDirect) this.output('amqp_endpoint', this.brokers.endpoints.join(','));
+    else this.createProxies(`${prefix}proxy`, props.idleTimeoutSeconds);
 
     this.output('management_urls', this.brokers.managementUrls);
     this.output('administrator_name', this.brokers.administratorName);
     this.output('administrator_password', this.brokers.administratorPassword.value, true);
   }
 
-  private createProxies(props: LocalStackProps): void {
+  private createProxies(name: string, idleTimeoutSeconds: number | undefined): void {
     const timeouts =
-      props.idleTimeoutSeconds === undefined
+      idleTimeoutSeconds === undefined
         ? {}
-        : { timeouts: { clientSeconds: props.idleTimeoutSeconds, serverSeconds: props.idleTimeoutSeconds } };
+        : { timeouts: { clientSeconds: idleTimeoutSeconds, serverSeconds: idleTimeoutSeconds } };
     const proxy = new HaproxyPair(this, 'proxy', {
       platform: this.platform,
-      name: `${props.prefix ?? ''}proxy`,
+      name,
       listeners: [HaproxyListener.amqp(this.brokers, timeouts), HaproxyListener.management(this.brokers)],
     });
 

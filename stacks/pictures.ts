@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { drawStack } from '../lib/diagram';
-import { ValidationError } from '../lib/core/model/errors';
+import { ValidationError } from 'cdktf-brokers';
+import { drawStack } from 'cdktf-brokers/diagram';
 import { createApp } from './app';
 
 /** The folder of the documentation's pictures, from that of the project. */

@@ -1,10 +1,5 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
-import { IImageSource } from '../lib/core/images';
-import { defined } from '../lib/core/model/options';
-import { ISecret } from '../lib/core/model/secret';
-import { Secret } from '../lib/core/secret';
-import { DockerPlatform } from '../lib/docker/docker-platform';
-import { IOutputs } from './logins';
+import { DockerPlatform, IImageSource, ISecret, Secret, ServerGroup } from 'cdktf-brokers';
 
 /** Settings of every product's stack. */
 export interface ProductStackProps {
@@ -15,15 +10,23 @@ export interface ProductStackProps {
 }
 
 /** Holds a product's props: its own settings, a platform and a name. */
-type Placed<Props> = ReturnType<typeof defined<Omit<Props, keyof ProductStackProps>>> & {
+type Placed<Props> = Omit<Props, keyof ProductStackProps> & {
   readonly platform: DockerPlatform;
   readonly name: string;
 };
 
 /** Runs one product on the Docker engine of this machine, with a user for applications. */
-export abstract class ProductStack extends TerraformStack implements IOutputs {
+export abstract class ProductStack extends TerraformStack {
   public output(name: string, value: unknown): void {
     new TerraformOutput(this, name, { value, sensitive: false, staticId: true });
+  }
+
+  /** Outputs the names and passwords of the user `app` and of the administrator. */
+  protected outputLogins(cluster: ServerGroup, appPassword: ISecret): void {
+    this.output('app_name', 'app');
+    this.outputSecret('app_password', appPassword);
+    this.output('administrator_name', cluster.administratorName);
+    this.outputSecret('administrator_password', cluster.administratorPassword);
   }
 
   public outputSecret(name: string, { value }: ISecret): void {
@@ -35,7 +38,7 @@ export abstract class ProductStack extends TerraformStack implements IOutputs {
     const { images, subnet, prefix = '', ...settings } = props;
     const name = `${prefix}${kind}`;
     const platform = new DockerPlatform(this, 'docker', { subnet, images, networkName: name });
-    return { platform, name, ...defined(settings) };
+    return { platform, name, ...settings };
   }
 
   protected createAppPassword(): Secret {

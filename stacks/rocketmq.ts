@@ -1,10 +1,6 @@
+import { HaproxyPair, RocketMqCluster, RocketMqClusterProps } from 'cdktf-brokers';
 import { Construct } from 'constructs';
-import { HaproxyPair } from '../lib/proxy/haproxy-pair';
-import { RocketMqCluster } from '../lib/rocketmq/cluster';
-import { RocketMqClusterProps } from '../lib/rocketmq/cluster-props';
-import { outputLogins } from './logins';
 import { ProductStack, ProductStackProps } from './product-stack';
-import { declareTopics } from './rocketmq-topics';
 
 /** Settings of the stack. */
 export interface RocketMqStackProps
@@ -40,7 +36,12 @@ export class RocketMqStack extends ProductStack {
     const placed = this.place('rocketmq', settings);
     this.cluster = new RocketMqCluster(this, 'rocketmq', placed);
     const password = this.createAppPassword();
-    declareTopics(this.cluster, topics, password);
+    for (const topic of topics) {
+      this.cluster.addTopic(topic);
+      this.cluster.addConsumerGroup(topic);
+    }
+    this.cluster.addUser('app', { password });
+    this.cluster.addAcl('app', { topics: ['*'], consumerGroups: ['*'], actions: ['Pub', 'Sub', 'Get'] });
     const proxy = new HaproxyPair(this, 'proxy', {
       platform: placed.platform,
       name: `${placed.name}-proxy`,
@@ -49,6 +50,6 @@ export class RocketMqStack extends ProductStack {
     this.output('grpc_endpoint', proxy.endpoint('grpc'));
     this.output('remoting_endpoint', proxy.endpoint('remoting'));
     this.output('name_servers', this.cluster.nameServers.join(';'));
-    outputLogins(this, this.cluster, password);
+    this.outputLogins(this.cluster, password);
   }
 }

@@ -1,5 +1,5 @@
+import { createShovelSites, ShovelSites } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
-import { createShovelSites, ShovelSites } from './architectures/shovel';
 import { SitesStack, SitesStackProps } from './sites';
 
 /** Configures the stack with shovels. */

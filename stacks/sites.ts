@@ -1,11 +1,7 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
+import { DockerPlatform, IImageSource, RabbitMqCluster } from 'cdktf-brokers';
+import { SiteProps } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
-import { DockerPlatform } from '../lib/docker/docker-platform';
-import { IImageSource } from '../lib/core/images';
-import { RabbitMqCluster } from '../lib/rabbitmq/cluster';
-import { SiteProps } from './architectures/site';
-import { renamedOption } from '../lib/core/model/renamed-option';
-import { defined } from '../lib/core/model/options';
 
 /** Configures a stack with several sites. */
 export interface SitesStackProps {
@@ -43,13 +39,16 @@ export abstract class SitesStack extends TerraformStack {
 
   /** Settings of the site `name`. */
   protected site(name: string): SiteProps {
-    const { prefix = '', readyTimeoutSeconds } = this.props;
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- the cluster refuses two different numbers
+    const { prefix = '', hosts, nodes, readyTimeoutSeconds } = this.props;
+    const former = nodes?.[name];
     return {
       platform: this.platform,
       name: `${prefix}${name}`,
-      hosts: renamedOption(this, this.props, 'hosts', 'nodes')?.[name] ?? 1,
+      hosts: hosts?.[name] ?? former ?? 1,
+      ...(former === undefined ? {} : { nodes: former }),
       memoryMiB: 1024,
-      ...defined({ readyTimeoutSeconds }),
+      ...(readyTimeoutSeconds === undefined ? {} : { readyTimeoutSeconds }),
     };
   }
 

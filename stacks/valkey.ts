@@ -1,8 +1,6 @@
+import { HaproxyPair, ValkeyReplication, ValkeyReplicationProps } from 'cdktf-brokers';
 import { Construct } from 'constructs';
-import { HaproxyPair } from '../lib/proxy/haproxy-pair';
-import { ValkeyReplication, ValkeyReplicationProps } from '../lib/valkey';
 import { ProductStack, ProductStackProps } from './product-stack';
-import { admitClients } from './valkey-clients';
 
 /** Settings of the stack. */
 export type ValkeyStackProps = ProductStackProps &
@@ -27,7 +25,11 @@ export class ValkeyStack extends ProductStack {
     super(scope, id);
     const placed = this.place('valkey', props);
     this.replication = new ValkeyReplication(this, 'valkey', placed);
-    admitClients(this, this.replication, this.createAppPassword());
+    const password = this.createAppPassword();
+    this.replication.addUser('app', { password, channels: ['app:*'] });
+    this.output('sentinels', this.replication.sentinels.join(','));
+    this.output('primary_name', this.replication.primaryName);
+    this.outputLogins(this.replication, password);
     const proxy = new HaproxyPair(this, 'proxy', {
       platform: placed.platform,
       name: `${placed.name}-proxy`,

@@ -1,6 +1,5 @@
+import { ZooKeeperEnsemble, ZooKeeperEnsembleProps } from 'cdktf-brokers';
 import { Construct } from 'constructs';
-import { ZooKeeperEnsemble, ZooKeeperEnsembleProps } from '../lib/zookeeper';
-import { APP_NAME, outputLogins } from './logins';
 import { ProductStack, ProductStackProps } from './product-stack';
 
 /** Settings of the stack. */
@@ -19,8 +18,8 @@ export class ZooKeeperStack extends ProductStack {
     super(scope, id);
     this.ensemble = new ZooKeeperEnsemble(this, 'zookeeper', this.place('zookeeper', props));
     const password = this.createAppPassword();
-    this.ensemble.addUser(APP_NAME, { password });
+    this.ensemble.addUser('app', { password });
     this.output('connect_string', this.ensemble.connectString);
-    outputLogins(this, this.ensemble, password);
+    this.outputLogins(this.ensemble, password);
   }
 }

@@ -40,15 +40,28 @@ export const WITHOUT_EFFECT = [
 ];
 
 /** @param {string} name */
-const product = (name) => [`lib/${name}/`, `images/${name}/`, `stacks/${name}`];
-const RABBITMQ = [...product('rabbitmq'), 'stacks/architectures/', 'stacks/federation', 'stacks/shovel'];
-const ROCKETMQ = product('rocketmq');
-const KAFKA = product('kafka');
-const ZOOKEEPER = product('zookeeper');
-const VALKEY = product('valkey');
+const product = (name) => [`lib/${name}/`, `images/${name}/`, `lib/environments/${name}-`];
+const RABBITMQ = [
+  ...product('rabbitmq'),
+  'lib/environments/architectures/',
+  'stacks/federation',
+  'stacks/shovel',
+];
+const ROCKETMQ = [...product('rocketmq'), 'stacks/rocketmq'];
+const KAFKA = [...product('kafka'), 'stacks/kafka'];
+const ZOOKEEPER = [...product('zookeeper'), 'stacks/zookeeper'];
+const VALKEY = [...product('valkey'), 'stacks/valkey'];
 const PRODUCTS = [...RABBITMQ, ...ROCKETMQ, ...KAFKA, ...ZOOKEEPER, ...VALKEY];
 const DOCKER = ['lib/docker/'];
-const ECS = ['lib/alicloud/', 'lib/machine/', 'providers/', 'simulator/', 'stacks/prod', 'stacks/ecs-site'];
+const ECS = [
+  'lib/alicloud/',
+  'lib/machine/',
+  'providers/',
+  'simulator/',
+  'stacks/prod',
+  'lib/environments/ecs-site',
+  'lib/environments/site-machines',
+];
 
 /** @type {(folder: string) => (...names: string[]) => string[]} */
 const inFolder =

@@ -4,7 +4,7 @@ import { GroupSpec } from '../../lib/core/model/host';
 import { SCRIPTS_DIRECTORY } from '../../lib/core/model/service';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { FEWEST } from '../stacks/fewest-settings';
 import { platformIn } from './ecs-fixture';
 import { stackOf } from './synthesis';

@@ -8,7 +8,7 @@ import { problemsOf } from './compiler';
 import { synthesise } from './program';
 import { LocalStack } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { codeOf, sectionsOf, composingSnippet, ROOT } from './repository';
 import { synthWithRequests } from '../rollout/requests';
 

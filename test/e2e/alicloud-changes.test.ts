@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { ROOT } from '../../scripts/load';
 import { ROLLED_SETTINGS } from '../stacks/rolled-settings';
 import { AlicloudProvider, interruptionOf, startAlicloudProvider } from '../../simulator/lib';

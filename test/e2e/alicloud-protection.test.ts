@@ -5,7 +5,7 @@ import { defined } from '../../lib/core/model/options';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { platformIn } from '../alicloud/ecs-fixture';
 import { FEWEST } from '../stacks/fewest-settings';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';

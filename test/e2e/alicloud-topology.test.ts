@@ -3,7 +3,7 @@ import { App, TerraformStack } from 'cdktf';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { platformIn, topology } from '../alicloud/ecs-fixture';
 import { FEWEST } from '../stacks/fewest-settings';
 import { resourcesAlone } from './support/resources-alone';

@@ -1,7 +1,7 @@
 /** The environments of this folder without the stacks on Docker, whose synthesis takes most of the time. */
 import { App, TerraformStack } from 'cdktf';
-import { restoreCutOffStates } from '../../stacks/cut-off-state';
-import { readEnvironments } from '../../stacks/environments';
+import { restoreCutOffStates } from '../../lib/environments/cut-off-state';
+import { readEnvironments } from '../../lib/environments/environments';
 import { ProdStack } from '../../stacks/prod';
 import { ProdSitesStack } from '../../stacks/prod-sites';
 import { addDevices } from './support/devices';

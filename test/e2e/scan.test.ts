@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { ROOT } from '../../scripts/load';
 import { scan, ScanResult } from './support/scan/checkov';
 import { EXPLAINED, explains } from './support/scan/explained';

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { restoreCutOffStates } from '../../stacks/cut-off-state';
+import { restoreCutOffStates } from '../../lib/environments/cut-off-state';
 
 const BEFORE = '{"serial": 7}';
 const NOW = '{"serial": 8}';

@@ -3,9 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ValidationError } from '../../lib/core/model/errors';
-import { Environment, readEnvironments } from '../../stacks/environments';
+import { Environment, readEnvironments } from '../../lib/environments/environments';
+import { createApp } from '../../stacks/app';
 import { ProdStack } from '../../stacks/prod';
-import { EnvironmentSettings, hostsOf } from '../../stacks/settings';
+import { hostsOf } from '../../lib/environments/settings';
+import { EnvironmentSettings } from '../../lib/environments/settings-schema';
 import { FEWEST } from './fewest-settings';
 
 /** Of an environment of one network. */
@@ -165,8 +167,8 @@ describe('environments', () => {
     ['rocketmq.yaml', '', /rocketmq\.yaml: an environment is named after its file/],
   ])('refuse the file %s with %j', (name, text, message) => {
     write(name, text);
-    expect(() => readEnvironments(folder, {})).toThrow(ValidationError);
-    expect(() => readEnvironments(folder, {})).toThrow(message);
+    expect(() => createApp({}, folder)).toThrow(ValidationError);
+    expect(() => createApp({}, folder)).toThrow(message);
   });
 
   it('are a cluster each, from one small file', () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { keepingLast } from '../../lib/core/model/last-answer';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { ROOT } from '../docs/repository';
 import { ROLLED_SETTINGS } from './rolled-settings';
 

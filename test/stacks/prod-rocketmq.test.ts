@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { USER_DATA_LIMIT_BYTES } from '../../lib/machine/boot/cloud-init';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { ProdStack } from '../../stacks/prod';
-import { parseSettings } from '../../stacks/settings';
+import { parseSettings } from '../../lib/environments/settings';
 import { userDataSizes } from '../alicloud/user-data-document';
 import { codeOf, ROOT } from '../docs/repository';
 import { FEWEST } from './fewest-settings';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { ValidationError } from '../../lib/core/model/errors';
 import { ProdSitesStack } from '../../stacks/prod-sites';
-import { parseSitesSettings } from '../../stacks/site-settings';
+import { parseSitesSettings } from '../../lib/environments/site-settings';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { ROOT } from '../docs/repository';
 import { FEWEST } from './fewest-settings';

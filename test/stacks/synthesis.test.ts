@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ValidationError } from '../../lib/core/model/errors';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
-import { sentenceOf, synthesise } from '../../stacks/synthesis';
+import { sentenceOf, synthesise } from '../../lib/environments/synthesis';
 
 let folder: string;
 let variables: NodeJS.ProcessEnv;

@@ -1,8 +1,8 @@
 import { App, Testing } from 'cdktf';
 import { ProdStack } from '../../stacks/prod';
 import { ProdSitesStack } from '../../stacks/prod-sites';
-import { parseSettings } from '../../stacks/settings';
-import { parseSitesSettings } from '../../stacks/site-settings';
+import { parseSettings } from '../../lib/environments/settings';
+import { parseSitesSettings } from '../../lib/environments/site-settings';
 import { blockOf } from '../../simulator/lib';
 import { FEWEST } from './fewest-settings';
 

@@ -1,0 +1,78 @@
+import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { ValidationError } from '../core/model/errors';
+import { RABBITMQ_ARCHITECTURES } from './architectures/index';
+import { EcsSite } from './ecs-site';
+import { Environment } from './environments';
+import { serveKafka } from './kafka-site';
+import { buildLinkedSites } from './linked-sites';
+import { ProductName } from './products';
+import { createProvider, keepState } from './provider';
+import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
+import { serveRocketMq } from './rocketmq-site';
+import { isRabbitMq } from './settings';
+import { EnvironmentSettings } from './settings-schema';
+import { SitesSettings } from './site-settings';
+import { serveValkey } from './valkey-site';
+import { serveZooKeeper } from './zookeeper-site';
+
+const SERVE: Readonly<Record<ProductName, (scope: Construct, site: EcsSite) => void>> = {
+  rocketmq: serveRocketMq,
+  kafka: serveKafka,
+  zookeeper: serveZooKeeper,
+  valkey: serveValkey,
+};
+
+/** Runs on Alibaba Cloud ECS whatever the settings of an environment ask for. */
+export class EnvironmentStack extends TerraformStack {
+  public constructor(scope: Construct, id: string, settings: EnvironmentSettings | SitesSettings) {
+    super(scope, id);
+    buildEnvironment(this, settings);
+  }
+}
+
+/**
+ * Adds the stack of an environment under its name.
+ * @param Stack takes the place of `EnvironmentStack` for an environment of one network
+ * @throws ValidationError with the environment's file, for settings that a construct refuses
+ */
+export function addEnvironment(
+  scope: Construct,
+  environment: Environment,
+  Stack: new (
+    scope: Construct,
+    id: string,
+    settings: EnvironmentSettings,
+  ) => TerraformStack = EnvironmentStack,
+): TerraformStack {
+  const { name, source } = environment;
+  try {
+    return 'sites' in environment
+      ? new EnvironmentStack(scope, name, environment.sites)
+      : new Stack(scope, name, environment.settings);
+  } catch (error) {
+    throw error instanceof ValidationError ? new ValidationError(source, error.message) : error;
+  }
+}
+
+/** Builds an environment in an empty stack. The stack's id begins all names in the cloud. */
+export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSettings | SitesSettings): void {
+  if ('sites' in settings) {
+    buildLinkedSites(stack, settings);
+    return;
+  }
+  createProvider(stack, 'alicloud', settings);
+  keepState(stack, settings);
+  buildCluster(stack, settings);
+}
+
+function buildCluster(stack: TerraformStack, settings: EnvironmentSettings): void {
+  const { architecture, queues, quorumQueues } = settings;
+  const site = EcsSite.alone(stack, settings, stack.node.id);
+  if (!isRabbitMq(architecture)) {
+    SERVE[architecture](stack, site);
+    return;
+  }
+  const { create } = RABBITMQ_ARCHITECTURES[architecture];
+  serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));
+}

@@ -1,0 +1,75 @@
+import { ValidationError } from '../core/model/errors';
+import { nearest } from '../core/model/nearest';
+import { VariableSettings } from './settings';
+import { SETTING_NAMES } from './settings-schema';
+import { readYaml } from './yaml-text';
+
+/** Settings by the end of their variables. */
+const SETTINGS: ReadonlyMap<string, string> = new Map(
+  SETTING_NAMES.map((setting) => [snake(setting), setting]),
+);
+/** Variables of other things that end like those of a setting. */
+const OTHERS: readonly string[] = ['BROKERS_RABBITMQ_IMAGE', 'BROKERS_PROXY_IMAGE', 'BROKERS_ROCKETMQ_IMAGE'];
+
+/**
+ * Reads the variables of one environment or site.
+ * @param scopes all environments and sites. BROKERS_PROD_EU_HOSTS belongs to prod-eu if that exists
+ * @throws ValidationError for a variable that names no setting, or whose text is no YAML
+ */
+export function overridesOf(
+  scope: string,
+  scopes: readonly string[],
+  variables: NodeJS.ProcessEnv,
+): VariableSettings {
+  const prefix = prefixOf(scope);
+  const others = scopes.filter((other) => other.startsWith(`${scope}-`)).map(prefixOf);
+  const values: Record<string, unknown> = {};
+  const chosen: Record<string, string> = {};
+  for (const [variable, text] of Object.entries(variables).sort()) {
+    if (!variable.startsWith(prefix) || text === undefined) continue;
+    if (others.some((other) => variable.startsWith(other))) continue;
+    const setting = SETTINGS.get(variable.slice(prefix.length));
+    if (setting === undefined) {
+      throw new ValidationError(
+        variable,
+        `names no setting of ${scope}: use ${prefix} and one of ${[...SETTINGS.keys()].join(', ')}`,
+      );
+    }
+    values[setting] = readYaml(variable, text);
+    chosen[setting] = variable;
+  }
+  return { values, variables: chosen };
+}
+
+/** A sentence for each variable that ends like one of a setting, and is of no environment or site. */
+export function strayVariables(scopes: readonly string[], variables: NodeJS.ProcessEnv): readonly string[] {
+  const prefixes = scopes.map(prefixOf);
+  return Object.keys(variables)
+    .sort()
+    .filter(
+      (variable) => !OTHERS.includes(variable) && !prefixes.some((prefix) => variable.startsWith(prefix)),
+    )
+    .flatMap((variable) => {
+      const [, rest = ''] = /^BROKERS_(.+)$/i.exec(variable) ?? [];
+      const setting = [...SETTINGS.keys()].find((end) => rest.toUpperCase().endsWith(`_${end}`));
+      if (setting === undefined) return [];
+      const known = prefixes.map((prefix) => `${prefix}${setting}`);
+      const way =
+        known.length === 0
+          ? 'there is no environment'
+          : `use ${nearest(variable, known) ?? known.join(', ')}`;
+      return [`${variable} is of no environment and changes nothing: ${way}`];
+    });
+}
+
+function prefixOf(name: string): string {
+  return `BROKERS_${snake(name)}_`;
+}
+
+/** `instanceType` as `INSTANCE_TYPE`, `dataDiskGiB` as `DATA_DISK_GIB`, `prod-eu` as `PROD_EU`. */
+function snake(text: string): string {
+  return text
+    .replace(/[A-Z](?=[a-z])/g, '_$&')
+    .replace(/-/g, '_')
+    .toUpperCase();
+}

@@ -1,0 +1,70 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { ValidationError } from '../core/model/errors';
+import { overridesOf, strayVariables } from './environment-variables';
+import { parseSettings } from './settings';
+import { EnvironmentSettings } from './settings-schema';
+import { isOfSites, parseSitesSettings, siteNames, SitesSettings } from './site-settings';
+import { readText } from './text-file';
+import { readYaml } from './yaml-text';
+
+/** An environment, of one network or of several sites. */
+export type Environment = {
+  readonly name: string;
+  /** Its file, to be named in messages. */
+  readonly source: string;
+} & ({ readonly settings: EnvironmentSettings } | { readonly sites: SitesSettings });
+
+/**
+ * Reads every `<name>.yaml` or `<name>.yml` of a folder, ordered by name.
+ * A variable `BROKERS_<NAME>_<SETTING>` replaces a setting, e.g. `BROKERS_PROD_HOSTS=5`. Its text is YAML.
+ * `BROKERS_<NAME>_<SITE>_<SETTING>` replaces a setting at one site.
+ * @param warn gets a sentence for each variable that has no effect, though it looks like one of a setting
+ * @param taken names that other stacks of the app have
+ * @throws ValidationError for a setting that cannot be used, or a variable that names none
+ */
+export function readEnvironments(
+  folder: string,
+  variables: NodeJS.ProcessEnv,
+  warn: (sentence: string) => void = () => undefined,
+  taken: readonly string[] = [],
+): readonly Environment[] {
+  if (!existsSync(folder)) return [];
+  const files = filesIn(folder);
+  const read = files.map(({ name, path }) => {
+    const source = join(basename(folder), basename(path));
+    if (files.filter((other) => other.name === name).length > 1)
+      throw new ValidationError(source, `another file is called ${name} as well: keep one of them`);
+    if (taken.includes(name) || !/^[a-z][a-z0-9-]*$/.test(name)) {
+      const others = taken.length === 0 ? '' : `, and none of ${taken.join(', ')}`;
+      throw new ValidationError(
+        source,
+        `an environment is named after its file: use lower-case letters, digits and hyphens${others}`,
+      );
+    }
+    return { name, source, values: readYaml(source, readText(path, source)) ?? {} };
+  });
+  const scopes = read.flatMap(({ name, values }) => [
+    name,
+    ...siteNames(values).map((site) => `${name}-${site}`),
+  ]);
+  const chosenFor = (scope: string) => overridesOf(scope, scopes, variables);
+  strayVariables(scopes, variables).forEach(warn);
+  return read.map(({ name, source, values }) => {
+    const chosen = chosenFor(name);
+    if (!isOfSites(values)) return { name, source, settings: parseSettings(source, values, chosen) };
+    const ofSites = siteNames(values).map((site) => [site, chosenFor(`${name}-${site}`)] as const);
+    return { name, source, sites: parseSitesSettings(source, values, chosen, Object.fromEntries(ofSites)) };
+  });
+}
+
+/** Files of environments by name. Those that editors and systems hide are none. */
+function filesIn(folder: string): readonly { readonly name: string; readonly path: string }[] {
+  const files = readdirSync(folder).flatMap((file) => {
+    const [, name] = /^([^.].*)\.ya?ml$/i.exec(file) ?? [];
+    const path = join(folder, file);
+    const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    return name === undefined || !isFile ? [] : [{ name, path }];
+  });
+  return files.sort((one, other) => (one.name < other.name ? -1 : 1));
+}

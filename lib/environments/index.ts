@@ -1,0 +1,13 @@
+export type { Architecture, ArchitectureProps, StackChoices } from './architectures/architecture';
+export { createFederatedSites, type FederatedSitesProps } from './architectures/federation';
+export { ARCHITECTURE_NAMES, type ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
+export { createShovelSites, type ShovelSites, type ShovelSitesProps } from './architectures/shovel';
+export type { SiteProps } from './architectures/site';
+export { addEnvironment, buildEnvironment, EnvironmentStack } from './environment-stack';
+export { type Environment, readEnvironments } from './environments';
+export { pushedImages, registryImages, type SeriesImages } from './image-names';
+export { environmentImages } from './images';
+export { asksForMore, parseSettings } from './settings';
+export type { EnvironmentSettings } from './settings-schema';
+export { parseSitesSettings, type SitesArchitecture, type SitesSettings } from './site-settings';
+export { runApp } from './synthesis';

@@ -1,0 +1,39 @@
+import * as v from 'valibot';
+import { about, properties, whole } from './values';
+
+const count = whole(1);
+const topic = v.strictObject(
+  { partitions: v.optional(count), replicationFactor: v.optional(count), config: v.optional(properties) },
+  'must be partitions, replicationFactor or config',
+);
+
+/** Describes the settings of an environment that only Kafka reads, and that have no sibling elsewhere. */
+export const KAFKA_SETTINGS = {
+  topicOptions: v.optional(
+    about(
+      "Partitions, `replicationFactor` and `config` of Kafka's `topics`, by name.",
+      v.record(v.string(), topic, 'must be options by the name of a topic'),
+    ),
+  ),
+  brokerProperties: v.optional(
+    about('Properties of Kafka. Each goes to the servers that read it.', properties),
+  ),
+  timeouts: v.optional(
+    about(
+      'How soon Kafka gives up a silent server; tolerant when absent.',
+      v.picklist(['tolerant', 'fast'], 'must be tolerant or fast'),
+    ),
+  ),
+  moveMiBPerSecond: v.optional(
+    about(
+      'MiB a second that a broker of Kafka sends or receives while replicas move; 50 when absent.',
+      count,
+    ),
+  ),
+  diskFreeLimitMiB: v.optional(
+    about(
+      "Free disk space in MiB under which a broker of Kafka stops producers; by the disk's size when absent.",
+      count,
+    ),
+  ),
+};

@@ -1,0 +1,59 @@
+import { Construct } from 'constructs';
+import { Port } from '../core/connections/port';
+import { defined } from '../core/model/options';
+import { KafkaCluster, KafkaVersion } from '../kafka/index';
+import { HaproxyListener } from '../proxy/haproxy-listener';
+import { EcsSite } from './ecs-site';
+import { declareTopics } from './kafka-topics';
+import { outputLogins } from './logins';
+
+/** Makes a Kafka cluster on the machines of a site, lets clients reach every broker, and says how. */
+export function serveKafka(scope: Construct, site: EcsSite): void {
+  const { settings } = site;
+  const { memoryMiB: broker, rebalance, timeouts, brokerProperties } = settings;
+  const { moveMiBPerSecond, diskFreeLimitMiB } = settings;
+  const cluster = new KafkaCluster(scope, 'kafka', {
+    ...site.productProps(),
+    memoryMiB: defined({ broker }),
+    ...defined({
+      version: versionOf(settings.version),
+      metadataVersion: versionOf(settings.metadataVersion),
+      rebalance,
+      timeouts,
+      brokerProperties,
+      moveMiBPerSecond,
+      diskFreeLimitMiB,
+    }),
+  });
+  const password = site.createAppPassword();
+  declareTopics(cluster, settings.topics, password, settings.topicOptions);
+  site.output('bootstrap_servers', openToClients(site, cluster).join(','));
+  outputLogins(site, cluster, password);
+}
+
+/** Puts in front of the brokers what the settings choose, and returns the bootstrap servers. */
+function openToClients(site: EcsSite, cluster: KafkaCluster): readonly string[] {
+  const { frontEnd } = site.settings;
+  const { nodes, clientPort } = cluster;
+  const isBalanced = frontEnd === 'slb' || frontEnd === 'nlb';
+  // A pair serves the bootstrap only: clients then connect to the brokers, as they do without a front end.
+  if (!isBalanced) site.allowClients(cluster.connections, [clientPort]);
+  if (frontEnd === 'none') {
+    site.nameHosts(nodes);
+    return cluster.bootstrapServers;
+  }
+  const host = site.createFrontEnd({
+    alias: 'kafka',
+    nodes,
+    balancer: () => cluster.listeners(),
+    proxy: () => [HaproxyListener.tcp(cluster, { name: 'bootstrap', targetPort: clientPort })],
+    ports: { clients: [Port.tcp(clientPort)], operators: [] },
+  });
+  if (!isBalanced) return [`${host}:${clientPort}`];
+  cluster.sendClientsTo(host);
+  return cluster.forwardedServers;
+}
+
+function versionOf(series: string | undefined): KafkaVersion | undefined {
+  return series === undefined ? undefined : KafkaVersion.of(series);
+}

@@ -1,0 +1,284 @@
+import * as v from 'valibot';
+import { ARCHITECTURE_NAMES } from './architectures/index';
+import { KAFKA_SETTINGS } from './kafka-settings';
+import { FRONT_ENDS, PRODUCT_NAMES } from './products';
+import {
+  about,
+  flag,
+  identifier,
+  network,
+  networks,
+  oneOf,
+  releaseSeries,
+  section,
+  text,
+  texts,
+  whole,
+} from './values';
+
+const DOCKER = 'must be mirror, distribution, image or the address of a mirror';
+const dockerSource = v.pipe(v.string(DOCKER), v.regex(/^(mirror|distribution|image|https?:\/\/.+)$/, DOCKER));
+
+/** Says what to write for each setting that has no default. */
+const MISSING: Readonly<Record<string, string>> = {
+  region: 'name the region, e.g. cn-hangzhou',
+  zones: 'name at least one zone, e.g. [cn-hangzhou-h]',
+  instanceType: 'name a type of ECS, e.g. ecs.g8i.large',
+  image: 'name the id of an image of that region',
+  os: 'name the system of that image, e.g. debian-12',
+  registry:
+    'name the registry that holds the images, e.g. acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
+  frontEnd: 'name slb, nlb or haproxy-keepalived, or none for Kafka, ZooKeeper or Valkey',
+  clients: 'name the networks that may connect, e.g. [10.0.0.0/8]',
+};
+
+/** Describes the settings of an environment. */
+export const SETTINGS = section(
+  {
+    region: about(
+      'Region of everything, e.g. `cn-hangzhou`.',
+      v.pipe(text, v.regex(/^[a-z]{2}(-[a-z]{2,}|-\d+)+$/, 'must look like cn-hangzhou or ap-southeast-1')),
+    ),
+    zones: about(
+      'Zones of that region in a fixed order; add new ones at the end.',
+      v.pipe(texts, v.minLength(1, 'must name at least one zone')),
+    ),
+    cidr: v.optional(about('Network of the VPC.', network), '10.0.0.0/16'),
+    zoneSpread: v.optional(about('Number of zones that the brokers are spread over.', whole(1)), 3),
+    natGateway: v.optional(about('Gives the machines a way to the internet.', flag), false),
+    architecture: v.optional(
+      about(
+        'Names an architecture of RabbitMQ, or `rocketmq`, `kafka`, `zookeeper` or `valkey`.',
+        oneOf(...ARCHITECTURE_NAMES, ...PRODUCT_NAMES),
+      ),
+      'quorum',
+    ),
+    hosts: v.optional(
+      about(
+        'Number of machines for brokers; what the architecture says when absent, 3 for a cluster.',
+        whole(1),
+      ),
+    ),
+    nodes: v.optional(about('Deprecated: use `hosts`.', whole(1))),
+    instanceType: about('Instance type of the brokers.', text),
+    proxyInstanceType: v.optional(about('Instance type of the proxies.', text)),
+    image: about("Id of the machines' image. A change reaches new machines only.", identifier),
+    os: about(
+      'Operating system of that image.',
+      oneOf('debian-12', 'debian-13', 'ubuntu-22.04', 'ubuntu-24.04', 'alinux-3'),
+    ),
+    docker: v.optional(
+      about(
+        '`mirror` (inside the VPC), `distribution`, `image`, or the address of another mirror.',
+        dockerSource,
+      ),
+      'mirror',
+    ),
+    cloudInit: v.optional(
+      about(
+        'Version of cloud-init in the image, which is refused when it is too old for `httpTokens`; not known when absent.',
+        text,
+      ),
+    ),
+    httpTokens: v.optional(
+      about(
+        'Whether the metadata service asks for a token; optional for an image with cloud-init before 23.2.2.',
+        oneOf('required', 'optional'),
+      ),
+      'required',
+    ),
+    rollOut: v.optional(
+      about(
+        'Bring changes to machines that run, and end a deploy when all serve; false for images without Cloud Assistant.',
+        flag,
+      ),
+      true,
+    ),
+    deploymentSet: v.optional(
+      about(
+        '`false` for a family of instances that cannot be in a deployment set; decide before the first deploy.',
+        flag,
+      ),
+      true,
+    ),
+    registry: about(
+      'Registry and namespace that hold the images.',
+      v.pipe(
+        text,
+        v.regex(
+          /^[\w.-]+(:\d+)?(\/[\w.-]+)*$/,
+          'must be a host and a namespace, e.g. registry.example.com/brokers',
+        ),
+      ),
+    ),
+    registryUser: v.optional(
+      about('User of the registry. The password is the Terraform variable `registry_password`.', text),
+    ),
+    insecureRegistries: v.optional(about('Registries without TLS, as host:port.', texts), []),
+    version: v.optional(
+      about(
+        "Release series, e.g. '4.3'; not for RocketMQ. Without it, a deploy refuses to change the running series.",
+        releaseSeries,
+      ),
+    ),
+    images: v.optional(
+      about(
+        'Names of the images below the registry, by product.',
+        section({
+          rabbitmq: v.optional(text),
+          proxy: v.optional(text),
+          rocketmq: v.optional(text),
+          kafka: v.optional(text),
+          zookeeper: v.optional(text),
+          valkey: v.optional(text),
+        }),
+      ),
+      {},
+    ),
+    frontEnd: about(
+      'Stands between clients and brokers. ZooKeeper needs `none`; Valkey takes `none` or the pair.',
+      oneOf(...FRONT_ENDS),
+    ),
+    clients: about(
+      'Networks of the applications.',
+      v.pipe(networks, v.minLength(1, 'must name at least one network')),
+    ),
+    operators: v.optional(about('Networks of those who may open the management pages.', networks), []),
+    heartbeatSeconds: v.optional(about('AMQP heartbeat of brokers and clients.', whole(1)), 60),
+    memoryMiB: v.optional(
+      about(
+        "Memory of a broker, of RabbitMQ a hard limit; the rest of the machine's is the page cache's.",
+        whole(256),
+      ),
+    ),
+    openFiles: v.optional(
+      about('Limit of open files of a broker: sockets, queues and logs.', whole(4096)),
+      65_536,
+    ),
+    readyTimeoutSeconds: v.optional(
+      about(
+        'How long a deploy gives a broker to serve; longer for one that reads many messages from its disk.',
+        whole(1, 86_400, 'seconds'),
+      ),
+      180,
+    ),
+    systemDiskGiB: v.optional(about('Sizes the system disk of every machine.', whole(20, 2048, 'GiB')), 40),
+    dataDiskGiB: v.optional(
+      about("Sizes the disk that holds a broker's messages and its log.", whole(20, 32_768, 'GiB')),
+      100,
+    ),
+    kmsKey: v.optional(
+      about("Id of the key of KMS that encrypts the disks; the service's own key when absent.", identifier),
+    ),
+    secrets: v.optional(
+      about(
+        'Where the cookie and the passwords come from; with kms and oos a secret is named `<environment>-<secret>`.',
+        oneOf('generated', 'kms', 'oos'),
+      ),
+      'generated',
+    ),
+    ramRole: v.optional(about('RAM role of the machines, needed for kms and oos.', identifier)),
+    keyPair: v.optional(about('Name of a key pair for SSH to the machines; none when absent.', identifier)),
+    renewSystemDisks: v.optional(
+      about('Put another `image` on machines that run as well, one after the other.', flag),
+      false,
+    ),
+    systemUpdates: v.optional(
+      about('Change this label, e.g. 2026-12, to install OS updates, one machine at a time.', text),
+    ),
+    mayStop: v.optional(
+      about(
+        'Name of the one machine that this deploy may stop for another instance type or key pair, without `rollOut`; none when absent.',
+        text,
+      ),
+    ),
+    deletionProtection: v.optional(about('Refuse to delete machines and disks.', flag), true),
+    deleteDisks: v.optional(
+      about(
+        'Names of nodes whose data disks go with them when `hosts` becomes less, e.g. prod-rabbitmq-5; others are kept.',
+        texts,
+      ),
+      [],
+    ),
+    dnsZone: v.optional(about('Zone of private DNS, e.g. brokers.internal; none when absent.', text)),
+    providerVersion: v.optional(
+      about("Releases of the provider aliyun/alicloud to use, in Terraform's syntax.", text),
+    ),
+    assumeRole: v.optional(about('Role to assume, as acs:ram::<account>:role/<name>.', text)),
+    backend: v.optional(
+      about(
+        'Where the state is kept; in this folder when absent.',
+        section({
+          bucket: text,
+          region: v.optional(text),
+          prefix: v.optional(text),
+          endpoint: v.optional(
+            about(
+              'Address of OSS, e.g. oss-cn-hangzhou-internal.aliyuncs.com from within a VPC; that of the region when absent.',
+              text,
+            ),
+          ),
+          lockInstance: about('A Tablestore instance and its table with the key LockID.', text),
+          lockTable: text,
+          lockEndpoint: v.optional(
+            about(
+              'Address of that instance, e.g. https://NAME.REGION.vpc.tablestore.aliyuncs.com; the public one when absent.',
+              text,
+            ),
+          ),
+          assumeRole: v.optional(
+            about(
+              'Take on `assumeRole` for the state as well. Its session ends after an hour, whatever a deploy is at.',
+              flag,
+            ),
+            true,
+          ),
+        }),
+      ),
+    ),
+    tags: v.optional(
+      about(
+        'Tags for every resource that takes tags.',
+        v.record(text, text, 'must be names with a text each'),
+      ),
+      {},
+    ),
+    queues: v.optional(about('Queues to declare, of the type that the architecture is about.', texts), []),
+    quorumQueues: v.optional(
+      about('Quorum queues to declare beside those, e.g. to move to them from mirrored ones.', texts),
+      [],
+    ),
+    topics: v.optional(
+      about('Topics to declare, of RocketMQ each with a consumer group of its name.', texts),
+      [],
+    ),
+    groups: v.optional(about('Groups of brokers, over which topics are spread; 2 when absent.', whole(1))),
+    replication: v.optional(about('Replication mode of RocketMQ.', oneOf('controllers', 'sync', 'async'))),
+    retentionHours: v.optional(
+      about('Hours for which RocketMQ keeps messages; 48 for a new cluster when absent.', whole(1)),
+    ),
+    metadataVersion: v.optional(
+      about(
+        'Series whose features Kafka uses. Raise it after an upgrade of `version`; there is no way back.',
+        releaseSeries,
+      ),
+    ),
+    rebalance: v.optional(
+      about("Move replicas of Kafka's partitions to brokers that join; false when absent.", flag),
+    ),
+    ...KAFKA_SETTINGS,
+    downAfterMilliseconds: v.optional(
+      about(
+        "Limits the silence of Valkey's primary before sentinels replace it; 1500 when absent.",
+        whole(500, 600_000, 'milliseconds'),
+      ),
+    ),
+  },
+  MISSING,
+);
+
+/** The checked settings of one environment, with their defaults. */
+export type EnvironmentSettings = v.InferOutput<typeof SETTINGS>;
+
+/** Lists the names of all settings. */
+export const SETTING_NAMES = Object.keys(SETTINGS.entries) as readonly (keyof EnvironmentSettings)[];

@@ -1,0 +1,182 @@
+import { isDeepStrictEqual } from 'node:util';
+import * as v from 'valibot';
+import { ValidationError } from '../core/model/errors';
+import { Architecture } from './architectures/architecture';
+import { ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
+import { pushedImages } from './image-names';
+import { Product, ProductName, PRODUCTS } from './products';
+import { EnvironmentSettings, SETTING_NAMES, SETTINGS } from './settings-schema';
+import { alternatives } from './values';
+
+type HostCount = Readonly<Partial<Record<'hosts' | 'nodes', number | undefined>>>;
+
+/** Settings that variables of the process take the place of. */
+export interface VariableSettings {
+  readonly values: Readonly<Record<string, unknown>>;
+  /** The variables by setting, to be named in messages. */
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+export const NO_OVERRIDES: VariableSettings = { values: {}, variables: {} };
+
+/**
+ * Checks settings and fills in defaults.
+ * @param source where they are from, for the message
+ * @param chosen takes the place of what `given` says
+ * @throws ValidationError with one line a problem: path, value and reason
+ */
+export function parseSettings(
+  source: string,
+  given: unknown,
+  chosen: VariableSettings = NO_OVERRIDES,
+): EnvironmentSettings {
+  const hasChosen = Object.keys(chosen.values).length > 0;
+  const values = hasChosen ? overlaid(given as object, chosen.values) : given;
+  const result = v.safeParse(SETTINGS, values, { abortPipeEarly: true });
+  const problems = result.success
+    ? [...strangersIn(values, result.output), ...contradictions(result.output)]
+    : result.issues.map((issue) => `${v.getDotPath(issue) ?? 'settings'}: ${issue.message}${gotten(issue)}`);
+  if (result.success && problems.length === 0) return result.output;
+  const lines = problems.map((problem) => `  ${naming(chosen, problem)}`);
+  throw new ValidationError(source, `these settings cannot be used:\n${lines.join('\n')}`);
+}
+
+/**
+ * Tells whether an environment sets anything beyond the settings `known` to another value than its default.
+ */
+export function asksForMore(
+  settings: EnvironmentSettings,
+  known: readonly (keyof EnvironmentSettings)[],
+): boolean {
+  return SETTING_NAMES.some(
+    (name) =>
+      !known.includes(name) && !isDeepStrictEqual(settings[name], v.getDefault(SETTINGS.entries[name])),
+  );
+}
+
+/**
+ * Lays the settings `upper` over `lower`.
+ * Either name of `hosts` in `upper` replaces both names in `lower`.
+ */
+export function overlaid(lower: object, upper: object): Record<string, unknown> {
+  const replaced = 'hosts' in upper || 'nodes' in upper ? { hosts: undefined, nodes: undefined } : {};
+  return { ...lower, ...replaced, ...upper };
+}
+
+/** Reads the number of machines for brokers under either of its names. */
+export function hostsOf({ hosts, nodes }: HostCount): number | undefined {
+  return nodes ?? hosts;
+}
+
+/** `problem` with the variable that its setting is from, if it is from one. */
+function naming({ variables }: VariableSettings, problem: string): string {
+  return problem.replace(/^(\w+)[\w.]*/, (path, setting: string) =>
+    Object.hasOwn(variables, setting) ? `${path}, from ${variables[setting]}` : path,
+  );
+}
+
+/** The value that came, for a message that says what it must be. */
+function gotten({ type, message, input }: v.BaseIssue<unknown>): string {
+  if (!message.startsWith('must') || message.includes(', got ')) return '';
+  const quotes =
+    type === 'string' && ['number', 'boolean'].includes(typeof input) ? ': put it in quotes' : '';
+  return `, got ${JSON.stringify(input)}${quotes}`;
+}
+
+/** Settings that are given for software that the architecture does not have. */
+function strangersIn(values: unknown, { architecture }: EnvironmentSettings): readonly string[] {
+  const own = productOf(architecture).settings;
+  return [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))]
+    .filter((name) => !own.includes(name) && Object.hasOwn(values as object, name))
+    .map((name) => `${name}: does nothing for the architecture ${architecture}: leave it out`);
+}
+
+function productOf(architecture: EnvironmentSettings['architecture']): Product {
+  return PRODUCTS[kindOf(architecture)];
+}
+
+/** Names the software of an architecture. */
+export function kindOf(architecture: EnvironmentSettings['architecture']): keyof typeof PRODUCTS {
+  return isRabbitMq(architecture) ? 'rabbitmq' : architecture;
+}
+
+/** Tells the architectures of RabbitMQ from the other products. */
+export function isRabbitMq(
+  architecture: EnvironmentSettings['architecture'],
+): architecture is ArchitectureName {
+  return Object.hasOwn(RABBITMQ_ARCHITECTURES, architecture);
+}
+
+/** Settings that do not go together. */
+function contradictions(settings: EnvironmentSettings): readonly string[] {
+  const { region, zones, secrets, ramRole } = settings;
+  const strangers = zones.flatMap((zone, index) =>
+    // us-west-1a is of us-west-1, and cn-hangzhou-h of cn-hangzhou.
+    zone.replace(/-?[a-z]$/, '') === region
+      ? []
+      : [`zones.${index}: must be a zone of ${region}, got ${zone}`],
+  );
+  const problems = [
+    ...strangers,
+    ...hostsProblems(settings),
+    ...imageProblems(settings),
+    ...frontEndProblems(settings),
+  ];
+  if (secrets === 'generated' || ramRole !== undefined) return problems;
+  return [
+    ...problems,
+    `ramRole: is missing: with secrets ${secrets} the nodes need a RAM role that may read them`,
+  ];
+}
+
+/** Release series of RabbitMQ that an environment runs. */
+export function seriesOf({ architecture, version }: EnvironmentSettings): string {
+  return version ?? (isRabbitMq(architecture) ? RABBITMQ_ARCHITECTURES[architecture].version.line : '');
+}
+
+/** An image of another series than the declared one would be found out on the machines. */
+function imageProblems(settings: EnvironmentSettings): readonly string[] {
+  if (settings.architecture === 'rocketmq') return [];
+  if (!isRabbitMq(settings.architecture)) return productImageProblems(settings.architecture, settings);
+  const series = seriesOf(settings);
+  const image = settings.images.rabbitmq ?? pushedImages(series).rabbitmq;
+  if (image === '') return [`images.rabbitmq: is missing: name your image of RabbitMQ ${series}`];
+  // Named like the official ones: tags of one's own may mean something else.
+  const [, tagged = series] = /(?:^|\/)rabbitmq:([34]\.\d+)\.\d+[^/]*$/.exec(image) ?? [];
+  return tagged === series
+    ? []
+    : [`version: must be that of the image, got ${series} for ${image}: add the line version: '${tagged}'`];
+}
+
+function productImageProblems(
+  kind: ProductName,
+  { version, images }: EnvironmentSettings,
+): readonly string[] {
+  const own = pushedImages()[kind];
+  const given = images[kind];
+  const seriesIn = (image: string) => new RegExp(`(?:^|/)${kind}:(\\d+\\.\\d+)[^/]*$`).exec(image)?.[1];
+  const declared = version ?? seriesIn(own) ?? '';
+  const tagged = seriesIn(given ?? own) ?? declared;
+  if (tagged === declared) return [];
+  return given === undefined
+    ? [`images.${kind}: is missing: name your image of ${PRODUCTS[kind].title} ${declared}`]
+    : [`version: must be that of the image, got ${declared} for ${given}: add the line version: '${tagged}'`];
+}
+
+function frontEndProblems({ architecture, frontEnd }: EnvironmentSettings): readonly string[] {
+  const { frontEnds } = productOf(architecture);
+  if (frontEnds === undefined || frontEnds.only.includes(frontEnd)) return [];
+  return [`frontEnd: must be ${alternatives(frontEnds.only)}, got ${frontEnd}: ${frontEnds.reason}`];
+}
+
+function hostsProblems(settings: EnvironmentSettings): readonly string[] {
+  const { architecture, hosts } = settings;
+  const count = hostsOf(settings);
+  if (hosts !== undefined && hosts !== count)
+    return [`nodes: is the former name of hosts, got ${count} beside hosts ${hosts}: leave it out`];
+  // The other products check their size themselves.
+  if (!isRabbitMq(architecture) || count === undefined) return [];
+  const { hostsProblem }: Architecture = RABBITMQ_ARCHITECTURES[architecture];
+  const problem = hostsProblem?.(count);
+  return problem === undefined ? [] : [`${hosts === undefined ? 'nodes' : 'hosts'}: ${problem}`];
+}

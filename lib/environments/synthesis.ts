@@ -1,0 +1,64 @@
+import { App } from 'cdktf';
+import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { ValidationError } from '../core/model/errors';
+import { removeFormerRequests } from '../rollout/delivery/request-file';
+import { restoreCutOffStates } from './cut-off-state';
+
+const FOLDER = 'CDKTF_OUTDIR';
+const MANIFEST = 'manifest.json';
+
+/**
+ * Synthesises the app that `create` makes, in place of `app.synth()`.
+ * Restores a local state that was cut off.
+ * Prints bad input as one sentence, and sets the exit code to 1.
+ */
+export function runApp(create: () => App): void {
+  try {
+    for (const sentence of restoreCutOffStates('.')) console.error(sentence);
+    synthesise(process.env, create);
+  } catch (error) {
+    const sentence = sentenceOf(error);
+    if (sentence === undefined) throw error;
+    console.error(sentence);
+    process.exitCode = 1;
+  }
+}
+
+/**
+ * Synthesises what `create` makes. Each file comes to its place whole, since another command may read it.
+ * @param variables the process environment, in which cdktf looks for the folder
+ */
+export function synthesise(variables: NodeJS.ProcessEnv, create: () => App): void {
+  const folder = variables[FOLDER] ?? 'cdktf.out';
+  mkdirSync(folder, { recursive: true });
+  const own = mkdtempSync(join(folder, 'synthesis-'));
+  try {
+    variables[FOLDER] = own;
+    create().synth();
+    const files = readdirSync(own, { encoding: 'utf8', recursive: true }).filter(
+      (path) => path !== MANIFEST && statSync(join(own, path)).isFile(),
+    );
+    // It names the others.
+    for (const path of [...files, MANIFEST]) {
+      mkdirSync(dirname(join(folder, path)), { recursive: true });
+      renameSync(join(own, path), join(folder, path));
+    }
+    for (const path of files.filter((file) => basename(file) === 'cdk.tf.json'))
+      removeFormerRequests(join(folder, dirname(path)));
+  } finally {
+    variables[FOLDER] = folder;
+    rmSync(own, { recursive: true });
+  }
+}
+
+/** Explains bad input or a file that cannot be written, for which a stack trace would not help. */
+export function sentenceOf(error: unknown): string | undefined {
+  if (error instanceof ValidationError) return error.message;
+  if (!(error instanceof Error)) return undefined;
+  if ('syscall' in error && 'path' in error) return `${error.message}: this user must be able to write there`;
+  // Those of cdktf have the problems that constructs told it of, one a line.
+  const [, problems] =
+    /^(?:Validation|App-level validation) failed with .*:\n((?: {2}.*\n?)+)/.exec(error.message) ?? [];
+  return problems?.replace(/^ {2}(?:\[[^\]]*\] )?/gm, '').trimEnd();
+}

@@ -1,0 +1,75 @@
+import * as v from 'valibot';
+import { nearest } from '../core/model/nearest';
+import { hasTemplate } from '../core/terraform/identifiers';
+
+const NETWORK = 'must be a network such as 10.0.0.0/16';
+/** Matches the quotes of a word processor, which YAML takes for a part of the text. */
+const TYPOGRAPHIC = /^[\u2018-\u201f\u00ab\u00bb].*[\u2018-\u201f\u00ab\u00bb]$/su;
+export const text = v.pipe(
+  v.string('must be a text'),
+  v.check((value) => !TYPOGRAPHIC.test(value), 'must stand in straight quotes or none'),
+);
+/** An id, or the name of what exists. Terraform would evaluate a template in it. */
+export const identifier = v.pipe(
+  text,
+  v.check((value) => !hasTemplate(value), 'must have no ${ or %{'),
+);
+export const flag = v.boolean('must be true or false');
+export const texts = v.array(text, 'must be a list');
+export const releaseSeries = v.pipe(text, v.regex(/^\d+\.\d+$/, "must be a series, e.g. '4.3'"));
+export const network = v.pipe(v.string(NETWORK), v.regex(/^\d+\.\d+\.\d+\.\d+\/\d+$/, NETWORK));
+
+export const networks = v.array(network, 'must be a list');
+/** Takes the settings of a server by their own names. */
+export const properties = v.record(
+  v.string(),
+  v.union([v.string(), v.number(), v.boolean()], 'must be a text, a number, true or false'),
+  'must be names with a value each',
+);
+
+/** Explains a value. Editors show the text through the JSON Schema. */
+export function about<Value>(
+  description: string,
+  schema: v.GenericSchema<unknown, Value>,
+): v.GenericSchema<unknown, Value> {
+  return v.pipe(schema, v.description(description));
+}
+
+export function whole(least: number, most?: number, unit = ''): v.GenericSchema<number> {
+  const problem =
+    most === undefined ? `must be a whole number from ${least}` : `must be ${least} to ${most} ${unit}`;
+  return v.pipe(
+    v.number(problem),
+    v.integer(problem),
+    v.minValue(least, problem),
+    v.maxValue(most ?? Number.MAX_SAFE_INTEGER, problem),
+  );
+}
+
+export function oneOf<const Words extends readonly string[]>(
+  ...words: Words
+): v.PicklistSchema<Words, string> {
+  return v.picklist(words, `must be ${alternatives(words)}`);
+}
+
+/** Writes `a, b or c`. */
+export function alternatives(words: readonly string[]): string {
+  return words.join(', ').replace(/, (?=[^,]*$)/, ' or ');
+}
+
+/**
+ * Takes settings by name, and refuses all other names.
+ * @param hints say what to write for a setting that is missing
+ */
+export function section<const Entries extends v.ObjectEntries>(
+  entries: Entries,
+  hints: Readonly<Record<string, string>> = {},
+): v.StrictObjectSchema<Entries, v.ErrorMessage<v.StrictObjectIssue>> {
+  return v.strictObject(entries, ({ expected, path, received }) => {
+    const key = path?.at(-1)?.key;
+    if (typeof key !== 'string') return `must be settings by name, got ${received}`;
+    if (expected !== 'never') return hints[key] === undefined ? 'is missing' : `is missing: ${hints[key]}`;
+    const meant = nearest(key, Object.keys(entries));
+    return meant === undefined ? 'is no setting' : `is no setting: did you mean ${meant}?`;
+  });
+}
