@@ -1,5 +1,6 @@
-# The production cluster: `npm run cdktf -- deploy prod`. Every setting is explained in stacks/settings.ts; each can be replaced for a
-# run by a variable, e.g. BROKERS_PROD_HOSTS=5. Another environment is another file in this folder.
+# yaml-language-server: $schema=../environment.schema.json
+# Holds the values of stacks/prod.ts: `npx cdktf deploy prod`. docs/environments.md explains the settings.
+# A variable replaces one for a run, e.g. BROKERS_PROD_HOSTS=5. Another environment is another file in this folder.
 region: cn-hangzhou
 # Add zones at the end: the n-th zone has the n-th subnet.
 zones: [cn-hangzhou-h, cn-hangzhou-i, cn-hangzhou-j]

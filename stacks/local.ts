@@ -48,7 +48,7 @@ export class LocalStack extends TerraformStack {
 
   public constructor(scope: Construct, id: string, props: LocalStackProps) {
     super(scope, id);
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- the brokers refuse two different numbers
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- earlier programs still set it
     const { hosts, nodes, metadataStore, readyTimeoutSeconds, engine, frontEnd } = props;
     const { prefix = '', architecture = 'quorum' } = props;
     this.platform = new DockerPlatform(this, 'docker', {
@@ -66,6 +66,7 @@ export class LocalStack extends TerraformStack {
       // All brokers share this machine: each takes its limits from a memory of its own.
       memoryMiB: 1024,
       ...(hosts === undefined ? {} : { hosts }),
+      // eslint-disable-next-line @typescript-eslint/no-deprecated -- the brokers refuse two different numbers
       ...(nodes === undefined ? {} : { nodes }),
       ...(metadataStore === undefined ? {} : { metadataStore }),
       ...(readyTimeoutSeconds === undefined ? {} : { readyTimeoutSeconds }),

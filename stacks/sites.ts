@@ -39,13 +39,14 @@ export abstract class SitesStack extends TerraformStack {
 
   /** Settings of the site `name`. */
   protected site(name: string): SiteProps {
-    // eslint-disable-next-line @typescript-eslint/no-deprecated -- the cluster refuses two different numbers
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- earlier programs still set it
     const { prefix = '', hosts, nodes, readyTimeoutSeconds } = this.props;
     const former = nodes?.[name];
     return {
       platform: this.platform,
       name: `${prefix}${name}`,
       hosts: hosts?.[name] ?? former ?? 1,
+      // eslint-disable-next-line @typescript-eslint/no-deprecated -- the cluster refuses two different numbers
       ...(former === undefined ? {} : { nodes: former }),
       memoryMiB: 1024,
       ...(readyTimeoutSeconds === undefined ? {} : { readyTimeoutSeconds }),

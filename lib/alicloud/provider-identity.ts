@@ -31,7 +31,7 @@ export function providerIdentity(
 /**
  * Recognises the provider by its type. A project that installs the bindings has its own copy of the class.
  */
-function isAlicloudProvider(element: IConstruct): element is AlicloudProvider {
+export function isAlicloudProvider(element: IConstruct): element is AlicloudProvider {
   return (
     element instanceof TerraformProvider && element.terraformResourceType === AlicloudProvider.tfResourceType
   );

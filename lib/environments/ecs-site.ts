@@ -11,10 +11,12 @@ import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { Listener } from '../core/listener';
 import { ValidationError } from '../core/model/errors';
+import { Login } from '../core/model/login';
 import { defined } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { describeReference } from '../core/model/secret-reference';
 import { Secret } from '../core/secret';
+import { ServerGroupProps } from '../core/server-group';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { HaproxyPair } from '../proxy/haproxy-pair';
 import { IOutputs } from './logins';
@@ -46,9 +48,20 @@ export interface ProductProps {
   readonly name: string;
   readonly hosts?: number;
   readonly openFiles: number;
-  readonly readyTimeoutSeconds: number;
+  readonly readyTimeoutSeconds?: number;
   readonly administrator: { readonly password?: Secret };
   readonly innerPassword?: Secret;
+}
+
+/** Tells where one of several `clusters` goes, and holds the props that all products share. */
+export interface ClusterPlace {
+  readonly scope: Construct;
+  readonly id: string;
+  readonly site: EcsSite;
+  readonly props: Omit<ProductProps, 'openFiles'> &
+    Pick<ServerGroupProps, 'openFiles' | 'tls'> & {
+      readonly settings?: Readonly<Record<string, string | number | boolean>>;
+    };
 }
 
 /** Ports of a site's brokers, as each kind of front end opens them. */
@@ -95,16 +108,28 @@ export class EcsSite implements IOutputs {
       platform,
       name,
       openFiles: settings.openFiles,
-      readyTimeoutSeconds: settings.readyTimeoutSeconds,
       administrator: this.secret('password', 'administrator-password'),
       ...this.secret('innerPassword', 'inner-password'),
-      ...defined({ hosts: hostsOf(settings) }),
+      ...defined({ hosts: hostsOf(settings), readyTimeoutSeconds: settings.readyTimeoutSeconds }),
     };
   }
 
   /** Generates the password of the user for applications, unless the nodes fetch it. */
   public createAppPassword(): Secret {
     return this.secret('password', 'app-password').password ?? Secret.generate(this.scope, 'app-password');
+  }
+
+  /**
+   * Declares a user of one of several clusters, and outputs its password.
+   * @param add gets the password if the nodes fetch it
+   */
+  public addUser<User extends Login>(
+    name: string,
+    add: (login: { readonly password?: Secret }) => User,
+  ): User {
+    const user = add(this.secret('password', `user-${name}-password`));
+    this.outputSecret(`user_${name}_password`, user.password);
+    return user;
   }
 
   /** Creates the front end of the settings. Returns the address or the name that clients connect to. */

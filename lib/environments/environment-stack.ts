@@ -2,6 +2,7 @@ import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { RABBITMQ_ARCHITECTURES } from './architectures/index';
+import { buildClusters } from './clusters';
 import { EcsSite } from './ecs-site';
 import { Environment } from './environments';
 import { serveKafka } from './kafka-site';
@@ -63,7 +64,8 @@ export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSet
   }
   createProvider(stack, 'alicloud', settings);
   keepState(stack, settings);
-  buildCluster(stack, settings);
+  if (settings.clusters === undefined) buildCluster(stack, settings);
+  else buildClusters(stack, settings);
 }
 
 function buildCluster(stack: TerraformStack, settings: EnvironmentSettings): void {

@@ -3,6 +3,7 @@ export { createFederatedSites, type FederatedSitesProps } from './architectures/
 export { ARCHITECTURE_NAMES, type ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
 export { createShovelSites, type ShovelSites, type ShovelSitesProps } from './architectures/shovel';
 export type { SiteProps } from './architectures/site';
+export type { ClusterSettings } from './cluster-schema';
 export { addEnvironment, buildEnvironment, EnvironmentStack } from './environment-stack';
 export { type Environment, readEnvironments } from './environments';
 export { pushedImages, registryImages, type SeriesImages } from './image-names';

@@ -2,10 +2,14 @@ import * as v from 'valibot';
 import { about, properties, whole } from './values';
 
 const count = whole(1);
-const topic = v.strictObject(
-  { partitions: v.optional(count), replicationFactor: v.optional(count), config: v.optional(properties) },
-  'must be partitions, replicationFactor or config',
-);
+
+/** Describes the options of a topic. */
+export const KAFKA_TOPIC = {
+  partitions: v.optional(count),
+  replicationFactor: v.optional(count),
+  config: v.optional(properties),
+};
+const topic = v.strictObject(KAFKA_TOPIC, 'must be partitions, replicationFactor or config');
 
 /** Describes the settings of an environment that only Kafka reads, and that have no sibling elsewhere. */
 export const KAFKA_SETTINGS = {

@@ -1,29 +1,20 @@
 import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
-import { KafkaCluster, KafkaVersion } from '../kafka/index';
+import { KafkaCluster, KafkaClusterProps, KafkaVersion } from '../kafka/index';
 import { HaproxyListener } from '../proxy/haproxy-listener';
-import { EcsSite } from './ecs-site';
+import { ClusterSettings } from './cluster-schema';
+import { ClusterPlace, EcsSite } from './ecs-site';
 import { declareTopics } from './kafka-topics';
 import { outputLogins } from './logins';
 
 /** Makes a Kafka cluster on the machines of a site, lets clients reach every broker, and says how. */
 export function serveKafka(scope: Construct, site: EcsSite): void {
   const { settings } = site;
-  const { memoryMiB: broker, rebalance, timeouts, brokerProperties } = settings;
-  const { moveMiBPerSecond, diskFreeLimitMiB } = settings;
   const cluster = new KafkaCluster(scope, 'kafka', {
     ...site.productProps(),
-    memoryMiB: defined({ broker }),
-    ...defined({
-      version: versionOf(settings.version),
-      metadataVersion: versionOf(settings.metadataVersion),
-      rebalance,
-      timeouts,
-      brokerProperties,
-      moveMiBPerSecond,
-      diskFreeLimitMiB,
-    }),
+    ...ownProps(settings),
+    ...defined({ brokerProperties: settings.brokerProperties }),
   });
   const password = site.createAppPassword();
   declareTopics(cluster, settings.topics, password, settings.topicOptions);
@@ -56,4 +47,35 @@ function openToClients(site: EcsSite, cluster: KafkaCluster): readonly string[] 
 
 function versionOf(series: string | undefined): KafkaVersion | undefined {
   return series === undefined ? undefined : KafkaVersion.of(series);
+}
+
+/** Runs one of several clusters with Kafka. */
+export function addKafka(
+  { scope, id, site, props }: ClusterPlace,
+  own: Extract<ClusterSettings, { product: 'kafka' }>,
+): KafkaCluster {
+  const cluster = new KafkaCluster(scope, id, { ...props, ...ownProps(own) });
+  const topics = Object.entries(own.topics ?? {}).map(([name, options]) =>
+    cluster.addTopic(name, defined(options)),
+  );
+  for (const [name, { produce, consume, groups = [], transactionalIds }] of Object.entries(own.users ?? {})) {
+    const user = site.addUser(name, (login) => cluster.addUser(name, login));
+    for (const topic of topics) {
+      if (produce?.includes(topic.name)) topic.grantProduce(user, defined({ transactionalIds }));
+      if (consume?.includes(topic.name)) topic.grantConsume(user, { groups });
+    }
+  }
+  site.output('bootstrap_servers', openToClients(site, cluster).join(','));
+  return cluster;
+}
+
+function ownProps(
+  own: Omit<Extract<ClusterSettings, { product: 'kafka' }>, 'product' | 'topics'>,
+): Partial<KafkaClusterProps> {
+  const { memoryMiB: broker, rebalance, timeouts, moveMiBPerSecond, diskFreeLimitMiB } = own;
+  const [version, metadataVersion] = [own.version, own.metadataVersion].map(versionOf);
+  return {
+    memoryMiB: defined({ broker }),
+    ...defined({ version, metadataVersion, rebalance, timeouts, moveMiBPerSecond, diskFreeLimitMiB }),
+  };
 }

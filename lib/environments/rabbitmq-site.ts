@@ -4,9 +4,12 @@ import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { RabbitMqBrokers } from '../rabbitmq/brokers';
+import { RabbitMqCluster } from '../rabbitmq/cluster';
 import { RabbitMqVersion } from '../rabbitmq/version';
+import { quorum } from './architectures/quorum';
 import { SiteProps } from './architectures/site';
-import { EcsSite } from './ecs-site';
+import { ClusterSettings } from './cluster-schema';
+import { ClusterPlace, EcsSite } from './ecs-site';
 import { hostsOf } from './settings';
 
 /** Props of the RabbitMQ brokers of a site. */
@@ -20,28 +23,79 @@ export function rabbitMqProps(site: EcsSite): SiteProps {
       : { version: RabbitMqVersion.of(settings.version) }),
     openFiles: settings.openFiles,
     heartbeatSeconds: settings.heartbeatSeconds,
-    readyTimeoutSeconds: settings.readyTimeoutSeconds,
     ...site.secret('erlangCookie', 'erlang-cookie'),
     administrator: site.secret('password', 'administrator-password'),
-    ...defined({ memoryMiB: settings.memoryMiB, hosts: hostsOf(settings) }),
+    ...defined({
+      memoryMiB: settings.memoryMiB,
+      hosts: hostsOf(settings),
+      readyTimeoutSeconds: settings.readyTimeoutSeconds,
+    }),
   };
 }
 
-/** Puts in front of the brokers of a site what the settings choose, and says how to reach it. */
+/** Creates the front end of the settings, and outputs how to reach the brokers and log in. */
 export function serveRabbitMq(site: EcsSite, brokers: RabbitMqBrokers): void {
+  openToClients(site, brokers);
+  site.output('administrator_name', brokers.administratorName);
+  site.outputSecret('administrator_password', brokers.administratorPassword);
+}
+
+/** Runs one of several clusters with RabbitMQ. */
+export function addRabbitMq(
+  { scope, id, site, props }: ClusterPlace,
+  own: Extract<ClusterSettings, { product: 'rabbitmq' }>,
+): RabbitMqCluster {
+  const cluster = new RabbitMqCluster(scope, id, {
+    ...props,
+    ...(own.version === undefined
+      ? { version: quorum.version, versionSetting: `clusters.${id}.version` }
+      : { version: RabbitMqVersion.of(own.version) }),
+    ...defined({ memoryMiB: own.memoryMiB }),
+  });
+  for (const [name, options] of Object.entries(own.exchanges ?? {}))
+    cluster.addExchange(name, defined(options));
+  for (const [destination, { bindings = {}, ...options }] of Object.entries(own.queues ?? {})) {
+    cluster.addQueue(destination, defined(options));
+    for (const [source, keys] of Object.entries(bindings)) {
+      for (const routingKey of keys.length === 0 ? [''] : keys)
+        cluster.addBinding({ source, destination, routingKey });
+    }
+  }
+  for (const [name, { produce, consume, tags }] of Object.entries(own.users ?? {})) {
+    const [write, read] = [produce, consume].map((names = []) =>
+      names.length === 0 ? undefined : { names },
+    );
+    const permissions = [defined({ write, read })];
+    site.addUser(name, (login) => cluster.addUser(name, { ...login, permissions, ...defined({ tags }) }));
+  }
+  openToClients(site, cluster);
+  return cluster;
+}
+
+function openToClients(site: EcsSite, brokers: RabbitMqBrokers): void {
   const operators = site.settings.operators.map((cidr) => Peer.ipv4(cidr));
+  const { tls, amqpPort, managementPort = 0 } = brokers;
+  // Without plain clients, `amqpPort` is that of TLS.
+  const secondPorts = tls === undefined || tls.only ? [] : [tls.amqpPort];
   const host = site.createFrontEnd({
     alias: 'amqp',
     nodes: brokers.nodes,
     balancer: () => [
       LoadBalancerListener.amqp(brokers),
+      ...secondPorts.map(() => LoadBalancerListener.amqps(brokers)),
       ...(operators.length === 0 ? [] : [LoadBalancerListener.management(brokers, { allowFrom: operators })]),
     ],
-    proxy: () => [HaproxyListener.amqp(brokers), HaproxyListener.management(brokers)],
-    ports: { clients: [Port.amqp], operators: [Port.management] },
+    proxy: () => [
+      HaproxyListener.amqp(brokers),
+      ...secondPorts.map(() => HaproxyListener.amqps(brokers)),
+      HaproxyListener.management(brokers),
+    ],
+    ports: {
+      clients: [amqpPort, ...secondPorts].map((port) => Port.tcp(port)),
+      operators: [Port.tcp(managementPort)],
+    },
   });
-  site.output('amqp_endpoint', `${host}:${brokers.amqpPort}`);
-  site.output('administrator_name', brokers.administratorName);
-  site.outputSecret('administrator_password', brokers.administratorPassword);
+  if (tls?.only !== true) site.output('amqp_endpoint', `${host}:${amqpPort}`);
+  if (tls !== undefined) site.output('amqps_endpoint', `${host}:${tls.amqpPort}`);
   site.output('management_urls', brokers.managementUrls);
 }

@@ -2,7 +2,8 @@ import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { RocketMqCluster } from '../rocketmq/cluster';
-import { EcsSite } from './ecs-site';
+import { ClusterSettings } from './cluster-schema';
+import { ClusterPlace, EcsSite } from './ecs-site';
 import { outputLogins } from './logins';
 import { declareTopics } from './rocketmq-topics';
 
@@ -17,6 +18,38 @@ export function serveRocketMq(scope: Construct, site: EcsSite): void {
   });
   const password = site.createAppPassword();
   declareTopics(cluster, settings.topics, password);
+  openToClients(site, cluster);
+  outputLogins(site, cluster, password);
+}
+
+/** Runs one of several clusters with RocketMQ. */
+export function addRocketMq(
+  { scope, id, site, props }: ClusterPlace,
+  own: Extract<ClusterSettings, { product: 'rocketmq' }>,
+): RocketMqCluster {
+  const { groups, replication, retentionHours, memoryMiB: broker } = own;
+  const cluster = new RocketMqCluster(scope, id, {
+    ...props,
+    memoryMiB: defined({ broker }),
+    ...defined({ groups, replication, retentionHours }),
+  });
+  const topics = Object.entries(own.topics ?? {}).map(([name, options]) =>
+    cluster.addTopic(name, defined(options)),
+  );
+  for (const [name, options] of Object.entries(own.consumerGroups ?? {}))
+    cluster.addConsumerGroup(name, defined(options));
+  for (const [name, rights] of Object.entries(own.users ?? {})) {
+    const user = site.addUser(name, (login) => cluster.addUser(name, login));
+    for (const topic of topics) {
+      if (rights.produce?.includes(topic.name)) topic.grantProduce(user);
+      if (rights.consume?.includes(topic.name)) topic.grantConsume(user, { groups: rights.groups ?? [] });
+    }
+  }
+  openToClients(site, cluster);
+  return cluster;
+}
+
+function openToClients(site: EcsSite, cluster: RocketMqCluster): void {
   const listeners = cluster.listeners();
   const host = site.createFrontEnd({
     alias: 'rocketmq',
@@ -26,7 +59,6 @@ export function serveRocketMq(scope: Construct, site: EcsSite): void {
     ports: { clients: listeners.map(({ port }) => Port.tcp(port)), operators: [] },
   });
   // Clients come back to the pair by the name that they know.
-  if (settings.frontEnd === 'haproxy-keepalived') cluster.sendRemotingClientsTo(host);
+  if (site.settings.frontEnd === 'haproxy-keepalived') cluster.sendRemotingClientsTo(host);
   for (const { name: protocol, port } of listeners) site.output(`${protocol}_endpoint`, `${host}:${port}`);
-  outputLogins(site, cluster, password);
 }

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { ARCHITECTURE_NAMES } from './architectures/index';
+import { CLUSTERS } from './cluster-schema';
 import { KAFKA_SETTINGS } from './kafka-settings';
 import { FRONT_ENDS, PRODUCT_NAMES } from './products';
 import {
@@ -46,6 +47,9 @@ export const SETTINGS = section(
     cidr: v.optional(about('Network of the VPC.', network), '10.0.0.0/16'),
     zoneSpread: v.optional(about('Number of zones that the brokers are spread over.', whole(1)), 3),
     natGateway: v.optional(about('Gives the machines a way to the internet.', flag), false),
+    clusters: v.optional(
+      about('Several clusters in this network, by name. Takes the place of `architecture`.', CLUSTERS),
+    ),
     architecture: v.optional(
       about(
         'Names an architecture of RabbitMQ, or `rocketmq`, `kafka`, `zookeeper` or `valkey`.',
@@ -157,10 +161,9 @@ export const SETTINGS = section(
     ),
     readyTimeoutSeconds: v.optional(
       about(
-        'How long a deploy gives a broker to serve; longer for one that reads many messages from its disk.',
+        "How long a deploy gives a broker to serve; the product's default when absent.",
         whole(1, 86_400, 'seconds'),
       ),
-      180,
     ),
     systemDiskGiB: v.optional(about('Sizes the system disk of every machine.', whole(20, 2048, 'GiB')), 40),
     dataDiskGiB: v.optional(

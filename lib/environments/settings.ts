@@ -3,10 +3,25 @@ import * as v from 'valibot';
 import { ValidationError } from '../core/model/errors';
 import { Architecture } from './architectures/architecture';
 import { ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
+import { clusterProblems, clustersOf } from './cluster-settings';
 import { pushedImages } from './image-names';
 import { Product, ProductName, PRODUCTS } from './products';
 import { EnvironmentSettings, SETTING_NAMES, SETTINGS } from './settings-schema';
 import { alternatives } from './values';
+
+/** Settings that only some products read. */
+const OF_PRODUCTS = [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))];
+/** Settings that describe the one cluster of an environment without `clusters`. */
+const OF_ONE_CLUSTER = [
+  'architecture',
+  'hosts',
+  'nodes',
+  'frontEnd',
+  'memoryMiB',
+  'openFiles',
+  'readyTimeoutSeconds',
+  ...OF_PRODUCTS,
+];
 
 type HostCount = Readonly<Partial<Record<'hosts' | 'nodes', number | undefined>>>;
 
@@ -32,7 +47,11 @@ export function parseSettings(
 ): EnvironmentSettings {
   const hasChosen = Object.keys(chosen.values).length > 0;
   const values = hasChosen ? overlaid(given as object, chosen.values) : given;
-  const result = v.safeParse(SETTINGS, values, { abortPipeEarly: true });
+  // Each of several clusters names its own front end.
+  const isOfClusters = typeof values === 'object' && values !== null && 'clusters' in values;
+  const result = v.safeParse(SETTINGS, isOfClusters ? { frontEnd: 'none', ...values } : values, {
+    abortPipeEarly: true,
+  });
   const problems = result.success
     ? [...strangersIn(values, result.output), ...contradictions(result.output)]
     : result.issues.map((issue) => `${v.getDotPath(issue) ?? 'settings'}: ${issue.message}${gotten(issue)}`);
@@ -70,7 +89,7 @@ export function hostsOf({ hosts, nodes }: HostCount): number | undefined {
 
 /** `problem` with the variable that its setting is from, if it is from one. */
 function naming({ variables }: VariableSettings, problem: string): string {
-  return problem.replace(/^(\w+)[\w.]*/, (path, setting: string) =>
+  return problem.replace(/^(\w+)[\w.-]*/, (path, setting: string) =>
     Object.hasOwn(variables, setting) ? `${path}, from ${variables[setting]}` : path,
   );
 }
@@ -84,11 +103,16 @@ function gotten({ type, message, input }: v.BaseIssue<unknown>): string {
 }
 
 /** Settings that are given for software that the architecture does not have. */
-function strangersIn(values: unknown, { architecture }: EnvironmentSettings): readonly string[] {
+function strangersIn(values: unknown, { architecture, clusters }: EnvironmentSettings): readonly string[] {
+  if (clusters !== undefined) {
+    return Object.entries(values as object)
+      .filter(([name, value]) => OF_ONE_CLUSTER.includes(name) && value !== undefined)
+      .map(([name]) => `${name}: does nothing beside clusters: describe each cluster in its own entry`);
+  }
   const own = productOf(architecture).settings;
-  return [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))]
-    .filter((name) => !own.includes(name) && Object.hasOwn(values as object, name))
-    .map((name) => `${name}: does nothing for the architecture ${architecture}: leave it out`);
+  return OF_PRODUCTS.filter((name) => !own.includes(name) && Object.hasOwn(values as object, name)).map(
+    (name) => `${name}: does nothing for the architecture ${architecture}: leave it out`,
+  );
 }
 
 function productOf(architecture: EnvironmentSettings['architecture']): Product {
@@ -116,17 +140,25 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
       ? []
       : [`zones.${index}: must be a zone of ${region}, got ${zone}`],
   );
+  const ofClusters = clustersOf(settings).flatMap((cluster, _, all) =>
+    [...brokersProblems(cluster.settings), ...clusterProblems(cluster, all)].map((problem) =>
+      // The names of images stand beside the clusters.
+      problem.startsWith('images.') ? problem : `clusters.${cluster.name}.${problem}`,
+    ),
+  );
   const problems = [
     ...strangers,
-    ...hostsProblems(settings),
-    ...imageProblems(settings),
-    ...frontEndProblems(settings),
+    ...(settings.clusters === undefined ? brokersProblems(settings) : ofClusters),
   ];
   if (secrets === 'generated' || ramRole !== undefined) return problems;
   return [
     ...problems,
     `ramRole: is missing: with secrets ${secrets} the nodes need a RAM role that may read them`,
   ];
+}
+
+function brokersProblems(settings: EnvironmentSettings): readonly string[] {
+  return [...hostsProblems(settings), ...imageProblems(settings), ...frontEndProblems(settings)];
 }
 
 /** Release series of RabbitMQ that an environment runs. */

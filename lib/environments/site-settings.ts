@@ -86,7 +86,13 @@ export function parseSitesSettings(
         values: without(overlaid(everywhere.values, ownSettings(where, here)), ['architecture']),
         variables: { ...everywhere.variables, ...variables },
       };
-      return [name, parseSettings(where, without(overlaid(common, own), ['architecture']), chosen)];
+      const given = without(overlaid(common, own), ['architecture']);
+      if ('clusters' in given || 'clusters' in chosen.values)
+        throw new ValidationError(
+          where,
+          'clusters are for one network, got them with sites: use another environment',
+        );
+      return [name, parseSettings(where, given, chosen)];
     }),
   );
   const [{ queues, quorumQueues } = { queues: [], quorumQueues: [] }] = parsed.values();

@@ -1,8 +1,10 @@
-import { App } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { assertCredentials } from '../alicloud/missing-credentials';
 import { ValidationError } from '../core/model/errors';
 import { removeFormerRequests } from '../rollout/delivery/request-file';
+import { plannedWords } from './cdktf-command';
 import { restoreCutOffStates } from './cut-off-state';
 
 const FOLDER = 'CDKTF_OUTDIR';
@@ -11,18 +13,32 @@ const MANIFEST = 'manifest.json';
 /**
  * Synthesises the app that `create` makes, in place of `app.synth()`.
  * Restores a local state that was cut off.
+ * Refuses to plan a stack on Alibaba Cloud without credentials.
  * Prints bad input as one sentence, and sets the exit code to 1.
  */
 export function runApp(create: () => App): void {
   try {
     for (const sentence of restoreCutOffStates('.')) console.error(sentence);
-    synthesise(process.env, create);
+    synthesise(process.env, () => {
+      const app = create();
+      for (const stack of plannedStacks(app)) assertCredentials(stack, process.env);
+      return app;
+    });
   } catch (error) {
     const sentence = sentenceOf(error);
     if (sentence === undefined) throw error;
     console.error(sentence);
     process.exitCode = 1;
   }
+}
+
+/** Finds the stacks that the running cdktf command is about to plan. An only stack needs no name. */
+function plannedStacks(app: App): readonly TerraformStack[] {
+  const words = plannedWords(process.env);
+  const stacks = app.node.children.filter((child) => TerraformStack.isStack(child));
+  return words === undefined
+    ? []
+    : stacks.filter(({ node }) => stacks.length === 1 || words.includes(node.id));
 }
 
 /**

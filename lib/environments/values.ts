@@ -37,7 +37,9 @@ export function about<Value>(
 
 export function whole(least: number, most?: number, unit = ''): v.GenericSchema<number> {
   const problem =
-    most === undefined ? `must be a whole number from ${least}` : `must be ${least} to ${most} ${unit}`;
+    most === undefined
+      ? `must be a whole number from ${least}`
+      : `must be ${least} to ${most} ${unit}`.trimEnd();
   return v.pipe(
     v.number(problem),
     v.integer(problem),

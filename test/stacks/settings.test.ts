@@ -24,7 +24,6 @@ describe('settings', () => {
       operators: [],
       heartbeatSeconds: 60,
       openFiles: 65_536,
-      readyTimeoutSeconds: 180,
       systemDiskGiB: 40,
       dataDiskGiB: 100,
       secrets: 'generated',

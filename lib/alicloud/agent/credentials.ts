@@ -11,6 +11,7 @@ import Credential, {
   URICredentialsProvider,
 } from '@alicloud/credentials';
 import { AgentError, pause } from '../../rollout/agent/engine';
+import { NO_CREDENTIALS, VARIABLES } from './credential-variables';
 
 /** Settings of the Terraform provider that choose its identity. Keys come from the environment instead. */
 export interface ProviderIdentity {
@@ -47,19 +48,6 @@ interface Profile {
   readonly expired_seconds?: number;
 }
 
-/** Variables in the order in which the provider reads them; see its `provider.go`. */
-const VARIABLES = {
-  accessKey: ['ALICLOUD_ACCESS_KEY', 'ALIBABA_CLOUD_ACCESS_KEY_ID', 'ALIBABACLOUD_ACCESS_KEY_ID'],
-  secretKey: ['ALICLOUD_SECRET_KEY', 'ALIBABA_CLOUD_ACCESS_KEY_SECRET', 'ALIBABACLOUD_ACCESS_KEY_SECRET'],
-  securityToken: ['ALICLOUD_SECURITY_TOKEN', 'ALIBABA_CLOUD_SECURITY_TOKEN', 'ALIBABACLOUD_SECURITY_TOKEN'],
-  ecsRoleName: ['ALICLOUD_ECS_ROLE_NAME', 'ALIBABA_CLOUD_ECS_METADATA'],
-  sharedCredentialsFile: ['ALICLOUD_SHARED_CREDENTIALS_FILE', 'ALIBABA_CLOUD_CREDENTIALS_FILE'],
-  profile: ['ALICLOUD_PROFILE', 'ALIBABA_CLOUD_PROFILE'],
-  credentialsUri: ['ALICLOUD_CREDENTIALS_URI', 'ALIBABA_CLOUD_CREDENTIALS_URI'],
-  sessionName: ['ALICLOUD_ASSUME_ROLE_SESSION_NAME', 'ALIBABA_CLOUD_ROLE_SESSION_NAME'],
-  sessionExpiration: ['ALICLOUD_ASSUME_ROLE_SESSION_EXPIRATION'],
-  home: ['HOME'],
-} as const;
 /** Modes of a profile that the provider leaves to the SDK. */
 const MODES_OF_SDK = ['ChainableRamRoleArn', 'CloudSSO', 'External', 'OAuth'];
 /** As in the provider. */
@@ -109,9 +97,7 @@ export function findCredentials(
   const profile = profileOf(settings);
   const found = firstCredentials(settings, profile, identity, region);
   if (found === undefined) {
-    throw new AgentError(
-      'there are no credentials of Alibaba Cloud: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY, or ALICLOUD_PROFILE to a profile of its CLI',
-    );
+    throw new AgentError(NO_CREDENTIALS);
   }
   const ofProfile = profile.mode === 'RamRoleArn' ? profile : {};
   const roleArn = orNone(identity.roleArn) ?? orNone(ofProfile.ram_role_arn);

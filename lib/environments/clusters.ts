@@ -1,0 +1,107 @@
+import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { statSync } from 'node:fs';
+import { EcsPlatform } from '../alicloud/ecs-platform';
+import { ValidationError } from '../core/model/errors';
+import { defined } from '../core/model/options';
+import { ServerTlsOptions } from '../core/model/tls';
+import { Secret } from '../core/secret';
+import { ServerGroup } from '../core/server-group';
+import { ClusterSettings } from './cluster-schema';
+import { clustersOf, NamedCluster } from './cluster-settings';
+import { ClusterPlace, EcsSite } from './ecs-site';
+import { addKafka } from './kafka-site';
+import { addRabbitMq } from './rabbitmq-site';
+import { addRocketMq } from './rocketmq-site';
+import { EnvironmentSettings } from './settings-schema';
+import { SiteMachines } from './site-machines';
+import { readText } from './text-file';
+import { addValkey } from './valkey-site';
+import { addZooKeeper } from './zookeeper-site';
+
+/** Builds the `clusters` of an environment in one network. */
+export function buildClusters(stack: TerraformStack, environment: EnvironmentSettings): void {
+  const clusters = clustersOf(environment);
+  const groupOf = ({ name }: NamedCluster): string => `${stack.node.id}-${name}`;
+  const brokers = Object.fromEntries(clusters.map((cluster) => [groupOf(cluster), cluster.settings]));
+  const machines = new SiteMachines(stack, environment, { name: stack.node.id, brokers });
+  reserveSlots(machines.platform, new Map(clusters.map((cluster) => [cluster.slot, groupOf(cluster)])));
+  for (const cluster of clusters) {
+    const { name: id, own, settings } = cluster;
+    const name = groupOf(cluster);
+    const front = new Construct(stack, `${id}-front`);
+    const site = new EcsSite(front, machines, settings, {
+      name,
+      brokersName: name,
+      idPrefix: `${id}_`,
+      alias: id,
+    });
+    const { hosts, openFiles, readyTimeoutSeconds } = own;
+    const props = {
+      platform: machines.platform,
+      name,
+      administrator: site.secret('password', 'administrator-password'),
+      ...site.secret('innerPassword', own.product === 'rabbitmq' ? 'erlang-cookie' : 'inner-password'),
+      ...defined({
+        hosts,
+        openFiles,
+        readyTimeoutSeconds,
+        settings: own.settings,
+        tls: tlsOf(cluster, site),
+      }),
+    };
+    const servers = addCluster({ scope: stack, id, site, props }, own);
+    site.output('administrator_name', servers.administratorName);
+    site.outputSecret('administrator_password', servers.administratorPassword);
+  }
+}
+
+/**
+ * Gives each slot two blocks of addresses, for a cluster and for its pair.
+ * Neither then moves another cluster.
+ */
+function reserveSlots(platform: EcsPlatform, groups: ReadonlyMap<number, string>): void {
+  const last = Math.max(...groups.keys());
+  for (let slot = 1; slot <= last; slot += 1) {
+    const name = groups.get(slot) ?? `free slot ${slot}`;
+    for (const group of [name, `${name}-proxy`])
+      platform.reserveAddresses({ group, count: 0, kinds: ['proxy'] });
+  }
+}
+
+function addCluster(place: ClusterPlace, own: ClusterSettings): ServerGroup {
+  switch (own.product) {
+    case 'rabbitmq':
+      return addRabbitMq(place, own);
+    case 'rocketmq':
+      return addRocketMq(place, own);
+    case 'kafka':
+      return addKafka(place, own);
+    case 'zookeeper':
+      return addZooKeeper(place, own);
+    case 'valkey':
+      return addValkey(place, own);
+  }
+}
+
+/** Reads the certificates. Terraform reads the key, or the nodes fetch it. */
+function tlsOf({ name, own: { tls } }: NamedCluster, site: EcsSite): ServerTlsOptions | undefined {
+  if (tls === undefined) return undefined;
+  const existing = (setting: string, path: string): string => {
+    if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return path;
+    throw new ValidationError(
+      `clusters.${name}.tls.${setting}`,
+      `must name a file, got ${path}: write its path from the folder of cdktf.json`,
+    );
+  };
+  const read = (setting: string, path: string): string => readText(existing(setting, path), path);
+  const { serverName, plain } = tls;
+  const authority = tls.authority === undefined ? undefined : read('authority', tls.authority);
+  const fetched = tls.key === undefined ? site.secret('key', 'tls-key').key : undefined;
+  const key = fetched ?? Secret.fromFile(existing('key', tls.key ?? ''));
+  return {
+    certificate: read('certificate', tls.certificate),
+    key,
+    ...defined({ authority, serverName, plain }),
+  };
+}

@@ -1,0 +1,53 @@
+import { toJsonSchema } from '@valibot/to-json-schema';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as v from 'valibot';
+import { ARCHITECTURE_NAMES } from '../../lib/environments/architectures';
+import { PRODUCT_NAMES } from '../../lib/environments/products';
+import { SETTINGS } from '../../lib/environments/settings-schema';
+import { SITES_ARCHITECTURES } from '../../lib/environments/site-settings';
+import { about } from '../../lib/environments/values';
+import { ROOT } from '../docs/repository';
+
+/** Requires no setting of a file, since a site or a variable may supply it. */
+const SOME = v.partial(SETTINGS);
+const FILE = v.strictObject({
+  ...SOME.entries,
+  architecture: v.optional(
+    about(
+      'Names an architecture of RabbitMQ, or another product.',
+      v.picklist([...ARCHITECTURE_NAMES, ...SITES_ARCHITECTURES, ...PRODUCT_NAMES]),
+    ),
+    'quorum',
+  ),
+  sites: v.optional(
+    about(
+      'Sites of a shovel or a federation, by name.',
+      v.record(v.string(), v.omit(SOME, ['architecture', 'clusters'])),
+    ),
+  ),
+});
+
+describe('the JSON Schema of environments', () => {
+  // Functions have no form in JSON Schema. The reader still runs them.
+  const schema = toJsonSchema(FILE, { ignoreActions: ['check'] });
+
+  it('is up to date: `npx vitest run test/environments --update` writes it', async () => {
+    await expect(`${JSON.stringify(schema, undefined, 2)}\n`).toMatchFileSnapshot(
+      join(ROOT, 'environment.schema.json'),
+    );
+  });
+
+  it('explains every setting', () => {
+    const settings = Object.entries(schema.properties ?? {});
+    expect(settings.length).toBeGreaterThan(50);
+    expect(settings.filter(([, each]) => typeof each !== 'object' || each.description === undefined)).toEqual(
+      [],
+    );
+  });
+
+  it('is named by prod', () => {
+    const text = readFileSync(join(ROOT, 'environments/prod.yaml'), 'utf8');
+    expect(text).toMatch(/^# yaml-language-server: \$schema=\.\.\/environment\.schema\.json\n/);
+  });
+});
