@@ -114,6 +114,7 @@ export type {
   RoleAddressRequest,
 } from './core/platform';
 export { Secret } from './core/secret';
+export type { MirrorChoice, Mirrors } from './images/mirrors';
 export * from './kafka/index';
 export * from './proxy/index';
 export * from './rabbitmq/index';

@@ -4,6 +4,9 @@
 ARG BASE=haproxy:3.2.22
 FROM ${BASE}
 USER root
+ARG DEBIAN_MIRROR=
+RUN [ -z "$DEBIAN_MIRROR" ] || find /etc/apt -name '*.sources' -o -name sources.list \
+    | xargs -r sed -i "s#http://deb.debian.org/debian#$DEBIAN_MIRROR#"
 # policy-rc.d keeps the packages from starting a program here. BusyBox is for its wget, which needs no other packages.
 RUN printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d \
     && chmod 755 /usr/sbin/policy-rc.d \

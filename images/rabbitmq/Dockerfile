@@ -7,6 +7,9 @@ ARG BASE=debian:forky-slim
 FROM ${BASE}
 ENV LANG=C.UTF-8 LANGUAGE=C.UTF-8 LC_ALL=C.UTF-8 HOME=/var/lib/rabbitmq RABBITMQ_DATA_DIR=/var/lib/rabbitmq \
     RABBITMQ_HOME=/opt/rabbitmq PATH=/opt/rabbitmq/sbin:/opt/erlang/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+ARG DEBIAN_MIRROR=
+RUN [ -z "$DEBIAN_MIRROR" ] || find /etc/apt -name '*.sources' -o -name sources.list \
+    | xargs -r sed -i "s#http://deb.debian.org/debian#$DEBIAN_MIRROR#"
 # policy-rc.d keeps the package from starting a broker here; what it leaves behind (a cookie, a data folder) would be
 # the same in every container, so it goes.
 RUN groupadd --gid 999 --system rabbitmq \

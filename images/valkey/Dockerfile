@@ -4,6 +4,9 @@
 ARG BASE=debian:trixie-slim
 FROM ${BASE}
 ENV LANG=C.UTF-8
+ARG DEBIAN_MIRROR=
+RUN [ -z "$DEBIAN_MIRROR" ] || find /etc/apt -name '*.sources' -o -name sources.list \
+    | xargs -r sed -i "s#http://deb.debian.org/debian#$DEBIAN_MIRROR#"
 # policy-rc.d keeps the package from starting a server here.
 RUN groupadd --gid 999 --system valkey \
     && useradd --uid 999 --system --home-dir /var/lib/valkey --gid valkey valkey \

@@ -2,14 +2,20 @@ import { TerraformProvider } from 'cdktf';
 import { IImageSource } from '../core/images';
 import { having } from '../core/model/option-kinds';
 import { OptionNames } from '../core/model/options';
+import { MirrorChoice } from '../images/mirrors';
 import { OPTIONS } from './options.generated';
 
 /** Settings of a `DockerPlatform`. */
 export interface DockerPlatformProps {
-  /** IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine. */
-  readonly subnet: string;
-  /** Where the images come from. */
-  readonly images: IImageSource;
+  /**
+   * IPv4 network to create for the hosts, e.g. `172.29.0.0/24`. It must be free on the engine.
+   * @default a free /24 of 10.213.0.0/16, which stays as long as the deployment
+   */
+  readonly subnet?: string;
+  /** Where the images come from. @default the deploy pulls or builds the images of this package */
+  readonly images?: IImageSource;
+  /** Where the package's images are downloaded from: `'china'`, or addresses. @default the makers' own */
+  readonly mirrors?: MirrorChoice;
   /**
    * Name of the Docker network.
    * @default `<stack>-<construct id>`

@@ -23,12 +23,14 @@ import { assertIdentifiers } from '../core/terraform/identifiers';
 import { RemovalGuard } from '../core/terraform/removal-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
+import { Mirrors, mirrorsOf } from '../images/mirrors';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { containerNames } from './agent/container-name';
 import { NETWORK_LABEL, STACK_LABEL, STATE_LABEL } from './agent/labels';
 import { Beginning } from './agent/ownership';
 import { Preflight } from './agent/preflight';
 import { AgentGroups, AgentPlatform } from './agent/request';
+import { chooseSubnet, pinSubnet, usedNetworks } from './default-subnet';
 import { DockerGroup, OWN_STATE, resourceLabels } from './docker-group';
 import { DOCKER_PLATFORM_PROPS, DockerPlatformProps } from './docker-platform-props';
 import { EngineContainers } from './engine-containers';
@@ -69,6 +71,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private readonly hostNames: string[] = [];
   // Private to JavaScript, so that subclasses may have members of the same names.
   readonly #groups = new PlacedGroups();
+  readonly #mirrors: Mirrors;
   /** Made with the first published port. */
   #forwarders: PortForwarders | undefined;
 
@@ -76,13 +79,12 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   public constructor(
     scope: Construct,
     id: string,
-    private readonly props: DockerPlatformProps,
+    private readonly props: DockerPlatformProps = {},
   ) {
     super(scope, id);
     if (new.target === DockerPlatform) assertOptions(this, props, DOCKER_PLATFORM_PROPS);
-    this.plan = new AddressPlan(this, props.subnet);
+    this.#mirrors = mirrorsOf(this, props.mirrors);
     const stack = TerraformStack.of(this);
-    this.assertApart(stack);
     this.provider = props.provider ?? this.providerIn(stack);
     stack.addOverride('terraform.required_providers.docker.version', PROVIDER_VERSION);
     this.agent = new AgentProgram(this, 'agent', 'docker');
@@ -93,8 +95,11 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     // The stack alone does not tell two deployments of it on one engine apart; their networks do.
     const labels = { [STACK_LABEL]: stack.node.id, [NETWORK_LABEL]: this.networkName };
     this.identity = { ...shareEngine(this, this.provider, props.engine), labels };
+    this.plan = new AddressPlan(this, props.subnet ?? this.#freeSubnet());
+    this.assertApart();
     this.beginning = this.createBeginning();
     this.preflight = this.createPreflight();
+    if (props.subnet === undefined) this.beginning.addDependency(pinSubnet(this, this.plan.cidr));
     this.network = this.createNetwork();
     this.declaredGroups = this.createDeclaredGroups();
     this.containerRemoval = this.createContainerRemoval();
@@ -197,7 +202,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       identity: this.identity,
       network: this.network,
       networkName: this.networkName,
-      subnet: this.props.subnet,
+      subnet: this.plan.cidr,
       reserved: () => this.#groups.addresses,
       advertisedAddresses: this.advertisedAddresses,
       state: this.beginning.id,
@@ -228,18 +233,27 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
    * Refuses overlapping subnets in one stack, since both preflights run before either network exists.
    * Skips other stacks, which may be alternatives that never meet.
    */
-  private assertApart(stack: TerraformStack): void {
-    const { engine, subnet } = this.props;
-    const taken = stack.node
-      .findAll()
-      .filter((other): other is DockerPlatform => other instanceof DockerPlatform && other !== this)
-      .find(({ props, plan }) => props.engine === engine && plan.overlaps(this.plan));
+  private assertApart(): void {
+    const taken = this.#neighbours(TerraformStack.of(this)).find(({ plan }) => plan.overlaps(this.plan));
     if (taken === undefined) return;
     throw new ValidationError(
       this,
-      `platforms on one engine must not share addresses, got ${subnet} beside ${taken.props.subnet} of ` +
+      `platforms on one engine must not share addresses, got ${this.plan.cidr} beside ${taken.plan.cidr} of ` +
         `${taken.node.id}: give one of them another subnet`,
     );
+  }
+
+  #freeSubnet(): string {
+    const declared = this.#neighbours(this.node.root).map(({ plan }) => ({ subnet: plan.cidr }));
+    return chooseSubnet(this, this.networkName, [...usedNetworks(this.identity), ...declared]);
+  }
+
+  /** Lists the other platforms of the same engine within `scope`. */
+  #neighbours(scope: Construct): readonly DockerPlatform[] {
+    return scope.node
+      .findAll()
+      .filter((other): other is DockerPlatform => other instanceof DockerPlatform && other !== this)
+      .filter(({ props }) => props.engine === this.props.engine);
   }
 
   private assertNames(): void {
@@ -279,11 +293,12 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     const request = (): Preflight => ({
       ...this.identity,
       network: this.networkName,
-      subnet: this.props.subnet,
+      subnet: this.plan.cidr,
       images: this.images.needed,
-      pulls: !this.props.images.local,
+      pulls: this.props.images?.local !== true,
       hosts: [...this.containerNames],
     });
+    const whole = (): Preflight => ({ ...request(), ...this.images.own, mirrors: this.#mirrors });
     const triggers = (): object => ({
       ...request(),
       images: this.images.needed.map(
@@ -296,7 +311,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       dependsOn: [this.beginning],
       provisioners: [
         this.agent.onCreate('preflight', {
-          BROKERS_PREFLIGHT: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(request())) }),
+          BROKERS_PREFLIGHT: Lazy.stringValue({ produce: () => terraformText(JSON.stringify(whole())) }),
         }),
       ],
     });
@@ -311,9 +326,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       labels: resourceLabels({ ...this.identity.labels, [STATE_LABEL]: this.beginning.id }),
       // Labels are set at creation. A network of an earlier release must not be replaced to get them.
       lifecycle: { ignoreChanges: ['labels'] },
-      ipamConfig: [
-        { subnet: this.props.subnet, gateway: this.plan.gateway, ipRange: this.plan.dynamicRange },
-      ],
+      ipamConfig: [{ subnet: this.plan.cidr, gateway: this.plan.gateway, ipRange: this.plan.dynamicRange }],
     });
   }
 

@@ -1,24 +1,41 @@
 import { Image, ImageConfig } from '@cdktf/provider-docker/lib/image';
+import { AssetType, TerraformAsset } from 'cdktf';
 import { Construct } from 'constructs';
 import { IImageSource } from '../core/images';
 import { ImageNeeds, NeededImage } from '../core/model/image-needs';
 import { SoftwareSpec } from '../core/model/service';
 import { withRole } from '../compatibility/single-container';
 import { assertIdentifiers } from '../core/terraform/identifiers';
+import { ImageOrder } from '../images/order';
+import { orderFor, RECIPES_FOLDER } from '../images/recipes';
+import { Preflight } from './agent/preflight';
 
 /** The images of a platform, each a resource, with all that its users need of it. */
 export class EngineImages {
   private readonly byName = new Map<string, { readonly id: string; needed: NeededImage }>();
 
-  /** @param platform scope of the resources */
+  private readonly ordered = new Map<string, ImageOrder>();
+  private recipes: TerraformAsset | undefined;
+
+  /**
+   * @param platform scope of the resources
+   * @param source is absent where the package's own images run
+   */
   public constructor(
     private readonly platform: Construct,
-    private readonly source: IImageSource,
+    private readonly source: IImageSource | undefined,
     private readonly config: Pick<ImageConfig, 'provider' | 'dependsOn'>,
   ) {}
 
   public get needed(): readonly NeededImage[] {
     return [...this.byName.values()].map(({ needed }) => needed);
+  }
+
+  /** Describes the images that the deploy provides, and where their recipes lie beside the stack. */
+  public get own(): Pick<Preflight, 'orders' | 'recipes'> {
+    return this.recipes === undefined
+      ? {}
+      : { orders: [...this.ordered.values()], recipes: this.recipes.path };
   }
 
   /**
@@ -27,7 +44,7 @@ export class EngineImages {
    */
   public idFor(software: SoftwareSpec, needs: ImageNeeds): string {
     const { kind, version } = software;
-    const name = this.source.nameFor(this.platform, withRole(software));
+    const name = this.source?.nameFor(this.platform, withRole(software)) ?? this.order(software);
     assertIdentifiers(this.platform, { image: name });
     const image = this.byName.get(name) ?? {
       id: new Image(this.platform, `image-${kind}-${version}`, { name, keepLocally: true, ...this.config })
@@ -37,5 +54,15 @@ export class EngineImages {
     image.needed = { ...image.needed, needs: { ...image.needed.needs, ...needs } };
     this.byName.set(name, image);
     return image.id;
+  }
+
+  private order(software: SoftwareSpec): string {
+    const order = orderFor(this.platform, software);
+    this.ordered.set(order.name, order);
+    this.recipes ??= new TerraformAsset(this.platform, 'imageRecipes', {
+      path: RECIPES_FOLDER,
+      type: AssetType.DIRECTORY,
+    });
+    return order.name;
   }
 }

@@ -4,7 +4,7 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { defined } from '../core/model/options';
 import { hasExpression } from '../core/model/unresolved';
 import { terraformText } from '../core/terraform/text';
-import { EngineName } from './agent/request';
+import { EngineName } from '../rollout/agent/docker-command';
 import { currentContext, DEFAULT_CONTEXT, findContext } from './docker-contexts';
 
 /**

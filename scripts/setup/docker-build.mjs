@@ -30,22 +30,21 @@ export function idOf(name) {
 }
 
 /** Builds the Dockerfile in `directory`, or the stage `target` of it, on the image `base` and names it `name`. */
-export async function build({ directory, target, base, source, name, log }) {
+export async function build({ directory, target, base, values = [], source, name, log }) {
   await must(
     'docker',
     [
       'build',
       '--force-rm', // a failed build leaves no container either
       ...(target === undefined ? [] : ['--target', target]),
-      '--build-arg',
-      `BASE=${base}`,
+      ...[`BASE=${base}`, ...values].map((value) => `--build-arg=${value}`),
       '--label',
       `${SOURCE_LABEL}=${source}`,
       '--tag',
       name,
       directory,
     ],
-    `The image ${name.replace(/:building-.*$/, '')} could not be built: check that containers reach the Debian mirror`,
+    `The image ${name.replace(/:building-.*$/, '')} could not be built: check that containers reach Debian and Maven Central, or set BROKERS_DEBIAN_MIRROR and BROKERS_MAVEN_MIRROR`,
     { output: log, env: { DOCKER_BUILDKIT: '0' } },
   );
 }

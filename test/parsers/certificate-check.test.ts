@@ -6,7 +6,7 @@ import { nodeScript } from '../../lib/core/node/script';
 import { Secret } from '../../lib/core/secret';
 import { ServedPair, withPairs } from '../../lib/core/tls/served-pair';
 import { archiveOf } from '../../lib/rollout/agent/copies';
-import { DockerCommand } from '../../lib/docker/agent/docker-command';
+import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { Authority } from '../certificates/authority';

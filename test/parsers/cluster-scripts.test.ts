@@ -1,6 +1,6 @@
 import { groupControl } from '../../lib/docker/agent/docker-hosts';
 import { CommandResult, Engine, pause } from '../../lib/rollout/agent/engine';
-import { DockerCommand } from '../../lib/docker/agent/docker-command';
+import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { leave } from '../../lib/docker/agent/leave';
 import { AgentGroup } from '../../lib/docker/agent/request';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';

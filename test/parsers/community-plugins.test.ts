@@ -1,4 +1,4 @@
-import { DockerCommand } from '../../lib/docker/agent/docker-command';
+import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { brokerService } from '../../lib/rabbitmq/broker-service';
 import { CommunityPlugin } from '../../lib/rabbitmq/community/community-plugin';
 import { CommunityPlugins } from '../../lib/rabbitmq/community/community-plugins';

@@ -2,7 +2,7 @@ import { Turns } from '../../lib/rollout/agent/turns';
 import { createMissing } from '../../lib/docker/agent/docker-hosts';
 import { DockerService } from '../../lib/docker/agent/docker-service';
 import { CommandResult } from '../../lib/rollout/agent/engine';
-import { DockerCommand } from '../../lib/docker/agent/docker-command';
+import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { AgentGroup } from '../../lib/docker/agent/request';
 import { nodeScript } from '../../lib/core/node/script';
 import { must, run } from '../../scripts/command';

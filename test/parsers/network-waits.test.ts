@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { stretched } from '../../scripts/patience';
-import { DockerCommand } from '../../lib/docker/agent/docker-command';
+import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { SCRIPT_FILES } from './rabbitmq-broker';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';

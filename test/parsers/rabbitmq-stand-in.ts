@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DockerCommand } from '../../lib/docker/agent/docker-command';
+import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { copyInto } from '../../lib/rollout/agent/copies';
 import { must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';

@@ -10,7 +10,7 @@ import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
 import { groupStatus, repair, SeenHosts } from '../../rollout/agent/drift';
 import { hostStatuses } from '../../rollout/agent/host-status';
-import { DockerCommand } from './docker-command';
+import { DockerCommand } from '../../rollout/agent/docker-command';
 import { startFirst } from './first-start';
 import { openPorts, portStatuses, publish, unpublish } from './forwarders';
 import { leave } from './leave';

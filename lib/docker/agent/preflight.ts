@@ -1,5 +1,8 @@
 import { BlockList } from 'node:net';
 import { NeededImage } from '../../core/model/image-needs';
+import { Mirrors } from '../../images/mirrors';
+import { ImageOrder } from '../../images/order';
+import { ImageWorkshop } from '../../images/workshop';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { assertUsable } from '../../rollout/agent/image-check';
 import { sideBySide } from '../../rollout/rules/targets';
@@ -16,11 +19,17 @@ export interface Preflight extends AgentPlatform {
   readonly images: readonly NeededImage[];
   /** Whether a missing image is pulled. */
   readonly pulls: boolean;
+  /** The images among them that this package provides. @default none */
+  readonly orders?: readonly ImageOrder[];
+  /** Folder with the recipes of `orders`. */
+  readonly recipes?: string;
+  readonly mirrors?: Mirrors;
   /** Names of the containers that are to be made, or are there already. */
   readonly hosts: readonly string[];
 }
 
-interface NetworkDescription {
+/** A network as `docker network inspect` prints it. */
+export interface NetworkDescription {
   readonly Name: string;
   readonly IPAM: { readonly Config?: readonly { readonly Subnet?: string }[] | null };
 }
@@ -33,6 +42,9 @@ interface NetworkDescription {
  */
 export async function preflight(engine: Engine, request: Preflight): Promise<void> {
   await assertRoom(engine, request);
+  const { orders = [], recipes = '', mirrors = {} } = request;
+  const workshop = new ImageWorkshop(engine, { recipes, mirrors, print: console.log });
+  for (const order of orders) await workshop.provide(order);
   await sideBySide(request.images, async (image) => {
     const found = await engine.run(['image', 'inspect', '--format', '{{.Id}}', image.name]);
     if (found.code !== 0) await pull(engine, image.name, request.pulls);

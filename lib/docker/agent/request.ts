@@ -1,12 +1,5 @@
+import { EngineName } from '../../rollout/agent/docker-command';
 import { DeclaredGroup } from '../../rollout/agent/request';
-
-/** Names an engine to the `docker` command. With neither member, the command chooses. */
-export interface EngineName {
-  /** Address of the engine as in `DOCKER_HOST`. */
-  readonly engine?: string;
-  /** A Docker context, which has an address and may have certificates. */
-  readonly context?: string;
-}
 
 /** Contents of `BROKERS_PLATFORM`. */
 export interface AgentPlatform extends EngineName {

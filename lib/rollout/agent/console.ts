@@ -1,3 +1,4 @@
+import { ValidationError } from '../../core/model/errors';
 import { RollOutError, RollOutIo } from '../rules/control';
 import { pause } from './engine';
 
@@ -15,7 +16,7 @@ export const IO: RollOutIo = {
  * @param stack whose hosts may be left half-way; absent where no host was touched
  */
 export function fail(error: unknown, stack?: string): void {
-  console.error(error instanceof RollOutError ? error.message : error);
+  console.error(error instanceof RollOutError || error instanceof ValidationError ? error.message : error);
   if (stack !== undefined) console.error(`How each host stands: npx cdktf-brokers status ${stack}`);
   process.exitCode = 1;
 }

@@ -1,15 +1,27 @@
 import { spawn } from 'node:child_process';
-import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from '../../rollout/agent/engine';
-import { EngineName } from './request';
+import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from './engine';
+
+/** Names an engine to the `docker` command. With neither member, the command chooses. */
+export interface EngineName {
+  /** Address of the engine as in `DOCKER_HOST`. */
+  readonly engine?: string;
+  /** A Docker context, which has an address and may have certificates. */
+  readonly context?: string;
+}
+
+/** Returns the options that lead the `docker` command to an engine. */
+export function engineOptions({ engine, context }: EngineName): readonly string[] {
+  if (context !== undefined) return ['--context', context];
+  return engine === undefined ? [] : ['--host', engine];
+}
 
 /** The `docker` command of this machine against one engine. */
 export class DockerCommand extends Engine {
   private readonly options: readonly string[];
 
-  public constructor({ engine, context }: EngineName = {}) {
+  public constructor(name: EngineName = {}) {
     super();
-    if (context !== undefined) this.options = ['--context', context];
-    else this.options = engine === undefined ? [] : ['--host', engine];
+    this.options = engineOptions(name);
   }
 
   public override run(
