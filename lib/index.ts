@@ -71,6 +71,15 @@ export {
 } from './core/model/service';
 export { assertServices } from './core/model/services';
 export type { RemovalOptions, RemovalPolicy } from './core/model/removal-policy';
+export type {
+  ClientFormat,
+  ClientTexts,
+  ClientUser,
+  OperatorSpec,
+  ProductCommands,
+  WayIn,
+} from './core/model/operator';
+export type { ClientAccess } from './core/operator-spec';
 export type { NodePorts } from './core/model/ports';
 export { escapePattern } from './core/model/regular-expression';
 export type { ISecret, NamedSecret } from './core/model/secret';

@@ -1,4 +1,5 @@
 import { Annotations, ITerraformDependable } from 'cdktf';
+import { noteFrontEnd } from '../core/front-ends';
 import { Construct, IConstruct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { isListener, Listener } from '../core/listener';
@@ -179,6 +180,10 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   ): ITerraformDependable {
     const { listeners, allowFrom, servers } = this.props;
     for (const listener of listeners) listener.advertise(this.host);
+    for (const { target, targetPort, port } of listeners) {
+      for (const { address } of target.nodes)
+        noteFrontEnd(this, { address, port: targetPort }, { address: this.host, port });
+    }
     let last = balancer;
     const groups = listeners.map((listener) => {
       const made = this.listen(listener, allowedNetworks(this, listener, allowFrom), last);

@@ -1,36 +1,52 @@
 #!/usr/bin/env node
-/** The command `cdktf-brokers`. Its first word chooses what it does. */
-import { certificatesCommand } from '../certificates/command';
+/** The program `cdktf-brokers`. Its first word chooses the command. */
+import { Command, CommanderError } from 'commander';
+import { ValidationError } from '../core/model/errors';
+import { certificatesCommand } from './certificates';
+import { cliCommand } from './cli';
+import { connectCommand } from './connect';
+import { drillCommand } from './drill';
+import { initCommand } from './init';
+import { logsCommand } from './logs';
 import { repairCommand } from './repair';
+import { restartCommand } from './restart';
 import { statusCommand } from './status';
+import { supportCommand } from './support';
+import { switchOverCommand } from './switch-over';
+import { UsageError } from './usage';
 
-const HELP = `Usage: cdktf-brokers COMMAND [--help]
-
-  status STACK                       Tells of each host of a stack whether it serves, and what differs from the code.
-  repair STACK                       Makes users, rights, queues and topics as they are declared.
-  certificates server NAME HOST...   Issues a certificate for brokers or proxies.
-  certificates client NAME           Issues a certificate for a client.
-
+const WRONG_USAGE = 2;
+const MORE = `
+Run these in the folder of cdktf.json. On Alibaba Cloud they need the credentials of a deploy.
 Exit code: 0 done, 1 failed, 2 wrong usage, 3 status has found a difference.`;
 
-async function main([command, ...args]: readonly string[]): Promise<number> {
-  if (command === 'status') return statusCommand(args);
-  if (command === 'repair') return repairCommand(args);
-  if (command === 'certificates') return certificatesCommand(args);
-  if (command === '--help' || command === '-h') {
-    console.log(HELP);
-    return 0;
-  }
-  console.error(command === undefined ? HELP : `there is no command "${command}"\n\n${HELP}`);
-  return 2;
-}
+const program = new Command('cdktf-brokers')
+  .usage('COMMAND [--help]')
+  .addHelpText('after', MORE)
+  .configureHelp({ subcommandTerm: (each) => each.name() })
+  .exitOverride();
+for (const each of [
+  initCommand(),
+  statusCommand(),
+  logsCommand(),
+  cliCommand(),
+  connectCommand(),
+  restartCommand(),
+  switchOverCommand(),
+  drillCommand(),
+  repairCommand(),
+  supportCommand(),
+  certificatesCommand(),
+])
+  program.addCommand(
+    each.exitOverride().showHelpAfterError(`Usage: cdktf-brokers ${each.name()} ${each.usage()}`),
+  );
 
-main(process.argv.slice(2)).then(
-  (code) => {
-    process.exitCode = code;
-  },
-  (error: unknown) => {
-    console.error(error instanceof Error ? error.message : error);
-    process.exitCode = 1;
-  },
-);
+program.parseAsync().catch((error: unknown) => {
+  if (error instanceof CommanderError) {
+    process.exitCode = error.exitCode === 0 ? 0 : WRONG_USAGE;
+    return;
+  }
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = error instanceof UsageError || error instanceof ValidationError ? WRONG_USAGE : 1;
+});

@@ -1,27 +1,50 @@
-/** The command `cdktf-brokers status`. */
+import { Command } from 'commander';
+import { pause } from '../rollout/agent/engine';
 import { stackStatus } from '../rollout/status/stack-status';
 import { statusText, verdictOf } from '../rollout/status/status-text';
-import { stackCommand } from './stack-command';
+import { Project, Stack } from './project';
+import { command } from './usage';
 
-const HELP = `Usage: cdktf-brokers status STACK
-
-Tells of each host of a stack whether it serves, or why not, since when, what runs there and in which role, and
-which files it has. Lists the users, rights, queues, topics and settings that differ from their declarations.
-Changes nothing. On Alibaba Cloud it needs the credentials that a deploy needs.
+const WATCH_MILLISECONDS = 5000;
+const MORE = `Tells of each host whether it serves or why not, its role, its memory and disk, and whether it may stop now.
+Lists the users, rights, queues, topics and settings that differ from their declarations. Changes nothing.
 
 Exit code: 0 all serve as declared, 1 one does not serve or cannot be asked, 2 wrong usage,
 3 all serve, but something differs from the declarations.`;
 
-/**
- * Runs the command with the words after `status`, and returns its exit code.
- * @throws Error when the stack cannot be synthesised or has no hosts
- */
-export function statusCommand(args: readonly string[]): Promise<number> {
-  return stackCommand(args, HELP, async (directory, stack) => {
-    const groups = await stackStatus(directory);
-    if (groups.length === 0) throw new Error(`stack ${stack} has no hosts that a deploy reaches`);
-    const { code, advice } = verdictOf(groups, stack);
-    console.log([statusText(groups), ...advice].join('\n'));
-    return code;
-  });
+interface Options {
+  readonly json?: boolean;
+  readonly watch?: boolean;
+}
+
+export function statusCommand(): Command {
+  return command('status', 'Show how each cluster and its hosts stand', MORE)
+    .argument('[STACK]', 'may be left out where there is one')
+    .option('--json', 'print one line of JSON')
+    .option('--watch', 'ask again every 5 s, until Ctrl-C')
+    .action(async (name: string | undefined, options: Options) => {
+      const project = Project.synthesise();
+      const stack = project.stack(name);
+      project.groups(stack);
+      if (options.watch !== true) return show(stack, options);
+      process.once('SIGINT', () => process.exit(130));
+      for (;;) {
+        await show(stack, options).catch((error: unknown) => {
+          console.error((error as Error).message);
+        });
+        await pause(WATCH_MILLISECONDS);
+      }
+    });
+}
+
+async function show({ name: stack, directory }: Stack, { json, watch }: Options): Promise<void> {
+  const groups = await stackStatus(directory);
+  const { code, advice } = verdictOf(groups, stack);
+  process.exitCode = code;
+  if (json === true) {
+    console.log(JSON.stringify({ stack, groups, advice }));
+    return;
+  }
+  if (watch === true) console.clear();
+  console.log([statusText(groups), ...advice].join('\n'));
 }

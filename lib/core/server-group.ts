@@ -4,14 +4,17 @@ import { assertLimits } from './config/limits';
 import { HostGroup, HostGroupProps } from './host-group';
 import { Listener, ListenerTarget } from './listener';
 import { ValidationError } from './model/errors';
-import { HostAlias } from './model/host';
+import { GroupSpec, HostAlias } from './model/host';
 import { Login } from './model/login';
+import { OperatorSpec } from './model/operator';
 import { has, OptionKind } from './model/option-kinds';
 import { assertKind, assertOptions, defined, OptionNames } from './model/options';
 import { ClientPort, Product } from './model/product';
 import { assertSecret, ISecret } from './model/secret';
 import { SoftwareVersion } from './model/software-version';
 import { ServerTlsOptions } from './model/tls';
+import { bashProgram } from './node/program';
+import { ClientAccess, usersOn, wayInTo } from './operator-spec';
 import { OPTIONS } from './options.generated';
 import { Secret } from './secret';
 import { addressWarnings, checkTls } from './tls/tls-check';
@@ -148,6 +151,29 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   /** Lists the ports of `listeners`. Override it where the settings decide them. */
   protected clientPorts(): readonly ClientPort[] {
     return this.#product.clients;
+  }
+
+  /** Tells `connect` how clients log in. @default the endpoints, the user and the password as variables */
+  protected clientAccess(): ClientAccess {
+    const env = { ENDPOINTS: '{endpoints}', USERNAME: '{user}', PASSWORD: '{password}' };
+    return { ...this.wayInTo(this.#portOf(this.#product.endpoint)), texts: { env } };
+  }
+
+  /** Finds where clients reach `port` of the hosts. Ask it at synth. */
+  protected wayInTo(port: number): ReturnType<typeof wayInTo> {
+    return wayInTo(this, this.advertisedAddresses, this.nodes, port);
+  }
+
+  protected override forPlatform(spec: GroupSpec): GroupSpec {
+    const operator = (): OperatorSpec => {
+      const { texts, endpoints, separator = ',', hasUnknownFront = false, logins } = this.clientAccess();
+      const commands = this.#product.commands?.();
+      return {
+        ...(commands && { ...commands, drillSender: bashProgram('drill-sender') }),
+        ...{ texts, endpoints, separator, hasUnknownFront, users: usersOn(spec, logins ?? this.logins) },
+      };
+    };
+    return { ...spec, operator };
   }
 
   /** Describes one host for a listener that leads to it alone, and that it advertises. */

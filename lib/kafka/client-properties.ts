@@ -1,12 +1,16 @@
 import { Lazy } from 'cdktf';
 import { assertOneOf } from '../core/config/values';
 import { Login } from '../core/model/login';
+import { ClientTexts } from '../core/model/operator';
 import { assertOptions } from '../core/model/options';
 import { jaasLogin } from '../core/terraform/client-values';
 import { SASL_MECHANISM } from './config/server-properties';
 import { KafkaClientOptions } from './declarations/user';
 import { OPTIONS } from './options.generated';
 
+type Properties = Readonly<Record<string, string>>;
+
+const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 /** Keep a client from writing twice, and from waiting 30 s for a broker that is cut off. */
 const COMMON = {
   acks: 'all',
@@ -43,17 +47,45 @@ export function clientProperties(
   assertOptions(subject, options, OPTIONS.KafkaClientOptions);
   const { client = 'java', direct = false } = options;
   assertOneOf(subject, 'client', client, ['java', 'librdkafka']);
+  // A front end may be declared later.
+  const servers = Lazy.stringValue({ produce: () => cluster.bootstrap(direct).join(',') });
+  const own =
+    client === 'java'
+      ? javaLogin(jaasLogin(SCRAM_MODULE, login))
+      : librdkafkaLogin(login.name, login.password.value);
+  return propertiesOf(servers, cluster.securityProtocol, own);
+}
+
+/** Writes the same properties for `connect`. */
+export function clientTexts(securityProtocol: string): ClientTexts {
+  const jaas = `${SCRAM_MODULE} required username="{user}" password="{password:quoted}";`;
   return {
-    // A front end may be declared later.
-    'bootstrap.servers': Lazy.stringValue({ produce: () => cluster.bootstrap(direct).join(',') }),
-    'security.protocol': cluster.securityProtocol,
+    java: propertiesOf('{endpoints}', securityProtocol, javaLogin(jaas)),
+    librdkafka: propertiesOf('{endpoints}', securityProtocol, librdkafkaLogin('{user}', '{password}')),
+    env: {
+      KAFKA_BOOTSTRAP_SERVERS: '{endpoints}',
+      KAFKA_SECURITY_PROTOCOL: securityProtocol,
+      KAFKA_SASL_MECHANISM: SASL_MECHANISM,
+      KAFKA_USERNAME: '{user}',
+      KAFKA_PASSWORD: '{password}',
+    },
+  };
+}
+
+function propertiesOf(servers: string, securityProtocol: string, own: Properties): Properties {
+  return {
+    'bootstrap.servers': servers,
+    'security.protocol': securityProtocol,
     'sasl.mechanism': SASL_MECHANISM,
-    ...(client === 'java'
-      ? {
-          'sasl.jaas.config': jaasLogin('org.apache.kafka.common.security.scram.ScramLoginModule', login),
-          ...JAVA,
-        }
-      : { 'sasl.username': login.name, 'sasl.password': login.password.value, ...LIBRDKAFKA }),
+    ...own,
     ...COMMON,
   };
+}
+
+function javaLogin(jaas: string): Properties {
+  return { 'sasl.jaas.config': jaas, ...JAVA };
+}
+
+function librdkafkaLogin(user: string, password: string): Properties {
+  return { 'sasl.username': user, 'sasl.password': password, ...LIBRDKAFKA };
 }

@@ -9,9 +9,11 @@ import { problemsIn } from '../core/model/problems';
 import { Refusals } from '../core/model/refusals';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { isUnresolved } from '../core/model/unresolved';
+import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
 import { IListenerTarget } from '../proxy/listener-target';
-import { clientProperties } from './client-properties';
+import { clientProperties, clientTexts } from './client-properties';
 import { KafkaClusterProps } from './cluster-props';
 import { clientListeners, endpointText } from './config/listeners';
 import { BrokerPlace, refuseProperties, SASL_MECHANISM } from './config/server-properties';
@@ -212,6 +214,15 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
       leaveCommand: [command, 'leave'],
       settleCommand: [`${SCRIPTS_DIRECTORY}/kafka-replicas`, 'settle'],
     };
+  }
+
+  protected override clientAccess(): ClientAccess {
+    const forwarded = this.#bootstrap(false);
+    const hasUnknownFront = forwarded.some((endpoint) => isUnresolved(endpoint));
+    const endpoints = hasUnknownFront
+      ? this.nodes.map(({ address }) => `${address}:${this.clientPort}`)
+      : forwarded;
+    return { endpoints, hasUnknownFront, texts: clientTexts(this.securityProtocol) };
   }
 
   /** Nothing listens on a forwarded port that nothing leads to. */

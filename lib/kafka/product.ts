@@ -1,5 +1,6 @@
 import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
+import { kafkaCommands } from './commands';
 import { INNER_USER } from './declarations/user';
 import { FORWARDED_PORTS_ABOVE, KAFKA_PORTS } from './members';
 import { OPTIONS } from './options.generated';
@@ -12,6 +13,7 @@ export const KAFKA: Product<KafkaVersion> = {
   readyTimeoutSeconds: 300,
   endpoint: { port: KAFKA_PORTS.clients },
   clients: [{ name: 'broker', port: FORWARDED_PORTS_ABOVE, reach: 'each' }],
+  commands: kafkaCommands,
   administratorOptions: OPTIONS.KafkaAdministrator,
   tls: {
     options: OPTIONS.KafkaTls,

@@ -3,6 +3,7 @@ import { Construct } from 'constructs';
 import { ofKind, readableAsSingleContainers } from '../compatibility/single-container';
 import { assertLimits } from '../core/config/limits';
 import { assertInteger } from '../core/config/values';
+import { noteFrontEnd } from '../core/front-ends';
 import { HostGroup } from '../core/host-group';
 import { isListener, Listener } from '../core/listener';
 import { wildcardFor } from '../core/model/certificate';
@@ -104,6 +105,10 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     this.place([...new Set([...targets, ...(props.after ?? [])])]);
     for (const { precede } of props.listeners) precede?.(this.ready);
     const listeners = props.listeners.map((listener) => listener.config());
+    const address = this.#clientAddresses[0] ?? '';
+    // A client of a listener that ends or begins TLS needs other settings than one of the servers.
+    for (const { port, servers } of listeners.filter(({ tls, serverTls }) => !tls && !serverTls))
+      for (const server of servers) noteFrontEnd(this, server, { address, port });
     for (const warning of dateWarnings(listeners)) Annotations.of(this).addWarning(warning);
     for (const { servers } of props.listeners) {
       for (const port of servers?.ports ?? []) servers?.connections.allowFrom(this, port, 'proxies');

@@ -12,6 +12,7 @@ import { renamedOption } from '../core/model/renamed-option';
 import { ISecret } from '../core/model/secret';
 import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
+import { ClientAccess } from '../core/operator-spec';
 import { withPairs } from '../core/tls/served-pair';
 import { NodeFileOptions } from './added-file';
 import { brokerService } from './broker-service';
@@ -25,6 +26,7 @@ import {
   definitionsFile,
   membershipFile,
 } from './cluster-files';
+import { amqpTexts, loginsIn } from './commands';
 import { CommunityPlugin } from './community/community-plugin';
 import { CommunityPlugins } from './community/community-plugins';
 import { settingsOf } from './config/extra-conf';
@@ -243,7 +245,15 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
   }
 
   protected override forPlatform(spec: GroupSpec): GroupSpec {
-    return readableAsSingleContainers(spec);
+    return readableAsSingleContainers(super.forPlatform(spec));
+  }
+
+  protected override clientAccess(): ClientAccess {
+    const secure = this.tls && this.wayInTo(this.tls.amqpPort);
+    const plain = this.wayInTo(this.amqpPort);
+    const isTls = secure !== undefined && (secure.isFront || !plain.isFront);
+    const logins = [...this.logins, ...loginsIn(this.definitions)];
+    return { ...(isTls ? secure : plain), texts: amqpTexts(isTls, this.heartbeatSeconds), logins };
   }
 
   /** Tells whether `plugin` is enabled, directly or as a dependency. */

@@ -1,4 +1,5 @@
 import { Product } from '../core/model/product';
+import { rabbitMqCommands } from './commands';
 import { OPTIONS } from './options.generated';
 import { AMQP } from './protocols';
 import { RabbitMqVersion } from './version';
@@ -14,6 +15,7 @@ export const RABBITMQ = {
     { name: 'amqp', port: AMQP.port, reach: 'any', protocol: 'amqp' },
     { name: 'amqps', port: AMQP.tls.port, reach: 'any', protocol: 'amqp' },
   ],
+  commands: rabbitMqCommands,
   tls: { options: OPTIONS.RabbitMqTls },
   innerSecret: { option: 'erlangCookie', id: 'erlang-cookie' },
 } as const satisfies Product<RabbitMqVersion>;

@@ -16,6 +16,7 @@ import { renamedOption } from '../core/model/renamed-option';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
 import { IListenerTarget } from '../proxy/listener-target';
 import {
@@ -295,6 +296,17 @@ export class RocketMqCluster
       driftCommand: [JOINED, 'drift'],
       leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
     };
+  }
+
+  /** Leads clients to the gRPC port. */
+  protected override clientAccess(): ClientAccess {
+    const env = {
+      ROCKETMQ_ENDPOINTS: '{endpoints}',
+      ROCKETMQ_ACCESS_KEY: '{user}',
+      ROCKETMQ_ACCESS_SECRET: '{password}',
+    };
+    const java = { endpoints: '{endpoints}', accessKey: '{user}', accessSecret: '{password}' };
+    return { ...this.wayInTo(this.grpcPort), separator: ';', texts: { env, java } };
   }
 
   private assertHosts(count: number, groups: number, replication: RocketMqReplication): void {

@@ -1,4 +1,5 @@
 import { Product } from '../core/model/product';
+import { pythonProgram } from '../core/node/program';
 import { assertUserName } from './declarations/names';
 import { OPTIONS } from './options.generated';
 import { ROCKETMQ_PORTS } from './ports';
@@ -15,6 +16,10 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
     // Each proxy shares the queues out among the consumers that it knows, and learns of others late.
     { name: 'remoting', port: ROCKETMQ_PORTS.remotingProxy, reach: 'first', advertised: true },
   ],
+  commands: () => ({
+    tools: { mqadmin: pythonProgram('rocketmq-drill', 'mqadmin') },
+    drill: pythonProgram('rocketmq-drill'),
+  }),
   tls: {
     options: OPTIONS.RocketMqTls,
     refusalOf: ({ betweenNodes }) =>

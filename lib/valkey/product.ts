@@ -1,5 +1,6 @@
 import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
+import { bashProgram } from '../core/node/program';
 import { OPTIONS } from './options.generated';
 import { VALKEY_PORTS } from './ports';
 import { INNER_USER, PROBE_USER } from './user';
@@ -15,6 +16,10 @@ export const VALKEY: Product<ValkeyVersion> = {
   // Clients ask the sentinels first.
   endpoint: { port: sentinel.plain, tlsPort: sentinel.tls },
   clients: [{ name: 'primary', port: server.plain, tlsPort: server.tls, reach: 'leader' }],
+  commands: () => ({
+    tools: { 'valkey-cli': bashProgram('valkey-drill', 'cli') },
+    drill: bashProgram('valkey-drill'),
+  }),
   tls: {
     options: OPTIONS.ValkeyTls,
     refusalOf: ({ plain, betweenNodes }) =>

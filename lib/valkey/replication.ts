@@ -5,6 +5,7 @@ import { Login } from '../core/model/login';
 import { withDefaults } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
+import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
 import { sensitive, uriEncoded } from '../core/terraform/client-values';
 import { HaproxyListener } from '../proxy/haproxy-listener';
@@ -150,6 +151,17 @@ export class ValkeyReplication
       joinsEachHost: true,
       leaveCommand: [NODE, 'leave'],
     };
+  }
+
+  /** Leads clients to a pair where there is one, and else to the sentinels. */
+  protected override clientAccess(): ClientAccess {
+    const way = this.wayInTo(this.port);
+    const scheme = this.#settings.tls === undefined ? 'redis' : 'rediss';
+    const uri = way.isFront
+      ? `${scheme}://{user:uri}:{password:uri}@{endpoint}`
+      : `${scheme}-sentinel://{user:uri}:{password:uri}@{endpoints}#${this.primaryName}`;
+    const env = { VALKEY_URL: uri, VALKEY_USERNAME: '{user}', VALKEY_PASSWORD: '{password}' };
+    return { ...(way.isFront ? way : { endpoints: this.sentinels }), texts: { uri, env } };
   }
 
   #primary(): ListenerTarget & IListenerTarget {

@@ -4,6 +4,7 @@ import { GroupSpec, HostAlias } from '../core/model/host';
 import { NodePorts } from '../core/model/ports';
 import { Refusals } from '../core/model/refusals';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
 import { IListenerTarget } from '../proxy/listener-target';
 import { renderEnsembleJson } from './config/ensemble-json';
@@ -14,7 +15,7 @@ import { ZOOKEEPER_PORTS } from './ports';
 import { ZOOKEEPER } from './product';
 import { CHECK, memberService } from './service';
 import { settingsOf, warningsOf, ZooKeeperSettings } from './settings';
-import { userHandle, ZooKeeperUser, ZooKeeperUserOptions } from './user';
+import { DIGEST_MODULE, userHandle, ZooKeeperUser, ZooKeeperUserOptions } from './user';
 import { ZooKeeperVersion } from './version';
 
 /**
@@ -71,6 +72,17 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
    */
   public addUser(name: string, options: ZooKeeperUserOptions = {}): ZooKeeperUser {
     return userHandle(this.addLogin(name, options, OPTIONS.ZooKeeperUserOptions), this.connectString);
+  }
+
+  /** Prints a login file for Java. */
+  protected override clientAccess(): ClientAccess {
+    const env = {
+      ZOOKEEPER_SERVERS: '{endpoints}',
+      ZOOKEEPER_USERNAME: '{user}',
+      ZOOKEEPER_PASSWORD: '{password}',
+    };
+    const java = `// Connect to {endpoints}\nClient { ${DIGEST_MODULE} required username="{user}" password="{password:quoted}"; };`;
+    return { ...this.wayInTo(this.clientPort), texts: { env, java } };
   }
 
   /** Describes the hosts and their servers. */

@@ -1,5 +1,7 @@
 import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { pythonProgram } from '../core/node/program';
 import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
 import { INNER_USER } from './user';
@@ -12,6 +14,10 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   readyTimeoutSeconds: 180,
   endpoint: { port: ZOOKEEPER_PORTS.clients },
   clients: [{ name: 'zookeeper', port: ZOOKEEPER_PORTS.clients, reach: 'any' }],
+  commands: () => ({
+    tools: { zkCli: [`${SCRIPTS_DIRECTORY}/zookeeper-node`, 'client'] },
+    drill: pythonProgram('zookeeper-drill'),
+  }),
   tls: { options: OPTIONS.ZooKeeperTls },
   // A user named `super` would pass every ACL of the scheme `sasl`.
   assertUserName: userNameCheck('._-', [INNER_USER, 'super']),

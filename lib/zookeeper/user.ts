@@ -6,6 +6,9 @@ import { jaasLogin } from '../core/terraform/client-values';
 /** The user as whom the members log in to each other, and change their membership. */
 export const INNER_USER = 'inner';
 
+/** The class by which a Java client logs in. */
+export const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
+
 /** Settings of a user. */
 export interface ZooKeeperUserOptions {
   /** Printable ASCII without blanks, `"`, `\` and `$`. Never plain text. @default a generated password */
@@ -41,7 +44,7 @@ export function userHandle(login: Login, connectString: string): ZooKeeperUser {
         front === undefined ? connectString : endpointAt(`user ${login.name}`, front, 'zookeeper'),
       username: login.name,
       password: login.password.value,
-      jaasConfig: `Client { ${jaasLogin('org.apache.zookeeper.server.auth.DigestLoginModule', login)} };`,
+      jaasConfig: `Client { ${jaasLogin(DIGEST_MODULE, login)} };`,
     }),
   };
 }

@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../rollout/agent/engine';
 import { IMachine, MachineCommandOptions } from '../../machine/agent/machine';
 import { CloudAssistant, Execution, MOST_CONTENT } from './cloud-assistant';
-import { PRINT_KEY, seal, Sealed, UNSEAL } from './sealing';
+import { PRINT_KEY, seal, SEAL_ANSWER, Sealed, UNSEAL } from './sealing';
 import { shellWord } from '../../core/node/container-options';
 
 /** Most input bytes in one command. They are Base64-encoded twice: in the script, and with it. */
@@ -19,6 +19,13 @@ const POLL_MILLISECONDS = 3000;
 const PUBLIC_KEY = /^-----BEGIN PUBLIC KEY-----$[^-]+^-----END PUBLIC KEY-----$/m;
 /** Printed instead of a result when the machine has rebooted since it sent its key. */
 const NO_KEY = 'no key';
+
+/** A shell command, and how it is run. */
+interface Order {
+  readonly command: string;
+  readonly seconds: number;
+  readonly isConfidential: boolean;
+}
 
 /** One ECS instance, reached through Cloud Assistant. Input is encrypted, since the cloud keeps commands. */
 export class Machine implements IMachine {
@@ -73,11 +80,11 @@ export class Machine implements IMachine {
   }
 
   public async exec(command: string, options: MachineCommandOptions = {}): Promise<CommandResult> {
-    const { input, limitSeconds = LIMIT_SECONDS } = options;
+    const { input, limitSeconds = LIMIT_SECONDS, isConfidential = false } = options;
     const title = command.split('\n')[0]?.slice(0, 80) ?? '';
     for (let tries = 1; ; tries++) {
       const sealed = input === undefined ? undefined : seal(input, await this.publicKey());
-      const script = await this.scriptOf(command, limitSeconds, sealed);
+      const script = await this.scriptOf({ command, seconds: limitSeconds, isConfidential }, sealed);
       const { status, output, problem } = await this.run(title, script, limitSeconds + SHORT_SECONDS);
       if (output.trim() === NO_KEY && tries === 1) {
         this.key = undefined;
@@ -88,7 +95,7 @@ export class Machine implements IMachine {
         throw new AgentError(
           `Cloud Assistant does not run a command: ${problem || `${status}: ${output.trim()}`}`,
         );
-      const result = resultOf(output);
+      const result = resultOf(output, isConfidential ? sealed?.open : undefined);
       return result.code === TIMED_OUT
         ? { ...result, stderr: `${result.stderr}\n${late(title, limitSeconds)}` }
         : result;
@@ -106,11 +113,10 @@ export class Machine implements IMachine {
   }
 
   /** Builds the script for a command and its input. Sends a large input ahead in parts. */
-  private async scriptOf(command: string, seconds: number, sealed: Sealed | undefined): Promise<string> {
-    if (sealed === undefined) return framed(command, seconds, ['input=/dev/null']);
+  private async scriptOf(order: Order, sealed: Sealed | undefined): Promise<string> {
+    if (sealed === undefined) return framed(order, ['input=/dev/null']);
     const within = framed(
-      command,
-      seconds,
+      order,
       unsealing(sealed, `base64 -d >"$work/sealed" <<'END'\n${sealed.data.toString('base64')}\nEND`),
     );
     if (Buffer.from(within).toString('base64').length <= MOST_CONTENT) return within;
@@ -137,7 +143,7 @@ export class Machine implements IMachine {
     await Promise.all(Array.from({ length: PARTS_AT_ONCE }, sendParts));
     // By a pattern: the names of hundreds of parts would not fit a command.
     const join = `cat "$box/${id}".* >"$work/sealed"; rm -f "$box/${id}".*`;
-    return framed(command, seconds, unsealing(sealed, join));
+    return framed(order, unsealing(sealed, join));
   }
 }
 
@@ -155,7 +161,7 @@ function unsealing({ password, data }: Sealed, join: string): readonly string[] 
 }
 
 /** Builds a script that runs `command` and prints three lines: exit code, standard output and error. */
-function framed(command: string, seconds: number, input: readonly string[]): string {
+function framed({ command, seconds, isConfidential }: Order, input: readonly string[]): string {
   return [
     '#!/bin/sh',
     'umask 077',
@@ -170,7 +176,7 @@ function framed(command: string, seconds: number, input: readonly string[]): str
     // Keeps the end of a long output, which says more than the beginning.
     'pack() {',
     `  most=${MOST_OUTPUT}`,
-    '  until tail -c "$most" "$work/$1" | gzip -c | base64 -w 0 >"$work/packed"; [ "$(wc -c <"$work/packed")" -le "$2" ]; do',
+    `  until tail -c "$most" "$work/$1" | gzip -c ${isConfidential ? `| ${SEAL_ANSWER} ` : ''}| base64 -w 0 >"$work/packed"; [ "$(wc -c <"$work/packed")" -le "$2" ]; do`,
     '    most=$((most / 2))',
     '  done',
     '  cat "$work/packed"',
@@ -181,11 +187,11 @@ function framed(command: string, seconds: number, input: readonly string[]): str
   ].join('\n');
 }
 
-function resultOf(output: string): CommandResult {
+function resultOf(output: string, open = (answer: Buffer) => answer): CommandResult {
   const [code = '', ...packed] = output.trim().split('\n');
   try {
     const [stdout = '', stderr = ''] = packed.map((line) =>
-      gunzipSync(Buffer.from(line, 'base64')).toString('utf8'),
+      gunzipSync(open(Buffer.from(line, 'base64'))).toString('utf8'),
     );
     return { code: Number(code), stdout, stderr };
   } catch {

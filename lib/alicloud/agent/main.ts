@@ -6,8 +6,9 @@
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
-import { groupStatus, repair } from '../../rollout/agent/drift';
 import { groupControlOf } from '../../rollout/agent/group-control';
+import { operate } from '../../rollout/operator/operate';
+import { StackTurn } from '../../rollout/operator/turn';
 import { RollOutError } from '../../rollout/rules/control';
 import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, sideBySide } from '../../rollout/rules/targets';
@@ -24,7 +25,7 @@ import { withPossibleChanges } from './possible-changes';
 import { MachineAgentGroup, PlacedMachine } from './request';
 import { release, ReleasedMachine } from './release';
 import { removeUndeclaredRules } from './rule-removal';
-import { seenMachines } from './status';
+import { foundMachines } from './status';
 import { noteDeployed, noteDissolved } from './run-notes';
 import { taggedUntilDone } from './unfinished';
 
@@ -33,9 +34,14 @@ function stored(name: string): unknown {
   return JSON.parse(variable(process.env, name));
 }
 
+function turnOf({ stack, region }: MachineAgentGroup): StackTurn {
+  return new StackTurn([stack, region, process.env['ALIBABA_CLOUD_ENDPOINT_ECS'] ?? '']);
+}
+
 async function main(action: string | undefined): Promise<void> {
   const group = readRequest(process.env, action === 'roll-out') as MachineAgentGroup;
-  await act(action, group).catch((error: unknown) => {
+  const work = (): Promise<void> => act(action, group);
+  await (action === 'operate' ? work() : turnOf(group).deploying(IO, work)).catch((error: unknown) => {
     fail(error, action === 'roll-out' ? group.stack : undefined);
   });
 }
@@ -55,11 +61,8 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     case 'roll-out':
       await rollOutMachines(api, assistant, group);
       return;
-    case 'status':
-      console.log(JSON.stringify(await groupStatus(group, await seenMachines(api, assistant, group))));
-      return;
-    case 'repair':
-      await repair(group, await seenMachines(api, assistant, group), IO);
+    case 'operate':
+      await operate(group, await foundMachines(api, assistant, group), turnOf(group));
       return;
     case 'remove-rules': {
       // There is nothing to remove, e.g. on a first deploy.
@@ -100,7 +103,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, status, repair, leave, check-deletion, release or dissolve`,
+        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, operate, leave, check-deletion, release or dissolve`,
       );
   }
 }

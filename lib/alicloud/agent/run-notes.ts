@@ -1,6 +1,7 @@
 import { appendFileSync, existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pause } from '../../rollout/agent/engine';
+import { isAlive } from '../../rollout/operator/turn';
 
 /** Longest that a run of Terraform goes on after it has written a note. */
 const LONGEST_HOURS = 6;
@@ -65,14 +66,5 @@ function isTaken(note: string): boolean {
     return false;
   } finally {
     rmSync(own, { force: true });
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -1,4 +1,11 @@
-import { constants, createCipheriv, pbkdf2Sync, publicEncrypt, randomBytes } from 'node:crypto';
+import {
+  constants,
+  createCipheriv,
+  createDecipheriv,
+  pbkdf2Sync,
+  publicEncrypt,
+  randomBytes,
+} from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 
 /** Iterations of `openssl enc -pbkdf2`, its default. */
@@ -9,6 +16,8 @@ export interface Sealed {
   /** The password of `data`, encrypted with the machine's public key, in Base64. */
   readonly password: string;
   readonly data: Buffer;
+  /** Decrypts an answer that the machine has passed through `SEAL_ANSWER`. */
+  readonly open: (answer: Buffer) => Buffer;
 }
 
 /** Encrypts `input`, compressed, so that `UNSEAL` on the machine of `publicKey` reads it. */
@@ -23,6 +32,11 @@ export function seal(input: string | Buffer, publicKey: string): Sealed {
       'base64',
     ),
     data: Buffer.concat([Buffer.from('Salted__'), salt, cipher.update(gzipSync(input)), cipher.final()]),
+    open: (answer) => {
+      const key = pbkdf2Sync(password, answer.subarray(8, 16), ITERATIONS, 48, 'sha256');
+      const decipher = createDecipheriv('aes-256-cbc', key.subarray(0, 32), key.subarray(32));
+      return Buffer.concat([decipher.update(answer.subarray(16)), decipher.final()]);
+    },
   };
 }
 
@@ -44,3 +58,6 @@ openssl pkey -in "$box/key" -pubout
 export const UNSEAL = `openssl pkeyutl -decrypt -inkey "$box/key" -in "$work/password" -out "$work/pass" \\
   -pkeyopt rsa_padding_mode:oaep -pkeyopt rsa_oaep_md:sha256 &&
   openssl enc -d -aes-256-cbc -pbkdf2 -md sha256 -pass "file:$work/pass" -in "$work/sealed" | gunzip >"$work/input"`;
+
+/** Encrypts its standard input with the password that `UNSEAL` has received. */
+export const SEAL_ANSWER = 'openssl enc -aes-256-cbc -pbkdf2 -md sha256 -pass "file:$work/pass"';

@@ -1,5 +1,5 @@
-import { SeenHosts } from '../../rollout/agent/drift';
-import { hostStatuses, HostStatus } from '../../rollout/agent/host-status';
+import { HostStatus } from '../../rollout/agent/host-status';
+import { FoundHosts } from '../../rollout/operator/reached-group';
 import { CloudAssistant } from './cloud-assistant';
 import { IEcsApi } from './ecs-api';
 import { findInstances } from './instance';
@@ -9,14 +9,14 @@ import { MachineAgentHost, MachineAgentGroup } from './request';
 import { UNKNOWN } from '../../rollout/agent/request';
 
 /**
- * Returns the status of a group's hosts in order, including hosts whose machines are off or gone.
+ * Finds the machines of a group by their tags, and says why the other hosts take no commands.
  * @throws AgentError when the cloud does not answer
  */
-export async function seenMachines(
+export async function foundMachines(
   api: IEcsApi,
   assistant: CloudAssistant,
   group: MachineAgentGroup,
-): Promise<SeenHosts> {
+): Promise<FoundHosts> {
   const instances = await findInstances(api, {
     Tag: group.tags.filter((tag) => !tag.join().includes(UNKNOWN)).map(([Key, Value]) => ({ Key, Value })),
   });
@@ -33,12 +33,7 @@ export async function seenMachines(
   );
   const reached = asked.filter((each) => 'services' in each);
   const gone = asked.flatMap((each) => ('services' in each ? [] : each));
-  const names = [...new Set(gone.map(({ host }) => host))];
-  const statuses = [...gone, ...(await hostStatuses(reached, names))];
-  return {
-    reached,
-    statuses: group.hosts.flatMap(({ name }) => statuses.filter(({ host }) => host === name)),
-  };
+  return { reached, gone };
 }
 
 function down({ name, services }: MachineAgentHost, problem: string): readonly HostStatus[] {

@@ -83,6 +83,12 @@ export class AdvertisedAddresses {
     );
   }
 
+  /** Returns where the engine's machine publishes `inner`. A port of all addresses is named by the loopback. */
+  public publishedAt(inner: Endpoint): Endpoint | undefined {
+    const outer = this.published.get(`${inner.address}:${inner.port}`);
+    return outer && { address: outer.address ?? '127.0.0.1', port: outer.port };
+  }
+
   /** Tells whether a host has asked for the published endpoint `outer`, to send its clients there. */
   public isTold({ address, port }: PublishedEndpoint): boolean {
     return [...this.told].some((each) => each.address === address && each.port === port);

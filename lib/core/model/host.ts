@@ -1,4 +1,5 @@
 import { Command, PortSpec, ServiceSecret, ServiceSpec, VolumeSpec } from './service';
+import { OperatorSpec } from './operator';
 import { SingleContainer } from './container-spec';
 
 /** A host name that the services resolve without DNS. */
@@ -69,6 +70,8 @@ export interface GroupSpec {
   /** Time limit of each command of the group, in seconds. @default 180 for `check`, else 3600 */
   readonly limitSeconds?: Readonly<Partial<Record<'check' | 'joined' | 'leave' | 'settle', number>>>;
   readonly rollOut?: RollOutSpec;
+  /** Is asked at synth, when all users and front ends are known. @default no tools, logins or drill */
+  readonly operator?: () => OperatorSpec;
 }
 
 /** A group of release f50f43c, in which each host had one container. */

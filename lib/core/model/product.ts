@@ -1,5 +1,6 @@
 import { ErrorSubject } from './errors';
 import { Login } from './login';
+import { ProductCommands } from './operator';
 import { OptionNames } from './options';
 import { SoftwareVersion } from './software-version';
 import { ServerTlsOptions } from './tls';
@@ -48,6 +49,8 @@ export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   readonly endpoint: Pick<ClientPort, 'port' | 'tlsPort'>;
   /** Ports of `listeners()`. */
   readonly clients: readonly ClientPort[];
+  /** Reads the programs behind `cli` and `drill`. @default the product has neither */
+  readonly commands?: () => ProductCommands;
   /** Names that the option `administrator` takes. @default `name` and `password` */
   readonly administratorOptions?: OptionNames<Partial<Login>>;
   /** @default the product has no TLS, and refuses the option */

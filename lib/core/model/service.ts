@@ -108,6 +108,7 @@ export interface ServiceOperations {
   /**
    * Exits 0 when the service can stop now without loss. Exit code 75 means ask again, 69 that the software
    * does not answer, and any other code no. Each failure prints one sentence on standard error.
+   * It must change nothing while the variable `ONLY_ASKING` is set.
    * @default it may stop at any time
    */
   readonly mayStop?: Command;

@@ -1,5 +1,6 @@
 """Runs the actions of a node's command, and reports their trouble as a roll-out reads it."""
 
+import os
 import sys
 import time
 from collections.abc import Callable, Mapping
@@ -18,6 +19,11 @@ class Trouble(Exception):
     def __init__(self, sentence: str, exit_code: int = 1) -> None:
         super().__init__(sentence)
         self.exit_code = exit_code
+
+
+def is_only_asked() -> bool:
+    """Tells whether `may-stop` answers `status`, for which it must neither change nor await anything."""
+    return "ONLY_ASKING" in os.environ
 
 
 def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:

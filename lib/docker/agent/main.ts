@@ -8,8 +8,8 @@ import { beforeMoves, groupControl, removeHosts, removeOtherGroups, removePlatfo
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
-import { groupStatus, repair, SeenHosts } from '../../rollout/agent/drift';
-import { hostStatuses } from '../../rollout/agent/host-status';
+import { operate } from '../../rollout/operator/operate';
+import { StackTurn } from '../../rollout/operator/turn';
 import { DockerCommand } from '../../rollout/agent/docker-command';
 import { startFirst } from './first-start';
 import { openPorts, portStatuses, publish, unpublish } from './forwarders';
@@ -28,11 +28,6 @@ async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise
   const engine = new DockerCommand(platform);
   if (await isOwn(engine, platform.labels, STATE)) await work(engine);
   else console.log('another state has made what is on this engine: it is left alone');
-}
-
-async function seenHosts(engine: Engine, group: AgentGroup): Promise<SeenHosts> {
-  const { hosts } = groupControl(engine, group);
-  return { reached: hosts, statuses: await hostStatuses(hosts) };
 }
 
 async function main(action: string | undefined): Promise<void> {
@@ -74,6 +69,13 @@ async function main(action: string | undefined): Promise<void> {
   }
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
   const engine = new DockerCommand(group);
+  const turn = new StackTurn([group.stack, group.network, group.engine ?? group.context ?? '']);
+  if (action === 'operate')
+    await operate(group, { reached: groupControl(engine, group).hosts, gone: [] }, turn);
+  else await turn.deploying(IO, () => deploy(action, engine, group));
+}
+
+async function deploy(action: string | undefined, engine: Engine, group: AgentGroup): Promise<void> {
   switch (action) {
     case 'first-start':
       await startFirst(
@@ -95,12 +97,6 @@ async function main(action: string | undefined): Promise<void> {
       });
       return;
     }
-    case 'status':
-      console.log(JSON.stringify(await groupStatus(group, await seenHosts(engine, group))));
-      return;
-    case 'repair':
-      await repair(group, await seenHosts(engine, group), IO);
-      return;
     case 'leave':
       await ending(group, () =>
         leave(engine, group, JSON.parse(variable(process.env, 'BROKERS_MEMBERS')) as string[]),
@@ -111,7 +107,7 @@ async function main(action: string | undefined): Promise<void> {
       return;
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, status, repair, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
+        `unknown action ${action ?? '(none)'}: begin, preflight, first-start, roll-out, operate, leave, open-ports, publish, publish-status, unpublish, remove, remove-others or remove-platform`,
       );
   }
 }

@@ -19,7 +19,7 @@ import kafka_write_stop as write_stop
 from kafka_cluster import CONTROLLERS, Member, Partition
 from kafka_protocol import Connection, NoAnswer
 from kafka_room import size
-from node_command import NOT_YET, Trouble, main, until
+from node_command import NOT_YET, Trouble, is_only_asked, main, until
 
 
 def ready(*words: str) -> None:
@@ -71,7 +71,7 @@ def may_stop() -> None:
         assert_majority_without(me)
         return
     assert_in_sync_without(me)
-    if "admissionSeconds" in cluster.DECLARED:
+    if "admissionSeconds" in cluster.DECLARED and not is_only_asked():
         cluster.await_admission()
         assert_in_sync_without(me)
 
@@ -79,7 +79,8 @@ def may_stop() -> None:
 def assert_majority_without(me: Member) -> None:
     """Lets a controller stop if the others that caught up are a majority, or never could be."""
     # Controllers that have left in the same deploy would count against the majority for ever.
-    until(30, cluster.remove_former_voters)
+    if not is_only_asked():
+        until(30, cluster.remove_former_voters)
     quorum = cluster.quorum()
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
     if voters > 2 and 2 * others <= voters:

@@ -1,6 +1,7 @@
-import { AgentError, CLIENT_ASIDE, CommandResult, Engine } from '../../rollout/agent/engine';
+import { AgentError, CLIENT_ASIDE, CommandResult, Engine, LogQuery } from '../../rollout/agent/engine';
 import { failedStartIn, reasonIn } from '../../rollout/agent/reason';
 import { IMachine } from './machine';
+import { defined } from '../../core/model/options';
 import { FailurePattern } from '../../core/model/service';
 import { shellWord } from '../../core/node/container-options';
 
@@ -39,6 +40,38 @@ export class MachineEngine extends Engine {
       ...(input === undefined ? {} : { input }),
       ...(limitSeconds === undefined ? {} : { limitSeconds }),
     });
+  }
+
+  public override confide(
+    container: string,
+    command: readonly string[],
+    limitSeconds?: number,
+  ): Promise<CommandResult> {
+    const script = `exec ${['docker', 'exec', container, ...command].map(shellWord).join(' ')} </dev/null\n`;
+    return this.machine.exec('sh', { input: script, isConfidential: true, ...defined({ limitSeconds }) });
+  }
+
+  /** Does nothing to a unit that systemd has started again by itself. */
+  public override async revive(container: string): Promise<void> {
+    const { code, stderr } = await this.machine.exec(`systemctl start ${shellWord(`${container}.service`)}`);
+    if (code !== 0) throw new AgentError(`${container} cannot be started: ${stderr.trim()}`);
+  }
+
+  /** Reads the journal, since a container's own log goes with it. */
+  public override async logOf(
+    container: string,
+    { sinceSeconds, lines }: LogQuery,
+  ): Promise<readonly string[]> {
+    const words = [
+      ...['journalctl', `--unit=${container}.service`, `--lines=${lines}`, '--output=short-iso-precise'],
+      ...['--utc', '--no-hostname', '--no-pager', '--quiet'],
+      ...(sinceSeconds === undefined ? [] : [`--since=-${sinceSeconds}s`]),
+    ];
+    const script = `exec ${words.map(shellWord).join(' ')}\n`;
+    const { code, stdout, stderr } = await this.machine.exec('sh', { input: script, isConfidential: true });
+    if (code !== 0) throw new AgentError(`the log of ${container} cannot be read: ${stderr.trim()}`);
+    // A long answer loses its beginning, and a message may have several lines.
+    return stdout.split('\n').filter((line) => /^\d{4}-\d\d-\d\dT/.test(line));
   }
 
   /**

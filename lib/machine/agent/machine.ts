@@ -8,6 +8,8 @@ export interface MachineCommandOptions {
   /** Standard input. It may hold secrets, so it must show in no log. */
   readonly input?: string | Buffer;
   readonly limitSeconds?: number;
+  /** Whether the output may hold secrets too. Needs `input`. @default false */
+  readonly isConfidential?: boolean;
 }
 
 /** Linux with systemd and Docker, however it is reached. */

@@ -49,9 +49,9 @@ export abstract class ContainerService implements IServiceControl {
 
   /** @param ofPlatform scripts that the platform adds to those of the service */
   protected constructor(
-    protected readonly engine: Engine,
-    protected readonly container: string,
-    protected readonly declared: DeclaredService,
+    public readonly engine: Engine,
+    public readonly container: string,
+    public readonly declared: DeclaredService,
     ofPlatform: readonly Copy[] = [],
   ) {
     this.name = declared.name;

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from './engine';
 
 /** Names an engine to the `docker` command. With neither member, the command chooses. */
@@ -22,6 +23,13 @@ export class DockerCommand extends Engine {
   public constructor(name: EngineName = {}) {
     super();
     this.options = engineOptions(name);
+  }
+
+  public override async attach(container: string, command: readonly string[]): Promise<number> {
+    const terminal = process.stdin.isTTY && process.stdout.isTTY ? ['--tty'] : [];
+    const words = [...this.options, 'exec', '--interactive', ...terminal, container, ...command];
+    const [code] = (await once(spawn('docker', words, { stdio: 'inherit' }), 'close')) as [number | null];
+    return code ?? 1;
   }
 
   public override run(

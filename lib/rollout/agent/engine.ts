@@ -23,6 +23,8 @@ export class AgentError extends RollOutError {}
 
 /** Default time limit of a command. An engine whose packets get lost never answers. */
 export const LIMIT_SECONDS = 120;
+/** Time limit of a tool that cannot be interrupted from the terminal. */
+const ATTACH_SECONDS = 600;
 /** Exit code of a command that ran out of time, as with `timeout`. */
 export const TIMED_OUT = 124;
 
@@ -31,6 +33,14 @@ export const TIMED_OUT = 124;
  * before the command began. Reading to the end would then hang.
  */
 const FED = ['sh', '-c', 'head -c "$0" | "$@"'];
+
+/** Chooses lines of a log. */
+export interface LogQuery {
+  /** @default since the log began */
+  readonly sinceSeconds?: number;
+  /** Most lines, counted from the end. */
+  readonly lines: number;
+}
 
 /** The `docker` command of one engine, wherever that is. */
 export abstract class Engine {
@@ -69,6 +79,42 @@ export abstract class Engine {
     if (input === undefined) return this.run(['exec', host, ...command], input, limitSeconds);
     const whole = [...FED, String(Buffer.byteLength(input)), ...command];
     return this.run(['exec', '--interactive', host, ...whole], input, limitSeconds);
+  }
+
+  /** Runs `command` in a container like `exec`. Nobody on the way keeps its words or its output. */
+  public confide(
+    container: string,
+    command: readonly string[],
+    limitSeconds?: number,
+  ): Promise<CommandResult> {
+    return this.run(['exec', container, ...command], undefined, limitSeconds);
+  }
+
+  /** Runs `command` in a container for the person at this terminal, and returns its exit code. */
+  public async attach(container: string, command: readonly string[]): Promise<number> {
+    const { code, stdout, stderr } = await this.confide(container, command, ATTACH_SECONDS);
+    process.stdout.write(stdout);
+    process.stderr.write(stderr);
+    return code;
+  }
+
+  /** Starts a container that was killed. @throws AgentError when the engine refuses */
+  public async revive(container: string): Promise<void> {
+    await this.require(['start', container], `${container} cannot be started`);
+  }
+
+  /** Reads the log of a container, also of one that has ended. Each line begins with its time in UTC. */
+  public async logOf(container: string, { sinceSeconds, lines }: LogQuery): Promise<readonly string[]> {
+    const since = sinceSeconds === undefined ? [] : [`--since=${sinceSeconds}s`];
+    const { code, stdout, stderr } = await this.run([
+      'logs',
+      '--timestamps',
+      `--tail=${lines}`,
+      ...since,
+      container,
+    ]);
+    if (code !== 0) throw new AgentError(`the log of ${container} cannot be read: ${engineReason(stderr)}`);
+    return `${stdout}\n${stderr}`.split('\n').filter((line) => line !== '');
   }
 
   /**

@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { GroupSpec } from '../../core/model/host';
+import { OperatorSpec } from '../../core/model/operator';
 import { ScriptSpec, ServiceOperations, ServiceSecret, ServiceSpec } from '../../core/model/service';
 import { DeliveredFile } from '../../core/node/bundle';
 import { ContainerSettings } from '../../core/node/container-options';
@@ -32,7 +33,7 @@ export interface DeclaredSecret extends Required<Pick<ServiceSecret, 'name' | 'o
 }
 
 /** A service with everything that a roll-out delivers to it. */
-export interface DeclaredService extends Pick<ServiceSpec, 'name' | 'isMain'> {
+export interface DeclaredService extends Pick<ServiceSpec, 'name' | 'isMain' | 'reservedMemoryMiB'> {
   readonly settings: ContainerSettings;
   readonly files: readonly Omit<DeliveredFile, 'shownAs'>[];
   readonly scripts: readonly ScriptSpec[];
@@ -48,7 +49,11 @@ export interface DeclaredHost {
 }
 
 /** The part of a request that all platforms have. */
-export interface DeclaredGroup<Host extends DeclaredHost = DeclaredHost> extends Omit<GroupSpec, 'hosts'> {
+export interface DeclaredGroup<Host extends DeclaredHost = DeclaredHost> extends Omit<
+  GroupSpec,
+  'hosts' | 'operator'
+> {
+  readonly operator?: OperatorSpec;
   readonly stack: string;
   readonly commandService: string;
   readonly hosts: readonly Host[];

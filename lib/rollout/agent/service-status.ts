@@ -1,3 +1,10 @@
+/** How much of a disk or of memory is in use. */
+export interface Usage {
+  readonly usedMiB: number;
+  /** Is absent where nothing limits it. */
+  readonly limitMiB?: number;
+}
+
 /** The status of a service, for people. */
 export interface ServiceStatus {
   /** Why it does not serve; absent while it does. */
@@ -6,6 +13,13 @@ export interface ServiceStatus {
   readonly since?: string;
   /** Software, release and role, as the service reports them. */
   readonly description?: string;
+  readonly memory?: Usage;
+  /** The disk that holds its data. */
+  readonly disk?: Usage;
+  /** Whether a stop would lose nothing now. Absent unless it serves with the declared files. */
+  readonly mayStop?: boolean;
+  /** Why it must not stop, such as a copy that is missing elsewhere. */
+  readonly neededFor?: string;
   /** Digest of the delivered files and scripts. Absent when they cannot be read. */
   readonly configuration?: string;
   /** Paths of the files and scripts that are not as declared. */

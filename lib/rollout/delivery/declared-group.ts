@@ -13,8 +13,10 @@ export function declaredGroup<Host extends DeclaredHost>(
   group: GroupSpec,
   declare: (host: HostSpec) => Host,
 ): DeclaredGroup<Host> {
+  const { operator, ...plain } = group;
   return {
-    ...group,
+    ...plain,
+    ...defined({ operator: operator?.() }),
     stack: TerraformStack.of(request).node.id,
     commandService: group.commandService ?? group.hosts[0]?.services[0]?.name ?? '',
     hosts: group.hosts.map(declare),
@@ -34,7 +36,7 @@ export function declaredService(
   assertBundled(host, service);
   return {
     name: service.name,
-    ...defined({ isMain: service.isMain }),
+    ...defined({ isMain: service.isMain, reservedMemoryMiB: service.reservedMemoryMiB }),
     settings,
     files: deliveredFiles(host, service).map(({ shownAs: _, ...file }) => file),
     scripts: service.scripts,

@@ -1,14 +1,17 @@
 /** Starts the agents of a synthesised stack without Terraform and its state. */
-import { spawn } from 'node:child_process';
+import { ChildProcess, spawn, StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { CommandResult } from '../agent/engine';
-import { REQUEST_VARIABLE } from '../agent/request';
+import { DeclaredGroup, REQUEST_VARIABLE } from '../agent/request';
+import { Operation, OPERATION_VARIABLE } from '../operator/operation';
+
+const INTERRUPTED = 130;
 
 /** A command that Terraform would run on this machine. */
-interface LocalExec {
+export interface LocalExec {
   readonly command: string;
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -27,32 +30,67 @@ export interface AgentCall extends LocalExec {
   readonly directory: string;
 }
 
-/**
- * Lists the calls of `action`: one for each group, and for `status` one for the published ports.
- * @param directory of the synthesised stack, e.g. `cdktf.out/stacks/prod`
- */
-export function groupAgents(directory: string, action: 'status' | 'repair'): readonly AgentCall[] {
-  const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as SynthesisedStack;
-  return Object.values(resource?.terraform_data ?? {})
-    .flatMap(({ provisioner = [] }) => provisioner.flatMap((each) => each['local-exec'] ?? []))
-    .flatMap(({ command, environment = {} }): AgentCall[] => {
-      if (action === 'status' && command.endsWith(' publish'))
-        return [{ command: `${command}-status`, environment, directory }];
-      const request = environment[REQUEST_VARIABLE];
-      if (request === undefined || !command.endsWith(' roll-out')) return [];
-      const own = { [REQUEST_VARIABLE]: request };
-      return [{ command: command.replace(/roll-out$/, action), environment: own, directory }];
-    });
+/** A group of a synthesised stack, and its agent. */
+export interface GroupAgent extends AgentCall {
+  /** Has markers in the place of values that only Terraform knows. */
+  readonly request: DeclaredGroup;
 }
 
-/** Runs an agent to its end. */
-export async function startAgent({ command, environment, directory }: AgentCall): Promise<CommandResult> {
-  const child = spawn(command, {
-    shell: true,
-    cwd: directory,
-    env: { ...process.env, ...environment },
-    stdio: ['ignore', 'pipe', 'pipe'],
+/** @param directory of the synthesised stack, e.g. `cdktf.out/stacks/prod` */
+export function groupAgents(directory: string): readonly GroupAgent[] {
+  return provisionersIn(directory).flatMap(({ command, environment = {} }) => {
+    const path = environment[REQUEST_VARIABLE];
+    if (path === undefined || !command.endsWith(' roll-out')) return [];
+    const request = JSON.parse(readFileSync(join(directory, path), 'utf8')) as DeclaredGroup;
+    const call = {
+      command: command.replace(/roll-out$/, 'operate'),
+      environment: { [REQUEST_VARIABLE]: path },
+    };
+    return [{ ...call, directory, request }];
   });
-  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  return { code: child.exitCode ?? 1, stdout, stderr };
+}
+
+/** Lists the calls that tell the status of published ports. */
+export function portAgents(directory: string): readonly AgentCall[] {
+  return provisionersIn(directory)
+    .filter(({ command }) => command.endsWith(' publish'))
+    .map((call) => ({ ...call, command: `${call.command}-status`, directory }));
+}
+
+/** Lists all commands that Terraform would run for the stack in `directory`. */
+export function provisionersIn(directory: string): readonly LocalExec[] {
+  const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as SynthesisedStack;
+  return Object.values(resource?.terraform_data ?? {}).flatMap(({ provisioner = [] }) =>
+    provisioner.flatMap((each) => each['local-exec'] ?? []),
+  );
+}
+
+/** Runs an agent at this terminal, and resolves to its exit code. */
+export async function tellAgent(agent: AgentCall, operation: Operation): Promise<number> {
+  const child = start(agent, operation, 'inherit');
+  // The agent may have to start a service before it ends.
+  const passOn = (signal: NodeJS.Signals): void => void child.kill(signal);
+  process.on('SIGINT', passOn).on('SIGTERM', passOn);
+  await once(child, 'close');
+  process.off('SIGINT', passOn).off('SIGTERM', passOn);
+  return child.exitCode ?? INTERRUPTED;
+}
+
+/** Resolves to the JSON that an agent prints. @throws Error with the agent's reason when it fails */
+export async function askAgent(agent: AgentCall, operation: Operation): Promise<unknown> {
+  const child = start(agent, operation, ['ignore', 'pipe', 'pipe']);
+  const read = async (stream: Readable | null): Promise<string> => (stream === null ? '' : text(stream));
+  const [stdout, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, 'close')]);
+  if (child.exitCode !== 0) throw new Error(stderr.trim());
+  return JSON.parse(stdout);
+}
+
+function start(
+  { command, environment, directory }: AgentCall,
+  operation: Operation,
+  stdio: StdioOptions,
+): ChildProcess {
+  const env = { ...process.env, ...environment, [OPERATION_VARIABLE]: JSON.stringify(operation) };
+  // The command is `node PATH ACTION`.
+  return spawn(process.execPath, command.split(' ').slice(1), { cwd: directory, env, stdio });
 }

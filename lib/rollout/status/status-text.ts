@@ -1,5 +1,6 @@
 import { GroupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
+import { Usage } from '../agent/service-status';
 
 /** A longer text, such as a reason, widens no column. */
 const MOST_WIDTH = 48;
@@ -10,7 +11,7 @@ const DIFFERS = 3;
 export function statusText(groups: readonly GroupStatus[]): string {
   return groups
     .flatMap(({ name, hosts, drift = [], uncompared }) => [
-      name,
+      headline(name, hosts),
       ...table(hosts.map(cells)),
       ...drift.map((line) => `  differs: ${line}`),
       ...(uncompared === undefined ? [] : [`  cannot be compared with its declarations: ${uncompared}`]),
@@ -35,6 +36,29 @@ export function verdictOf(
   return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };
 }
 
+function headline(name: string, services: readonly HostStatus[]): string {
+  const count = (some: readonly HostStatus[]): number => new Set(some.map(({ host }) => host)).size;
+  const [all, failing] = [count(services), count(services.filter(({ problem }) => problem !== undefined))];
+  const needed = count(services.filter(({ mayStop }) => mayStop === false));
+  return `${name}: ${all - failing} of ${all} serve${needed === 0 ? '' : `, ${needed} must not stop`}`;
+}
+
+/** Words the use of memory and disk, and whether the service may stop. */
+function vitals({ memory, disk, mayStop, neededFor }: HostStatus): string {
+  const words = [
+    ...(memory === undefined ? [] : [`memory ${share(memory)}`]),
+    ...(disk === undefined ? [] : [`disk ${share(disk)}`]),
+    ...(mayStop === undefined ? [] : [mayStop ? 'may stop' : `must not stop: ${neededFor ?? ''}`]),
+  ];
+  return words.join(', ');
+}
+
+function share({ usedMiB, limitMiB }: Usage): string {
+  const [unit, size] = (limitMiB ?? usedMiB) < 10_240 ? ['MiB', 1] : ['GiB', 1024];
+  const numbers = [usedMiB, limitMiB ?? []].flat().map((mib) => Math.round(mib / size));
+  return `${numbers.join(' of ')} ${unit}`;
+}
+
 function cells(status: HostStatus, _: number, all: readonly HostStatus[]): readonly string[] {
   const { host, service, problem, since, description = '', configuration, differing } = status;
   const several = all.filter((other) => other.host === host).length > 1;
@@ -44,6 +68,7 @@ function cells(status: HostStatus, _: number, all: readonly HostStatus[]): reado
     several ? `${host}, ${service}` : host,
     problem === undefined ? `serves${started}` : `does not serve: ${problem}`,
     description,
+    vitals(status),
     differing.length === 0 ? files : `${files}, not as declared: ${differing.join(', ')}`,
   ];
 }
@@ -57,10 +82,10 @@ function minutes(time: string): string {
 
 /** Aligns the columns. A long reason shifts only its own line. */
 function table(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = [0, 1, 2].map((column) =>
+  const widths = [0, 1, 2, 3].map((column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0).filter((width) => width <= MOST_WIDTH), 0),
   );
   return rows.map((row) =>
-    `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd(),
+    `  ${row.flatMap((cell, column) => cell.padEnd(widths[column] ?? 0) || []).join('  ')}`.trimEnd(),
   );
 }

@@ -9,10 +9,13 @@ source /opt/brokers/bin/valkey-common
 
 readonly NOT_YET=75 NO_ANSWER=69 STAYS=3
 readonly ACCEPTING='valkey-node accept-loss --confirm does that'
+readonly FULL='FULL: it refuses writes until keys go or memoryMiB grows'
 port=$SERVER
 [[ $ROLE == server ]] || port=$SENTINEL
 # Addresses of the hosts whose trouble is ignored, between blanks.
 without=' '
+# Is set when people ask. A deploy must get past a full server to enlarge it.
+explain=
 
 own() {
   ask 127.0.0.1 "$port" "$@"
@@ -54,6 +57,7 @@ server_ready() {
   elif [[ $(field min_slaves_good_slaves "$info") == 0 ]]; then
     for follows in $(others); do ! counts "$follows" || fail 'takes no writes, since no replica follows'; done
   fi
+  [[ -z $explain || $(field role "$info") != master ]] || ! is_full "$info" || fail "$FULL"
 }
 
 sentinel_ready() {
@@ -80,6 +84,7 @@ ready() {
   while (($# > 0)); do
     case $1 in
       --wait) seconds=$2 && shift ;;
+      --explain) explain=yes ;;
       --without) without+="$(address_of "$2") " && shift ;;
     esac
     shift
@@ -161,13 +166,17 @@ data_bytes() {
   echo $(($(field used_memory "$1") - $(field mem_not_counted_for_evict "$1")))
 }
 
+is_full() {
+  local limit
+  limit=$(field maxmemory "$1")
+  ((limit > 0 && $(data_bytes "$1") >= limit - limit / 100)) && [[ $(field maxmemory_policy "$1") == noeviction ]]
+}
+
 memory_use() {
   local limit words
   limit=$(field maxmemory "$1") words="$(field used_memory_human "$1") used"
   ((limit == 0)) || words+=" of $(field maxmemory_human "$1")"
-  ((limit == 0 || $(data_bytes "$1") < limit - limit / 100)) ||
-    [[ $(field maxmemory_policy "$1") != noeviction ]] ||
-    words+=', FULL: it refuses writes until keys go or memoryMiB grows'
+  ! is_full "$1" || words+=", $FULL"
   echo "$words"
 }
 

@@ -18,7 +18,7 @@ from collections.abc import Callable
 
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
-from node_command import NOT_YET, UNCHANGED, Trouble, main, until
+from node_command import NOT_YET, UNCHANGED, Trouble, is_only_asked, main, until
 from zookeeper_ensemble import MY_ID, WAITING, Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
@@ -92,7 +92,8 @@ def may_stop() -> None:
         return
     try:
         # Members that came earlier in this deploy must count before the next one stops.
-        change(lambda voters: voters | ensemble.serving(ensemble.declared().members))
+        if not is_only_asked():
+            change(lambda voters: voters | ensemble.serving(ensemble.declared().members))
         voters = membership().voters
     except Trouble as trouble:
         raise Trouble(str(trouble), NOT_YET) from None

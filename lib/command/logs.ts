@@ -1,0 +1,56 @@
+import { Command, InvalidArgumentError } from 'commander';
+import { defined } from '../core/model/options';
+import { tellAgent } from '../rollout/status/stack-agents';
+import { Project } from './project';
+import { command, known, wholeNumber } from './usage';
+
+const LINES = { last: 200, since: 100_000 };
+const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+const MORE = `Prints the lines of all services of the host in the order of their times, also of a container that has ended.
+Times are in UTC. On Alibaba Cloud one answer has at most the last 100 kB of a service.`;
+
+interface Options {
+  readonly follow?: boolean;
+  readonly since?: number;
+  readonly tail?: number;
+  readonly service?: string;
+}
+
+export function logsCommand(): Command {
+  return command('logs', 'Print the logs of a host', MORE)
+    .usage('[STACK] HOST [options]')
+    .argument('<words...>')
+    .option('-f, --follow', 'go on printing, until Ctrl-C')
+    .option(
+      '--since <TIME>',
+      'begin so long ago, e.g. 90s, 15m, 2h or 1d, or at a date and time',
+      secondsSince,
+    )
+    .option(
+      '--tail <LINES>',
+      `print so many last lines of each service (default: ${LINES.last}, or all since TIME)`,
+      wholeNumber,
+    )
+    .option('--service <NAME>', 'print one service only')
+    .action(async (words: string[], { follow = false, since, tail, service }: Options) => {
+      const { agent, host = '' } = Project.synthesise().choose(words, 'host');
+      const services = agent.request.hosts.find(({ name }) => name === host)?.services ?? [];
+      if (service !== undefined)
+        known(
+          'service',
+          service,
+          services.map(({ name }) => name),
+        );
+      const lines = tail ?? LINES[since === undefined ? 'last' : 'since'];
+      const chosen = defined({ service, sinceSeconds: since });
+      process.exitCode = await tellAgent(agent, { command: 'logs', host, follow, lines, ...chosen });
+    });
+}
+
+function secondsSince(text: string): number {
+  const [, count, unit = ''] = /^(\d+)([smhd])$/.exec(text) ?? [];
+  const ago = /^\d{4}-\d\d-\d\d/.test(text) ? (Date.now() - Date.parse(text)) / 1000 : NaN;
+  const seconds = count === undefined ? Math.ceil(ago) : Number(count) * (UNITS[unit] ?? 1);
+  if (seconds > 0) return seconds;
+  throw new InvalidArgumentError('Write e.g. 15m, 2h, or a time that has passed such as 2026-12-24T03:00.');
+}

@@ -1,0 +1,94 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { GroupAgent, groupAgents } from '../rollout/status/stack-agents';
+import { known, unknown, UsageError } from './usage';
+
+/** A synthesised stack. */
+export interface Stack {
+  readonly name: string;
+  readonly directory: string;
+}
+
+/** The group that a command names, itself or by a host. */
+export interface Chosen {
+  readonly agent: GroupAgent;
+  /** Is absent where the whole group was named. */
+  readonly host?: string;
+}
+
+/** The stacks of the project in the working directory. */
+export class Project {
+  /**
+   * Runs the app of `cdktf.json` as `cdktf synth` would, with its output in a folder that goes with this process.
+   * @throws Error when the stacks cannot be synthesised
+   */
+  public static synthesise(): Project {
+    if (!existsSync('cdktf.json'))
+      throw new Error('there is no cdktf.json here: go to the folder of the stacks');
+    const { app, context = {} } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as {
+      readonly app?: string;
+      readonly context?: object;
+    };
+    if (app === undefined) throw new Error('cdktf.json names no app');
+    const output = mkdtempSync(join(tmpdir(), 'brokers-stacks-'));
+    process.once('exit', () => {
+      rmSync(output, { recursive: true, force: true });
+    });
+    const env = { CDKTF_CONTEXT_JSON: JSON.stringify(context), ...process.env, CDKTF_OUTDIR: output };
+    const { status, stderr } = spawnSync(app, { shell: true, encoding: 'utf8', env });
+    if (status !== 0) throw new Error(`the stacks cannot be synthesised:\n${stderr.trim()}`);
+    return new Project(join(output, 'stacks'));
+  }
+
+  private readonly names: readonly string[];
+
+  private constructor(private readonly folder: string) {
+    this.names = existsSync(folder) ? readdirSync(folder) : [];
+  }
+
+  /** Returns the stack `name`, or else the only one. @throws Error for another name, and among several */
+  public stack(name: string | undefined): Stack {
+    const [only, ...others] = this.names;
+    if (only === undefined) throw new Error('the app has no stack');
+    if (name === undefined && others.length > 0)
+      throw new UsageError(`there are several stacks: name one of ${this.names.join(', ')}`);
+    // Released scripts expect the exit code 1.
+    if (name !== undefined && !this.names.includes(name))
+      throw new Error(unknown('stack', name, this.names).message);
+    return { name: name ?? only, directory: join(this.folder, name ?? only) };
+  }
+
+  /** Lists the groups of a stack. @throws Error when it has none */
+  public groups({ name, directory }: Stack): readonly GroupAgent[] {
+    const agents = groupAgents(directory);
+    if (agents.length === 0) throw new Error(`stack ${name} has no hosts that a deploy reaches`);
+    return agents;
+  }
+
+  /**
+   * Finds what the words `[STACK] NAME` mean. Looks in all stacks unless they name one.
+   * @throws UsageError for a name that no stack has, or several
+   */
+  public choose(words: readonly string[], what: 'group' | 'host' | 'group or host'): Chosen {
+    const [name, stack, ...surplus] = [...words].reverse();
+    if (name === undefined || surplus.length > 0)
+      throw new UsageError(`name one ${what}, after its stack if you like, got ${words.join(' ') || 'none'}`);
+    const stacks = stack === undefined ? this.names : [known('stack', stack, this.names)];
+    const all = stacks
+      .flatMap((each) => groupAgents(join(this.folder, each)))
+      .flatMap((agent): (Chosen & { readonly name: string })[] => [
+        ...(what === 'host' ? [] : [{ agent, name: agent.request.name }]),
+        ...(what === 'group'
+          ? []
+          : agent.request.hosts.map(({ name: host }) => ({ agent, host, name: host }))),
+      ]);
+    const found = all.filter((each) => each.name === name);
+    const [first, second] = found;
+    if (first === undefined) throw unknown(what, name, [...new Set(all.map((each) => each.name))]);
+    if (second === undefined) return first;
+    const owners = found.map(({ agent }) => agent.request.stack).join(', ');
+    throw new UsageError(`${name} is in several stacks: put one of ${owners} before it`);
+  }
+}

@@ -1,0 +1,120 @@
+/** The part of a first program that is about its product. */
+export interface Starter {
+  /** Makes `cluster` with the user `app`. */
+  readonly lines: readonly string[];
+  /** Whether only a pair of proxies can find the server that takes writes. @default false */
+  readonly needsPair?: boolean;
+}
+
+/** Starters by the kind of their product, which also names the group. The first is the default. */
+export const STARTERS: Readonly<Record<string, Starter>> = {
+  rabbitmq: {
+    lines: [
+      'const version = brokers.RabbitMqVersion.V4_3;',
+      "const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', { platform, version });",
+      "const user = cluster.addUser('app');",
+      "const orders = cluster.addQueue('orders');",
+      'orders.grantPublish(user);',
+      'orders.grantConsume(user);',
+    ],
+  },
+  rocketmq: {
+    lines: [
+      "const cluster = new brokers.RocketMqCluster(stack, 'rocketmq', { platform });",
+      "const user = cluster.addUser('app');",
+      "const orders = cluster.addTopic('orders');",
+      'orders.grantProduce(user);',
+      "orders.grantConsume(user, { groups: [cluster.addConsumerGroup('orders')] });",
+    ],
+  },
+  kafka: {
+    lines: [
+      "const cluster = new brokers.KafkaCluster(stack, 'kafka', { platform });",
+      "const user = cluster.addUser('app');",
+      "const orders = cluster.addTopic('orders');",
+      'orders.grantProduce(user);',
+      "orders.grantConsume(user, { groups: ['*'] });",
+    ],
+  },
+  zookeeper: {
+    lines: [
+      "const cluster = new brokers.ZooKeeperEnsemble(stack, 'zookeeper', { platform });",
+      "cluster.addUser('app');",
+    ],
+  },
+  valkey: {
+    lines: [
+      "const cluster = new brokers.ValkeyReplication(stack, 'valkey', { platform });",
+      "cluster.addUser('app');",
+    ],
+    needsPair: true,
+  },
+};
+
+const PAIR =
+  "const pair = new brokers.HaproxyPair(stack, 'front', { platform, listeners: cluster.listeners() });";
+const CLIENTS = "brokers.Peer.ipv4('10.0.0.0/16')";
+
+/** Says where a first program runs. */
+export interface Place {
+  readonly platform: 'docker' | 'alicloud';
+  readonly isInChina: boolean;
+}
+
+/** Writes a whole program that runs the product `kind`. */
+export function programOf(kind: string, { lines, needsPair = false }: Starter, place: Place): string {
+  const isCloud = place.platform === 'alicloud';
+  return [
+    "import { App, TerraformStack } from 'cdktf';",
+    "import * as brokers from 'cdktf-brokers';",
+    ...(isCloud ? ["import * as alicloud from 'cdktf-brokers/alicloud';"] : []),
+    '',
+    'const app = new App();',
+    "const stack = new TerraformStack(app, 'messaging');",
+    ...(isCloud ? onMachines(kind, needsPair, place) : onDocker(place)),
+    ...lines,
+    ...(needsPair ? [PAIR] : []),
+    ...(isCloud
+      ? cloudWayIn(needsPair)
+      : [`platform.publish(${needsPair ? 'pair' : 'cluster'}, '127.0.0.1');`]),
+    'app.synth();',
+    '',
+  ].join('\n');
+}
+
+function onDocker({ isInChina }: Place): readonly string[] {
+  return [
+    `const platform = new brokers.DockerPlatform(stack, 'docker'${isInChina ? ", { mirrors: 'china' }" : ''});`,
+  ];
+}
+
+function onMachines(kind: string, needsPair: boolean, { isInChina }: Place): readonly string[] {
+  return [
+    "new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });",
+    "const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];",
+    "const network = new alicloud.Network(stack, 'network', { cidr: '10.0.0.0/16', zones });",
+    "const platform = new alicloud.EcsPlatform(stack, 'ecs', {",
+    '  network,',
+    ...(isInChina ? ["  mirrors: 'china',"] : []),
+    "  machineImage: alicloud.MachineImage.of('ubuntu_24_04_x64_20G_alibase_20260828.vhd', 'ubuntu-24.04'),",
+    '  machines: {',
+    `    ${kind}: { instanceType: 'ecs.g8i.large' },`,
+    ...(needsPair ? ["    proxy: { instanceType: 'ecs.c8i.large', zoneSpread: 1 },"] : []),
+    '  },',
+    '});',
+  ];
+}
+
+function cloudWayIn(needsPair: boolean): readonly string[] {
+  if (needsPair) return [`pair.connections.allowDefaultPortFrom(${CLIENTS});`];
+  return [
+    "const [address = ''] = Object.values(platform.reserveBalancerAddresses('balancer'));",
+    "new alicloud.LoadBalancer(stack, 'balancer', {",
+    '  network,',
+    '  servers: platform,',
+    '  address,',
+    '  listeners: cluster.listeners(),',
+    `  allowFrom: [${CLIENTS}],`,
+    '});',
+  ];
+}

@@ -1,0 +1,30 @@
+import { Command, InvalidArgumentError } from 'commander';
+import { nearest } from '../core/model/nearest';
+
+/** Words that name nothing, or do not go together. The program ends with 2. */
+export class UsageError extends Error {}
+
+/** Begins a command whose help ends with `more`. */
+export function command(name: string, summary: string, more: string): Command {
+  return new Command(name).summary(summary).description(`${summary}.`).addHelpText('after', `\n${more}`);
+}
+
+/** Builds the error for a `name` that is none of `names`, with the nearest one. */
+export function unknown(what: string, name: string, names: readonly string[]): UsageError {
+  const meant = nearest(name, names);
+  const way = meant === undefined ? `name one of ${names.join(', ')}` : `did you mean ${meant}?`;
+  return new UsageError(`there is no ${what} ${name}${names.length === 0 ? '' : `: ${way}`}`);
+}
+
+/** Returns `name`. @throws UsageError unless it is among `names` */
+export function known<Name extends string>(what: string, name: string, names: readonly Name[]): Name {
+  const found = names.find((each) => each === name);
+  if (found === undefined) throw unknown(what, name, names);
+  return found;
+}
+
+/** Reads a number of an option. */
+export function wholeNumber(text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('Write a whole number from 1.');
+}

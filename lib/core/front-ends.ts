@@ -1,0 +1,22 @@
+import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { Endpoint } from './model/advertised-addresses';
+
+const ofStacks = new WeakMap<TerraformStack, Map<string, Endpoint>>();
+
+/** Notes for `connect` that `front` passes connections at `outer` on to `server`. The first note counts. */
+export function noteFrontEnd(front: Construct, server: Endpoint, outer: Endpoint): void {
+  const stack = TerraformStack.of(front);
+  const notes = ofStacks.get(stack) ?? new Map<string, Endpoint>();
+  ofStacks.set(stack, notes);
+  if (!notes.has(keyOf(server))) notes.set(keyOf(server), outer);
+}
+
+/** Finds the front end of `server` in the stack of `scope`. */
+export function frontEndOf(scope: Construct, server: Endpoint): Endpoint | undefined {
+  return ofStacks.get(TerraformStack.of(scope))?.get(keyOf(server));
+}
+
+function keyOf({ address, port }: Endpoint): string {
+  return `${address}:${port}`;
+}

@@ -1,0 +1,57 @@
+import { Command } from './service';
+
+/** Names a way in which `connect` prints a login. */
+export type ClientFormat = 'uri' | 'env' | 'java' | 'librdkafka';
+
+/**
+ * Texts for a client, by format. The first format is the default. `connect` fills in `{user}`, `{password}`
+ * and `{vhost}`, with `:uri` or `:quoted` before the brace for an encoding, `{endpoints}`, and the
+ * first `{endpoint}`.
+ */
+export type ClientTexts = Readonly<Partial<Record<ClientFormat, string | Readonly<Record<string, string>>>>>;
+
+/** Says where a client connects. */
+export interface WayIn {
+  /** Each is `address:port`. */
+  readonly endpoints: readonly string[];
+  /** Whether they belong to a front end or a published port, and not to the hosts. */
+  readonly isFront: boolean;
+}
+
+/** A user as `connect` finds its password on the hosts. */
+export interface ClientUser {
+  readonly name: string;
+  /** The service that has the password, and the name of that secret. */
+  readonly service: string;
+  readonly secret: string;
+  readonly vhost?: string;
+}
+
+/** The programs of a product for people. They run in the service of the group's commands, and are not installed. */
+export interface ProductCommands {
+  /** The product's own tools by name, logged in. Each gets the user's words as further arguments. */
+  readonly tools: Readonly<Record<string, Command>>;
+  /**
+   * Sends messages through a scratch queue, topic or key. Gets one of these actions:
+   * - `prepare` makes it, and prints the host and the service that lead it.
+   * - `send` reads one message a line, tries it once, and answers `ok` when it is confirmed, or else `no`.
+   * - `read` prints all its messages. Other words may surround them.
+   * - `remove` deletes it.
+   */
+  readonly drill: Command;
+  /** Exits 0 on a host that `switch-over` restarts. @default `ServiceOperations.leads` */
+  readonly leads?: Command;
+}
+
+/** All that the commands of `cdktf-brokers` know of a group besides its hosts. */
+export interface OperatorSpec extends Partial<ProductCommands> {
+  /** Runs the action `send` of `drill`, and counts. */
+  readonly drillSender?: Command;
+  readonly users: readonly ClientUser[];
+  readonly texts: ClientTexts;
+  readonly endpoints: readonly string[];
+  /** Stands between two endpoints. */
+  readonly separator: string;
+  /** Whether a front end exists whose address only Terraform knows. */
+  readonly hasUnknownFront: boolean;
+}

@@ -1,0 +1,12 @@
+import { Command, SCRIPTS_DIRECTORY } from '../model/service';
+import { nodeScript, pythonScript } from './script';
+
+/** Runs the Bash script `name` of the library from its text. So it works on hosts of any release. */
+export function bashProgram(name: string, ...words: readonly string[]): Command {
+  return ['bash', '-c', nodeScript(name).text, name, ...words];
+}
+
+/** Runs the Python script `name` likewise. It can import the modules that the host has. */
+export function pythonProgram(name: string, ...words: readonly string[]): Command {
+  return ['env', `PYTHONPATH=${SCRIPTS_DIRECTORY}`, 'python3', '-B', '-c', pythonScript(name).text, ...words];
+}

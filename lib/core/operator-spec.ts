@@ -1,0 +1,54 @@
+import { Construct } from 'constructs';
+import { frontEndOf } from './front-ends';
+import { AdvertisedAddresses } from './model/advertised-addresses';
+import { GroupSpec, HostAlias } from './model/host';
+import { Login } from './model/login';
+import { ClientTexts, ClientUser, WayIn } from './model/operator';
+import { isUnresolved } from './model/unresolved';
+
+/** Tells `connect` how the clients of a product log in. */
+export interface ClientAccess extends Pick<WayIn, 'endpoints'> {
+  readonly texts: ClientTexts;
+  /** Stands between two endpoints. @default a comma */
+  readonly separator?: string;
+  /** Whether only Terraform knows the address of a front end. @default false */
+  readonly hasUnknownFront?: boolean;
+  /** @default the administrator and the users of `addLogin` */
+  readonly logins?: readonly (Login & Pick<ClientUser, 'vhost'>)[];
+}
+
+/** Finds where clients reach `port` of `hosts`: at a published port, else at a front end, else directly. */
+export function wayInTo(
+  scope: Construct,
+  addresses: AdvertisedAddresses,
+  hosts: readonly HostAlias[],
+  port: number,
+): WayIn & { readonly hasUnknownFront: boolean } {
+  const servers = hosts.map(({ address }) => ({ address, port }));
+  const [outer] = [
+    ...servers.flatMap((server) => addresses.publishedAt(server) ?? []),
+    ...servers.flatMap((server) => frontEndOf(scope, server) ?? []),
+  ];
+  const isFront = outer !== undefined && !isUnresolved(outer.address);
+  return {
+    endpoints: (isFront ? [outer] : servers).map((each) => `${each.address}:${each.port}`),
+    isFront,
+    hasUnknownFront: outer !== undefined && !isFront,
+  };
+}
+
+/** Lists the `logins` whose password the first host has. */
+export function usersOn(
+  { hosts }: GroupSpec,
+  logins: NonNullable<ClientAccess['logins']>,
+): readonly ClientUser[] {
+  const places = new Map(
+    (hosts[0]?.services ?? []).flatMap(({ name: service, secrets }) =>
+      secrets.map(({ name, secret }) => [secret, { service, secret: name }] as const),
+    ),
+  );
+  return logins.flatMap(({ password, ...user }) => {
+    const place = places.get(password);
+    return place === undefined ? [] : [{ ...user, ...place }];
+  });
+}

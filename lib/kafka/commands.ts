@@ -1,0 +1,21 @@
+import { ProductCommands } from '../core/model/operator';
+import { pythonProgram } from '../core/node/program';
+
+/** Classes below `org.apache.kafka.tools`, by the name of Kafka's own script. */
+const TOOLS = {
+  'kafka-topics': 'TopicCommand',
+  'kafka-consumer-groups': 'consumer.group.ConsumerGroupCommand',
+  'kafka-configs': 'ConfigCommand',
+  'kafka-acls': 'AclCommand',
+  'kafka-get-offsets': 'GetOffsetShell',
+  'kafka-metadata-quorum': 'MetadataQuorumCommand',
+  'kafka-console-producer': 'ConsoleProducer',
+  'kafka-console-consumer': 'consumer.ConsoleConsumer',
+};
+
+/** Reads the programs behind `cli` and `drill`. */
+export function kafkaCommands(): ProductCommands {
+  const drill = pythonProgram('kafka-drill');
+  const tools = Object.entries(TOOLS).map(([name, tool]) => [name, [...drill, 'tool', tool]] as const);
+  return { tools: Object.fromEntries(tools), drill };
+}

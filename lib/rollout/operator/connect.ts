@@ -1,0 +1,59 @@
+import { OperatorSpec } from '../../core/model/operator';
+import { SECRETS_DIRECTORY } from '../../core/model/service';
+import { shellWord } from '../../core/node/container-options';
+import { AgentError } from '../agent/engine';
+import { ConnectOperation } from './operation';
+import { ReachedGroup } from './reached-group';
+
+const MARKER = /\{(user|password|vhost|endpoints?)(?::(uri|quoted))?\}/g;
+const ENCODINGS: Readonly<Record<string, (text: string) => string>> = {
+  uri: encodeURIComponent,
+  quoted: (text) => text.replace(/["\\]/g, '\\$&'),
+};
+
+/**
+ * Reads a user's password from a host, and prints what its client needs.
+ * @throws AgentError when no host has the password
+ */
+export async function printLogin(group: ReachedGroup, operation: ConnectOperation): Promise<void> {
+  const { operator, stack } = group.declared;
+  const user = operator?.users.find(({ name }) => name === operation.user);
+  if (operator === undefined || user === undefined)
+    throw new AgentError(`there is no user ${operation.user}`);
+  const { engine, container } = await group.running(user.service);
+  const { code, stdout } = await engine.confide(container, ['cat', `${SECRETS_DIRECTORY}/${user.secret}`]);
+  if (code !== 0) throw new AgentError(`the hosts do not know ${user.name} yet: npx cdktf deploy ${stack}`);
+  if (operator.hasUnknownFront && operation.at === undefined)
+    console.error("Only Terraform knows the front end's address, so these are the hosts: name it with --at");
+  console.log(loginText(operator, operation, stdout));
+}
+
+/** Writes a login in the format of `operation`. Each format escapes the values by its own rules. */
+export function loginText(
+  operator: OperatorSpec,
+  { user, format, at }: ConnectOperation,
+  password: string,
+): string {
+  const endpoints = at === undefined ? operator.endpoints : [at];
+  const values: Readonly<Record<string, string | undefined>> = {
+    ...{ user, password, vhost: operator.users.find(({ name }) => name === user)?.vhost ?? '/' },
+    ...{ endpoint: endpoints[0], endpoints: endpoints.join(operator.separator) },
+  };
+  const filled = (text: string): string =>
+    text.replace(MARKER, (_, name: string, encoding = '') =>
+      (ENCODINGS[encoding as string] ?? String)(values[name] ?? ''),
+    );
+  const text = operator.texts[format] ?? '';
+  if (typeof text === 'string') return filled(text);
+  const escaped = format === 'env' ? shellWord : format === 'java' ? propertyValue : String;
+  return Object.entries(text)
+    .map(([name, value]) => `${name}=${escaped(filled(value))}`)
+    .join('\n');
+}
+
+/** Escapes a value of Java's properties, whose files are read as Latin-1. */
+function propertyValue(text: string): string {
+  return text
+    .replaceAll('\\', '\\\\')
+    .replace(/^ |[^ -~]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}

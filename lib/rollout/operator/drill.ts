@@ -1,0 +1,131 @@
+import { randomBytes } from 'node:crypto';
+import { Command } from '../../core/model/service';
+import { ContainerService } from '../agent/container-service';
+import { AgentError, lastLine } from '../agent/engine';
+import { groupControlOf } from '../agent/group-control';
+import { RollOutIo } from '../rules/control';
+import { awaitServing } from '../rules/readiness';
+import { targetsOf } from '../rules/targets';
+import { ReachedGroup } from './reached-group';
+import { withVitals } from './status';
+
+/** Messages flow for this long before the kill, and after the return. */
+const CALM_MILLISECONDS = 2000;
+/** The killed service stays away for this long, unless its platform starts it sooner. */
+const AWAY_MILLISECONDS = 15_000;
+/** Is more than the sender takes at most. */
+const LIMIT_SECONDS = 1100;
+const AWAIT_START = 'for _ in $(seq 600); do [ ! -e "$0" ] || exit 0; sleep 0.1; done; exit 1';
+
+/** Counts of the messages that a sender has had confirmed. */
+export interface Tally {
+  readonly lost: number;
+  readonly duplicates: number;
+}
+
+/**
+ * Kills the leader of a scratch queue under traffic, starts it again, and prints what that has cost.
+ * @throws AgentError while a copy is missing, and when a confirmed message is lost
+ */
+export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
+  const { name, operator, commandService } = group.declared;
+  const { drill: program, drillSender } = operator ?? {};
+  if (program === undefined || drillSender === undefined) throw new AgentError(`${name} holds no messages`);
+  await assertSpareCopies(group);
+  const first = await group.running(commandService);
+  try {
+    const [host, service] = lastLine(await answerOf(first, [...program, 'prepare'])).split(' ');
+    const leader = group.services.find((each) => each.host === host && each.service.name === service);
+    if (leader === undefined) throw new AgentError(`no host of ${name} leads the scratch messages`);
+    const sender = await group.running(commandService, (other) => other !== host);
+    const id = `d${randomBytes(4).toString('hex')}`;
+    const sent = await whileSending(sender, id, [...drillSender, id, ...program, 'send'], async () => {
+      await io.pause(CALM_MILLISECONDS);
+      io.print(`${leader.host}: leads the scratch messages, and its ${leader.service.name} is killed`);
+      await killAndRevive(leader.service, io);
+      const control = groupControlOf(group.declared, group.hosts.reached);
+      await awaitServing({ group: control, io }, targetsOf(control), true);
+      await io.pause(CALM_MILLISECONDS);
+    });
+    const [confirmed = 0, wait = 0] = lastLine(sent).split(' ').map(Number);
+    // Only the messages come back: a tool may print much around each, and a platform may cut a long answer.
+    const reading = ['bash', '-o', 'pipefail', '-c', `"$@" | { grep -o '${id}-[0-9]*' || true; }`, 'read'];
+    const { lost, duplicates } = tallyOf(confirmed, await answerOf(sender, [...reading, ...program, 'read']));
+    const report = `${name}: ${confirmed} confirmed, ${lost} lost, ${duplicates} duplicates, longest wait ${(wait / 1000).toFixed(1)} s`;
+    if (lost > 0) throw new AgentError(report);
+    io.print(report);
+  } finally {
+    await answerOf(first, [...program, 'remove']).catch((error: unknown) => {
+      io.print(`${name}: cdktf-brokers-drill stays: ${(error as Error).message}`);
+    });
+  }
+}
+
+/** Compares the messages 1 to `confirmed` with the lines that were read, each of which ends with a number. */
+export function tallyOf(confirmed: number, read: string): Tally {
+  const numbers = (read.match(/\d+$/gm) ?? []).map(Number).filter((number) => number <= confirmed);
+  const { size } = new Set(numbers);
+  return { lost: confirmed - size, duplicates: numbers.length - size };
+}
+
+async function assertSpareCopies(group: ReachedGroup): Promise<void> {
+  const { name, hosts } = group.declared;
+  if (hosts.length < 2) throw new AgentError(`${name} has one host, so it has no copy to spare`);
+  const troubles = (await withVitals(group, await group.statuses())).flatMap((status) =>
+    status.mayStop === true
+      ? []
+      : `  ${status.host}: ${status.problem ?? status.neededFor ?? 'has other files than the code: deploy first'}`,
+  );
+  if (troubles.length > 0)
+    throw new AgentError(
+      [`no drill, since ${name} may have no copy to spare:`, ...new Set(troubles)].join('\n'),
+    );
+}
+
+/** Runs `fault` from the first confirmed message on. Resolves to the sender's output. */
+async function whileSending(
+  sender: ContainerService,
+  id: string,
+  command: Command,
+  fault: () => Promise<void>,
+): Promise<string> {
+  const marks = `/run/brokers/drill-${id}`;
+  const sending = answerOf(sender, command);
+  const ended = Promise.allSettled([sending]);
+  try {
+    const { code } = await sender.engine.exec(sender.container, [
+      'sh',
+      '-c',
+      AWAIT_START,
+      `${marks}.started`,
+    ]);
+    if (code !== 0) throw new AgentError('no message is confirmed within a minute, so nothing was killed');
+    await fault();
+  } finally {
+    await sender.engine.exec(sender.container, ['touch', `${marks}.stop`]);
+    await ended;
+  }
+  return sending;
+}
+
+/** Brings the service back also after Ctrl-C. */
+async function killAndRevive({ engine, container }: ContainerService, io: RollOutIo): Promise<void> {
+  const patience = (): void => {
+    io.print(`${container} is started again first`);
+  };
+  process.on('SIGINT', patience).on('SIGTERM', patience);
+  try {
+    await engine.require(['kill', container], `${container} cannot be killed`);
+    await io.pause(AWAY_MILLISECONDS);
+    await engine.revive(container);
+  } finally {
+    process.off('SIGINT', patience).off('SIGTERM', patience);
+  }
+}
+
+async function answerOf({ engine, container }: ContainerService, command: Command): Promise<string> {
+  const { code, stdout, stderr } = await engine.confide(container, command, LIMIT_SECONDS);
+  if (code !== 0)
+    throw new AgentError(`the drill fails in ${container}: ${lastLine(stderr) || `exit code ${code}`}`);
+  return stdout;
+}

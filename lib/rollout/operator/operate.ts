@@ -1,0 +1,53 @@
+import { IO } from '../agent/console';
+import { repair } from '../agent/drift';
+import { AgentError } from '../agent/engine';
+import { DeclaredGroup, variable } from '../agent/request';
+import { printLogin } from './connect';
+import { drill } from './drill';
+import { printLogs } from './logs';
+import { CliOperation, Operation, OPERATION_VARIABLE } from './operation';
+import { FoundHosts, ReachedGroup } from './reached-group';
+import { restartHosts, switchOver } from './restart';
+import { wholeStatus } from './status';
+import { supportFiles } from './support';
+import { StackTurn } from './turn';
+
+/**
+ * Does for `declared` what a command of `cdktf-brokers` asks in the variables of this process.
+ * @throws RollOutError with what people need to know
+ */
+export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: StackTurn): Promise<void> {
+  const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as Operation;
+  const group = new ReachedGroup(declared, hosts);
+  const alone = (work: () => Promise<void>): Promise<void> => turn.alone(operation.command, work);
+  switch (operation.command) {
+    case 'status':
+      console.log(JSON.stringify(await wholeStatus(group)));
+      return;
+    case 'support':
+      console.log(JSON.stringify(await supportFiles(group)));
+      return;
+    case 'logs':
+      return printLogs(group, operation);
+    case 'cli':
+      return runTool(group, operation);
+    case 'connect':
+      return printLogin(group, operation);
+    case 'repair':
+      return alone(async () => repair(declared, { ...hosts, statuses: await group.statuses() }, IO));
+    case 'restart':
+      return alone(() => restartHosts(group, operation.host, IO));
+    case 'switch-over':
+      return alone(() => switchOver(group, IO));
+    case 'drill':
+      return alone(() => drill(group, IO));
+  }
+}
+
+async function runTool(group: ReachedGroup, { tool, words, host }: CliOperation): Promise<void> {
+  const { operator, commandService } = group.declared;
+  const command = operator?.tools?.[tool];
+  if (command === undefined) throw new AgentError(`there is no tool ${tool}`);
+  const { engine, container } = await group.running(commandService, (each) => each === (host ?? each));
+  process.exitCode = await engine.attach(container, [...command, ...words]);
+}

@@ -1,0 +1,68 @@
+import { ContainerService } from '../agent/container-service';
+import { AgentError } from '../agent/engine';
+import { ContainerHost } from '../agent/group-control';
+import { HostStatus, hostStatuses } from '../agent/host-status';
+import { DeclaredGroup } from '../agent/request';
+
+/** The hosts of a group as a platform finds them, without Terraform's state. */
+export interface FoundHosts {
+  /** Those that take commands. */
+  readonly reached: readonly ContainerHost[];
+  /** The services of the others, each with the reason. */
+  readonly gone: readonly HostStatus[];
+}
+
+/** A service with its host. */
+export interface PlacedService {
+  readonly host: string;
+  readonly service: ContainerService;
+}
+
+/** A group that a command works on. */
+export class ReachedGroup {
+  public readonly services: readonly PlacedService[];
+
+  public constructor(
+    public readonly declared: DeclaredGroup,
+    public readonly hosts: FoundHosts,
+  ) {
+    this.services = hosts.reached.flatMap(({ name: host, services }) =>
+      services.map((service) => ({ host, service })),
+    );
+  }
+
+  /** Asks for the status of all services, in the declared order. */
+  public async statuses(): Promise<readonly HostStatus[]> {
+    const { reached, gone } = this.hosts;
+    const all = [...gone, ...(await hostStatuses(reached, [...new Set(gone.map(({ host }) => host))]))];
+    return this.declared.hosts.flatMap(({ name }) => all.filter(({ host }) => host === name));
+  }
+
+  /** @throws AgentError with the reason when `host`, or without it any host, takes no commands */
+  public assertReached(host?: string): void {
+    const away = this.hosts.gone.find((each) => each.host === (host ?? each.host));
+    if (away !== undefined) throw new AgentError(`${away.host}: ${away.problem ?? 'takes no commands'}`);
+  }
+
+  /**
+   * Finds a running container of the service `name`. Prefers one that serves.
+   * @throws AgentError with the reasons when none of the `allowed` hosts runs it
+   */
+  public async running(name: string, allowed = (_host: string) => true): Promise<ContainerService> {
+    const candidates = this.services.filter(({ host, service }) => service.name === name && allowed(host));
+    const reasons = this.hosts.gone.flatMap(({ host, problem }) =>
+      allowed(host) ? `${host}: ${problem}` : [],
+    );
+    const hostNames = this.declared.hosts.map((host) => host.name);
+    let fallback: ContainerService | undefined;
+    for (const { host, service } of candidates) {
+      const without = hostNames.filter((other) => other !== host);
+      if ((await service.ready({ without })) === undefined) return service;
+      const down = await service.engine.whyDown(service.container);
+      if (down === undefined) fallback ??= service;
+      else reasons.push(down);
+    }
+    if (fallback !== undefined) return fallback;
+    throw new AgentError([`no host runs ${name}:`, ...new Set(reasons)].join('\n  '));
+  }
+}

@@ -1,0 +1,36 @@
+import { GroupStatus, groupStatus } from '../agent/drift';
+import { HostStatus } from '../agent/host-status';
+import { ReachedGroup } from './reached-group';
+import { stopAnswerOf, usageOf } from './vitals';
+
+/** Asks for all that `status` tells of a group. */
+export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
+  const statuses = await group.statuses();
+  const [status, hosts] = await Promise.all([
+    groupStatus(group.declared, { reached: group.hosts.reached, statuses }),
+    withVitals(group, statuses),
+  ]);
+  return { ...status, hosts };
+}
+
+/** Adds to `statuses` the use of memory and disks, and who may stop. */
+export function withVitals(
+  { services }: ReachedGroup,
+  statuses: readonly HostStatus[],
+): Promise<readonly HostStatus[]> {
+  return Promise.all(
+    statuses.map(async (status) => {
+      const found = services.find(
+        ({ host, service }) => host === status.host && service.name === status.service,
+      );
+      if (found === undefined || status.configuration === undefined) return status;
+      // The scripts of an earlier release would prepare the stop.
+      const isAsked = status.problem === undefined && status.differing.length === 0;
+      const [usage, answer] = await Promise.all([
+        usageOf(found.service),
+        isAsked ? stopAnswerOf(found.service) : {},
+      ]);
+      return { ...status, ...usage, ...answer };
+    }),
+  );
+}

@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+# zookeeper-drill prepare | send | read | remove
+# Uses one znode for each message, through ZooKeeper's own shell.
+import subprocess
+import sys
+
+import zookeeper_ensemble as ensemble
+from node_command import Trouble, main
+
+SHELL = ["/opt/brokers/bin/zookeeper-node", "client"]
+ROOT = "/cdktf-brokers-drill"
+
+
+def run(*words: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([*SHELL, *words], capture_output=True, text=True, timeout=300, check=False)
+
+
+def must(*words: str) -> str:
+    done = run(*words)
+    if done.returncode:
+        raise Trouble(f"{' '.join(words)} fails: {done.stderr.strip().rpartition(chr(10))[2]}")
+    return done.stdout
+
+
+def prepare() -> None:
+    run("deleteall", ROOT)
+    must("create", ROOT)
+    declared = ensemble.declared()
+    modes = ensemble.from_each(declared.members, lambda at: ensemble.value_in(ensemble.ask(at, "srvr"), "Mode"))
+    print(declared.names(each for each, mode in modes.items() if mode == "leader"), "zookeeper")
+
+
+def start_shell() -> subprocess.Popen[str]:
+    return subprocess.Popen(
+        SHELL, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, bufsize=1
+    )
+
+
+def create(shell: subprocess.Popen[str], message: str) -> bool:
+    """Makes a znode with a sequence number, so that a repeated message shows. `version` ends the answer."""
+    if shell.stdin is None or shell.stdout is None:
+        return False
+    try:
+        shell.stdin.write(f"create -s {ROOT}/{message}.\nversion\n")
+    except BrokenPipeError:
+        return False
+    created = False
+    for line in shell.stdout:
+        created = created or line.startswith(f"Created {ROOT}/{message}.")
+        if "CLI version" in line:
+            break
+    return created
+
+
+def send() -> None:
+    shell = start_shell()
+    for line in sys.stdin:
+        if shell.poll() is not None:
+            shell = start_shell()
+        print("ok" if create(shell, line.strip()) else "no", flush=True)
+    shell.kill()
+
+
+main(
+    {
+        "prepare": prepare,
+        "send": send,
+        "read": lambda: print(must("ls", ROOT)),
+        "remove": lambda: must("deleteall", ROOT),
+    }
+)
