@@ -27,8 +27,9 @@ function deleteMachine({ instances }: EcsProd): Promise<void> {
 }
 
 export const OPERATIONS: readonly Operation[] = [
+  { tasks: ['Before any change'], containers: [], machines: [] },
   {
-    tasks: ['Before any change', 'Change a setting', 'Upgrade', 'Change machines'],
+    tasks: ['Change a setting', 'Upgrade', 'Change machines'],
     containers: BROKERS,
     machines: BROKERS,
     before: (prod) => publishRelease(prod, RELEASE),
