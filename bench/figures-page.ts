@@ -12,6 +12,72 @@ The details behind the [figures](../figures.md). Each section is written by its 
 Results from a busy machine say little, so each section gives the load before its run.
 `;
 
+/** A row of the table of speed: what a user asks, and the measurement that answers it. */
+interface Question {
+  readonly what: string;
+  /** Heading in the page of measurements. */
+  readonly part: string;
+  /** A measurement of that part, or one of its figures in seconds. */
+  readonly answer: string;
+  /** Another one to compare with, and the words that follow its value. */
+  readonly beside?: readonly [answer: string, words: string];
+}
+
+/** The rows of the table of speed, in their order. */
+export const QUESTIONS: readonly Question[] = [
+  {
+    what: 'RabbitMQ: deploy three brokers and two proxies',
+    part: 'Deploy',
+    answer: 'cdktf deploy',
+    beside: ['docker run', 'with plain `docker run`'],
+  },
+  { what: 'RocketMQ: deploy two groups of two brokers', part: 'RocketMQ', answer: 'cdktf deploy' },
+  { what: 'Kafka: deploy three brokers and three controllers', part: 'Kafka', answer: 'cdktf deploy' },
+  {
+    what: 'RabbitMQ: boot five ECS machines until they serve',
+    part: 'Boot',
+    answer: 'boot to healthy',
+    beside: ['empty user data', 'for empty machines'],
+  },
+  {
+    what: 'RabbitMQ: restart one broker in a deploy',
+    part: 'Day two',
+    answer: 'day two: seconds a broker that restarts',
+  },
+  { what: 'RabbitMQ: grow from three nodes to five', part: 'Day two', answer: 'three nodes become five' },
+  { what: 'RabbitMQ: shrink from five nodes to three', part: 'Day two', answer: 'five nodes become three' },
+  {
+    what: 'RabbitMQ: longest publisher wait in these three',
+    part: 'Day two',
+    answer: 'day two: longest wait of all, seconds',
+  },
+  {
+    what: 'RabbitMQ: send to a quorum queue through the proxies',
+    part: 'Throughput',
+    answer: 'through our proxies',
+    beside: ['direct to the first broker', 'without proxies'],
+  },
+  {
+    what: 'RocketMQ: send through the proxies',
+    part: 'RocketMQ',
+    answer: 'through the proxies',
+    beside: ['direct to the brokers', 'without proxies'],
+  },
+  {
+    what: 'Kafka: send with `acks=all`',
+    part: 'Kafka',
+    answer: 'our cluster',
+    beside: ['the cluster by hand', 'on a cluster set up by hand'],
+  },
+  { what: 'Synthesise 300 nodes', part: 'Synth', answer: '300 nodes', beside: ['30 nodes', 'for 30'] },
+  {
+    what: 'Plan 4,000 queues with their bindings',
+    part: 'Plans',
+    answer: 'first plan, 4,000 queues',
+    beside: ['first plan, 1,000 queues', 'for 1,000'],
+  },
+];
+
 /** When and on what a part was measured. */
 export interface Circumstances {
   /** `YYYY-MM-DD` */
@@ -53,13 +119,11 @@ export function writeMeasurements(change: (page: string) => string): void {
 
 /** Returns the page of figures with its tables of speed and faults derived from `measurements`. */
 export function withSummaries(figures: string, measurements: string): string {
-  const speed = measurements.split(/^(?=## )/m).flatMap((section) => {
-    const [command] = /`npm run bench[^`]*`/.exec(section) ?? [];
-    return rowsOf(section, 'figure').map((row) => {
-      const missed = row['']?.startsWith('MISSED') === true ? ': MISSED' : '';
-      return [row['figure'], row['of medians'], `${row['bound']}${missed}`, command];
-    });
-  });
+  const sections = measurements.split(/^(?=## )/m);
+  const speed = [
+    ...QUESTIONS.flatMap((question) => answerRows(question, sections)),
+    ...sections.flatMap(missedRows),
+  ];
   const faults = rowsOf(measurements, 'architecture').map((row) => [
     row['architecture'],
     row['confirmed'],
@@ -69,6 +133,39 @@ export function withSummaries(figures: string, measurements: string): string {
     row['promises'],
   ]);
   return withRows(withRows(figures, 'Speed', speed), 'Faults', faults);
+}
+
+/** Makes the row of `question`, or none while its part is not measured. */
+function answerRows({ what, part, answer, beside }: Question, sections: readonly string[]): string[][] {
+  const section = sections.find((text) => text.startsWith(`## ${part}\n`));
+  if (section === undefined) return [];
+  const other = beside === undefined ? '' : `${valueOf(section, beside[0])} ${beside[1]}`;
+  return [[what, `**${valueOf(section, answer)}**`, other, commandOf(section)]];
+}
+
+/** Makes a row for each figure of `section` that misses its bound. */
+function missedRows(section: string): (string | undefined)[][] {
+  return rowsOf(section, 'figure')
+    .filter((row) => row['']?.startsWith('MISSED') === true)
+    .map((row) => [row['figure'], row['of medians'], `${row['bound']}: MISSED`, commandOf(section)]);
+}
+
+/**
+ * Words a measurement or a figure of `section` in seconds, or in messages a second.
+ * @throws Error when the section has none of that name
+ */
+function valueOf(section: string, name: string): string {
+  const text =
+    rowsOf(section, 'measured').find((row) => row['measured'] === name)?.['median'] ??
+    rowsOf(section, 'figure').find((row) => row['figure'] === name)?.['of medians'];
+  if (text === undefined) throw new Error(`nothing is measured as "${name}": correct QUESTIONS`);
+  const value = Number.parseFloat(text.replaceAll('*', ''));
+  if (text.endsWith(' messages/s')) return `${value.toLocaleString('en-US')} messages a second`;
+  return `${(text.endsWith(' ms') ? value / 1000 : value).toFixed(1)} s`;
+}
+
+function commandOf(section: string): string {
+  return /`npm run bench[^`]*`/.exec(section)?.[0] ?? '';
 }
 
 /** Reads the rows of all tables whose first column is `firstColumn`. Each row has its cells by column. */

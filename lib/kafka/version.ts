@@ -15,7 +15,7 @@ export class KafkaVersion extends SoftwareVersion<'kafka'> {
    * @throws ValidationError for anything else, and for an earlier series
    */
   public static of(version: string): KafkaVersion {
-    const way = `write e.g. '${KNOWN.newest}', and see docs/kafka-zookeeper.md for older clusters`;
+    const way = `write e.g. '${KNOWN.newest}', and see docs/moving.md for older clusters`;
     return new KafkaVersion(KNOWN, KafkaVersion.checked(version, KNOWN, way));
   }
 }

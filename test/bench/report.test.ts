@@ -79,7 +79,7 @@ describe('withPart', () => {
   });
 });
 
-it('the summary has one line a figure, and shows a missed bound', () => {
+it('the summary shows a missed bound', () => {
   const head = '## Speed\n\n| What |\n| --- |\n';
   const measurements = withPart('', part('Deploy', 1.6), CIRCUMSTANCES);
   expect(withSummaries(`${head}| old |\n\nText.\n`, measurements)).toBe(

@@ -32,8 +32,8 @@ describe('the bounds of waits', () => {
     expect(rows.map((row) => row['Architecture'])).toEqual(Object.keys(WAIT_BOUNDS));
   });
 
-  it('hold each wait in the tables of single faults', () => {
-    const cells = rowsOf(FIGURES, 'Fault').flatMap((row) =>
+  it('hold each wait in the tables of Kafka, ZooKeeper and Valkey', () => {
+    const cells = rowsOf(FIGURES.slice(FIGURES.indexOf('\n### Kafka\n')), 'Fault').flatMap((row) =>
       [...MEASURED].flatMap(([architecture, waits]) => {
         const stated = row[`\`${architecture}\``];
         if (stated === undefined) return [];

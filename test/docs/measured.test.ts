@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { rowsOf, withSummaries } from '../../bench/figures-page';
+import { QUESTIONS, rowsOf, withSummaries } from '../../bench/figures-page';
 import { ARCHITECTURE_NAMES } from '../../stacks/architectures';
 import { SITES_ARCHITECTURES } from '../../stacks/site-settings';
 import { pages, ROOT } from './repository';
@@ -15,7 +15,7 @@ const runs = rowsOf(measurements, 'architecture').map((row) => ({
   // The longest wait comes first.
   waits: timesIn(row['publishers waited at most']),
 }));
-const failovers = pages().flatMap(({ text }) => rowsOf(text, 'Fault'));
+const failovers = rowsOf(figures, 'Fault');
 
 describe('the measurements', () => {
   it('have a run of each architecture', () => {
@@ -37,6 +37,18 @@ describe('the measurements', () => {
     const unaligned = (page: string): string => page.replace(/ +/g, ' ');
     expect(rowsOf(figures, 'Architecture')).toHaveLength(runs.length);
     expect(unaligned(figures)).toBe(unaligned(withSummaries(figures, measurements)));
+  });
+
+  it('answer each question of the table of speed', () => {
+    const asked = QUESTIONS.map(({ what }) => what);
+    expect(rowsOf(figures, 'What').map((row) => row['What'])).toEqual(expect.arrayContaining(asked));
+  });
+
+  it('give failover times to no other page', () => {
+    const hasTimes = (text: string): boolean =>
+      rowsOf(text, 'Fault').some((row) => timesIn(Object.values(row).join(' ')).length > 0);
+    const timed = pages().filter(({ text }) => hasTimes(text));
+    expect(timed.map(({ path }) => path)).toEqual(['docs/figures.md']);
   });
 
   it.each(runs)('are the failover times of $name, the longest included', ({ name, waits }) => {
