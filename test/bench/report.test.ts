@@ -81,7 +81,7 @@ describe('withPart', () => {
 
 it('the summary shows a missed bound', () => {
   const head = '## Speed\n\n| What |\n| --- |\n';
-  const measurements = withPart('', part('Deploy', 1.6), CIRCUMSTANCES);
+  const measurements = withPart('', part('Other', 1.6), CIRCUMSTANCES);
   expect(withSummaries(`${head}| old |\n\nText.\n`, measurements)).toBe(
     `${head}| ratio | **1.600** | at most 1.5: MISSED | \`npm run bench\` |\n\nText.\n`,
   );
