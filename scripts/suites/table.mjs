@@ -187,7 +187,7 @@ export const TABLE = [
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...PRODUCTS, ...DOCKER],
-    files: e2e('recovery/power-cut', 'takeover', 'tls'),
+    files: e2e('newcomer', 'recovery/power-cut', 'takeover', 'tls'),
   },
   {
     suite: 'scenario',

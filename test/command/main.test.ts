@@ -35,19 +35,19 @@ function isWhole(folder: string, pair: string): boolean {
 
 describe('cdktf-brokers', () => {
   it.each([
-    ['--help', 0, 'certificates client NAME'],
-    ['status --help', 0, 'Usage: cdktf-brokers status STACK'],
-    ['repair --help', 0, 'Usage: cdktf-brokers repair STACK'],
-    ['repair', 2, 'Usage: cdktf-brokers repair STACK'],
+    ['--help', 0, 'switch-over'],
+    ['status --help', 0, 'Usage: cdktf-brokers status [options] [STACK]'],
     ['certificates --help', 0, 'Repeat a call to renew'],
     ['', 2, 'Usage: cdktf-brokers COMMAND'],
-    ['certificate', 2, 'there is no command "certificate"'],
-    ['status', 2, 'Usage: cdktf-brokers status STACK'],
+    ['certificate', 2, 'Did you mean certificates?'],
+    ['connect orders', 2, "required option '--user <NAME>' not specified"],
+    ['logs orders-1 --since yesterday', 2, 'Write e.g. 15m'],
+    ['init kafak', 2, 'there is no product kafak: did you mean kafka?'],
     ['status prod', 1, 'there is no cdktf.json here'],
     ['certificates', 2, 'the first word must be server or client, got none'],
     ['certificates client', 2, 'a client needs a name'],
     ['certificates client a b', 2, 'a client has one name, got 2'],
-    ['certificates client a --dais 3', 2, "Unknown option '--dais'"],
+    ['certificates client a --dais 3', 2, "unknown option '--dais'"],
     ['certificates client a --days 1y', 2, 'days must be a whole number, got "1y"'],
     ['certificates server mq.example.com', 2, 'a server needs at least one host'],
   ])('answers "%s" with exit code %i', (words, code, message) => {

@@ -59,14 +59,17 @@ describe("the README's application", () => {
     }
   });
 
-  it('names images that exist', () => {
-    const { rabbitmq, haproxy = '' } = JSON.parse(
-      readFileSync(join(ROOT, 'images', 'registry.json'), 'utf8'),
-    ) as Record<string, string>;
-    expect(text).toContain(`rabbitmq: '${rabbitmq}'`);
-    const proxy = `cdktf-brokers/proxy:${/\d+\.\d+/.exec(haproxy)?.[0] ?? 'none'}`;
-    expect(text).toContain(`proxy: '${proxy}'`);
-    expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(`docker build --tag ${proxy} `);
+  it('is reached on the loopback, as macOS and Windows need', () => {
+    expect(JSON.stringify(synthesise(text).resource)).toContain('"127.0.0.1:5672"');
+  });
+
+  it('stands in the Chinese README too, with the same commands', () => {
+    const blocksOf = (page: string): string[] =>
+      codeOf(readFileSync(join(ROOT, page), 'utf8'))
+        .filter(({ language }) => language !== '')
+        .map((code) => code.text.replace(/ +# .*/g, ''));
+    expect(blocksOf('README.md')).toContain(text);
+    expect(blocksOf('README.zh-CN.md')).toEqual(blocksOf('README.md'));
   });
 
   it('is for the packed file of this version', () => {

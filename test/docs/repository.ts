@@ -97,6 +97,19 @@ export function composingSnippet(page = 'README.md'): string {
   return only.text;
 }
 
+/** The README's application in `subnet`, with outputs in the place of its published port. */
+export function readmeProgramIn(subnet: string): string {
+  return composingSnippet()
+    .replace('App, ', 'App, TerraformOutput, ')
+    .replace("'messaging'", "'local'")
+    .replace("'docker')", `'docker', { subnet: '${subnet}' })`)
+    .replace(
+      /^platform\.publish.*/m,
+      `new TerraformOutput(stack, 'address', { value: pair.endpoint('amqp') });
+      new TerraformOutput(stack, 'password', { value: cluster.administratorPassword.value, sensitive: true });`,
+    );
+}
+
 /** Whether a piece of code stands by itself. */
 export function isApplication({ language, text }: Code): boolean {
   return language === 'ts' && text.startsWith('import ');

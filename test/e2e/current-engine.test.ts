@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { orderFor } from '../../lib/images/recipes';
 import { must, run } from '../../scripts/command';
 import { MachineNetwork } from '../../simulator/lib';
-import { composingSnippet, ROOT } from '../docs/repository';
+import { readmeProgramIn, ROOT } from '../docs/repository';
 import { CurrentEngine } from './engine/current-engine';
 import { useProgram } from './engine/program';
 import { expectBackAfterRestart, runningOn } from './engine/restart';
@@ -32,7 +33,8 @@ beforeAll(async () => {
   const { rabbitmq, proxy } = frugalImages();
   await engine.load(rabbitmq, proxy);
   await engine.docker('tag', rabbitmq, 'rabbitmq:4.3.5');
-  await engine.docker('tag', proxy, 'cdktf-brokers/proxy:3.2');
+  // Saves the build, which newcomer.test.ts has.
+  await engine.docker('tag', proxy, orderFor('test', { kind: 'proxy', version: '3.2' }).name);
   await engine.machine.must('mkdir /opt/node_modules');
   for (const [from, to] of [
     [process.execPath, 'node'],
@@ -41,7 +43,7 @@ beforeAll(async () => {
   ] as const)
     await must('docker', 'cp', '--follow-link', from, `${engine.machine.container}:/opt/${to}`);
   deployment.environment = engine.environment;
-  useProgram(deployment, composingSnippet().replace("'messaging'", "'local'"));
+  useProgram(deployment, readmeProgramIn(BROKER.address.replace(/\d+$/, '0/24')));
 });
 
 afterAll(async () => {

@@ -1,7 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { engineImages } from '../../scripts/engine-images';
-import { composingSnippet } from '../docs/repository';
+import { composingSnippet, readmeProgramIn } from '../docs/repository';
 import { EmptyProject } from '../package/empty-project';
 import { Deployment } from './support/deployment';
 
@@ -10,22 +9,13 @@ const SUBNET = '172.30.27.0/24';
 const deployment = new Deployment({ prefix: PREFIX, subnet: SUBNET });
 const project = new EmptyProject();
 
-/** The README's application with one broker, the images of this engine, and names and addresses of its own. */
+/** The README's application with one broker, and names and addresses of its own. */
 function application(): string {
-  const { rabbitmq, proxy } = engineImages();
-  const changes = {
-    "'messaging'": "'local'",
-    "'orders'": `'${PREFIX}-orders'`,
-    "'front'": `'${PREFIX}-front'`,
-    'hosts: 3': 'hosts: 1',
-    "subnet: '172.29.1.0/24'": `subnet: '${SUBNET}', networkName: '${PREFIX}-network'`,
-    "rabbitmq: 'rabbitmq:4.3.5'": `rabbitmq: '${rabbitmq}'`,
-    "proxy: 'cdktf-brokers/proxy:3.2'": `proxy: '${proxy}'`,
-  };
-  return Object.entries(changes).reduce((text, [shown, own]) => {
-    if (!text.includes(shown)) throw new Error(`the README does not show ${shown}`);
-    return text.replace(shown, own);
-  }, composingSnippet());
+  return readmeProgramIn(SUBNET)
+    .replace("'orders'", `'${PREFIX}-orders'`)
+    .replace("'front'", `'${PREFIX}-front'`)
+    .replace('hosts: 3', 'hosts: 1')
+    .replace('{ subnet', `{ networkName: '${PREFIX}-network', subnet`);
 }
 
 afterAll(async () => {

@@ -10,7 +10,14 @@ import { below, EmptyProject, PEERS } from './empty-project';
 
 const execute = promisify(execFile);
 /** Besides `dist/lib`, `docs`, `images` and `examples`. */
-const TOP_FILES = ['CHANGELOG.md', 'CONTRIBUTING.md', 'LICENSE', 'README.md', 'package.json'];
+const TOP_FILES = [
+  'CHANGELOG.md',
+  'CONTRIBUTING.md',
+  'LICENSE',
+  'README.md',
+  'README.zh-CN.md',
+  'package.json',
+];
 
 const project = new EmptyProject();
 const installed = project.installed('cdktf-brokers');

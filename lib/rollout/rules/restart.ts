@@ -17,7 +17,11 @@ export async function restart(
   reason: string,
   io: RollOutIo,
 ): Promise<void> {
-  const run = { group, io };
+  const print = (line: string): void => {
+    // No file has changed.
+    if (!line.endsWith(`: changed ${reason}`)) io.print(line);
+  };
+  const run = { group, io: { ...io, print } };
   const targets = targetsOf(group);
   const all = targets.map((target): Found => ({
     ...target,

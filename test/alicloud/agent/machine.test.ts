@@ -50,6 +50,22 @@ describe('a command on a machine', () => {
     expect(readdirSync(assistant.box)).toEqual(['key']);
   });
 
+  it('answers in confidence, so that the cloud keeps no password that it prints', async () => {
+    const kept = vi.spyOn(assistant, 'run');
+    const input = `echo '${SECRET}'; echo why >&2; exit 4`;
+    expect(await machine.exec('sh', { input, isConfidential: true })).toEqual({
+      code: 4,
+      stdout: `${SECRET}\n`,
+      stderr: 'why\n',
+    });
+    const { output } = (await kept.mock.results.at(-1)?.value) as { output: string };
+    const packed = output.trim().split('\n').slice(1);
+    expect(packed.map((line) => Buffer.from(line, 'base64').toString('latin1', 0, 8))).toEqual([
+      'Salted__',
+      'Salted__',
+    ]);
+  });
+
   it('takes more input than one command has room for, in parts', async () => {
     const input = randomBytes(40_000);
     const { stdout } = await machine.exec('sha256sum; ls "$(dirname "$(dirname "$PWD")")" >/dev/null', {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { IGroupControl, IHostControl, RollOutError } from '../../../lib/rollout/rules/control';
+import { restart } from '../../../lib/rollout/rules/restart';
 import { rollOut } from '../../../lib/rollout/rules/roll-out';
 import { FakeClock } from './fake-clock';
 import { BOOT_MILLISECONDS, Declared, FakeService } from './fake-service';
@@ -108,6 +109,16 @@ export class FakeGroup {
       this.killAt = Infinity;
       this.points = 0;
     }
+  }
+
+  /** Restarts the members of `hosts` as the command does. */
+  public restart(...hosts: readonly string[]): Promise<void> {
+    const io = {
+      print: () => undefined,
+      now: () => this.clock.now(),
+      pause: (time: number) => this.clock.pause(time),
+    };
+    return restart(this.control(), ({ host }) => hosts.includes(host), 'by command', io);
   }
 
   /** What a run fails with. */

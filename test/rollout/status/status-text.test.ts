@@ -14,7 +14,7 @@ describe('the text of a status', () => {
   it('has one line a host, in columns', () => {
     const other = { ...BROKER, host: 'rabbitmq-10', configuration: '77aa0011' };
     expect(statusText([{ name: 'rabbitmq', hosts: [BROKER, other] }]).split('\n')).toEqual([
-      'rabbitmq',
+      'rabbitmq: 2 of 2 serve',
       '  rabbitmq-1   serves since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 3f2a91bc',
       '  rabbitmq-10  serves since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 77aa0011',
     ]);
@@ -31,6 +31,15 @@ describe('the text of a status', () => {
     expect(statusText([{ name: 'rabbitmq', hosts: [down, changed] }])).toMatch(
       /rabbitmq-2 {2}does not serve: its machine is stopped: deploy\n.* files 3f2a91bc, not as declared: \/etc\/brokers\/delivered\/0$/,
     );
+  });
+
+  it('has memory and disk against their limits, and who must not stop', () => {
+    const use = { memory: { usedMiB: 130, limitMiB: 1024 }, disk: { usedMiB: 20_480, limitMiB: 102_400 } };
+    const needed = { ...BROKER, ...use, mayStop: false, neededFor: 'a member is not up' };
+    const down = { ...BROKER, host: 'rabbitmq-2', problem: 'is exited' };
+    const [headline, first] = statusText([{ name: 'rabbitmq', hosts: [needed, down] }]).split('\n');
+    expect(headline).toBe('rabbitmq: 1 of 2 serve, 1 must not stop');
+    expect(first).toContain('memory 130 of 1024 MiB, disk 20 of 100 GiB, must not stop: a member is not up');
   });
 
   it('names the service where a host has several', () => {

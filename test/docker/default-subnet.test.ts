@@ -1,0 +1,33 @@
+import { App, TerraformStack, Testing } from 'cdktf';
+import { chooseSubnet } from '../../lib/docker/default-subnet';
+import { DockerPlatform } from '../../lib/docker/docker-platform';
+
+const app = new App();
+const FIRST = chooseSubnet(app, 'shop', []);
+
+describe('the default subnet', () => {
+  it('follows from the name of the network', () => {
+    expect(FIRST).toMatch(/^10\.213\.\d+\.0\/24$/);
+    expect([chooseSubnet(app, 'shop', []), chooseSubnet(app, 'mail', []) === FIRST]).toEqual([FIRST, false]);
+  });
+
+  it('avoids one in use, and stays when that is free again', () => {
+    const next = chooseSubnet(app, 'shop', [{ name: 'other', subnet: FIRST.replace('.0/24', '.128/25') }]);
+    expect(next).not.toBe(FIRST);
+    expect(chooseSubnet(app, 'shop', [{ name: 'shop', subnet: next }])).toBe(next);
+  });
+
+  it('is refused where all are in use', () => {
+    expect(() => chooseSubnet(app, 'shop', [{ subnet: '10.1.2.3/8' }])).toThrow(
+      'name a free network in subnet',
+    );
+  });
+
+  it('avoids that of another platform', () => {
+    const stack = new TerraformStack(new App(), 'test');
+    new DockerPlatform(stack, 'named', { subnet: FIRST });
+    new DockerPlatform(stack, 'chosen', { networkName: 'shop' });
+    const subnets = Testing.synth(stack).match(/(?<="subnet": ")[^"]+/g);
+    expect(new Set(subnets).size).toBe(2);
+  });
+});
