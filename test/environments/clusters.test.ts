@@ -59,7 +59,7 @@ describe("the clusters of the manual's example", () => {
     'consumer_timeout=600000',
     'x-delivery-limit:5',
     'routing_key:order.*',
-    'read:^(billing)$',
+    'read:^billing$',
     'log.retention.hours=72',
     'compression.type:zstd',
     '~cart:*',

@@ -15,6 +15,7 @@ const TOP_FILES = [
   'CONTRIBUTING.md',
   'LICENSE',
   'README.md',
+  'README.zh-CN.md',
   'environment.schema.json',
   'package.json',
 ];

@@ -1,0 +1,68 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from './engine';
+
+/** Names an engine to the `docker` command. With neither member, the command chooses. */
+export interface EngineName {
+  /** Address of the engine as in `DOCKER_HOST`. */
+  readonly engine?: string;
+  /** A Docker context, which has an address and may have certificates. */
+  readonly context?: string;
+}
+
+/** Returns the options that lead the `docker` command to an engine. */
+export function engineOptions({ engine, context }: EngineName): readonly string[] {
+  if (context !== undefined) return ['--context', context];
+  return engine === undefined ? [] : ['--host', engine];
+}
+
+/** The `docker` command of this machine against one engine. */
+export class DockerCommand extends Engine {
+  private readonly options: readonly string[];
+
+  public constructor(name: EngineName = {}) {
+    super();
+    this.options = engineOptions(name);
+  }
+
+  public override async attach(container: string, command: readonly string[]): Promise<number> {
+    const terminal = process.stdin.isTTY && process.stdout.isTTY ? ['--tty'] : [];
+    const words = [...this.options, 'exec', '--interactive', ...terminal, container, ...command];
+    const [code] = (await once(spawn('docker', words, { stdio: 'inherit' }), 'close')) as [number | null];
+    return code ?? 1;
+  }
+
+  public override run(
+    args: readonly string[],
+    input?: string | Buffer,
+    limitSeconds = LIMIT_SECONDS,
+  ): Promise<CommandResult> {
+    return new Promise((resolve, reject) => {
+      const child = spawn('docker', [...this.options, ...args], { stdio: ['pipe', 'pipe', 'pipe'] });
+      const output = { stdout: '', stderr: '' };
+      let late = false;
+      const limit = setTimeout(() => {
+        late = true;
+        child.kill('SIGKILL');
+      }, limitSeconds * 1000);
+      child.stdout.setEncoding('utf8').on('data', (text: string) => (output.stdout += text));
+      child.stderr.setEncoding('utf8').on('data', (text: string) => (output.stderr += text));
+      child.on('error', () => {
+        clearTimeout(limit);
+        reject(
+          new AgentError(
+            'the docker command was not found: install the Docker CLI on the machine that applies',
+          ),
+        );
+      });
+      child.on('close', (code) => {
+        clearTimeout(limit);
+        if (late) output.stderr += `\ndocker ${args[0] ?? ''} has not ended after ${limitSeconds} s`;
+        resolve({ code: late ? TIMED_OUT : (code ?? 1), ...output });
+      });
+      // A container that ends early closes the pipe; its exit code tells.
+      child.stdin.on('error', () => undefined);
+      child.stdin.end(input);
+    });
+  }
+}
