@@ -63,7 +63,7 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   if (isFree('kafka')) new KafkaStack(app, 'kafka', { images, subnet: '172.29.11.0/24' });
   if (isFree('zookeeper')) new ZooKeeperStack(app, 'zookeeper', { images, subnet: '172.29.12.0/24' });
   if (isFree('valkey')) new ValkeyStack(app, 'valkey', { images, subnet: '172.29.13.0/24' });
-  if (isFree('shop')) new ShopStack(app, 'shop', { images, subnet: '172.29.14.0/24' });
+  if (isFree('shop')) new ShopStack(app, 'shop', { subnet: '172.29.14.0/24' });
   for (const environment of environments) addEnvironment(app, environment, ProdStack);
   return app;
 }

@@ -1,27 +1,19 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
-import {
-  DockerPlatform,
-  HaproxyPair,
-  IImageSource,
-  KafkaCluster,
-  RabbitMqCluster,
-  ValkeyReplication,
-} from 'cdktf-brokers';
+import { DockerPlatform, HaproxyPair, KafkaCluster, RabbitMqCluster, ValkeyReplication } from 'cdktf-brokers';
 import { Construct } from 'constructs';
 
 /** Configures the shop's stack. */
 export interface ShopStackProps {
-  readonly images: IImageSource;
   readonly subnet: string;
 }
 
 /** RabbitMQ, Kafka and Valkey in one network, on the Docker engine of this machine. */
 export class ShopStack extends TerraformStack {
-  public constructor(scope: Construct, id: string, { images, subnet }: ShopStackProps) {
+  public constructor(scope: Construct, id: string, { subnet }: ShopStackProps) {
     super(scope, id);
 
     // Network: groups get their addresses in the order of this file, so add new ones at the end.
-    const platform = new DockerPlatform(this, 'docker', { images, subnet, networkName: id });
+    const platform = new DockerPlatform(this, 'docker', { subnet, networkName: id });
 
     // Orders wait in a quorum queue.
     const rabbitmq = new RabbitMqCluster(this, 'rabbitmq', {

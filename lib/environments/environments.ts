@@ -25,7 +25,7 @@ export type Environment = {
  */
 export function readEnvironments(
   folder: string,
-  variables: NodeJS.ProcessEnv,
+  variables: Readonly<Record<string, string | undefined>>,
   warn: (sentence: string) => void = () => undefined,
   taken: readonly string[] = [],
 ): readonly Environment[] {

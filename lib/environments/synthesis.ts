@@ -45,7 +45,7 @@ function plannedStacks(app: App): readonly TerraformStack[] {
  * Synthesises what `create` makes. Each file comes to its place whole, since another command may read it.
  * @param variables the process environment, in which cdktf looks for the folder
  */
-export function synthesise(variables: NodeJS.ProcessEnv, create: () => App): void {
+export function synthesise(variables: Record<string, string | undefined>, create: () => App): void {
   const folder = variables[FOLDER] ?? 'cdktf.out';
   mkdirSync(folder, { recursive: true });
   const own = mkdtempSync(join(folder, 'synthesis-'));

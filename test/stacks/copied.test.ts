@@ -73,8 +73,7 @@ describe('the program of prod', () => {
 });
 
 it('the shop has three products in one network, made of the classes that the tests load', () => {
-  const images = sources.Images.onEngine({ rabbitmq: 'a:1', kafka: 'b:1', valkey: 'c:1', proxy: 'd:1' });
-  const stack = new ShopStack(new App(), 'shop', { images, subnet: '172.29.14.0/24' });
+  const stack = new ShopStack(new App(), 'shop', { subnet: '172.29.14.0/24' });
   const groups = stack.node.children.filter((child) => child instanceof sources.ServerGroup);
   expect(groups.map(({ node }) => node.id)).toEqual(['rabbitmq', 'kafka', 'valkey']);
   const json = synthesised(stack);
