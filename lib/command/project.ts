@@ -21,7 +21,7 @@ export interface Chosen {
 /** The stacks of the project in the working directory. */
 export class Project {
   /**
-   * Runs the app of `cdktf.json` as `cdktf synth` would, with its output in a folder that goes with this process.
+   * Runs the app of `cdktf.json` as `cdktf synth` would. Its output goes with this process.
    * @throws Error when the stacks cannot be synthesised
    */
   public static synthesise(): Project {

@@ -20,7 +20,7 @@ export interface UsedNetwork {
 }
 
 /**
- * Returns the subnet that the network `name` has, or else the first free one from a place that its name fixes.
+ * Returns the subnet that the network `name` has, or else the first free one from a place that `name` fixes.
  * @throws ValidationError when none is free
  */
 export function chooseSubnet(subject: Construct, name: string, used: readonly UsedNetwork[]): string {
@@ -52,7 +52,7 @@ export function usedNetworks(engine: EngineName): readonly UsedNetwork[] {
   ];
 }
 
-/** Keeps a chosen subnet in the state, and refuses a plan with another. Servers have addresses in their data. */
+/** Keeps a chosen subnet in the state, and refuses a plan with another. Servers store their addresses. */
 export function pinSubnet(scope: Construct, subnet: string): TerraformData {
   return new TerraformData(scope, 'chosenSubnet', {
     input: subnet,

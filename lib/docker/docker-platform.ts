@@ -1,7 +1,7 @@
 import { Network } from '@cdktf/provider-docker/lib/network';
 import { DockerProvider } from '@cdktf/provider-docker/lib/provider';
 import { ITerraformDependable, Lazy, TerraformProvider, TerraformStack } from 'cdktf';
-import { Construct } from 'constructs';
+import { Construct, IConstruct } from 'constructs';
 import { isIPv4 } from 'node:net';
 import { FLOATING_INTERFACE, withServices } from '../compatibility/single-container';
 import { AddressPlan } from '../core/model/addresses';
@@ -249,7 +249,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   /** Lists the other platforms of the same engine within `scope`. */
-  #neighbours(scope: Construct): readonly DockerPlatform[] {
+  #neighbours(scope: IConstruct): readonly DockerPlatform[] {
     return scope.node
       .findAll()
       .filter((other): other is DockerPlatform => other instanceof DockerPlatform && other !== this)

@@ -34,7 +34,7 @@ export class ImageWorkshop {
 
   /**
    * Resolves to the name under which the engine has the image. Does nothing if it is there.
-   * @param architecture e.g. `arm64`. The name of an image for another processor than the engine's ends with it
+   * @param architecture e.g. `arm64`. It ends the name if the engine has another
    * @throws AgentError with the step that failed
    */
   public provide(order: ImageOrder, architecture?: string): Promise<string> {

@@ -70,7 +70,7 @@ export const TABLE = [
     suite: 'ci',
     runs: 'beside',
     needs: 'basic',
-    files: [...packaged('alicloud', 'api', 'package'), ...parsers('python-scripts', 'workflows')],
+    files: [...packaged('api', 'package'), ...parsers('python-scripts', 'workflows')],
   },
   {
     suite: 'ci',
@@ -80,6 +80,13 @@ export const TABLE = [
   },
   { suite: 'ci', runs: 'together', needs: 'images', files: e2e('contract', 'contract-second-lane') },
 
+  {
+    suite: 'extended',
+    runs: 'beside',
+    needs: 'basic',
+    affectedBy: [...DOCKER, ...ECS],
+    files: packaged('alicloud', 'cdktn'),
+  },
   {
     suite: 'extended',
     runs: 'beside',

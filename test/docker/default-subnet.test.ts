@@ -27,7 +27,7 @@ describe('the default subnet', () => {
     const stack = new TerraformStack(new App(), 'test');
     new DockerPlatform(stack, 'named', { subnet: FIRST });
     new DockerPlatform(stack, 'chosen', { networkName: 'shop' });
-    const subnets = Testing.synth(stack).match(/(?<="subnet": ")[^"]+/g);
+    const subnets = Testing.synth(stack, true).match(/(?<="subnet": ")[^"]+/g);
     expect(new Set(subnets).size).toBe(2);
   });
 });

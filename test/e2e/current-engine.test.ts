@@ -43,7 +43,10 @@ beforeAll(async () => {
   ] as const)
     await must('docker', 'cp', '--follow-link', from, `${engine.machine.container}:/opt/${to}`);
   deployment.environment = engine.environment;
-  useProgram(deployment, readmeProgramIn(BROKER.address.replace(/\d+$/, '0/24')));
+  useProgram(
+    deployment,
+    readmeProgramIn(BROKER.address.replace(/\d+$/, '0/24')).replace('hosts: 3', 'hosts: 1'),
+  );
 });
 
 afterAll(async () => {

@@ -83,7 +83,7 @@ export class AdvertisedAddresses {
     );
   }
 
-  /** Returns where the engine's machine publishes `inner`. A port of all addresses is named by the loopback. */
+  /** Returns where the engine's machine publishes `inner`. The loopback stands for all addresses. */
   public publishedAt(inner: Endpoint): Endpoint | undefined {
     const outer = this.published.get(`${inner.address}:${inner.port}`);
     return outer && { address: outer.address ?? '127.0.0.1', port: outer.port };

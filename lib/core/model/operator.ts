@@ -27,7 +27,7 @@ export interface ClientUser {
   readonly vhost?: string;
 }
 
-/** The programs of a product for people. They run in the service of the group's commands, and are not installed. */
+/** The programs of a product for people. They run in the service of the group's commands. */
 export interface ProductCommands {
   /** The product's own tools by name, logged in. Each gets the user's words as further arguments. */
   readonly tools: Readonly<Record<string, Command>>;

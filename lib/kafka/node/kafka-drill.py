@@ -69,7 +69,8 @@ def batch_of(value: bytes) -> bytes:
     """Writes one record without key or producer; see "Record Batch" in Kafka's documentation."""
     record = b"\0\0\0\1" + protocol.varint(2 * len(value)) + value + b"\0"
     now = int(time.time() * 1000)
-    checked = struct.pack(">hiqqqhii", 0, 0, now, now, -1, -1, -1, 1) + protocol.varint(2 * len(record)) + record
+    head = struct.pack(">hiqqqhii", 0, 0, now, now, -1, -1, -1, 1)
+    checked = head + protocol.varint(2 * len(record)) + record
     return struct.pack(">qiibI", 0, len(checked) + 9, -1, 2, checksum(checked)) + checked
 
 

@@ -24,10 +24,10 @@ def mqadmin(*words: str) -> None:
     with tempfile.TemporaryDirectory(dir="/run/rocketmq") as home:
         Path(home, "conf").mkdir()
         Path(home, "conf/tools.yml").write_text(json.dumps(login))
-        java = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", f"-Duser.home={home}", "-cp", "/opt/rocketmq/lib/*"]
+        java = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/rocketmq/lib/*"]
         variables = {"ROCKETMQ_HOME": home, "NAMESRV_ADDR": ";".join(CLUSTER["nameServers"].values())}
         tool = "org.apache.rocketmq.tools.command.MQAdminStartup"
-        code = subprocess.call([*java, tool, *words], env=os.environ | variables)
+        code = subprocess.call([*java, f"-Duser.home={home}", tool, *words], env=os.environ | variables)
     sys.exit(code)
 
 

@@ -26,8 +26,9 @@ def prepare() -> None:
     run("deleteall", ROOT)
     must("create", ROOT)
     declared = ensemble.declared()
-    modes = ensemble.from_each(declared.members, lambda at: ensemble.value_in(ensemble.ask(at, "srvr"), "Mode"))
-    print(declared.names(each for each, mode in modes.items() if mode == "leader"), "zookeeper")
+    states = ensemble.from_each(declared.members, lambda address: ensemble.ask(address, "srvr"))
+    leaders = [each for each, state in states.items() if ensemble.value_in(state, "Mode") == "leader"]
+    print(declared.names(leaders), "zookeeper")
 
 
 def start_shell() -> subprocess.Popen[str]:
