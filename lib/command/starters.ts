@@ -12,10 +12,8 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     lines: [
       'const version = brokers.RabbitMqVersion.V4_3;',
       "const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', { platform, version });",
-      "const user = cluster.addUser('app');",
-      "const orders = cluster.addQueue('orders');",
-      'orders.grantPublish(user);',
-      'orders.grantConsume(user);',
+      "cluster.addQueue('orders');",
+      "cluster.addUser('app', { permissions: [{ configure: '.*', write: '.*', read: '.*' }] });",
     ],
   },
   rocketmq: {
