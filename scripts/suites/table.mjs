@@ -83,7 +83,7 @@ export const TABLE = [
     suite: 'ci',
     runs: 'beside',
     needs: 'basic',
-    files: [...packaged('alicloud', 'api', 'package'), ...parsers('python-scripts', 'workflows')],
+    files: [...packaged('api', 'package'), ...parsers('python-scripts', 'workflows')],
   },
   {
     suite: 'ci',
@@ -93,6 +93,13 @@ export const TABLE = [
   },
   { suite: 'ci', runs: 'together', needs: 'images', files: e2e('contract', 'contract-second-lane') },
 
+  {
+    suite: 'extended',
+    runs: 'beside',
+    needs: 'basic',
+    affectedBy: [...DOCKER, ...ECS],
+    files: packaged('alicloud', 'cdktn'),
+  },
   {
     suite: 'extended',
     runs: 'beside',
