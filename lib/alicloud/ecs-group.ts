@@ -8,7 +8,7 @@ import { Fn, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { FormerName } from '../compatibility/former-group-name';
 import { describedByImage } from '../compatibility/single-container';
-import { Connections, ISecurityGroup } from '../core/connections/connections';
+import { Connections } from '../core/connections/connections';
 import { Port } from '../core/connections/port';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
@@ -16,7 +16,7 @@ import { GroupSpec, hostNamed, HostSpec, portsOf, secretsOf, volumesOf } from '.
 import { keepingLast } from '../core/model/last-answer';
 import { defined } from '../core/model/options';
 import { distinctPorts } from '../core/model/ports';
-import { PortSpec } from '../core/model/service';
+import { PortSpec, ServiceSpec } from '../core/model/service';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
 import { IPlacedGroup } from '../core/platform';
 import { dependsOn } from '../core/terraform/dependencies';
@@ -27,18 +27,17 @@ import { forFirstBoot, withoutUnused } from '../machine/first-scripts';
 import { assertMemory } from '../machine/machine-memory';
 import { SecretConditions } from '../rollout/delivery/secrets';
 import { Sections, shownFiles, shownOnce, shownServices } from '../rollout/delivery/shown-texts';
-import { DeclaredInstance } from './agent/instance';
 import { createDataDisk } from './data-disk';
 import { EcsPlatformProps } from './ecs-platform-props';
 import { keepDisks } from './former-disks';
 import { HaVip } from './havip';
-import { Disk, encryptionOf } from './machine';
+import { HostMachine, traitsOf } from './host-machine';
+import { ImageBucket } from './image-bucket';
+import { encryptionOf } from './machine';
 import { machineLifecycle, warnOfPendingChanges } from './machine-changes';
 import { cloudProtection, withoutDataDisks } from './machine-payment';
 import { MachineRollOut, MachineRollOutProps, RolledMachine } from './machine-roll-out';
-import { IVswitch } from './network';
 import { applyOverrides, overridesFor } from './overrides/apply-overrides';
-import { Overrides } from './overrides/overrides';
 import { PackedScripts } from './packed-scripts';
 import { PresentMachines } from './present-machines';
 import { SecurityGroup } from './security-group';
@@ -47,28 +46,18 @@ import { UndeclaredRules } from './undeclared-rules';
 import { UserData } from './user-data';
 import { resourcesOf, WaysIn } from './ways-in';
 
-/** The machine that a host runs on. */
-export interface HostMachine {
-  readonly instanceType: string;
-  readonly imageId: string;
-  readonly vswitch: IVswitch;
-  readonly systemDisk: Disk;
-  readonly dataDisk: Disk;
-  /** Whether the cloud keeps it apart from others of its group. */
-  readonly deploymentSet: boolean;
-  /** Groups that it is in, besides the firewall of its group. */
-  readonly securityGroups: readonly ISecurityGroup[];
-  readonly overrides: Overrides<string>;
-}
-
 /** Settings that an `EcsGroup` gets from its platform. */
 export interface EcsGroupProps extends Pick<
   MachineRollOutProps,
-  'spec' | 'after' | 'imageOf' | 'possibleHosts' | 'tags'
+  'spec' | 'after' | 'possibleHosts' | 'tags'
 > {
   readonly platform: EcsPlatformProps;
   /** By the name of the host. */
   readonly machines: ReadonlyMap<string, HostMachine>;
+  /** Names the image of a service on a machine. */
+  readonly imageOf: (service: ServiceSpec, machine: HostMachine) => string;
+  /** Holds the images. Absent where machines pull from a registry. */
+  readonly bucket: ImageBucket | undefined;
   readonly floatingAddress: string | undefined;
   /** Where the hosts send their clients. */
   readonly advertised: AdvertisedAddresses;
@@ -185,7 +174,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
   }
 
   private createReady(firewall: SecurityGroup, members: readonly ITerraformDependable[]): TerraformData {
-    const { spec, rollOut } = this.props;
+    const { spec, rollOut, after } = this.props;
     const delivered = (): GroupSpec => (rollOut === undefined ? this.onMachines(spec()) : spec());
     const shown = {
       services: Lazy.anyValue({ produce: () => shownServices(delivered().hosts) }),
@@ -199,6 +188,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         ...this.props,
         ...rollOut,
         members,
+        after: [...after, ...this.archives],
         machines: this.machines,
         shown,
         firewall: firewall.securityGroupId,
@@ -214,6 +204,11 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       triggersReplace: { hosts: this.hostNames, ...shown },
       dependsOn: [...members],
     });
+  }
+
+  /** Lists what must be done before a machine asks for an image. */
+  private get archives(): readonly ITerraformDependable[] {
+    return this.props.bucket === undefined ? [] : [this.props.bucket.filled];
   }
 
   private advertisedAddresses(): readonly string[] {
@@ -243,7 +238,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     scripts: PackedScripts,
   ): ITerraformDependable[] {
     const { props, deletionProtection, present } = this;
-    const { keyPair, password, ramRole, httpTokens } = props.platform;
+    const { keyPair, password, ramRole = props.bucket?.role, httpTokens } = props.platform;
     const machine = this.machineOf(host.name);
     const { systemDisk, dataDisk, vswitch } = machine;
     const firewalls = [group, ...machine.securityGroups];
@@ -262,7 +257,8 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const diskSerial = disk === undefined ? '' : Fn.substr(disk.id, 2, -1);
     const userData = new UserData(this, `${host.name}-user-data`, {
       platform: props.platform,
-      imageOf: props.imageOf,
+      imageOf: (service) => props.imageOf(service, machine),
+      bucket: props.bucket?.name,
       host: () => hostNamed(this.onMachines(props.spec()), host.name),
       leanHost: () => hostNamed(forFirstBoot(this.onMachines(props.spec())), host.name),
       scripts,
@@ -295,6 +291,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       dependsOn: dependsOn(this, [
         // Machines boot side by side. The roll-out waits for their dependencies.
         ...(props.rollOut === undefined ? props.after : []),
+        ...this.archives,
         ...(vswitch.egress === undefined ? [] : [vswitch.egress]),
       ]),
       // Starts a machine that was stopped by hand, or by a change that failed half-way.
@@ -340,20 +337,12 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       instanceId,
       waysIn,
       hasPayment: payment['instance_charge_type'] !== undefined,
-      instanceTraits: this.traitsOf(machine),
+      instanceTraits: traitsOf(machine, props.platform),
       userData,
       diskSerial,
       ...defined({ diskAttachment }),
     });
     return [instance, role, diskAttachment].filter((made) => made !== undefined);
-  }
-
-  /** Returns the traits that a roll-out changes, one machine at a time. */
-  private traitsOf({ instanceType, imageId, systemDisk }: HostMachine): DeclaredInstance {
-    const { keyPair, renewSystemDisks = false } = this.props.platform;
-    const { size: sizeGiB, encrypted, kmsKeyId } = systemDisk;
-    const image = { id: imageId, sizeGiB, encrypted, ...defined({ kmsKeyId }) };
-    return { type: instanceType, ...defined({ keyPair }), ...(renewSystemDisks ? { image } : {}) };
   }
 
   /** Shows a machine in the plan, which ignores the machine's user data. */

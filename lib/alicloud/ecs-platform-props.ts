@@ -1,6 +1,7 @@
 import { EngineSettings } from '../machine/boot/engine-settings';
 import { IImageSource } from '../core/images';
 import { ISecret } from '../core/model/secret';
+import { MirrorChoice } from '../images/mirrors';
 import { DockerInstallation } from './docker-installation';
 import { HttpTokens, MachineOptions, MachineResourceType } from './machine';
 import { IMachineImage } from './machine-image';
@@ -15,11 +16,38 @@ export interface RegistryLogin {
   readonly password: ISecret;
 }
 
+/** An OSS bucket in the machines' region that exists already. */
+export interface ExistingImageBucket {
+  readonly name: string;
+  /**
+   * Where the deploy uploads: an endpoint of OSS, or a domain that is bound to the bucket.
+   * Machines always use the internal endpoint.
+   * @default the variable `ALIBABA_CLOUD_ENDPOINT_OSS`, or else the region's public endpoint
+   */
+  readonly endpoint?: string;
+}
+
 /** Settings of an `EcsPlatform`. */
 export interface EcsPlatformProps {
   readonly network: INetwork;
-  /** Images of the containers, each with its registry: a machine never falls back to Docker Hub. */
-  readonly images: IImageSource;
+  /**
+   * Images of your own, each with its registry: a machine never falls back to Docker Hub.
+   * @default the deploy builds the images of this package, and hands them over through an OSS bucket
+   */
+  readonly images?: IImageSource;
+  /**
+   * Makes machines pull the package's images from this registry and namespace, instead of a bucket.
+   * `cdktf-brokers images --push REGISTRY` puts them there. Excludes `images`.
+   * @default none
+   */
+  readonly registry?: string;
+  /**
+   * The bucket for the package's images. Its archives stay after a destroy. Excludes `images` and `registry`.
+   * @default a private bucket that comes and goes with the stack
+   */
+  readonly imageBucket?: ExistingImageBucket;
+  /** Where the package's images are downloaded from: `'china'`, or addresses. @default the makers' own */
+  readonly mirrors?: MirrorChoice;
   /** @default the registry asks for no login */
   readonly registryLogin?: RegistryLogin;
   /** Image that the machines start from. A change reaches new machines only. */
@@ -45,7 +73,11 @@ export interface EcsPlatformProps {
    * @default none
    */
   readonly password?: ISecret;
-  /** Name of the RAM role of the machines, which secrets of KMS and OOS need. @default none */
+  /**
+   * Name of the RAM role of the machines, which secrets of KMS and OOS need.
+   * Where images come through a bucket, the role gets a policy to read them.
+   * @default a role that only reads the images; none with a registry
+   */
   readonly ramRole?: string;
   /**
    * Keeps the cloud from deleting machines, and Terraform from deleting data disks.

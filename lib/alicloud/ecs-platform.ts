@@ -3,8 +3,7 @@ import { Construct, IConstruct } from 'constructs';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup, HostSpec, volumesOf } from '../core/model/host';
-import { SoftwareSpec } from '../core/model/service';
-import { FLOATING_INTERFACE, withRole, withServices } from '../compatibility/single-container';
+import { FLOATING_INTERFACE, withServices } from '../compatibility/single-container';
 import { assertServices } from '../core/model/services';
 import { assertOptions } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
@@ -17,14 +16,16 @@ import {
   RoleAddressRequest,
 } from '../core/platform';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { EcsGroup, EcsGroupProps, HostMachine } from './ecs-group';
-import { EcsPlatformProps, RegistryLogin } from './ecs-platform-props';
+import { ContainerImages } from './container-images';
+import { EcsGroup } from './ecs-group';
+import { EcsPlatformProps } from './ecs-platform-props';
 import { assertFormerHosts, possibleHosts } from './former-disks';
+import { HostMachine } from './host-machine';
 import { assertReadsUserData, diskOf, MACHINE_TYPES } from './machine';
 import { MachineChoice } from './machine-choice';
 import { assertOwnUnits } from '../machine/machine-units';
 import { IVswitch, networkAreas } from './network';
-import { assertPublicImage } from './public-image';
+import { architectureOf, assertPublicImage } from './public-image';
 import { regionOfZone } from './region';
 import { assertTags, MOST_OF_MACHINE } from './tags';
 import { AgentProgram } from '../rollout/delivery/agent-program';
@@ -63,6 +64,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   private readonly floating = new Map<string, string>();
   private readonly groups: EcsGroup[] = [];
   private readonly machines: MachineChoice;
+  readonly #images: ContainerImages;
   private agent: AgentProgram | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
@@ -76,13 +78,12 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     assertIdentifiers(this, { keyPair: props.keyPair, ramRole: props.ramRole, httpTokens: props.httpTokens });
     assertOverrides(this, props.overrides, [...MACHINE_TYPES, ...GROUP_TYPES]);
     this.machines = new MachineChoice(this, props.machines);
-    assertOptions(this, props.registryLogin, OPTIONS.RegistryLogin, 'registryLogin');
     assertOptions(this, props.engine, ENGINE_SETTINGS, 'engine');
     if (props.keyPair !== undefined && props.password !== undefined) {
       throw new ValidationError(this, 'keyPair and password exclude each other: keep the key pair');
     }
     if (props.password !== undefined) assertSecret(this, 'password', props.password);
-    if (props.registryLogin !== undefined) this.assertLogin(props.registryLogin);
+    this.#images = new ContainerImages(this, props, { region: () => this.region, agent: () => this.#agent });
     assertReadsUserData(this, props.machineImage, props.httpTokens ?? 'required');
     this.assertReached();
     this.node.addValidation({
@@ -171,7 +172,6 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     for (const host of hosts) {
       this.assertOwnVolumes(host);
       assertOwnUnits(this, host);
-      for (const { software } of host.services) this.containerImage(software);
       if (this.groups.some((group) => group.instanceId(host.name) !== undefined)) {
         throw new ValidationError(this, `host name ${host.name} is used twice: rename one group`);
       }
@@ -184,12 +184,14 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       after,
       platform: props,
       machines: new Map(hosts.map((host) => [host.name, this.machineOf(name, host)])),
-      imageOf: ({ software }) => this.containerImage(software),
+      imageOf: ({ software }, { instanceType, imageId }) =>
+        this.#images.nameFor(software, architectureOf(instanceType, imageId)),
+      bucket: this.#images.bucket(tags),
       possibleHosts: possibleHosts(name, this.addressed.has(name)),
       tags,
       floatingAddress: this.floating.get(name),
       advertised: this.advertisedAddresses,
-      rollOut: props.rollOut === false ? undefined : this.rollOut(),
+      rollOut: props.rollOut === false ? undefined : { region: this.region, agent: this.#agent },
     });
     this.groups.push(group);
     return group;
@@ -214,10 +216,9 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return { areas: networkAreas(this.props.network), firewalls };
   }
 
-  /** Returns the settings that start the agent. */
-  private rollOut(): EcsGroupProps['rollOut'] {
+  get #agent(): AgentProgram {
     this.agent ??= new AgentProgram(this, 'agent', 'alicloud');
-    return { region: this.region, agent: this.agent };
+    return this.agent;
   }
 
   private imageFor(instanceType: string): string {
@@ -355,41 +356,5 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       dataDisk: diskOf(this, 'dataDisk', options.dataDisk ?? { sizeGiB: 100 }),
       vswitch: this.vswitchOf(name, address),
     };
-  }
-
-  private containerImage(software: SoftwareSpec): string {
-    const { images } = this.props;
-    const name = images.nameFor(this, withRole(software));
-    if (images.local) {
-      throw new ValidationError(
-        this,
-        `image ${name} is on the engine of one machine only: name it with a registry by Images.fromRegistry`,
-      );
-    }
-    const [registry = '', ...rest] = name.split('/');
-    if (rest.length === 0 || !(/[.:]/.test(registry) || registry === 'localhost')) {
-      throw new ValidationError(
-        this,
-        `image ${name} names no registry: write e.g. acme-registry-vpc.${this.region}.cr.aliyuncs.com/brokers/${name}, ` +
-          `or docker.io/${rest.length === 0 ? 'library/' : ''}${name} if Docker Hub is meant`,
-      );
-    }
-    if (!/^[\w.:@/-]+$/.test(name)) {
-      throw new ValidationError(this, `image ${name} has characters that no image name has`);
-    }
-    return name;
-  }
-
-  private assertLogin({ server, username, password }: RegistryLogin): void {
-    assertSecret(this, 'registryLogin.password', password);
-    if (!/^[\w.-]+(:\d+)?$/.test(server)) {
-      throw new ValidationError(this, `registryLogin.server must be host or host:port, got ${server}`);
-    }
-    if (!/^[\w.@+-]+$/.test(username)) {
-      throw new ValidationError(
-        this,
-        `registryLogin.username may have letters, digits and . _ @ + -, got ${username}`,
-      );
-    }
   }
 }

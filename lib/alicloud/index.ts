@@ -36,7 +36,7 @@ export { EcsPlatform } from './ecs-platform';
 export type { EcsPlatformProps } from './ecs-platform-props';
 export type { DiskOptions, HttpTokens, MachineOptions, MachineResourceType } from './machine';
 export { type IMachineImage, MachineImage, type MachineImageOptions } from './machine-image';
-export type { RegistryLogin } from './ecs-platform-props';
+export type { ExistingImageBucket, RegistryLogin } from './ecs-platform-props';
 export type { MachineOs } from '../machine/boot/docker-install';
 export type { EngineSettings } from '../machine/boot/engine-settings';
 export { NetworkPeering, type NetworkPeeringProps, type PeeredNetwork } from './network-peering';

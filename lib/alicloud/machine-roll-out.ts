@@ -16,7 +16,7 @@ import { UNFINISHED_TAG } from './agent/unfinished';
 import { MachineMemberships, MachineMembershipsProps, MemberMachine } from './machine-memberships';
 import { forceDeleteOf } from './machine-payment';
 import { ServicePlace } from '../machine/service-place';
-import { UserData, UserDataProps } from './user-data';
+import { UserData } from './user-data';
 import { RequestFile } from '../rollout/delivery/request-file';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { secretsDigest } from '../rollout/delivery/secrets';
@@ -46,7 +46,6 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
   readonly advertisedWays: () => readonly TerraformResource[];
   readonly region: string;
   readonly tags: Readonly<Record<string, string>>;
-  readonly imageOf: UserDataProps['imageOf'];
 }
 
 /**
@@ -167,7 +166,7 @@ export class MachineRollOut extends Construct {
   }
 
   private declareHost(host: HostSpec): MachineAgentHost {
-    const { request, props } = this;
+    const { request } = this;
     const { instance, diskSerial, userData, instanceTraits } = this.machine(host.name);
     const { machineFiles, machineScripts, machineSecrets } = userData;
     return {
@@ -177,9 +176,9 @@ export class MachineRollOut extends Construct {
       diskSerial,
       instance: instanceTraits,
       services: ServicePlace.allOn(host).map((place) => ({
-        ...declaredService(request, host, place.service, place.settings(props.imageOf(place.service))),
+        ...declaredService(request, host, place.service, place.settings(userData.imageOf(place.service))),
         image: {
-          name: props.imageOf(place.service),
+          name: userData.imageOf(place.service),
           kind: place.service.software.kind,
           needs: needsOf(place.service),
         },

@@ -7,7 +7,8 @@ import { assertRegion } from './region';
 import { OPTIONS } from './options.generated';
 
 const SUBJECT = 'state in OSS';
-const BUCKET = /^[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$/;
+/** Form of a bucket's name. */
+export const BUCKET_NAME = /^[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$/;
 /** See "Naming conventions" in the documentation of Tablestore. */
 const INSTANCE = /^[A-Za-z][A-Za-z0-9-]{1,14}[A-Za-z0-9]$/;
 const TABLE = /^[A-Za-z_]\w{0,254}$/;
@@ -107,7 +108,7 @@ export function keepStateInOss(scope: Construct, props: OssStateProps): OssBacke
 
 function assertNames(bucket: string, region: string, prefix: string): void {
   assertRegion(SUBJECT, region);
-  if (!BUCKET.test(bucket)) {
+  if (!BUCKET_NAME.test(bucket)) {
     throw new ValidationError(
       SUBJECT,
       `bucket must be 3 to 63 of a-z, 0-9 and inner hyphens, got "${bucket}": use the name of a bucket`,

@@ -1,7 +1,5 @@
-import { DataAlicloudSecurityGroupRules } from '@cdktf/provider-alicloud/lib/data-alicloud-security-group-rules';
-import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { AlicloudProvider } from '@cdktf/provider-alicloud/lib/provider';
-import { TerraformProvider, TerraformStack } from 'cdktf';
+import { TerraformDataSource, TerraformProvider, TerraformResource, TerraformStack } from 'cdktf';
 import { IConstruct } from 'constructs';
 import { defined } from '../core/model/options';
 import { ProviderIdentity } from './agent/credentials';
@@ -11,7 +9,7 @@ import { ProviderIdentity } from './agent/credentials';
  * Leaves out the block's keys, which would end up in the state.
  */
 export function providerIdentity(
-  made: Instance | DataAlicloudSecurityGroupRules,
+  made: TerraformResource | TerraformDataSource,
 ): ProviderIdentity | undefined {
   const providers = TerraformStack.of(made).node.findAll().filter(isAlicloudProvider);
   const own = providers.find((provider) =>

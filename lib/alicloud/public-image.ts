@@ -36,6 +36,12 @@ export function assertPublicImage(
   );
 }
 
+/** Names a machine's processor as Docker does. A public image tells it where the instance type is a token. */
+export function architectureOf(instanceType: string, imageId: string): 'amd64' | 'arm64' {
+  const ofImage = PUBLIC_ID.exec(imageId)?.[4]?.toLowerCase();
+  return ARM_FAMILY.test(instanceType) || ofImage === 'arm64' ? 'arm64' : 'amd64';
+}
+
 /** Names the system as a `MachineOs`. Returns nothing for other distributions, which may be compatible. */
 function systemOf(distribution: string, major: string, minor: string): string | undefined {
   switch (distribution) {

@@ -37,6 +37,14 @@ export function fetchProgram(): Part {
   return script(FETCH_PATH, pythonScript('fetch-secrets').text);
 }
 
+export function imageProgram(): Part {
+  return script(`${HOST_DIRECTORY}/fetch-image`, pythonScript('fetch-image').text);
+}
+
+export function hostScript(name: string): Part {
+  return script(`${HOST_DIRECTORY}/${name}`, nodeScript(`host-${name}`).text);
+}
+
 export function script(path: string, text: string): Part {
   return { path, permissions: '0755', kind: 'script', text };
 }

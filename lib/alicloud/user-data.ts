@@ -36,6 +36,8 @@ import {
   scriptsBesideMain,
   plain,
   fetchProgram,
+  hostScript,
+  imageProgram,
   script,
   packed,
   installFiles,
@@ -65,6 +67,8 @@ export interface UserDataProps {
   readonly leanHost: () => HostSpec;
   /** Image of the container of one of its services, with registry and tag. */
   readonly imageOf: (service: ServiceSpec) => string;
+  /** Name of the bucket with the images, usually a token. Absent where they come from a registry. */
+  readonly bucket: string | undefined;
   readonly platform: EcsPlatformProps;
   /** Scripts of the group. */
   readonly scripts: PackedScripts;
@@ -83,6 +87,7 @@ export class UserData extends Construct {
   public readonly base64: string;
   public readonly os: MachineOs;
   public readonly docker: DockerSource;
+  public readonly imageOf: UserDataProps['imageOf'];
   /** Terraform condition that the user data is within the cloud's limit. */
   private readonly fits: string;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
@@ -99,6 +104,7 @@ export class UserData extends Construct {
     super(scope, id);
     const { machineImage, docker, ramRole } = props.platform;
     this.os = machineImage.os;
+    this.imageOf = props.imageOf;
     this.docker = (docker ?? DockerInstallation.fromMirror()).source;
     this.hostScripts = this.readHostScripts();
     const scripts = this.parts().filter(({ kind }) => kind === 'script');
@@ -311,14 +317,13 @@ export class UserData extends Construct {
   }
 
   private readHostScripts(): readonly Part[] {
-    const hostScript = (name: string): Part =>
-      script(`${HOST_DIRECTORY}/${name}`, nodeScript(`host-${name}`).text);
     const places = this.places();
     return [
       hostScript('bootstrap'),
       hostScript('prepare'),
       hostScript('python'),
       ...(volumesOf(this.props.host()).length === 0 ? [] : [hostScript('data-disk')]),
+      ...(this.props.bucket === undefined ? [] : [imageProgram()]),
       script(`${HOST_DIRECTORY}/install-docker`, renderDockerInstall(this, this.os, this.docker)),
       ...scriptsBesideMain(places),
     ];
@@ -379,9 +384,10 @@ export class UserData extends Construct {
     const places = this.places();
     const values = {
       SERVICE: places.map(({ unit }) => unit).join(' '),
-      IMAGE: [...new Set(places.map(({ service }) => this.props.imageOf(service)))].join(' '),
+      IMAGE: [...new Set(places.map(({ service }) => this.imageOf(service)))].join(' '),
       REGISTRY: registryLogin?.server ?? '',
       REGISTRY_USER: registryLogin?.username ?? '',
+      ...(this.props.bucket === undefined ? {} : { BUCKET: this.props.bucket }),
       VOLUMES: places.flatMap(({ volumes }) => volumes).join(' '),
       DISK_SERIAL: diskSerial,
       DISK_TIMEOUT_SECONDS: String(DISK_TIMEOUT_SECONDS),

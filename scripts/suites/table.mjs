@@ -126,6 +126,7 @@ export const TABLE = [
     files: e2e('current-engine-services'),
   },
   { suite: 'extended', runs: 'beside', affectedBy: [...PRODUCTS, ...DOCKER], files: e2e('images') },
+  { suite: 'extended', runs: 'beside', affectedBy: [...VALKEY, ...ECS], files: e2e('image-bucket') },
   {
     suite: 'extended',
     runs: 'beside',

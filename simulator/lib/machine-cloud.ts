@@ -10,7 +10,7 @@ import { AlicloudProvider, AlicloudProviderOptions, startAlicloudProvider } from
 /** Settings of a cloud with machines. */
 export interface MachineCloudOptions extends Omit<AlicloudProviderOptions, 'machines'> {
   /**
-   * Where the certificate of KMS and OOS is kept. Machines then have a metadata service, and get secrets from both.
+   * Where the services keep their certificate and objects. Machines then have a metadata service, KMS, OOS and OSS.
    * @default there are no such services
    */
   readonly servicesFolder?: string;
@@ -21,6 +21,8 @@ export interface MachineCloud {
   readonly provider: AlicloudProvider;
   readonly instances: BootingInstances;
   readonly balancers: LoadBalancers;
+  /** Variables by which Terraform and the agents of a deploy take this cloud for the real one. */
+  readonly environment: Readonly<Record<string, string>>;
   /** Ends what runs in this process; machines and load balancers go on. */
   stop(): void;
 }
@@ -35,7 +37,7 @@ export async function startMachineCloud(
   machineProps: (name: string) => InstanceMachineProps = () => ({ image: 'docker' }),
   options: MachineCloudOptions = {},
 ): Promise<MachineCloud> {
-  const made: { cloud?: MachineCloud } = {};
+  const made: { cloud?: MachineCloud; services?: CloudServices | undefined } = {};
   const cloud = (): MachineCloud => {
     if (made.cloud === undefined) throw new Error('the cloud has no machines yet');
     return made.cloud;
@@ -49,6 +51,10 @@ export async function startMachineCloud(
   };
   const provider = await startAlicloudProvider({
     ...options,
+    before: async (operation, values) => {
+      await options.before?.(operation, values);
+      made.services?.buckets.prepareFor(operation);
+    },
     whileStopped: async (operation, values) => {
       await cloud().instances.stop(operation.id);
       await options.whileStopped?.(operation, values);
@@ -71,6 +77,7 @@ export async function startMachineCloud(
     servicesFolder === undefined
       ? undefined
       : await CloudServices.start(provider, network.gateway, servicesFolder);
+  made.services = services;
   const regionOf = (name: string): string | undefined =>
     provider.resources('alicloud_instance').find(({ values }) => values['host_name'] === name)?.region;
   const instances = new BootingInstances(
@@ -83,6 +90,7 @@ export async function startMachineCloud(
     provider,
     instances,
     balancers: new LoadBalancers(network, provider, engineImages().proxy),
+    environment: { ...provider.environment, ...services?.environment },
     stop: () => {
       provider.stop();
       services?.stop();

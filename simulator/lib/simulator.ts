@@ -64,7 +64,7 @@ export class Simulator {
 
   /** Variables by which Terraform and the agents of a deploy take this cloud for the real one. */
   public get environment(): Readonly<Record<string, string>> {
-    return this.cloud.provider.environment;
+    return this.cloud.environment;
   }
 
   public status(): SimulatorStatus {

@@ -16,6 +16,7 @@ import { provenCredentials, ProviderIdentity } from './credentials';
 import { assertAllDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
+import { uploadImages } from './image-upload';
 import { Instance } from './instance';
 import { leave } from './leave';
 import { Machine } from './machine';
@@ -34,6 +35,7 @@ function stored(name: string): unknown {
 }
 
 async function main(action: string | undefined): Promise<void> {
+  if (action === 'upload-images') return uploadImages(process.env, IO);
   const group = readRequest(process.env, action === 'roll-out') as MachineAgentGroup;
   await act(action, group).catch((error: unknown) => {
     fail(error, action === 'roll-out' ? group.stack : undefined);
@@ -100,7 +102,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, status, repair, leave, check-deletion, release or dissolve`,
+        `unknown action ${action ?? '(none)'}: upload-images, roll-out, remove-rules, status, repair, leave, check-deletion, release or dissolve`,
       );
   }
 }

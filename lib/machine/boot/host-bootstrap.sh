@@ -4,7 +4,7 @@
 set -eu
 
 here=/opt/brokers/host
-# SERVICE and IMAGE, one or several of each, REGISTRY and REGISTRY_USER
+# SERVICE and IMAGE, one or several of each, REGISTRY and REGISTRY_USER. BUCKET is set where no registry is.
 . "$here/settings"
 
 started=$(date +%s%N)
@@ -31,6 +31,7 @@ log_in() {
 # Pulls an image. `docker pull` has one exit code for all failures, so the state of the registry decides.
 # A registry that is up gets three tries: it refuses the name or the login, or the disk is full.
 pull_image() {
+  [ -z "${BUCKET:-}" ] || { timeout 1800 "$here/python" "$here/fetch-image" "$BUCKET" "$1"; return; }
   timeout 1800 docker pull --quiet "$1" >/dev/null && return
   case $1 in *[.:]*/*) ;; *) return 1 ;; esac
   for scheme in https http; do

@@ -6,11 +6,12 @@ import { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { InstanceMachineProps } from '../machines/instances';
 import { AlicloudProvider } from '../provider/provider';
+import { Buckets } from './buckets';
 import { answering } from './http';
 import { MetadataService } from './metadata-service';
 import { SecretStores } from './secret-stores';
 
-/** Where every instance finds its metadata service; here the stores of secrets as well. */
+/** Where every instance finds its metadata service; here the stores of secrets and the buckets as well. */
 const ADDRESS = '100.100.100.200';
 const STORES = ['kms', 'oos'];
 /** Regions whose stores have a certificate. */
@@ -28,12 +29,12 @@ const REGIONS = [
 ];
 const DAYS = 3650;
 
-/** The services that machines ask while they boot: their metadata, KMS and OOS. */
+/** The services that machines ask while they boot: their metadata, KMS, OOS and OSS. */
 export class CloudServices {
   /**
    * Starts them on this machine.
    * @param address by which the simulated machines reach it
-   * @param folder for the certificate, which machines go on trusting after a restart
+   * @param folder for the objects of buckets, and the certificate, which machines go on trusting after a restart
    */
   public static async start(
     cloud: AlicloudProvider,
@@ -43,19 +44,22 @@ export class CloudServices {
     const [certificate, key] = certificateIn(folder);
     const metadata = new MetadataService(cloud);
     const stores = new SecretStores(cloud, (token) => metadata.knows(token));
-    const services = new CloudServices(
-      address,
-      certificate,
-      createHttpServer(answering((request) => metadata.answer(request))),
-      createHttpsServer(
-        { cert: certificate, key },
-        answering((request) => stores.answer(request)),
-      ),
-    );
-    for (const server of [services.metadata, services.stores])
+    const buckets = new Buckets(cloud, join(folder, 'buckets'), (token) => metadata.roleWith(token));
+    const secrets = answering((request) => stores.answer(request));
+    const services = new CloudServices(address, certificate, buckets, {
+      metadata: createHttpServer(answering((request) => metadata.answer(request))),
+      stores: createHttpsServer({ cert: certificate, key }, (request, response) => {
+        if (request.headers.host?.endsWith('-internal.aliyuncs.com')) buckets.serveMachine(request, response);
+        else secrets(request, response);
+      }),
+      uploads: createHttpServer((request, response) => {
+        buckets.serveDeployer(request, response);
+      }),
+    });
+    for (const server of Object.values(services.servers))
       await new Promise<void>((resolve, reject) => {
         server.once('error', reject);
-        server.listen(0, address, resolve);
+        server.listen(0, server === services.servers.uploads ? '127.0.0.1' : address, resolve);
       });
     return services;
   }
@@ -63,14 +67,22 @@ export class CloudServices {
   private constructor(
     private readonly address: string,
     private readonly certificate: string,
-    private readonly metadata: Server,
-    private readonly stores: Server,
+    public readonly buckets: Buckets,
+    private readonly servers: Readonly<Record<'metadata' | 'stores' | 'uploads', Server>>,
   ) {}
 
-  /** What a machine of this region needs to find the stores, and to trust them. */
+  /** Variables by which a deploy finds OSS. */
+  public get environment(): Readonly<Record<string, string>> {
+    return { ALIBABA_CLOUD_ENDPOINT_OSS: `http://127.0.0.1:${portOf(this.servers.uploads)}` };
+  }
+
+  /** What a machine of this region needs to find the stores and today's buckets, and to trust them. */
   public machineProps(region: string): Pick<InstanceMachineProps, 'hosts' | 'authority'> {
-    const hosts = STORES.map((store) => [`${store}-vpc.${region}.aliyuncs.com`, ADDRESS] as const);
-    return { hosts: Object.fromEntries(hosts), authority: this.certificate };
+    const hosts = [
+      ...STORES.map((store) => `${store}-vpc.${region}.aliyuncs.com`),
+      ...this.buckets.hostsIn(region),
+    ];
+    return { hosts: Object.fromEntries(hosts.map((host) => [host, ADDRESS])), authority: this.certificate };
   }
 
   /** A script that leads a machine's requests here. It can be run again. */
@@ -81,8 +93,8 @@ export class CloudServices {
       `${table} -N ${chain} 2>/dev/null || ${table} -F ${chain}`,
       `${table} -C OUTPUT -j ${chain} 2>/dev/null || ${table} -A OUTPUT -j ${chain}`,
       ...[
-        { port: 80, server: this.metadata },
-        { port: 443, server: this.stores },
+        { port: 80, server: this.servers.metadata },
+        { port: 443, server: this.servers.stores },
       ].map(
         ({ port, server }) =>
           `${table} -A ${chain} -d ${ADDRESS} -p tcp --dport ${port} -j DNAT --to-destination ${this.address}:${portOf(server)}`,
@@ -91,7 +103,7 @@ export class CloudServices {
   }
 
   public stop(): void {
-    for (const server of [this.metadata, this.stores]) {
+    for (const server of Object.values(this.servers)) {
       server.close();
       server.closeAllConnections();
     }
@@ -106,7 +118,9 @@ function portOf(server: Server): number {
 function certificateIn(folder: string): readonly [certificate: string, key: string] {
   const [certificate, key] = [join(folder, 'services.crt'), join(folder, 'services.key')];
   if (!existsSync(certificate)) {
-    const names = REGIONS.map((region) => `DNS:*.${region}.aliyuncs.com`).join(',');
+    const names = REGIONS.map(
+      (region) => `DNS:*.${region}.aliyuncs.com,DNS:*.oss-${region}-internal.aliyuncs.com`,
+    ).join(',');
     execFileSync(
       'openssl',
       [

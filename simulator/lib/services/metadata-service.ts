@@ -30,6 +30,14 @@ export class MetadataService {
     return [...this.keys.values()].some(({ SecurityToken }) => SecurityToken === securityToken);
   }
 
+  /** Names the role of the instance that was given a security token. */
+  public roleWith(securityToken: string): string | undefined {
+    const instance = this.cloud
+      .resources('alicloud_instance')
+      .find(({ id }) => this.keys.get(id)?.SecurityToken === securityToken);
+    return instance === undefined ? undefined : this.roleOf(instance);
+  }
+
   public answer({ method, path, headers, from }: HttpRequest): Answer {
     const instance = this.cloud
       .resources('alicloud_instance')

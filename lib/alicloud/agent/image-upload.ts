@@ -1,0 +1,103 @@
+import { createHash } from 'node:crypto';
+import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
+import { Mirrors } from '../../images/mirrors';
+import { ImageOrder } from '../../images/order';
+import { ImageWorkshop } from '../../images/workshop';
+import { DockerCommand } from '../../rollout/agent/docker-command';
+import { Engine } from '../../rollout/agent/engine';
+import { variable } from '../../rollout/agent/request';
+import { RollOutIo } from '../../rollout/rules/control';
+import { provenCredentials, ProviderIdentity } from './credentials';
+import { BucketAddress, ObjectFile, OssApi } from './oss-api';
+
+const SAVE_SECONDS = 1800;
+const PROGRESS_MILLISECONDS = 10_000;
+
+/** Contents of `BROKERS_UPLOAD`. */
+export interface ImageUpload extends BucketAddress {
+  /** Account and role that the provider block names. */
+  readonly identity?: ProviderIdentity;
+  /** Folder with the recipes of the orders. */
+  readonly recipes: string;
+  readonly mirrors: Mirrors;
+  readonly images: readonly {
+    /** The name that the machines know it by. */
+    readonly name: string;
+    readonly order: ImageOrder;
+    readonly architecture: string;
+  }[];
+}
+
+/** Does the upload that `variables` describe, with this machine's engine and the provider's credentials. */
+export async function uploadImages(variables: NodeJS.ProcessEnv, io: RollOutIo): Promise<void> {
+  const request = JSON.parse(variable(variables, 'BROKERS_UPLOAD')) as ImageUpload;
+  const credential = await provenCredentials(variables, request.region, request.identity);
+  const oss = new OssApi(request, () => credential.getCredential(), variables);
+  await fillBucket(oss, new DockerCommand(), request, io);
+}
+
+/**
+ * Builds and uploads the images that the bucket lacks. Needs no engine when it has all.
+ * @throws AgentError with the step that failed
+ */
+export async function fillBucket(
+  oss: OssApi,
+  engine: Engine,
+  { bucket, recipes, mirrors, images }: ImageUpload,
+  io: RollOutIo,
+): Promise<void> {
+  const workshop = new ImageWorkshop(engine, { recipes, mirrors, print: io.print });
+  for (const { name, order, architecture } of images) {
+    // fetch-image.py finds an archive by the same rule.
+    const key = `${name.replace(':', '/')}.tar.gz`;
+    if (await oss.has(key)) {
+      io.print(`${name}: is in bucket ${bucket} already`);
+      continue;
+    }
+    const built = await workshop.provide(order, architecture);
+    await engine.require(['tag', built, name], `${built} cannot be named ${name}`);
+    const folder = mkdtempSync(join(tmpdir(), 'brokers-archive-'));
+    try {
+      io.print(`${name}: is being packed`);
+      const archive = await pack(engine, name, folder);
+      const size = `${Math.ceil(archive.bytes / 1e6)} MB`;
+      io.print(`${name}: uploading ${size} to bucket ${bucket}`);
+      let printed = io.now();
+      const onProgress = (sent: number): void => {
+        if (io.now() - printed < PROGRESS_MILLISECONDS) return;
+        printed = io.now();
+        io.print(`${name}: ${Math.floor((100 * sent) / archive.bytes)} % of ${size}`);
+      };
+      await oss.put(key, { ...archive, onProgress });
+      io.print(`${name}: is uploaded`);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  }
+}
+
+/** Writes a compressed archive of an image into `folder`. */
+async function pack(engine: Engine, name: string, folder: string): Promise<Omit<ObjectFile, 'onProgress'>> {
+  const [saved, path] = [join(folder, 'image.tar'), join(folder, 'image.tar.gz')];
+  await engine.require(['save', `--output=${saved}`, name], `${name} cannot be saved`, {
+    limitSeconds: SAVE_SECONDS,
+  });
+  const [md5, sha256] = [createHash('md5'), createHash('sha256')];
+  await pipeline(
+    createReadStream(saved),
+    createGzip(),
+    async function* (chunks: AsyncIterable<Buffer>) {
+      for await (const chunk of chunks) {
+        md5.update(chunk);
+        sha256.update(chunk);
+        yield chunk;
+      }
+    },
+    createWriteStream(path),
+  );
+  return { path, bytes: statSync(path).size, md5: md5.digest('base64'), sha256: sha256.digest('hex') };
+}

@@ -1,0 +1,181 @@
+import { createHash, createHmac } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { IncomingMessage, request as httpRequest } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { isIP } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { AgentError, pause } from '../../rollout/agent/engine';
+
+const ALGORITHM = 'OSS4-HMAC-SHA256';
+const UNSIGNED = 'UNSIGNED-PAYLOAD';
+/** How long a connection may be silent. */
+const SILENCE_MILLISECONDS = 120_000;
+const PAUSES_MILLISECONDS = [500, 2000, 8000];
+/** Refusals that another try may overcome. */
+const PASSING = ['RequestTimeout', 'InvalidDigest'];
+
+type Headers = Readonly<Record<string, string>>;
+
+/** Says where a bucket is. */
+export interface BucketAddress {
+  readonly bucket: string;
+  readonly region: string;
+  /** An endpoint of OSS, or a domain of the bucket. @default the provider's */
+  readonly endpoint?: string;
+}
+
+/** Keys of an account or a role. */
+export interface OssKeys {
+  readonly accessKeyId?: string | undefined;
+  readonly accessKeySecret?: string | undefined;
+  readonly securityToken?: string | undefined;
+}
+
+/** A file that becomes an object. */
+export interface ObjectFile {
+  readonly path: string;
+  readonly bytes: number;
+  /** In Base64. OSS checks it. */
+  readonly md5: string;
+  /** In hexadecimal. OSS keeps it, and machines check it. */
+  readonly sha256: string;
+  /** Gets the number of bytes that are on their way. */
+  readonly onProgress: (sent: number) => void;
+}
+
+interface Answer {
+  /** 0 where OSS has not answered. */
+  readonly status: number;
+  readonly code: string;
+  readonly message: string;
+}
+
+/** The two requests to OSS that an upload needs. The official SDK takes 18 MB in 92 packages. */
+export class OssApi {
+  private readonly url: URL;
+
+  /** Honours the provider's endpoint variables. */
+  public constructor(
+    private readonly address: BucketAddress,
+    private readonly keys: () => Promise<OssKeys>,
+    variables: NodeJS.ProcessEnv,
+  ) {
+    this.url = bucketUrl(address, variables);
+  }
+
+  /** @throws AgentError with the way out when OSS refuses */
+  public async has(key: string): Promise<boolean> {
+    // The answer to HEAD has no body that could name a refusal.
+    const answer = await this.patiently(() => this.send('GET', key, { range: 'bytes=0-0' }));
+    if (answer.code === 'NoSuchKey') return false;
+    this.assertDone(answer);
+    return true;
+  }
+
+  /** @throws AgentError with the way out when OSS refuses */
+  public async put(key: string, file: ObjectFile): Promise<void> {
+    const headers = {
+      'content-length': String(file.bytes),
+      'content-md5': file.md5,
+      'x-oss-meta-sha256': file.sha256,
+    };
+    this.assertDone(await this.patiently(() => this.send('PUT', key, headers, file)));
+  }
+
+  private async patiently(ask: () => Promise<Answer>): Promise<Answer> {
+    for (const milliseconds of PAUSES_MILLISECONDS) {
+      const answer = await ask();
+      if (answer.status > 0 && answer.status < 500 && !PASSING.includes(answer.code)) return answer;
+      await pause(milliseconds);
+    }
+    return ask();
+  }
+
+  private async send(method: string, key: string, given: Headers, file?: ObjectFile): Promise<Answer> {
+    const headers = signed({ ...this.address, method, key, headers: given }, await this.keys(), new Date());
+    const open = this.url.protocol === 'http:' ? httpRequest : httpsRequest;
+    const request = open(new URL(key, this.url), { method, headers, timeout: SILENCE_MILLISECONDS });
+    const content = file === undefined ? undefined : createReadStream(file.path);
+    try {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        request.on('response', resolve).on('error', reject);
+        request.on('timeout', () => request.destroy(new Error('the connection is silent')));
+        if (content === undefined) request.end();
+        content?.on('error', reject).pipe(request);
+        content?.on('data', () => file?.onProgress(content.bytesRead));
+      });
+      const body = await text(response);
+      const element = (name: string): string => new RegExp(`<${name}>([^<]*)<`).exec(body)?.[1] ?? '';
+      return { status: response.statusCode ?? 0, code: element('Code'), message: element('Message') };
+    } catch (error) {
+      const { code = 'no answer', message } = error as NodeJS.ErrnoException;
+      return { status: 0, code, message };
+    } finally {
+      content?.destroy();
+      request.destroy();
+    }
+  }
+
+  private assertDone({ status, code, message }: Answer): void {
+    if (status >= 200 && status < 300) return;
+    const { bucket, region } = this.address;
+    const advice: Readonly<Record<string, string>> = {
+      PublicEndpointForbidden:
+        'Accounts that activated OSS since 20 March 2025 cannot use a public endpoint in the Chinese mainland. ' +
+        `Deploy from a VPC of the region with ALIBABA_CLOUD_ENDPOINT_OSS=oss-${region}-internal.aliyuncs.com, ` +
+        'name a bucket with a domain of its own in imageBucket, or set registry',
+      AccessDenied: `${message} The deploy needs oss:GetObject and oss:PutObject on a bucket in ${region}`,
+      NoSuchBucket: `Create it in ${region}, or leave out imageBucket`,
+    };
+    throw new AgentError(
+      `bucket ${bucket} takes no images at ${this.url.host}: ${code || `HTTP ${status}`}. ${advice[code] ?? message}`,
+    );
+  }
+}
+
+/** Returns the address below which a bucket's objects are. Like the provider, puts it in the path of an IP. */
+export function bucketUrl({ bucket, region, endpoint }: BucketAddress, variables: NodeJS.ProcessEnv): URL {
+  const named =
+    [endpoint, variables['ALIBABA_CLOUD_ENDPOINT_OSS'], variables['OSS_ENDPOINT']].find(Boolean) ??
+    `oss-${region}.aliyuncs.com`;
+  const address = named.includes('://') ? named : `https://${named}`;
+  if (!URL.canParse(address))
+    throw new AgentError(
+      `the endpoint of OSS must be a host, got "${named}": write e.g. oss-${region}.aliyuncs.com`,
+    );
+  const { protocol, host, hostname, origin } = new URL(address);
+  if (isIP(hostname) !== 0) return new URL(`${origin}/${bucket}/`);
+  const isOfBucket = !hostname.endsWith('.aliyuncs.com') || hostname.startsWith(`${bucket}.`);
+  return new URL(isOfBucket ? origin : `${protocol}//${bucket}.${host}`);
+}
+
+/** Adds a signature of version 4 to headers in lower case. The key must need no escaping. */
+export function signed(
+  request: BucketAddress & { readonly method: string; readonly key: string; readonly headers: Headers },
+  { accessKeyId = '', accessKeySecret = '', securityToken = '' }: OssKeys,
+  now: Date,
+): Headers {
+  const time = now.toISOString().replace(/[-:]|\.\d+/g, '');
+  const headers = {
+    ...request.headers,
+    'x-oss-content-sha256': UNSIGNED,
+    'x-oss-date': time,
+    ...(securityToken ? { 'x-oss-security-token': securityToken } : {}),
+  };
+  const lines = Object.entries(headers)
+    .filter(([name]) => name === 'content-md5' || name.startsWith('x-oss-'))
+    .map(([name, value]) => `${name}:${value}`)
+    .sort();
+  const canonical = [request.method, `/${request.bucket}/${request.key}`, '', ...lines, '', '', UNSIGNED];
+  const scope = [time.slice(0, 8), request.region, 'oss', 'aliyun_v4_request'];
+  const digest = createHash('sha256').update(canonical.join('\n')).digest('hex');
+  const signature = [...scope, [ALGORITHM, time, scope.join('/'), digest].join('\n')].reduce<Buffer>(
+    (key, part) => createHmac('sha256', key).update(part).digest(),
+    Buffer.from(`aliyun_v4${accessKeySecret}`),
+  );
+  const credential = [accessKeyId, ...scope].join('/');
+  return {
+    ...headers,
+    authorization: `${ALGORITHM} Credential=${credential},Signature=${signature.toString('hex')}`,
+  };
+}

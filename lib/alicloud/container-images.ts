@@ -1,0 +1,128 @@
+import { Construct } from 'constructs';
+import { withRole } from '../compatibility/single-container';
+import { IImageSource } from '../core/images';
+import { ValidationError } from '../core/model/errors';
+import { assertOptions } from '../core/model/options';
+import { assertSecret } from '../core/model/secret';
+import { SoftwareSpec } from '../core/model/service';
+import { Mirrors, mirrorsOf } from '../images/mirrors';
+import { orderFor } from '../images/recipes';
+import { listBesideStack } from '../images/stack-images';
+import { assertRegistry, WantedImage } from '../images/wanted-image';
+import { EcsPlatformProps, RegistryLogin } from './ecs-platform-props';
+import { assertExistingBucket, ImageBucket, ImageBucketProps } from './image-bucket';
+import { OPTIONS } from './options.generated';
+
+/** Names the images of a platform's containers, and says how they reach the machines. */
+export class ContainerImages {
+  private readonly mirrors: Mirrors;
+  private readonly wanted = new Map<string, WantedImage>();
+  private made: ImageBucket | undefined;
+
+  /**
+   * @param place is asked with the first host
+   * @throws ValidationError for options that exclude each other, and for a malformed one
+   */
+  public constructor(
+    private readonly platform: Construct,
+    private readonly props: EcsPlatformProps,
+    private readonly place: {
+      readonly region: () => string;
+      readonly agent: () => ImageBucketProps['agent'];
+    },
+  ) {
+    const { registry, registryLogin, imageBucket } = props;
+    this.mirrors = mirrorsOf(platform, props.mirrors);
+    this.assertOneWay();
+    if (registry !== undefined) assertRegistry(platform, 'registry', registry);
+    if (imageBucket !== undefined) assertExistingBucket(platform, imageBucket);
+    if (registryLogin !== undefined) this.assertLogin(registryLogin);
+    listBesideStack(platform, () => [...this.wanted.values()]);
+  }
+
+  /** Returns the bucket, which the first call makes. Returns nothing where machines pull from a registry. */
+  public bucket(tags: ImageBucketProps['tags']): ImageBucket | undefined {
+    if (this.props.images !== undefined || this.props.registry !== undefined) return undefined;
+    this.made ??= new ImageBucket(this.platform, 'image-archives', {
+      platform: this.props,
+      region: this.place.region(),
+      agent: this.place.agent(),
+      tags,
+      mirrors: this.mirrors,
+      images: () => [...this.wanted.values()],
+    });
+    return this.made;
+  }
+
+  /**
+   * Returns the name of an image on machines with that processor.
+   * @throws ValidationError when there is no such image, or machines cannot pull it
+   */
+  public nameFor(software: SoftwareSpec, architecture: string): string {
+    const { images } = this.props;
+    const name = images === undefined ? this.own(software, architecture) : this.named(images, software);
+    const { kind, version: series } = software;
+    this.wanted.set(`${name} ${architecture}`, { name, kind, series, architecture, mirrors: this.mirrors });
+    return name;
+  }
+
+  private own(software: SoftwareSpec, architecture: string): string {
+    const name = `${orderFor(this.platform, software).name}-${architecture}`;
+    const { registry } = this.props;
+    return registry === undefined ? name : registry + name.slice(name.indexOf('/'));
+  }
+
+  private named(images: IImageSource, software: SoftwareSpec): string {
+    const name = images.nameFor(this.platform, withRole(software));
+    if (images.local) {
+      throw new ValidationError(
+        this.platform,
+        `image ${name} is on the engine of one machine only: name it with a registry by Images.fromRegistry`,
+      );
+    }
+    const [registry = '', ...rest] = name.split('/');
+    if (rest.length === 0 || !(/[.:]/.test(registry) || registry === 'localhost')) {
+      throw new ValidationError(
+        this.platform,
+        `image ${name} names no registry: write e.g. acme-registry-vpc.${this.place.region()}.cr.aliyuncs.com/brokers/${name}, ` +
+          `or docker.io/${rest.length === 0 ? 'library/' : ''}${name} if Docker Hub is meant`,
+      );
+    }
+    if (!/^[\w.:@/-]+$/.test(name)) {
+      throw new ValidationError(this.platform, `image ${name} has characters that no image name has`);
+    }
+    return name;
+  }
+
+  private assertOneWay(): void {
+    const ways = (['images', 'registry', 'imageBucket'] as const).filter(
+      (option) => this.props[option] !== undefined,
+    );
+    if (ways.length > 1) {
+      throw new ValidationError(this.platform, `${ways.join(' and ')} exclude each other: keep one`);
+    }
+    if (this.props.registryLogin === undefined || ways.some((way) => way !== 'imageBucket')) return;
+    throw new ValidationError(
+      this.platform,
+      'registryLogin needs a registry, but the images come through a bucket: set registry, or leave it out',
+    );
+  }
+
+  private assertLogin(login: RegistryLogin): void {
+    assertOptions(this.platform, login, OPTIONS.RegistryLogin, 'registryLogin');
+    const { server, username, password } = login;
+    assertSecret(this.platform, 'registryLogin.password', password);
+    if (!/^[\w.-]+(:\d+)?$/.test(server)) {
+      throw new ValidationError(
+        this.platform,
+        `registryLogin.server must be host or host:port, got ${server}`,
+      );
+    }
+    if (!/^[\w.@+-]+$/.test(username)) {
+      throw new ValidationError(
+        this.platform,
+        `registryLogin.username may have letters, digits and . _ @ + -, got ${username}`,
+      );
+    }
+  }
+}

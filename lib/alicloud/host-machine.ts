@@ -1,0 +1,31 @@
+import { ISecurityGroup } from '../core/connections/connections';
+import { defined } from '../core/model/options';
+import { DeclaredInstance } from './agent/instance';
+import { EcsPlatformProps } from './ecs-platform-props';
+import { Disk } from './machine';
+import { IVswitch } from './network';
+import { Overrides } from './overrides/overrides';
+
+/** The machine that a host runs on. */
+export interface HostMachine {
+  readonly instanceType: string;
+  readonly imageId: string;
+  readonly vswitch: IVswitch;
+  readonly systemDisk: Disk;
+  readonly dataDisk: Disk;
+  /** Whether the cloud keeps it apart from others of its group. */
+  readonly deploymentSet: boolean;
+  /** Groups that it is in, besides the firewall of its group. */
+  readonly securityGroups: readonly ISecurityGroup[];
+  readonly overrides: Overrides<string>;
+}
+
+/** Returns the traits that a roll-out changes, one machine at a time. */
+export function traitsOf(
+  { instanceType, imageId, systemDisk }: HostMachine,
+  { keyPair, renewSystemDisks = false }: EcsPlatformProps,
+): DeclaredInstance {
+  const { size: sizeGiB, encrypted, kmsKeyId } = systemDisk;
+  const image = { id: imageId, sizeGiB, encrypted, ...defined({ kmsKeyId }) };
+  return { type: instanceType, ...defined({ keyPair }), ...(renewSystemDisks ? { image } : {}) };
+}

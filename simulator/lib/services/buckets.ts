@@ -1,0 +1,140 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { createReadStream, createWriteStream, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { IncomingMessage, ServerResponse } from 'node:http';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { Operation } from '../provider/journal';
+import { AlicloudProvider } from '../provider/provider';
+import { spelled } from '../provider/values';
+
+const BUCKET = 'alicloud_oss_bucket';
+
+type Cloud = Pick<AlicloudProvider, 'resources'>;
+
+/** A statement of a RAM policy. */
+interface Statement {
+  readonly Effect: string;
+  readonly Action: string | readonly string[];
+  readonly Resource: string | readonly string[];
+}
+
+/** OSS, as far as a deploy puts objects there and machines get them. Signatures are not looked at. */
+export class Buckets {
+  /** @param roleWith names the role that a security token is of */
+  public constructor(
+    private readonly cloud: Cloud,
+    private readonly folder: string,
+    private readonly roleWith: (securityToken: string) => string | undefined,
+  ) {}
+
+  /** Lists the internal host names of a region's buckets. */
+  public hostsIn(region: string): readonly string[] {
+    return this.cloud
+      .resources(BUCKET)
+      .filter((bucket) => bucket.region === region)
+      .map(({ id }) => `${id}.oss-${region}-internal.aliyuncs.com`);
+  }
+
+  /** Empties a bucket that is to be deleted. @throws Error for one with objects and without `force_destroy` */
+  public prepareFor({ operation, type, id }: Operation): void {
+    if (operation !== 'delete' || type !== BUCKET || !existsSync(join(this.folder, id))) return;
+    const bucket = this.cloud.resources(BUCKET).find((each) => each.id === id);
+    if (bucket?.values['force_destroy'] !== true) throw new Error('BucketNotEmpty: the bucket has objects');
+    rmSync(join(this.folder, id), { recursive: true });
+  }
+
+  /** Answers a request whose path begins with the bucket. */
+  public serveDeployer(request: IncomingMessage, response: ServerResponse): void {
+    const [, bucket = '', ...key] = (request.url ?? '').split('/');
+    this.serve(request, response, bucket, key.join('/'), request.headers.authorization !== undefined);
+  }
+
+  /** Answers a request to an internal host name. Only the keys of a role with a fitting policy may read. */
+  public serveMachine(request: IncomingMessage, response: ServerResponse): void {
+    const [bucket = ''] = (request.headers.host ?? '').split('.');
+    const key = (request.url ?? '').slice(1);
+    const role = this.roleWith(String(request.headers['x-oss-security-token']));
+    this.serve(request, response, bucket, key, request.method === 'GET' && this.mayRead(role, bucket, key));
+  }
+
+  private serve(
+    request: IncomingMessage,
+    response: ServerResponse,
+    bucket: string,
+    key: string,
+    isAllowed: boolean,
+  ): void {
+    const file = join(this.folder, bucket, createHash('sha256').update(key).digest('hex'));
+    const drop = (): void => void response.destroy();
+    if (!this.cloud.resources(BUCKET).some(({ id }) => id === bucket)) refuse(response, 404, 'NoSuchBucket');
+    else if (!isAllowed) refuse(response, 403, 'AccessDenied');
+    else if (request.method === 'PUT') store(request, response, file).catch(drop);
+    else if (!existsSync(file)) refuse(response, 404, 'NoSuchKey');
+    else send(request, response, file).catch(drop);
+  }
+
+  private mayRead(role: string | undefined, bucket: string, key: string): boolean {
+    const attached = this.cloud
+      .resources('alicloud_ram_role_policy_attachment')
+      .filter(({ values }) => values['role_name'] === role)
+      .map(({ values }) => values['policy_name']);
+    return this.cloud
+      .resources('alicloud_ram_policy')
+      .filter(({ id }) => attached.includes(id))
+      .flatMap(
+        ({ values }) =>
+          (JSON.parse(spelled(values['policy_document'])) as { Statement: Statement[] }).Statement,
+      )
+      .some(
+        ({ Effect, Action, Resource }) =>
+          Effect === 'Allow' &&
+          covers(Action, 'oss:GetObject') &&
+          covers(Resource, `acs:oss:::${bucket}/${key}`),
+      );
+  }
+}
+
+function covers(patterns: string | readonly string[], name: string): boolean {
+  return [patterns].flat().some((pattern) => {
+    const pieces = pattern.split('*').map((piece) => piece.replace(/\W/g, '\\$&'));
+    return new RegExp(`^${pieces.join('.*')}$`).test(name);
+  });
+}
+
+/** Keeps an object with its metadata, once all of it has come and fits its `Content-MD5`. */
+async function store(request: IncomingMessage, response: ServerResponse, file: string): Promise<void> {
+  mkdirSync(dirname(file), { recursive: true });
+  const part = `${file}.${randomUUID()}`;
+  const md5 = createHash('md5');
+  try {
+    const written = pipeline(request, createWriteStream(part));
+    request.on('data', (chunk: Buffer) => md5.update(chunk));
+    await written;
+    const digest = md5.digest('base64');
+    if ((request.headers['content-md5'] ?? digest) !== digest) {
+      refuse(response, 400, 'InvalidDigest');
+      return;
+    }
+    const metadata = Object.entries(request.headers).filter(([name]) => name.startsWith('x-oss-meta-'));
+    writeFileSync(`${file}.json`, JSON.stringify(Object.fromEntries(metadata)));
+    renameSync(part, file);
+    response.end();
+  } finally {
+    rmSync(part, { force: true });
+  }
+}
+
+async function send(request: IncomingMessage, response: ServerResponse, file: string): Promise<void> {
+  const [, start, end] = /^bytes=(\d+)-(\d+)$/.exec(request.headers.range ?? '') ?? [];
+  const range = start === undefined ? undefined : { start: Number(start), end: Number(end) };
+  const metadata = JSON.parse(readFileSync(`${file}.json`, 'utf8')) as Record<string, string>;
+  await pipeline(
+    createReadStream(file, range),
+    response.writeHead(range === undefined ? 200 : 206, metadata),
+  );
+}
+
+function refuse(response: ServerResponse, status: number, code: string): void {
+  response.writeHead(status, { connection: 'close' }).end(`<Error><Code>${code}</Code></Error>`);
+}
