@@ -50,30 +50,33 @@ export async function fillBucket(
   { bucket, recipes, mirrors, images }: ImageUpload,
   io: RollOutIo,
 ): Promise<void> {
-  const workshop = new ImageWorkshop(engine, { recipes, mirrors, print: io.print });
+  const print = (line: string): void => {
+    io.print(line);
+  };
+  const workshop = new ImageWorkshop(engine, { recipes, mirrors, print });
   for (const { name, order, architecture } of images) {
     // fetch-image.py finds an archive by the same rule.
     const key = `${name.replace(':', '/')}.tar.gz`;
     if (await oss.has(key)) {
-      io.print(`${name}: is in bucket ${bucket} already`);
+      print(`${name}: is in bucket ${bucket} already`);
       continue;
     }
     const built = await workshop.provide(order, architecture);
     await engine.require(['tag', built, name], `${built} cannot be named ${name}`);
     const folder = mkdtempSync(join(tmpdir(), 'brokers-archive-'));
     try {
-      io.print(`${name}: is being packed`);
+      print(`${name}: is being packed`);
       const archive = await pack(engine, name, folder);
       const size = `${Math.ceil(archive.bytes / 1e6)} MB`;
-      io.print(`${name}: uploading ${size} to bucket ${bucket}`);
+      print(`${name}: uploading ${size} to bucket ${bucket}`);
       let printed = io.now();
       const onProgress = (sent: number): void => {
         if (io.now() - printed < PROGRESS_MILLISECONDS) return;
         printed = io.now();
-        io.print(`${name}: ${Math.floor((100 * sent) / archive.bytes)} % of ${size}`);
+        print(`${name}: ${Math.floor((100 * sent) / archive.bytes)} % of ${size}`);
       };
       await oss.put(key, { ...archive, onProgress });
-      io.print(`${name}: is uploaded`);
+      print(`${name}: is uploaded`);
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }

@@ -133,7 +133,7 @@ export class OssApi {
   }
 }
 
-/** Returns the address below which a bucket's objects are. Like the provider, puts it in the path of an IP. */
+/** Returns the address of a bucket. Behind an IP address the bucket is in the path, as with the provider. */
 export function bucketUrl({ bucket, region, endpoint }: BucketAddress, variables: NodeJS.ProcessEnv): URL {
   const named =
     [endpoint, variables['ALIBABA_CLOUD_ENDPOINT_OSS'], variables['OSS_ENDPOINT']].find(Boolean) ??

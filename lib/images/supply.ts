@@ -1,0 +1,134 @@
+/** The work of the command `images`. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { ValidationError } from '../core/model/errors';
+import { DockerCommand, EngineName } from '../rollout/agent/docker-command';
+import { AgentError, Engine } from '../rollout/agent/engine';
+import { Mirrors } from './mirrors';
+import { ImageOrder } from './order';
+import { orderFor, RECIPES_FOLDER } from './recipes';
+import { IMAGES_FILE, WantedImage } from './wanted-image';
+import { ImageWorkshop } from './workshop';
+
+const TRANSFER_SECONDS = 7200;
+
+type Print = (line: string) => void;
+
+/** An image of this package that a stack runs. */
+interface Job {
+  /** The name that the stack's hosts know it by. */
+  readonly name: string;
+  readonly order: ImageOrder;
+  /** @default the engine's */
+  readonly architecture?: string;
+  readonly mirrors: Mirrors;
+  readonly engine: Engine;
+}
+
+/** The part of `cdk.tf.json` with the variables of the agents. */
+interface SynthesisedStack {
+  readonly resource?: {
+    readonly terraform_data?: Readonly<Record<string, { readonly provisioner?: readonly Provisioner[] }>>;
+  };
+}
+
+interface Provisioner {
+  readonly 'local-exec'?: { readonly environment?: { readonly BROKERS_PREFLIGHT?: string } };
+}
+
+/** What the preflight of a Docker platform is told about images. */
+interface EngineOrders extends EngineName {
+  readonly orders?: readonly ImageOrder[];
+  readonly mirrors?: Mirrors;
+}
+
+/**
+ * Provides the images of a synthesised stack, and pushes them if there is a `registry`.
+ * @throws AgentError when the stack has none of this package, and with the step that failed
+ */
+export async function supplyImages(
+  stack: { readonly name: string; readonly directory: string },
+  registry: string | undefined,
+  print: Print,
+): Promise<void> {
+  const jobs = [...ofEngines(stack.directory), ...ofMachines(stack.directory, print)];
+  if (jobs.length === 0) throw new AgentError(`stack ${stack.name} runs no image that this package builds`);
+  if (registry !== undefined) assertOneArchitecture(jobs);
+  for (const job of jobs) {
+    if (registry === undefined) print(await provide(job, print));
+    else await push(job, `${registry}/${posix.basename(job.name)}`, print);
+  }
+}
+
+function ofEngines(directory: string): readonly Job[] {
+  const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as SynthesisedStack;
+  return Object.values(resource?.terraform_data ?? {})
+    .flatMap(({ provisioner = [] }) => provisioner)
+    .flatMap((each) => {
+      const request = JSON.parse(each['local-exec']?.environment?.BROKERS_PREFLIGHT ?? '{}') as EngineOrders;
+      const { orders = [], mirrors = {} } = request;
+      return orders.map((order) => ({
+        name: order.name,
+        order,
+        mirrors,
+        engine: new DockerCommand(request),
+      }));
+    });
+}
+
+function ofMachines(directory: string, print: Print): readonly Job[] {
+  const file = join(directory, IMAGES_FILE);
+  const wanted = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly WantedImage[]) : [];
+  return wanted.flatMap(({ kind, series: version, ...image }) => {
+    try {
+      return { ...image, order: orderFor(image.name, { kind, version }), engine: new DockerCommand() };
+    } catch (error) {
+      if (!(error instanceof ValidationError)) throw error;
+      print(`${image.name}: is left out, since this package builds no image for ${kind} ${version}`);
+      return [];
+    }
+  });
+}
+
+function assertOneArchitecture(jobs: readonly Job[]): void {
+  const twice = jobs.find((one) =>
+    jobs.some(({ name, architecture }) => name === one.name && architecture !== one.architecture),
+  );
+  if (twice === undefined) return;
+  throw new AgentError(
+    `image ${twice.name} runs on two kinds of processor, and a push has one: set registry instead of images`,
+  );
+}
+
+function provide({ engine, order, architecture, mirrors }: Job, print: Print): Promise<string> {
+  return new ImageWorkshop(engine, { recipes: RECIPES_FOLDER, mirrors, print }).provide(order, architecture);
+}
+
+async function push(job: Job, target: string, print: Print): Promise<void> {
+  const kept = await reasonToKeep(job, target);
+  if (kept !== undefined) {
+    print(`${target}: stays as it is, since ${kept}`);
+    return;
+  }
+  const built = await provide(job, print);
+  await job.engine.require(['tag', built, target], `${built} cannot be named ${target}`);
+  print(`${target}: pushing ${built}`);
+  await job.engine.require(
+    ['push', '--quiet', target],
+    `${target} cannot be pushed; check that its namespace exists, and run \`docker login\``,
+    { limitSeconds: TRANSFER_SECONDS },
+  );
+  print(`${target}: is pushed${job.name === target ? '' : `; the stack runs it as ${job.name}`}`);
+}
+
+/** Protects an image that a user has named, which may be their own work. */
+async function reasonToKeep(
+  { name, order, architecture, engine }: Job,
+  target: string,
+): Promise<string | undefined> {
+  if (architecture === undefined || name.includes(posix.basename(order.name))) return undefined;
+  if (name.includes('@')) return 'no build can have its digest';
+  const words = ['pull', '--quiet', `--platform=linux/${architecture}`, target];
+  const { code } = await engine.run(words, undefined, TRANSFER_SECONDS);
+  return code === 0 ? 'the registry has it' : undefined;
+}
