@@ -61,6 +61,8 @@ export class ImageBucket extends Construct {
     this.role = given ?? this.createRole(name);
     const policy = new ramPolicy.RamPolicy(this, 'policy', {
       policyName: name,
+      // Another bucket makes another version, and RAM deletes no policy with several.
+      force: true,
       policyDocument: allowing({
         Action: ['oss:GetObject'],
         Resource: [`acs:oss:*:*:${this.name}/${FOLDER}/*`],

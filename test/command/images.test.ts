@@ -23,9 +23,9 @@ const PUSH = '--push public.example.com/brokers';
 const DOCKER = `#!/bin/sh
 echo "$*" >>asked
 case "$*" in
-  *-arm64) echo arm64 ;;
   pull*:mine) ;;
   pull* | push*refusing*) echo denied >&2; exit 1 ;;
+  *-arm64) echo arm64 ;;
   *) echo amd64 ;;
 esac
 `;

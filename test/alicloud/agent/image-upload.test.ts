@@ -111,7 +111,7 @@ describe('the upload of images', () => {
   it('sends it again after an error of the server', async () => {
     refusals = [['PUT', 503, 'ServiceUnavailable']];
     await upload();
-    expect(stored).toBeDefined();
+    expect(gunzipSync(stored?.body ?? '').toString()).toBe('layers');
   });
 
   it.each([
