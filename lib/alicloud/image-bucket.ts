@@ -59,10 +59,9 @@ export class ImageBucket extends Construct {
         ...tagsOf(this, props.tags),
       }).id;
     this.role = given ?? this.createRole(name);
+    // RAM gets no tags: accounts of the international site cannot tag a policy.
     const policy = new ramPolicy.RamPolicy(this, 'policy', {
       policyName: name,
-      // Another bucket makes another version, and RAM deletes no policy with several.
-      force: true,
       policyDocument: allowing({
         Action: ['oss:GetObject'],
         Resource: [`acs:oss:*:*:${this.name}/${FOLDER}/*`],
@@ -91,7 +90,6 @@ export class ImageBucket extends Construct {
         Action: 'sts:AssumeRole',
         Principal: { Service: ['ecs.aliyuncs.com'] },
       }),
-      ...tagsOf(this, this.props.tags),
     }).id;
   }
 
