@@ -6,6 +6,7 @@ import { certificatesCommand } from './certificates';
 import { cliCommand } from './cli';
 import { connectCommand } from './connect';
 import { drillCommand } from './drill';
+import { imagesCommand } from './images';
 import { initCommand } from './init';
 import { logsCommand } from './logs';
 import { repairCommand } from './repair';
@@ -36,6 +37,7 @@ for (const each of [
   drillCommand(),
   repairCommand(),
   supportCommand(),
+  imagesCommand(),
   certificatesCommand(),
 ])
   program.addCommand(

@@ -17,6 +17,7 @@ import { provenCredentials, ProviderIdentity } from './credentials';
 import { assertAllDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
+import { uploadImages } from './image-upload';
 import { Instance } from './instance';
 import { leave } from './leave';
 import { Machine } from './machine';
@@ -39,6 +40,7 @@ function turnOf({ stack, region }: MachineAgentGroup): StackTurn {
 }
 
 async function main(action: string | undefined): Promise<void> {
+  if (action === 'upload-images') return uploadImages(process.env, IO);
   const group = readRequest(process.env, action === 'roll-out') as MachineAgentGroup;
   const work = (): Promise<void> => act(action, group);
   await (action === 'operate' ? work() : turnOf(group).deploying(IO, work)).catch((error: unknown) => {
@@ -103,7 +105,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: roll-out, remove-rules, operate, leave, check-deletion, release or dissolve`,
+        `unknown action ${action ?? '(none)'}: upload-images, roll-out, remove-rules, operate, leave, check-deletion, release or dissolve`,
       );
   }
 }

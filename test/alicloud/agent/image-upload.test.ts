@@ -1,0 +1,175 @@
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync, existsSync } from 'node:fs';
+import { createServer, IncomingHttpHeaders } from 'node:http';
+import { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
+import { fillBucket, ImageUpload } from '../../../lib/alicloud/agent/image-upload';
+import { bucketUrl, OssApi, signed } from '../../../lib/alicloud/agent/oss-api';
+import { pythonScript } from '../../../lib/core/node/script';
+import { IO } from '../../../lib/rollout/agent/console';
+import { CommandResult, Engine } from '../../../lib/rollout/agent/engine';
+import { run } from '../../../scripts/command';
+
+const NAME = 'cdktf-brokers/valkey:9.1-0123-amd64';
+const KEY = 'cdktf-brokers/valkey/9.1-0123-amd64.tar.gz';
+const KEYS = { accessKeyId: 'id', accessKeySecret: 'secret', securityToken: 'token-of-the-role' };
+const REQUEST: ImageUpload = {
+  ...{ bucket: 'acme', region: 'cn-hangzhou', recipes: '', mirrors: {} },
+  images: [
+    { name: NAME, order: { name: 'cdktf-brokers/valkey:9.1-0123', kind: 'valkey' }, architecture: 'amd64' },
+  ],
+};
+const METADATA: Readonly<Record<string, string>> = {
+  '/latest/api/token': 'token',
+  '/latest/meta-data/region-id': 'cn-hangzhou',
+  '/latest/meta-data/ram/security-credentials/': 'role',
+  '/latest/meta-data/ram/security-credentials/role': JSON.stringify({
+    AccessKeyId: KEYS.accessKeyId,
+    AccessKeySecret: KEYS.accessKeySecret,
+    SecurityToken: KEYS.securityToken,
+  }),
+};
+
+/** An engine that has every image. */
+class FullEngine extends Engine {
+  public readonly asked: string[] = [];
+
+  public override run([action = '', output = '']: readonly string[]): Promise<CommandResult> {
+    this.asked.push(action);
+    if (action === 'save') writeFileSync(output.replace('--output=', ''), 'layers');
+    return Promise.resolve({ code: 0, stdout: 'amd64', stderr: '' });
+  }
+}
+
+let stored: { body: Buffer; readonly headers: IncomingHttpHeaders } | undefined;
+let asked: IncomingHttpHeaders;
+/** Answers that come before the right ones. */
+let refusals: (readonly [method: string, status: number, code: string])[];
+let host: string;
+
+const server = createServer((request, response) => {
+  void buffer(request).then((body) => {
+    const { method, url = '', headers } = request;
+    if (url in METADATA) return response.end(METADATA[url]);
+    asked = headers;
+    const refusal = refusals[0]?.[0] === method ? refusals.shift() : undefined;
+    if (refusal === undefined && method === 'PUT') stored = { body, headers };
+    const [, status, code] = refusal ?? (stored && url.endsWith(KEY) ? [] : [method, 404, 'NoSuchKey']);
+    if (status !== undefined)
+      return response.writeHead(status).end(`<Code>${code}</Code><Token>${KEYS.securityToken}</Token>`);
+    return response
+      .setHeader('x-oss-meta-sha256', stored?.headers['x-oss-meta-sha256'] ?? '')
+      .end(stored?.body);
+  });
+});
+
+beforeAll(async () => {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+});
+beforeEach(() => {
+  [stored, refusals] = [undefined, []];
+});
+afterAll(() => void server.close());
+
+/** Returns what the engine was asked. */
+async function upload(): Promise<readonly string[]> {
+  const engine = new FullEngine();
+  const oss = new OssApi(REQUEST, () => Promise.resolve(KEYS), { OSS_ENDPOINT: `http://${host}` });
+  await fillBucket(oss, engine, REQUEST, { ...IO, print: () => undefined });
+  return engine.asked;
+}
+
+/** Runs the machine's program. `loaded` is what its engine has got. */
+async function fetchImage(): Promise<{ code: number; output: string; loaded: Buffer | undefined }> {
+  const folder = mkdtempSync(join(tmpdir(), 'fetch-image-'));
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true });
+  });
+  const file = join(folder, 'loaded');
+  writeFileSync(join(folder, 'docker'), `#!/bin/sh\ncat >${file}\n`, { mode: 0o755 });
+  const words = ['acme', NAME, `--metadata=${host}`, `--url=http://${host}`];
+  const { code, output } = await run('python3', ['-c', pythonScript('fetch-image').text, ...words], {
+    env: { PATH: `${folder}:${process.env['PATH'] ?? ''}` },
+  });
+  return { code, output, loaded: existsSync(file) ? readFileSync(file) : undefined };
+}
+
+describe('the upload of images', () => {
+  it('sends an archive with its checksum once, and needs no engine after that', async () => {
+    expect(await upload()).toContain('save');
+    const { body = Buffer.alloc(0), headers } = stored ?? {};
+    expect(gunzipSync(body).toString()).toBe('layers');
+    expect(headers?.['content-md5']).toBe(createHash('md5').update(body).digest('base64'));
+    expect(await upload()).toEqual([]);
+  });
+
+  it('sends it again after an error of the server', async () => {
+    refusals = [['PUT', 503, 'ServiceUnavailable']];
+    await upload();
+    expect(gunzipSync(stored?.body ?? '').toString()).toBe('layers');
+  });
+
+  it.each([
+    ['PublicEndpointForbidden', 'ALIBABA_CLOUD_ENDPOINT_OSS=oss-cn-hangzhou-internal.aliyuncs.com'],
+    ['AccessDenied', 'needs oss:GetObject and oss:PutObject'],
+    ['NoSuchBucket', 'Create it in cn-hangzhou'],
+  ])('names the way out of %s', async (code, way) => {
+    refusals = [['GET', 403, code]];
+    await expect(upload()).rejects.toThrow(way);
+  });
+
+  it.each([
+    [undefined, 'https://acme.oss-cn-hangzhou.aliyuncs.com/'],
+    ['oss-cn-hangzhou-internal.aliyuncs.com', 'https://acme.oss-cn-hangzhou-internal.aliyuncs.com/'],
+    ['acme.oss-accelerate.aliyuncs.com', 'https://acme.oss-accelerate.aliyuncs.com/'],
+    ['images.example.com', 'https://images.example.com/'],
+  ])('finds the bucket by endpoint %s', (endpoint, url) => {
+    expect(bucketUrl(REQUEST, { ALIBABA_CLOUD_ENDPOINT_OSS: endpoint }).href).toBe(url);
+  });
+
+  it('signs as ali-oss 6.23 does', () => {
+    const headers = {
+      'content-md5': '1B2M2Y8AsgTpgAmY7PhCfg==',
+      'x-oss-meta-sha256': 'abc',
+      'content-length': '0',
+    };
+    const request = { ...REQUEST, method: 'PUT', key: KEY, headers };
+    expect(
+      signed(request, { ...KEYS, securityToken: 'token' }, new Date('2026-12-23T02:40:00Z')),
+    ).toMatchObject({
+      authorization:
+        'OSS4-HMAC-SHA256 Credential=id/20261223/cn-hangzhou/oss/aliyun_v4_request,' +
+        'Signature=7c411d368b4fa9953ae86b990d79739e3013af42fccde25c41db13f711a9a150',
+    });
+  });
+});
+
+describe("a machine's download", () => {
+  it('loads what was uploaded, and signs alike', async () => {
+    await upload();
+    expect(await fetchImage()).toEqual({ code: 0, output: '', loaded: stored?.body });
+    const time = String(asked['x-oss-date']).replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:');
+    const request = { ...REQUEST, method: 'GET', key: KEY, headers: {} };
+    expect(asked).toMatchObject(signed(request, KEYS, new Date(time)));
+  });
+
+  it('loads no archive that differs from its checksum', async () => {
+    await upload();
+    if (stored !== undefined) stored.body = stored.body.subarray(1);
+    const { code, output, loaded } = await fetchImage();
+    expect([code, loaded]).toEqual([1, undefined]);
+    expect(output).toContain('differs from its checksum');
+  });
+
+  it('names a refusal without the token', async () => {
+    refusals = [['GET', 403, 'AccessDenied']];
+    const { output } = await fetchImage();
+    expect(output).toContain("AccessDenied: allow the machine's RAM role oss:GetObject");
+    expect(output).not.toContain(KEYS.securityToken);
+  });
+});
