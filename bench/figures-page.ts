@@ -25,6 +25,13 @@ interface Question {
 
 /** The rows of the table of speed, in their order. */
 export const QUESTIONS: readonly Question[] = [
+  { what: 'Install from a git URL', part: 'Newcomer', answer: 'install from a git URL' },
+  {
+    what: 'RabbitMQ: empty folder to a cluster, without a registry',
+    part: 'Newcomer',
+    answer: 'empty folder to serving',
+  },
+  { what: 'RabbitMQ: `status` of five hosts', part: 'Newcomer', answer: 'status of five hosts' },
   {
     what: 'RabbitMQ: deploy three brokers and two proxies',
     part: 'Deploy',

@@ -6,6 +6,7 @@ import { measureDeploy } from './deploy';
 import { withPart, writeMeasurements } from './figures-page';
 import { measureKafka } from './kafka';
 import { load, machine, quietLoad } from './machine';
+import { measureNewcomer } from './newcomer';
 import { measurePlans } from './plans';
 import { measureProd } from './prod';
 import { Figure, isKept, Part, partAsText } from './report';
@@ -18,6 +19,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   prod: measureProd,
   plans: measurePlans,
   deploy: measureDeploy,
+  newcomer: measureNewcomer,
   boot: measureBoot,
   'day-two': measureDayTwo,
   throughput: measureThroughput,

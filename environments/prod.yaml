@@ -11,8 +11,9 @@ instanceType: ecs.g8i.large
 image: ubuntu_24_04_x64_20G_alibase_20260828.vhd
 os: ubuntu-24.04
 
-# Yours: a registry that the machines reach inside the VPC, with the images that `npm run images -- --push` puts there.
-registry: acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers
+# The deploy builds the images on this machine's Docker, and hands them over through an OSS bucket.
+# Machines pull them instead if you name a registry, filled by `npx cdktf-brokers images prod --push REGISTRY`.
+# registry: acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers
 
 frontEnd: slb
 # Networks that may connect to AMQP, and networks that may open the management pages.

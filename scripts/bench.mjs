@@ -7,7 +7,18 @@ import { ROOT } from './setup/paths.mjs';
 import { runMain } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
-const PARTS = ['synth', 'prod', 'plans', 'deploy', 'boot', 'day-two', 'throughput', 'rocketmq', 'kafka'];
+const PARTS = [
+  'synth',
+  'prod',
+  'plans',
+  'deploy',
+  'newcomer',
+  'boot',
+  'day-two',
+  'throughput',
+  'rocketmq',
+  'kafka',
+];
 /** Parts that need no Docker engine. */
 const PROCESSES = ['synth', 'prod'];
 const HELP = `Usage: npm run bench [-- OPTION]
@@ -21,6 +32,7 @@ that does nothing else.
                   prod         a synth of environments/prod.yaml; bytes of user data; needs Terraform (1 min)
                   plans        terraform plan with 1,000 and 4,000 queues, and of one queue more (5 min)
                   deploy       cdktf deploy against plain docker run of the same containers (5 min)
+                  newcomer     an install, the first cluster without a registry, and its status (6 min)
                   boot         machines with the user data of prod, from power-on until all serve (3 min)
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven

@@ -48,7 +48,7 @@ export class ProdStack extends TerraformStack {
     // Machines: one instance for each host. Brokers are spread over three zones; a floating address lives in one.
     const platform = new EcsPlatform(this, 'ecs', {
       network,
-      images: environmentImages(settings),
+      ...environmentImages(settings),
       machineImage: MachineImage.of(settings.image, settings.os),
       machines: {
         rabbitmq: { instanceType, dataDisk: { sizeGiB: settings.dataDiskGiB } },

@@ -18,6 +18,7 @@ import {
 const SHARED_IDS = ['alicloud', 'backend', 'ecs', 'names', 'network'];
 /** A slot takes 20 addresses, and 12 of them fit into a vSwitch of 256. */
 const MOST_SLOTS = 12;
+const MISSING = { slot: `give each cluster a number of its own from 1 to ${MOST_SLOTS}, and keep it` };
 
 const clusterName = v.pipe(
   v.string(),
@@ -67,11 +68,9 @@ const USERS = 'Users by name. Each gets a password of its own.';
 const version = v.optional(about("Release series, e.g. '4.3'.", releaseSeries));
 
 const COMMON = {
-  slot: v.optional(
-    about(
-      'Chooses the addresses of its machines. Defaults to its position among the clusters.',
-      whole(1, MOST_SLOTS),
-    ),
+  slot: about(
+    'A number of its own, which decides the addresses of its machines. Never change it.',
+    whole(1, MOST_SLOTS),
   ),
   hosts: v.optional(about('Number of machines.', whole(1))),
   instanceType: v.optional(about("Instance type. Defaults to the environment's.", text)),
@@ -112,122 +111,137 @@ const COMMON = {
   ),
 };
 
-const RABBITMQ = section({
-  product: v.literal('rabbitmq'),
-  ...COMMON,
-  version,
-  exchanges: byName('Exchanges by name.', {
-    type: v.optional(oneOf('direct', 'fanout', 'topic', 'headers')),
-  }),
-  queues: byName('Queues by name.', {
-    type: v.optional(oneOf('quorum', 'classic', 'stream')),
-    bindings: v.optional(
-      about('Routing keys by the name of an exchange.', v.record(text, texts, 'must be lists by name')),
+const RABBITMQ = section(
+  {
+    product: v.literal('rabbitmq'),
+    ...COMMON,
+    version,
+    exchanges: byName('Exchanges by name.', {
+      type: v.optional(oneOf('direct', 'fanout', 'topic', 'headers')),
+    }),
+    queues: byName('Queues by name.', {
+      type: v.optional(oneOf('quorum', 'classic', 'stream')),
+      bindings: v.optional(
+        about('Routing keys by the name of an exchange.', v.record(text, texts, 'must be lists by name')),
+      ),
+      deadLetterExchange: v.optional(text),
+      deadLetterRoutingKey: v.optional(text),
+      deadLetterStrategy: v.optional(oneOf('at-most-once', 'at-least-once')),
+      deliveryLimit: v.optional(whole(-1)),
+      maxAgeSeconds: count,
+      maxLength: v.optional(whole(0)),
+      maxLengthBytes: v.optional(whole(0)),
+      maxPriority: count,
+      messageTtlMilliseconds: v.optional(whole(0)),
+      overflow: v.optional(oneOf('drop-head', 'reject-publish', 'reject-publish-dlx')),
+      singleActiveConsumer: v.optional(flag),
+      arguments: v.optional(about('Further x-arguments.', properties)),
+      removalPolicy,
+    }),
+    users: byName(
+      USERS,
+      {
+        produce: list('Exchanges that it may publish to. `amq.default` reaches every queue.'),
+        consume: list('Queues that it may consume.'),
+        tags: list('Rights in the management pages, e.g. monitoring.'),
+      },
+      userName,
     ),
-    deadLetterExchange: v.optional(text),
-    deadLetterRoutingKey: v.optional(text),
-    deadLetterStrategy: v.optional(oneOf('at-most-once', 'at-least-once')),
-    deliveryLimit: v.optional(whole(-1)),
-    maxAgeSeconds: count,
-    maxLength: v.optional(whole(0)),
-    maxLengthBytes: v.optional(whole(0)),
-    maxPriority: count,
-    messageTtlMilliseconds: v.optional(whole(0)),
-    overflow: v.optional(oneOf('drop-head', 'reject-publish', 'reject-publish-dlx')),
-    singleActiveConsumer: v.optional(flag),
-    arguments: v.optional(about('Further x-arguments.', properties)),
-    removalPolicy,
-  }),
-  users: byName(
-    USERS,
-    {
-      produce: list('Exchanges that it may publish to. `amq.default` reaches every queue.'),
-      consume: list('Queues that it may consume.'),
-      tags: list('Rights in the management pages, e.g. monitoring.'),
-    },
-    userName,
-  ),
-});
+  },
+  MISSING,
+);
 
-const KAFKA = section({
-  product: v.literal('kafka'),
-  ...COMMON,
-  version,
-  metadataVersion: v.optional(
-    about('Series whose features Kafka uses. There is no way back.', releaseSeries),
-  ),
-  rebalance: v.optional(about('Moves replicas to brokers that join.', flag)),
-  timeouts: KAFKA_SETTINGS.timeouts,
-  moveMiBPerSecond: KAFKA_SETTINGS.moveMiBPerSecond,
-  diskFreeLimitMiB: KAFKA_SETTINGS.diskFreeLimitMiB,
-  topics: byName('Topics by name.', { ...KAFKA_TOPIC, removalPolicy }),
-  users: byName(
-    USERS,
-    {
-      produce: list('Topics that it may send to.'),
-      consume: list('Topics that it may read.'),
-      groups: list('Consumer groups that it may join. A final `*` makes a prefix.'),
-      transactionalIds: list('Ids of its transactions. A final `*` makes a prefix.'),
-    },
-    userName,
-  ),
-});
-
-const ROCKETMQ = section({
-  product: v.literal('rocketmq'),
-  ...COMMON,
-  groups: v.optional(about('Number of broker groups, over which topics are spread.', whole(1))),
-  replication: v.optional(about('Replication mode.', oneOf('controllers', 'sync', 'async'))),
-  retentionHours: v.optional(about('Hours for which messages are kept.', whole(1))),
-  topics: byName('Topics by name.', {
-    type: v.optional(oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED')),
-    queues: count,
-    permission: v.optional(oneOf('read-write', 'read-only', 'write-only')),
-    removalPolicy,
-  }),
-  consumerGroups: byName('Consumer groups by name.', {
-    ordered: v.optional(flag),
-    retries: v.optional(whole(0)),
-    removalPolicy,
-  }),
-  users: byName(
-    USERS,
-    {
-      produce: list('Topics that it may send to.'),
-      consume: list('Topics that it may receive from.'),
-      groups: list('Consumer groups that it may join.'),
-    },
-    userName,
-  ),
-});
-
-const ZOOKEEPER = section({
-  product: v.literal('zookeeper'),
-  ...COMMON,
-  version,
-  users: byName(USERS, {}, userName),
-});
-
-const VALKEY = section({
-  product: v.literal('valkey'),
-  ...COMMON,
-  version,
-  downAfterMilliseconds: v.optional(
-    about(
-      'Limits the silence of the primary before sentinels replace it.',
-      whole(500, 600_000, 'milliseconds'),
+const KAFKA = section(
+  {
+    product: v.literal('kafka'),
+    ...COMMON,
+    version,
+    metadataVersion: v.optional(
+      about('Series whose features Kafka uses. There is no way back.', releaseSeries),
     ),
-  ),
-  users: byName(
-    USERS,
-    {
-      keys: list('Patterns of the keys that it may use.'),
-      channels: list('Patterns of the channels that it may use.'),
-      commands: list('Rules for commands, e.g. +@read.'),
-    },
-    userName,
-  ),
-});
+    rebalance: v.optional(about('Moves replicas to brokers that join.', flag)),
+    timeouts: KAFKA_SETTINGS.timeouts,
+    moveMiBPerSecond: KAFKA_SETTINGS.moveMiBPerSecond,
+    diskFreeLimitMiB: KAFKA_SETTINGS.diskFreeLimitMiB,
+    topics: byName('Topics by name.', { ...KAFKA_TOPIC, removalPolicy }),
+    users: byName(
+      USERS,
+      {
+        produce: list('Topics that it may send to.'),
+        consume: list('Topics that it may read.'),
+        groups: list('Consumer groups that it may join. A final `*` makes a prefix.'),
+        transactionalIds: list('Ids of its transactions. A final `*` makes a prefix.'),
+      },
+      userName,
+    ),
+  },
+  MISSING,
+);
+
+const ROCKETMQ = section(
+  {
+    product: v.literal('rocketmq'),
+    ...COMMON,
+    groups: v.optional(about('Number of broker groups, over which topics are spread.', whole(1))),
+    replication: v.optional(about('Replication mode.', oneOf('controllers', 'sync', 'async'))),
+    retentionHours: v.optional(about('Hours for which messages are kept.', whole(1))),
+    topics: byName('Topics by name.', {
+      type: v.optional(oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED')),
+      queues: count,
+      permission: v.optional(oneOf('read-write', 'read-only', 'write-only')),
+      removalPolicy,
+    }),
+    consumerGroups: byName('Consumer groups by name.', {
+      ordered: v.optional(flag),
+      retries: v.optional(whole(0)),
+      removalPolicy,
+    }),
+    users: byName(
+      USERS,
+      {
+        produce: list('Topics that it may send to.'),
+        consume: list('Topics that it may receive from.'),
+        groups: list('Consumer groups that it may join.'),
+      },
+      userName,
+    ),
+  },
+  MISSING,
+);
+
+const ZOOKEEPER = section(
+  {
+    product: v.literal('zookeeper'),
+    ...COMMON,
+    version,
+    users: byName(USERS, {}, userName),
+  },
+  MISSING,
+);
+
+const VALKEY = section(
+  {
+    product: v.literal('valkey'),
+    ...COMMON,
+    version,
+    downAfterMilliseconds: v.optional(
+      about(
+        'Limits the silence of the primary before sentinels replace it.',
+        whole(500, 600_000, 'milliseconds'),
+      ),
+    ),
+    users: byName(
+      USERS,
+      {
+        keys: list('Patterns of the keys that it may use.'),
+        channels: list('Patterns of the channels that it may use.'),
+        commands: list('Rules for commands, e.g. +@read.'),
+      },
+      userName,
+    ),
+  },
+  MISSING,
+);
 
 const CLUSTER = v.variant(
   'product',

@@ -13,8 +13,8 @@ export interface NamedCluster {
 
 /** Lists the clusters of an environment in the order of the file. */
 export function clustersOf({ clusters = {}, ...environment }: EnvironmentSettings): readonly NamedCluster[] {
-  return Object.entries(clusters).map(([name, own], index) => {
-    const { product, slot = index + 1, hosts, instanceType, dataDiskGiB, frontEnd, clients } = own;
+  return Object.entries(clusters).map(([name, own]) => {
+    const { product, slot, hosts, instanceType, dataDiskGiB, frontEnd, clients } = own;
     const version = 'version' in own ? own.version : undefined;
     const settings: EnvironmentSettings = {
       ...environment,

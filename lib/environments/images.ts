@@ -4,10 +4,15 @@ import { pushedImages } from './image-names';
 import { kindOf, seriesOf } from './settings';
 import { EnvironmentSettings } from './settings-schema';
 
-/** Returns the images that the machines of an environment pull from its `registry`. */
-export function environmentImages(settings: EnvironmentSettings): IImageSource {
+/**
+ * Returns the option `images` for the platform of an environment: what its machines pull from its `registry`.
+ * Returns no option without one, so that the images come through a bucket.
+ */
+export function environmentImages(settings: EnvironmentSettings): { readonly images?: IImageSource } {
+  const { registry } = settings;
+  if (registry === undefined) return {};
   const nameOf = (kind: keyof typeof settings.images, series?: string): string =>
-    `${settings.registry}/${settings.images[kind] ?? pushedImages(series)[kind]}`;
+    `${registry}/${settings.images[kind] ?? pushedImages(series)[kind]}`;
   const clusters =
     settings.clusters === undefined ? [settings] : clustersOf(settings).map((each) => each.settings);
   const rabbitmq: Record<string, string> = {};
@@ -17,5 +22,5 @@ export function environmentImages(settings: EnvironmentSettings): IImageSource {
     if (kind === 'rabbitmq') rabbitmq[seriesOf(cluster)] = nameOf(kind, seriesOf(cluster));
     names[kind] = kind === 'rabbitmq' ? rabbitmq : nameOf(kind);
   }
-  return Images.fromRegistry(names);
+  return { images: Images.fromRegistry(names) };
 }

@@ -27,8 +27,6 @@ const MISSING: Readonly<Record<string, string>> = {
   instanceType: 'name a type of ECS, e.g. ecs.g8i.large',
   image: 'name the id of an image of that region',
   os: 'name the system of that image, e.g. debian-12',
-  registry:
-    'name the registry that holds the images, e.g. acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
   frontEnd: 'name slb, nlb or haproxy-keepalived, or none for Kafka, ZooKeeper or Valkey',
   clients: 'name the networks that may connect, e.g. [10.0.0.0/8]',
 };
@@ -105,13 +103,15 @@ export const SETTINGS = section(
       ),
       true,
     ),
-    registry: about(
-      'Registry and namespace that hold the images.',
-      v.pipe(
-        text,
-        v.regex(
-          /^[\w.-]+(:\d+)?(\/[\w.-]+)*$/,
-          'must be a host and a namespace, e.g. registry.example.com/brokers',
+    registry: v.optional(
+      about(
+        'Registry and namespace that hold the images. Without it, the deploy builds them and fills an OSS bucket.',
+        v.pipe(
+          text,
+          v.regex(
+            /^[\w.-]+(:\d+)?(\/[\w.-]+)*$/,
+            'must be a host and a namespace, e.g. registry.example.com/brokers',
+          ),
         ),
       ),
     ),

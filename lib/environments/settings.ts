@@ -148,6 +148,7 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
   );
   const problems = [
     ...strangers,
+    ...registryProblems(settings),
     ...(settings.clusters === undefined ? brokersProblems(settings) : ofClusters),
   ];
   if (secrets === 'generated' || ramRole !== undefined) return problems;
@@ -155,6 +156,13 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
     ...problems,
     `ramRole: is missing: with secrets ${secrets} the nodes need a RAM role that may read them`,
   ];
+}
+
+function registryProblems({ registry, registryUser, images }: EnvironmentSettings): readonly string[] {
+  if (registry !== undefined) return [];
+  return Object.entries({ registryUser, images: Object.keys(images)[0] })
+    .filter(([, value]) => value !== undefined)
+    .map(([name]) => `${name}: does nothing without registry: name the registry, or leave it out`);
 }
 
 function brokersProblems(settings: EnvironmentSettings): readonly string[] {
@@ -168,7 +176,7 @@ export function seriesOf({ architecture, version }: EnvironmentSettings): string
 
 /** An image of another series than the declared one would be found out on the machines. */
 function imageProblems(settings: EnvironmentSettings): readonly string[] {
-  if (settings.architecture === 'rocketmq') return [];
+  if (settings.architecture === 'rocketmq' || settings.registry === undefined) return [];
   if (!isRabbitMq(settings.architecture)) return productImageProblems(settings.architecture, settings);
   const series = seriesOf(settings);
   const image = settings.images.rabbitmq ?? pushedImages(series).rabbitmq;

@@ -67,7 +67,7 @@ export class SiteMachines {
     ]);
     return new EcsPlatform(scope, 'ecs', {
       network: this.network,
-      images: environmentImages(settings),
+      ...environmentImages(settings),
       machineImage: MachineImage.of(
         settings.image,
         settings.os,
@@ -101,7 +101,7 @@ export class SiteMachines {
         ? {}
         : {
             registryLogin: {
-              server: settings.registry.split('/')[0] ?? '',
+              server: settings.registry?.split('/')[0] ?? '',
               username: settings.registryUser,
               password: Secret.fromVariable(
                 TerraformStack.of(scope),

@@ -91,16 +91,12 @@ describe("the application of Alibaba Cloud's page", () => {
     expect(Object.keys(resource['alicloud_slb_load_balancer'] ?? {})).toHaveLength(1);
   });
 
-  it('names machines and images of today', () => {
-    const { image, os, registry } = parse(
-      readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8'),
-    ) as Record<string, string>;
+  it('names the machine image of prod', () => {
+    const { image, os } = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as Record<
+      string,
+      string
+    >;
     expect(text).toContain(`MachineImage.of('${image}', '${os}')`);
-    expect(text).toContain(`'${registry}'`);
-    const { rabbitmq = '' } = JSON.parse(
-      readFileSync(join(ROOT, 'images', 'registry.json'), 'utf8'),
-    ) as Record<string, string>;
-    expect(text).toContain(`/${rabbitmq}\``);
   });
 });
 

@@ -78,11 +78,12 @@ it('RocketMQ and ZooKeeper get their users from KMS, and their names from one zo
   const clusters = parse(`
     jobs:
       product: rocketmq
+      slot: 1
       frontEnd: nlb
       topics: { mails: { type: FIFO } }
       consumerGroups: { mailer: }
       users: { web: { produce: [mails], consume: [mails], groups: [mailer] } }
-    locks: { product: zookeeper, users: { web: } }`) as unknown;
+    locks: { product: zookeeper, slot: 2, users: { web: } }`) as unknown;
   const { json, text } = built({
     ...NETWORK,
     clusters,
@@ -99,17 +100,24 @@ it('RocketMQ and ZooKeeper get their users from KMS, and their names from one zo
 });
 
 it('a cluster keeps its addresses by its slot, and when the one before it gets a pair', () => {
-  const [first, second] = [{ product: 'valkey' }, { product: 'zookeeper' }];
+  const [first, second] = [
+    { product: 'valkey', slot: 1 },
+    { product: 'zookeeper', slot: 2 },
+  ];
   const of = (clusters: object) => addressesOf(synthesised(stackOf({ ...NETWORK, clusters })));
-  const alone = of({ second: { ...second, slot: 2 } });
+  const alone = of({ second });
   expect(Object.keys(alone)).toHaveLength(3);
   expect(of({ first, second })).toMatchObject(alone);
+  expect(of({ second, first })).toMatchObject(alone);
   expect(of({ first: { ...first, frontEnd: 'haproxy-keepalived' }, second })).toMatchObject(alone);
 });
 
 it("a cluster has the product's defaults, and the image of its series", () => {
-  const rabbitmq = { product: 'rabbitmq', frontEnd: 'slb', hosts: 1 };
-  const { text } = built({ ...NETWORK, clusters: { new: rabbitmq, old: { ...rabbitmq, version: '3.10' } } });
+  const rabbitmq = { product: 'rabbitmq', slot: 1, frontEnd: 'slb', hosts: 1 };
+  const { text } = built({
+    ...NETWORK,
+    clusters: { new: rabbitmq, old: { ...rabbitmq, slot: 2, version: '3.10' } },
+  });
   expect(
     ['brokers/rabbitmq:4.3.', 'brokers/rabbitmq:3.10.', '65536'].map((part) => text.includes(part)),
   ).toEqual([true, true, false]);
@@ -125,7 +133,9 @@ describe('tls', () => {
   const tls = { certificate, key, authority: authority.certificate, serverName };
   const withTls = (more: object) => ({
     ...NETWORK,
-    clusters: { orders: { product: 'rabbitmq', frontEnd: 'haproxy-keepalived', tls: { ...tls, ...more } } },
+    clusters: {
+      orders: { product: 'rabbitmq', slot: 1, frontEnd: 'haproxy-keepalived', tls: { ...tls, ...more } },
+    },
   });
 
   it.each([
@@ -155,29 +165,33 @@ describe('tls', () => {
 describe('the reader', () => {
   it.each([
     ['{}', 'clusters: must name at least one cluster'],
+    ['a: { product: kafka }', 'clusters.a.slot: is missing: give each cluster'],
     [
       'a: { product: redis }',
       'clusters.a.product: must name the product rabbitmq, rocketmq, kafka, zookeeper or valkey, got "redis"',
     ],
-    ['ecs: { product: kafka }', 'clusters.ecs: must not end in -front or -proxy, nor be one of'],
-    ['a: { product: kafka, topic: {} }', 'clusters.a.topic: is no setting: did you mean topics?'],
-    ['a: { product: rabbitmq }', 'clusters.a.frontEnd: must be slb, nlb or haproxy-keepalived, got none'],
-    ['a: { product: rabbitmq, frontEnd: slb, hosts: 2 }', 'clusters.a.hosts: must be'],
+    ['ecs: { product: kafka, slot: 1 }', 'clusters.ecs: must not end in -front or -proxy, nor be one of'],
+    ['a: { product: kafka, slot: 1, topic: {} }', 'clusters.a.topic: is no setting: did you mean topics?'],
     [
-      'a: { product: rabbitmq, frontEnd: slb, queues: { q: }, users: { u: { produce: [q] } } }',
+      'a: { product: rabbitmq, slot: 1 }',
+      'clusters.a.frontEnd: must be slb, nlb or haproxy-keepalived, got none',
+    ],
+    ['a: { product: rabbitmq, slot: 1, frontEnd: slb, hosts: 2 }', 'clusters.a.hosts: must be'],
+    [
+      'a: { product: rabbitmq, slot: 1, frontEnd: slb, queues: { q: }, users: { u: { produce: [q] } } }',
       'or name amq.default',
     ],
     [
-      'a: { product: kafka, users: { u: { produce: [t] } } }',
+      'a: { product: kafka, slot: 1, users: { u: { produce: [t] } } }',
       'clusters.a.users.u.produce: must be declared, got t: add it to topics',
     ],
     [
-      'a: { product: kafka, topics: { t: }, users: { u: { consume: [t] } } }',
+      'a: { product: kafka, slot: 1, topics: { t: }, users: { u: { consume: [t] } } }',
       'clusters.a.users.u.groups: is missing',
     ],
-    ['a: { product: kafka, tls: { certificate: a.pem } }', 'clusters.a.tls.key: is missing'],
+    ['a: { product: kafka, slot: 1, tls: { certificate: a.pem } }', 'clusters.a.tls.key: is missing'],
     [
-      '{ a: { product: kafka, slot: 2 }, b: { product: kafka } }',
+      '{ a: { product: kafka, slot: 2 }, b: { product: kafka, slot: 2 } }',
       'clusters.b.slot: must be its own, got 2 like a',
     ],
   ])('refuses %s', (clusters, message) => {
@@ -187,7 +201,7 @@ describe('the reader', () => {
   });
 
   it('refuses the settings of one cluster, and sites, beside clusters', () => {
-    const values = { ...FEWEST, clusters: { a: { product: 'kafka' } } };
+    const values = { ...FEWEST, clusters: { a: { product: 'kafka', slot: 1 } } };
     expect(() => parseSettings('prod.yaml', values)).toThrow('frontEnd: does nothing beside clusters');
     const sites = { ...values, architecture: 'shovel', sites: { near: {}, far: {} } };
     expect(() => parseSitesSettings('prod.yaml', sites)).toThrow('clusters are for one network');

@@ -93,6 +93,8 @@ describe('settings', () => {
       'registry: must be a host and a namespace, e.g. registry.example.com/brokers',
     ],
     [{ registry: 'registry.example.com/' }, 'registry: must be a host'],
+    [{ registry: undefined, registryUser: 'robot' }, 'registryUser: does nothing without registry'],
+    [{ registry: undefined, images: { proxy: 'proxy:1' } }, 'images: does nothing without registry'],
     [{ images: { redis: 'redis:7' } }, 'images.redis: is no setting'],
     [{ frontEnd: 'nginx' }, 'frontEnd: must be slb, nlb, haproxy-keepalived or none'],
     [{ heartbeatSeconds: 0 }, 'heartbeatSeconds: must be a whole number from 1'],
