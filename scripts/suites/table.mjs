@@ -83,7 +83,7 @@ export const TABLE = [
     suite: 'ci',
     runs: 'beside',
     needs: 'basic',
-    files: [...packaged('api', 'package'), ...parsers('python-scripts', 'workflows')],
+    files: [...packaged('alicloud', 'api', 'package'), ...parsers('python-scripts', 'workflows')],
   },
   {
     suite: 'ci',
@@ -98,7 +98,7 @@ export const TABLE = [
     runs: 'beside',
     needs: 'basic',
     affectedBy: [...DOCKER, ...ECS],
-    files: packaged('alicloud', 'cdktn'),
+    files: e2e('cdktn'),
   },
   {
     suite: 'extended',

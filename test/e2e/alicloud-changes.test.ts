@@ -60,7 +60,11 @@ afterAll(() => {
 
 /** Writes the stack `prod` with single settings changed. */
 function write(changes: object): void {
-  const settings = parseSettings('test', { ...FILE, ...changes });
+  const settings = parseSettings('test', {
+    ...FILE,
+    registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
+    ...changes,
+  });
   folder.write(resourcesAlone(new ProdStack(new App(), 'prod', settings)));
 }
 

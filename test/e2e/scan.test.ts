@@ -21,6 +21,7 @@ const MORE = {
   ramRole: 'brokers',
   keyPair: 'operators',
   kmsKey: 'key-hzz0123456789abcdef',
+  registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
   registryUser: 'puller',
   queues: ['orders'],
 };

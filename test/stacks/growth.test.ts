@@ -13,6 +13,7 @@ type Values = Readonly<Record<string, unknown>>;
 /** Everything that a stack could show in its plan. */
 const EVERYTHING = {
   ...(parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object),
+  registry: 'acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com/brokers',
   natGateway: true,
   dnsZone: 'brokers.internal',
   ramRole: 'brokers',

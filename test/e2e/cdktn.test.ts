@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Resources } from '../docker/fixture';
 import { composingSnippet } from '../docs/repository';
-import { below, EmptyProject } from './empty-project';
+import { below, EmptyProject } from '../package/empty-project';
 
 describe('a project with cdktn, the successor of cdktf, in its place', () => {
   const successor = new EmptyProject(['cdktf@npm:cdktn@^0.24.0']);
