@@ -70,7 +70,7 @@ export function addKafka(
 }
 
 function ownProps(
-  own: Omit<Extract<ClusterSettings, { product: 'kafka' }>, 'product' | 'topics'>,
+  own: Omit<Extract<ClusterSettings, { product: 'kafka' }>, 'product' | 'slot' | 'topics'>,
 ): Partial<KafkaClusterProps> {
   const { memoryMiB: broker, rebalance, timeouts, moveMiBPerSecond, diskFreeLimitMiB } = own;
   const [version, metadataVersion] = [own.version, own.metadataVersion].map(versionOf);

@@ -96,4 +96,8 @@ describe.each(TOOLS)('%s in an empty folder, from a tarball', (kind, tool, told)
     const packed = await must('tar', '-xzOf', join(cwd, 'support.tgz'));
     expect([packed.includes('@@secret'), packed.includes(login.password)]).toEqual([true, false]);
   });
+
+  it('starts that host again with restart', async () => {
+    expect(await succeeding(brokers('restart', `${group}-3`))).toContain('is restarted, and serves');
+  });
 });

@@ -82,7 +82,10 @@ export interface IServiceControl {
   /** Lets the software read its files again, while it serves. */
   reload(): Promise<void>;
 
-  /** Stops the software gracefully and starts it with the installed files. Does not wait until it serves. */
+  /**
+   * Stops the software gracefully, if it runs, and starts it with the installed files.
+   * Does not wait until it serves.
+   */
   restart(): Promise<void>;
 
   /**

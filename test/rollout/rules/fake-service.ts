@@ -111,8 +111,9 @@ export class FakeService implements IServiceControl {
 
   public restart(): Promise<void> {
     return this.call('restart', async () => {
-      this.group.stops(this);
-      const container = this.inContainer();
+      // Both platforms also start a container that has ended.
+      const container = this.container ?? this.inContainer();
+      if (container.running) this.group.stops(this);
       container.running = false;
       await this.group.point();
       this.start(container);
