@@ -52,7 +52,7 @@ describe('settings', () => {
     );
   });
 
-  it.each(Object.keys(FEWEST))('need %s', (missing) => {
+  it.each(Object.keys(FEWEST).filter((name) => name !== 'registry'))('need %s', (missing) => {
     const given = Object.fromEntries(Object.entries(FEWEST).filter(([name]) => name !== missing));
     expect(() => parseSettings('test', given)).toThrow(
       new RegExp(`^test: these settings cannot be used:\n  ${missing}: `),

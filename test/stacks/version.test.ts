@@ -11,7 +11,8 @@ const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')
 
 /** Returns the text of the brokers' request. */
 function prod(changes: object): string {
-  const stack = new ProdStack(new App(), 'prod', parseSettings('test', { ...FILE, ...changes }));
+  const settings = parseSettings('test', { ...FILE, registry: 'registry.example.com/brokers', ...changes });
+  const stack = new ProdStack(new App(), 'prod', settings);
   const [path = ''] = /requests\/[\w-]+\.json/.exec(synthWithRequests(stack)) ?? [];
   return readFileSync(join(REQUESTS, path), 'utf8');
 }
@@ -21,6 +22,10 @@ describe('the series of RabbitMQ that an environment runs', () => {
     const text = prod({ version: '4.0' });
     expect(text).toContain('/rabbitmq:4.0.');
     expect(text).not.toContain('nobody has chosen that');
+  });
+
+  it("has the package's own image without a registry", () => {
+    expect(prod({ version: '4.0', registry: undefined })).toContain('cdktf-brokers/rabbitmq:4.0-');
   });
 
   it('is 4.3 where it names none, and a deploy over another one is refused with the line to add', () => {
