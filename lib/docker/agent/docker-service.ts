@@ -51,6 +51,7 @@ export class DockerService extends ContainerService {
 
   public override async restart(): Promise<void> {
     const { stopTimeoutSeconds } = this.declared.settings;
+    await this.network.resume();
     await this.engine.require(
       ['restart', '--time', String(stopTimeoutSeconds), this.container],
       'the container cannot be restarted',

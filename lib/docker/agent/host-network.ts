@@ -70,6 +70,12 @@ export class HostNetwork {
     }
   }
 
+  /** Starts the holder of the address if it has ended. Its services can start only beside it. */
+  public async resume(): Promise<void> {
+    if (this.sharedOf === undefined || (await this.holder()) !== undefined) return;
+    await this.engine.require(['start', this.sharedOf], 'the holder of its address cannot be started');
+  }
+
   /**
    * Finds the running container that holds the address for several services.
    * @throws AgentError when the host has had a main service so far
