@@ -38,7 +38,10 @@ export function mirrorsOf(subject: ErrorSubject, choice: unknown = {}): Mirrors 
 }
 
 /** Lays the variables of the deploying machine over the mirrors of the code. */
-export function withVariables(mirrors: Mirrors, variables: NodeJS.ProcessEnv): Mirrors {
+export function withVariables(
+  mirrors: Mirrors,
+  variables: Readonly<Record<string, string | undefined>>,
+): Mirrors {
   const set = (name: string): string | undefined => (variables[name] === '' ? undefined : variables[name]);
   const single = {
     registry: set('BROKERS_REGISTRY_MIRROR'),
