@@ -1,4 +1,4 @@
-/** What somebody with the package alone waits for: the install, the first cluster, and its status. */
+/** Measures the waits of somebody who has only the package: the install, the first cluster, and its status. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

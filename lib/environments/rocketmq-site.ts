@@ -2,20 +2,18 @@ import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { RocketMqCluster } from '../rocketmq/cluster';
+import { RocketMqClusterProps } from '../rocketmq/cluster-props';
 import { ClusterSettings } from './cluster-schema';
 import { ClusterPlace, EcsSite } from './ecs-site';
 import { outputLogins } from './logins';
 import { declareTopics } from './rocketmq-topics';
 
+type RocketMqSettings = Extract<ClusterSettings, { product: 'rocketmq' }>;
+
 /** Runs RocketMQ on the machines of a site, behind the front end of the settings. */
 export function serveRocketMq(scope: Construct, site: EcsSite): void {
   const { settings } = site;
-  const { groups, replication, retentionHours, memoryMiB: broker } = settings;
-  const cluster = new RocketMqCluster(scope, 'rocketmq', {
-    ...site.productProps(),
-    memoryMiB: defined({ broker }),
-    ...defined({ groups, replication, retentionHours }),
-  });
+  const cluster = new RocketMqCluster(scope, 'rocketmq', { ...site.productProps(), ...propsOf(settings) });
   const password = site.createAppPassword();
   declareTopics(cluster, settings.topics, password);
   openToClients(site, cluster);
@@ -25,14 +23,9 @@ export function serveRocketMq(scope: Construct, site: EcsSite): void {
 /** Runs one of several clusters with RocketMQ. */
 export function addRocketMq(
   { scope, id, site, props }: ClusterPlace,
-  own: Extract<ClusterSettings, { product: 'rocketmq' }>,
+  own: RocketMqSettings,
 ): RocketMqCluster {
-  const { groups, replication, retentionHours, memoryMiB: broker } = own;
-  const cluster = new RocketMqCluster(scope, id, {
-    ...props,
-    memoryMiB: defined({ broker }),
-    ...defined({ groups, replication, retentionHours }),
-  });
+  const cluster = new RocketMqCluster(scope, id, { ...props, ...propsOf(own) });
   const topics = Object.entries(own.topics ?? {}).map(([name, options]) =>
     cluster.addTopic(name, defined(options)),
   );
@@ -47,6 +40,18 @@ export function addRocketMq(
   }
   openToClients(site, cluster);
   return cluster;
+}
+
+function propsOf({
+  groups,
+  replication,
+  retentionHours,
+  memoryMiB: broker,
+}: Pick<
+  RocketMqSettings,
+  'groups' | 'replication' | 'retentionHours' | 'memoryMiB'
+>): Partial<RocketMqClusterProps> {
+  return { memoryMiB: defined({ broker }), ...defined({ groups, replication, retentionHours }) };
 }
 
 function openToClients(site: EcsSite, cluster: RocketMqCluster): void {

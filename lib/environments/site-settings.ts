@@ -58,7 +58,7 @@ export function siteNames(values: unknown): readonly string[] {
 
 /**
  * Checks the settings of several sites.
- * What stands beside `sites` holds for each of them, where it does not say otherwise.
+ * A key beside `sites` is the default of every site.
  * @param source where they are from, for the message
  * @param everywhere takes the place of what is set for every site
  * @param overrides take the place of what is set for one site, by its name

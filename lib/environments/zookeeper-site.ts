@@ -1,17 +1,17 @@
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
-import { ZooKeeperEnsemble, ZooKeeperVersion } from '../zookeeper/index';
+import { ZooKeeperEnsemble, ZooKeeperEnsembleProps, ZooKeeperVersion } from '../zookeeper/index';
 import { ClusterSettings } from './cluster-schema';
 import { ClusterPlace, EcsSite } from './ecs-site';
 import { APP_NAME, outputLogins } from './logins';
 
+type ZooKeeperSettings = Extract<ClusterSettings, { product: 'zookeeper' }>;
+
 /** Makes a ZooKeeper ensemble on the machines of a site, lets clients reach every server, and says how. */
 export function serveZooKeeper(scope: Construct, site: EcsSite): void {
-  const { memoryMiB, version: series } = site.settings;
-  const version = series === undefined ? undefined : ZooKeeperVersion.of(series);
   const ensemble = new ZooKeeperEnsemble(scope, 'zookeeper', {
     ...site.productProps(),
-    ...defined({ memoryMiB, version }),
+    ...propsOf(site.settings),
   });
   const password = site.createAppPassword();
   ensemble.addUser(APP_NAME, { password });
@@ -22,17 +22,20 @@ export function serveZooKeeper(scope: Construct, site: EcsSite): void {
 /** Runs one of several clusters with ZooKeeper. */
 export function addZooKeeper(
   { scope, id, site, props }: ClusterPlace,
-  own: Extract<ClusterSettings, { product: 'zookeeper' }>,
+  own: ZooKeeperSettings,
 ): ZooKeeperEnsemble {
-  const version = own.version === undefined ? undefined : ZooKeeperVersion.of(own.version);
-  const ensemble = new ZooKeeperEnsemble(scope, id, {
-    ...props,
-    ...defined({ memoryMiB: own.memoryMiB, version }),
-  });
+  const ensemble = new ZooKeeperEnsemble(scope, id, { ...props, ...propsOf(own) });
   for (const name of Object.keys(own.users ?? {}))
     site.addUser(name, (login) => ensemble.addUser(name, login));
   openToClients(site, ensemble);
   return ensemble;
+}
+
+function propsOf({
+  memoryMiB,
+  version,
+}: Pick<ZooKeeperSettings, 'memoryMiB' | 'version'>): Partial<ZooKeeperEnsembleProps> {
+  return defined({ memoryMiB, version: version === undefined ? undefined : ZooKeeperVersion.of(version) });
 }
 
 function openToClients(site: EcsSite, ensemble: ZooKeeperEnsemble): void {

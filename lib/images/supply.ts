@@ -4,6 +4,7 @@ import { join, posix } from 'node:path';
 import { ValidationError } from '../core/model/errors';
 import { DockerCommand, EngineName } from '../rollout/agent/docker-command';
 import { AgentError, Engine } from '../rollout/agent/engine';
+import { provisionersIn } from '../rollout/status/stack-agents';
 import { Mirrors } from './mirrors';
 import { ImageOrder } from './order';
 import { orderFor, RECIPES_FOLDER } from './recipes';
@@ -25,18 +26,7 @@ interface Job {
   readonly engine: Engine;
 }
 
-/** The part of `cdk.tf.json` with the variables of the agents. */
-interface SynthesisedStack {
-  readonly resource?: {
-    readonly terraform_data?: Readonly<Record<string, { readonly provisioner?: readonly Provisioner[] }>>;
-  };
-}
-
-interface Provisioner {
-  readonly 'local-exec'?: { readonly environment?: { readonly BROKERS_PREFLIGHT?: string } };
-}
-
-/** What the preflight of a Docker platform is told about images. */
+/** The images that the preflight of a Docker platform provides, and their engine. */
 interface EngineOrders extends EngineName {
   readonly orders?: readonly ImageOrder[];
   readonly mirrors?: Mirrors;
@@ -61,19 +51,11 @@ export async function supplyImages(
 }
 
 function ofEngines(directory: string): readonly Job[] {
-  const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as SynthesisedStack;
-  return Object.values(resource?.terraform_data ?? {})
-    .flatMap(({ provisioner = [] }) => provisioner)
-    .flatMap((each) => {
-      const request = JSON.parse(each['local-exec']?.environment?.BROKERS_PREFLIGHT ?? '{}') as EngineOrders;
-      const { orders = [], mirrors = {} } = request;
-      return orders.map((order) => ({
-        name: order.name,
-        order,
-        mirrors,
-        engine: new DockerCommand(request),
-      }));
-    });
+  return provisionersIn(directory).flatMap(({ environment }) => {
+    const request = JSON.parse(environment?.['BROKERS_PREFLIGHT'] ?? '{}') as EngineOrders;
+    const { orders = [], mirrors = {} } = request;
+    return orders.map((order) => ({ name: order.name, order, mirrors, engine: new DockerCommand(request) }));
+  });
 }
 
 function ofMachines(directory: string, print: Print): readonly Job[] {

@@ -1,4 +1,5 @@
 // The base of the images that are built here: Debian from a registry, or made by mmdebstrap.
+// The set-up makes it beside `npm ci` and the compiler, so it cannot load `makeDebian` of lib/images.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { installPackages } from './apt.mjs';

@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto';
 import { Command } from '../../core/model/service';
 import { ContainerService } from '../agent/container-service';
 import { AgentError, lastLine } from '../agent/engine';
-import { groupControlOf } from '../agent/group-control';
 import { RollOutIo } from '../rules/control';
 import { awaitServing } from '../rules/readiness';
 import { targetsOf } from '../rules/targets';
@@ -43,7 +42,7 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
       await io.pause(CALM_MILLISECONDS);
       io.print(`${leader.host}: leads the scratch messages, and its ${leader.service.name} is killed`);
       await killAndRevive(leader.service, io);
-      const control = groupControlOf(group.declared, group.hosts.reached);
+      const { control } = group;
       await awaitServing({ group: control, io }, targetsOf(control), true);
       await io.pause(CALM_MILLISECONDS);
     });

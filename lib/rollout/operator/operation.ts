@@ -3,7 +3,7 @@ import { ClientFormat } from '../../core/model/operator';
 /** Variable in which `cdktf-brokers` gives an agent its `Operation`, as JSON. */
 export const OPERATION_VARIABLE = 'BROKERS_OPERATION';
 
-/** What a command asks of the agent of one group. */
+/** A command's request to the agent of one group. */
 export type Operation =
   | { readonly command: 'status' | 'repair' | 'support' | 'switch-over' | 'drill' }
   | { readonly command: 'restart'; readonly host?: string }

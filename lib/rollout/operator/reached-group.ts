@@ -1,8 +1,9 @@
 import { ContainerService } from '../agent/container-service';
 import { AgentError } from '../agent/engine';
-import { ContainerHost } from '../agent/group-control';
+import { ContainerHost, groupControlOf } from '../agent/group-control';
 import { HostStatus, hostStatuses } from '../agent/host-status';
 import { DeclaredGroup } from '../agent/request';
+import { IGroupControl } from '../rules/control';
 
 /** The hosts of a group as a platform finds them, without Terraform's state. */
 export interface FoundHosts {
@@ -21,6 +22,8 @@ export interface PlacedService {
 /** A group that a command works on. */
 export class ReachedGroup {
   public readonly services: readonly PlacedService[];
+  /** Presents the hosts that take commands to the rules of the roll-out. */
+  public readonly control: IGroupControl;
 
   public constructor(
     public readonly declared: DeclaredGroup,
@@ -29,6 +32,7 @@ export class ReachedGroup {
     this.services = hosts.reached.flatMap(({ name: host, services }) =>
       services.map((service) => ({ host, service })),
     );
+    this.control = groupControlOf(declared, hosts.reached);
   }
 
   /** Asks for the status of all services, in the declared order. */

@@ -1,5 +1,4 @@
 import { AgentError } from '../agent/engine';
-import { groupControlOf } from '../agent/group-control';
 import { RollOutIo } from '../rules/control';
 import { restart } from '../rules/restart';
 import { labelled } from '../rules/targets';
@@ -15,7 +14,7 @@ export async function restartHosts(
   io: RollOutIo,
 ): Promise<void> {
   group.assertReached();
-  const control = groupControlOf(group.declared, group.hosts.reached);
+  const { control } = group;
   await restart(control, ({ host }) => host === (only ?? host), 'by command', io);
   const told = await labelled(control.name, async () => (await control.settle?.()) ?? '');
   for (const line of told.split('\n').filter(Boolean)) io.print(`${control.name}: ${line}`);
@@ -33,9 +32,8 @@ export async function switchOver(group: ReachedGroup, io: RollOutIo): Promise<vo
   const before = await leadersOf(group);
   if (before.length === 0) throw new AgentError(`no host of ${name} leads anything now: see its status`);
   io.print(`${name}: is led by ${namesOf(before)}`);
-  const control = groupControlOf(group.declared, group.hosts.reached);
   await restart(
-    control,
+    group.control,
     (target) => before.some(({ service }) => service === target.service),
     'it leads',
     io,

@@ -76,7 +76,7 @@ export class CloudServices {
     return { ALIBABA_CLOUD_ENDPOINT_OSS: `http://127.0.0.1:${portOf(this.servers.uploads)}` };
   }
 
-  /** What a machine of this region needs to find the stores and today's buckets, and to trust them. */
+  /** Lets a machine of this region find and trust the stores and the buckets that exist now. */
   public machineProps(region: string): Pick<InstanceMachineProps, 'hosts' | 'authority'> {
     const hosts = [
       ...STORES.map((store) => `${store}-vpc.${region}.aliyuncs.com`),

@@ -12,7 +12,7 @@ describe('a restart by command', () => {
     expect(group.calls.filter((call) => call.endsWith(' put'))).toEqual([]);
   });
 
-  it('stops no host while another is down, but starts that one', async () => {
+  it('refuses a host that serves while another is down, and restarts the one that is down', async () => {
     const group = await new FakeGroup(HOSTS).deployed();
     await group.service('c').stop();
     await expect(group.forget().restart('a')).rejects.toThrow('a: not stopped, since others do not serve');
