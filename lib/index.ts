@@ -56,6 +56,7 @@ export {
   type FileSpec,
   type HealthCheck,
   type PortSpec,
+  type Report,
   SCRIPTS_DIRECTORY,
   type ScriptSpec,
   SECRETS_DIRECTORY,
@@ -143,3 +144,16 @@ export {
   ServerGroup,
   type ServerGroupProps,
 } from './core/server-group';
+export type { LogFormat } from './core/model/log-format';
+export type {
+  AlertRole,
+  AlertRule,
+  GroupMetrics,
+  MetricsEndpoint,
+  Panel,
+  PanelQuery,
+  ProductMetrics,
+  Series,
+  Texts,
+} from './core/model/metrics';
+export type { IWatchable, WatchedGroup } from './core/watching/watchable';

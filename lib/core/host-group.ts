@@ -2,9 +2,12 @@ import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { isDeepStrictEqual } from 'node:util';
 import { Connections } from './connections/connections';
+import { Peer } from './connections/peer';
+import { Port } from './connections/port';
 import { ValidationError } from './model/errors';
 import { GroupSpec, HostAlias } from './model/host';
 import { keepingLast } from './model/last-answer';
+import { GroupMetrics, NODE_EXPORTER_PORT, ProductMetrics } from './model/metrics';
 import { assertHostName } from './model/names';
 import { PLATFORM, REQUIRED_OBJECT } from './model/option-kinds';
 import { assertKind, assertOptions, defined, OptionNames } from './model/options';
@@ -14,6 +17,8 @@ import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { Secret } from './secret';
 import { shortenSynthErrors } from './terraform/synth-errors';
 import { AdvertisedAddresses } from './model/advertised-addresses';
+import { IWatchable, WatchedGroup } from './watching/watchable';
+import { watchedHosts } from './watching/watched-hosts';
 
 /** Settings that every group of hosts has. */
 export interface HostGroupProps {
@@ -48,14 +53,18 @@ export interface HostGroup {
  * A subclass describes its hosts in `groupSpec`. Its constructor calls `reserveHosts`, then `place`.
  */
 // eslint-disable-next-line @typescript-eslint/no-unsafe-declaration-merging -- see the static block
-export abstract class HostGroup extends Construct implements IPlacedGroup {
+export abstract class HostGroup extends Construct implements IPlacedGroup, IWatchable {
   /** Name that the names of the hosts begin with. */
   protected readonly hostGroupName: string;
   // Private to JavaScript, so that subclasses may have members of the same names.
   readonly #props: HostGroupProps;
-  readonly #specOf = keepingLast(() => this.forPlatform(this.groupSpec()), isDeepStrictEqual);
+  readonly #specOf = keepingLast(() => {
+    const spec = this.groupSpec();
+    return this.forPlatform(this.#isWatched ? watchedHosts(spec) : spec);
+  }, isDeepStrictEqual);
   readonly #ownAddresses = new AdvertisedAddresses();
   #changes = 0;
+  #isWatched = false;
   #placed: IPlacedGroup | undefined;
 
   static {
@@ -93,6 +102,43 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
     this.#props = props;
     this.hostGroupName = props.name ?? id;
     assertHostName(this, this.hostGroupName);
+  }
+
+  /**
+   * Makes the hosts offer metrics, and opens their ports to `scraper` alone. `watch` calls it.
+   * @throws ValidationError on a platform that cannot add the exporters
+   */
+  public exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
+    if (this.#placed?.servicesChanged === undefined) {
+      throw new ValidationError(
+        this,
+        'the platform must add exporters to its hosts, got one without IPlacedGroup.servicesChanged: implement that',
+      );
+    }
+    if (!this.#isWatched) {
+      this.#isWatched = true;
+      this.specChanged();
+      this.#placed.servicesChanged();
+    }
+    const metrics = (): GroupMetrics => {
+      const { name, hosts } = this.#spec();
+      const aliases = hosts.map((host) => ({ name: host.name, address: host.address }));
+      return { cluster: name, ...this.productMetrics(), hosts: aliases };
+    };
+    for (const port of new Set([NODE_EXPORTER_PORT, ...metrics().endpoints.map((each) => each.port)]))
+      this.connections.allowFrom(scraper, Port.tcp(port), 'metrics');
+    return [{ platform: this.#props.platform, ready: this.ready, metrics }];
+  }
+
+  /** Whether `groupSpec` must turn on the endpoints of `productMetrics`. */
+  protected get hasWatcher(): boolean {
+    return this.#isWatched;
+  }
+
+  /** Declares endpoints, alerts and panels. Is asked at synth. @default only those that every host has */
+  protected productMetrics(): ProductMetrics {
+    const product = this.#spec().hosts[0]?.services[0]?.software.kind ?? this.hostGroupName;
+    return { product, endpoints: [], alerts: () => [], panels: () => [] };
   }
 
   /** Where clients reach the hosts. A change counts as `specChanged`. */
@@ -140,8 +186,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
    * @param after resources that must exist before the hosts; by default those of the props
    */
   protected place(after = this.#props.after): void {
-    const spec = (): GroupSpec =>
-      this.#specOf([this.#changes, this.specInputs(), this.advertisedAddresses.snapshot()]);
+    const spec = (): GroupSpec => this.#spec();
     this.#placed = this.#props.platform.place(spec, after);
     // Declarations may refer to later ones, so they are checked at synth.
     this.node.addValidation({ validate: () => problemsIn(spec) });
@@ -160,5 +205,9 @@ export abstract class HostGroup extends Construct implements IPlacedGroup {
     if (given === undefined) return Secret.generate(this, id);
     assertSecret(this, prop, given);
     return given;
+  }
+
+  #spec(): GroupSpec {
+    return this.#specOf([this.#changes, this.specInputs(), this.advertisedAddresses.snapshot()]);
   }
 }

@@ -40,6 +40,8 @@ export interface IPlacedGroup extends IConnectable {
    * Does nothing if `wayIn` waits for this group itself, or lies in another stack.
    */
   comeAfter?(wayIn: ITerraformDependable): void;
+  /** Reads the group's containers again, which may have changed or become more. Monitoring needs it. */
+  servicesChanged?(): void;
 }
 
 /** Turns hosts into the resources of one place to run them. */

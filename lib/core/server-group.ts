@@ -1,10 +1,12 @@
 import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
 import { assertLimits } from './config/limits';
+import { assertOneOf } from './config/values';
 import { HostGroup, HostGroupProps } from './host-group';
 import { Listener, ListenerTarget } from './listener';
 import { ValidationError } from './model/errors';
 import { GroupSpec, HostAlias } from './model/host';
+import { LOG_FORMATS, LogFormat } from './model/log-format';
 import { Login } from './model/login';
 import { OperatorSpec } from './model/operator';
 import { has, OptionKind } from './model/option-kinds';
@@ -44,6 +46,8 @@ export interface ServerGroupProps<Version extends SoftwareVersion = SoftwareVers
   readonly openFiles?: number;
   /** How long a deploy waits for all servers, 1 to 86,400. @default the product's */
   readonly readyTimeoutSeconds?: number;
+  /** How the servers write their logs. @default 'text' */
+  readonly logFormat?: LogFormat;
 }
 
 /** The checked values of `ServerGroupProps`, with their defaults. */
@@ -53,6 +57,8 @@ export interface CommonSettings<Version extends SoftwareVersion = SoftwareVersio
   readonly innerPassword: ISecret;
   readonly openFiles: number | undefined;
   readonly readyTimeoutSeconds: number;
+  /** @default 'text' */
+  readonly logFormat?: LogFormat;
 }
 
 /**
@@ -91,6 +97,8 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     this.#product = product;
     const { administrator, tls, openFiles, readyTimeoutSeconds = product.readyTimeoutSeconds } = props;
     assertLimits(this, { openFiles, readyTimeoutSeconds });
+    const { logFormat } = props;
+    if (logFormat !== undefined) assertOneOf(this, 'logFormat', logFormat, LOG_FORMATS);
     assertKind(this, 'version', versionKindOf(product), props.version);
     this.version = props.version ?? product.defaultVersion;
     if (!this.version.isKnown) this.addWarnings([this.version.newerSeriesWarning]);
@@ -115,7 +123,14 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     const { option = 'innerPassword', id: innerId = 'inner-password' } = product.innerSecret ?? {};
     const innerPassword = this.secretOrGenerated(option, innerId, props.innerPassword);
     const { version } = this;
-    this.commonSettings = { version, administratorName: name, innerPassword, openFiles, readyTimeoutSeconds };
+    this.commonSettings = {
+      version,
+      administratorName: name,
+      innerPassword,
+      openFiles,
+      readyTimeoutSeconds,
+      ...defined({ logFormat }),
+    };
   }
 
   /** `address:port` of each host, for clients that reach the hosts' own addresses. */

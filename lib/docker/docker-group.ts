@@ -39,6 +39,8 @@ import { EngineImages } from './engine-images';
 /** Parts of its platform that a `DockerGroup` needs. */
 export interface DockerGroupProps extends AgentPlatform {
   readonly spec: () => GroupSpec;
+  /** Checks changed services, and claims the names of their containers. */
+  readonly admit: (spec: GroupSpec) => void;
   readonly after: readonly ITerraformDependable[];
   readonly network: Network;
   /** The literal name of `network`. Using it adds no dependency on the network. */
@@ -90,15 +92,11 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
     // Terraform made the containers in an earlier release. The roll-out replaces them one by one.
     for (const host of hosts)
       if (mainServiceOf(host) !== undefined) new ForgottenResource(this, host.name, 'docker_container');
-    for (const host of hosts) {
-      // Makes images and volumes now: at synth it is too late for more resources.
-      const settings = host.services.map((service) => this.settingsOf(host, service));
-      for (const name of settings.flatMap(({ volumes }) => Object.keys(volumes))) this.addVolume(name);
-    }
+    this.addImagesAndVolumes(hosts);
     const secrets = secretsDigest(this, 'secrets-digest', () => secretsOf(props.spec().hosts));
     const firstStart = this.createFirstStart();
     const containers = this.createContainers();
-    this.members = this.createMembers(hosts, containers);
+    this.members = this.createMembers(containers);
     const rollOut = this.createRollOut(firstStart, [secrets, containers, this.members]);
     new SecretConditions(this, 'secret-conditions', rollOut, () => secretsOf(this.props.spec().hosts));
     this.ready = rollOut;
@@ -106,6 +104,12 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
 
   public comeAfter(wayIn: ITerraformDependable): void {
     if (wayIn instanceof TerraformResource) dependAtSynth(this.members, () => [wayIn]);
+  }
+
+  public servicesChanged(): void {
+    const spec = this.props.spec();
+    this.props.admit(spec);
+    this.addImagesAndVolumes(spec.hosts);
   }
 
   public describeTopology(): Partial<Topology> {
@@ -122,6 +126,14 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
         ),
       ),
     };
+  }
+
+  /** Makes them at once: at synth it is too late for more resources. */
+  private addImagesAndVolumes(hosts: readonly HostSpec[]): void {
+    for (const host of hosts) {
+      const settings = host.services.map((service) => this.settingsOf(host, service));
+      for (const name of settings.flatMap(({ volumes }) => Object.keys(volumes))) this.addVolume(name);
+    }
   }
 
   private declare(spec: GroupSpec): AgentGroup {
@@ -179,16 +191,20 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
    * Takes hosts and services that are no longer declared out of the group, while they still run.
    * Runs nothing at creation: a failure would taint the resource, and Terraform would skip its destroy step.
    */
-  private createMembers(hosts: readonly HostSpec[], containers: TerraformData): TerraformData {
+  private createMembers(containers: TerraformData): TerraformData {
     // `self` has the hosts so far. The request has the hosts that stay.
     const former = { BROKERS_MEMBERS: '${jsonencode(self.triggers_replace.hosts)}', ...OWN_STATE };
-    return new TerraformData(this, 'members', {
-      input: this.props.state,
-      triggersReplace: {
+    const produce = (): object => {
+      const { hosts } = this.props.spec();
+      return {
         hosts: hosts.map(({ name }) => name),
         ...severalServices(hosts),
         ...defined({ isMain: hosts[0]?.services[0]?.isMain }),
-      },
+      };
+    };
+    return new TerraformData(this, 'members', {
+      input: this.props.state,
+      triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: [containers],
       provisioners: [this.props.agent.onDestroy('leave', this.request.withoutValues(former))],
     });

@@ -67,7 +67,8 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   private readonly agent: AgentProgram;
   private readonly engineContainers: EngineContainers;
   private readonly images: EngineImages;
-  private readonly containerNames = new Set<string>();
+  /** The group of each container, by the container's name. */
+  private readonly containerNames = new Map<string, string>();
   private readonly hostNames: string[] = [];
   // Private to JavaScript, so that subclasses may have members of the same names.
   readonly #groups = new PlacedGroups();
@@ -142,14 +143,14 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
         `name must differ from the parts of the platform and its groups, got "${shape.name}": choose another name`,
       );
     }
-    for (const container of shape.hosts.flatMap(containerNames)) {
-      if (this.containerNames.has(container))
-        throw new ValidationError(this, `host name ${container} is used twice: rename one group`);
-      this.containerNames.add(container);
-    }
+    this.#claimContainers(shape);
     this.hostNames.push(...shape.hosts.map(({ name }) => name));
     const group = new DockerGroup(this, shape.name, {
       spec,
+      admit: (changed) => {
+        assertServices(this, changed);
+        this.#claimContainers(changed);
+      },
       after,
       network: this.network,
       networkName: this.networkName,
@@ -195,6 +196,14 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   public describeTopology(): Partial<Topology> {
     const details = [`Docker network ${this.plan.cidr}`];
     return { areas: [{ id: this.node.path, kind: 'network', name: this.networkName, details }] };
+  }
+
+  #claimContainers({ name, hosts }: GroupSpec): void {
+    for (const container of hosts.flatMap(containerNames)) {
+      if ((this.containerNames.get(container) ?? name) !== name)
+        throw new ValidationError(this, `host name ${container} is used twice: rename one group`);
+      this.containerNames.set(container, name);
+    }
   }
 
   #createForwarders(): PortForwarders {
@@ -296,7 +305,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       subnet: this.plan.cidr,
       images: this.images.needed,
       pulls: this.props.images?.local !== true,
-      hosts: [...this.containerNames],
+      hosts: [...this.containerNames.keys()],
     });
     const whole = (): Preflight => ({ ...request(), ...this.images.own, mirrors: this.#mirrors });
     const triggers = (): object => ({
@@ -304,7 +313,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
       images: this.images.needed.map(
         ({ name, needs }) => `${name}: ${terraformText(Object.keys(needs).join(', '))}`,
       ),
-      containers: this.engineContainers.triggerWhileAbsent([...this.containerNames]),
+      containers: this.engineContainers.triggerWhileAbsent([...this.containerNames.keys()]),
     });
     return new TerraformData(this, 'preflight-checks', {
       triggersReplace: Lazy.anyValue({ produce: triggers }),

@@ -37,8 +37,9 @@ export interface ProductCommands {
    * - `send` reads one message a line, tries it once, and answers `ok` when it is confirmed, or else `no`.
    * - `read` prints all its messages. Other words may surround them.
    * - `remove` deletes it.
+   * @default the product carries no messages
    */
-  readonly drill: Command;
+  readonly drill?: Command;
   /** Exits 0 on a host that `switch-over` restarts. @default `ServiceOperations.leads` */
   readonly leads?: Command;
 }

@@ -151,6 +151,11 @@ export interface ServiceOperations {
    */
   readonly describe?: Command;
   /**
+   * Tells monitoring that the group is being changed on purpose. Runs every 20 s during a deploy or a command.
+   * @default nobody is told
+   */
+  readonly atWork?: Command;
+  /**
    * Time limit of each command, in seconds.
    * @default 3600 for `beforeStop` and `reload`, 180 for the others
    */
@@ -179,6 +184,14 @@ export interface FailurePattern {
   readonly fatal: boolean;
   /** Text that the log must contain before a costly pattern is tried. @default the pattern is always tried */
   readonly keyword?: string;
+}
+
+/** Metrics that no exporter has. */
+export interface Report {
+  /** Prints metrics in Prometheus's text format within 60 s. They get the label `service`. Runs as root. */
+  readonly command: Command;
+  /** Time between two runs, in steps of 10 s. */
+  readonly everySeconds: number;
 }
 
 /** One container of a host, with all that belongs to it: pure data, the same on every platform. */
@@ -214,6 +227,8 @@ export interface ServiceSpec {
   readonly secrets: readonly ServiceSecret[];
   readonly ports: readonly PortSpec[];
   readonly operations: ServiceOperations;
+  /** Run while the group is watched. @default none */
+  readonly reports?: readonly Report[];
 }
 
 /** Settings of a container that its service declares. */

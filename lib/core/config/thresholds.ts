@@ -1,0 +1,22 @@
+import { ErrorSubject, ValidationError } from '../model/errors';
+import { assertOptions, OptionNames } from '../model/options';
+import { describeValue } from '../model/unresolved';
+
+/**
+ * Checks the option `alarm` of a declaration. An alert fires when a count reaches its threshold.
+ * @throws ValidationError for a name outside `names`, and for anything but a whole number from 1
+ */
+export function assertThresholds<Alarm extends object>(
+  subject: ErrorSubject,
+  alarm: Alarm | undefined,
+  names: OptionNames<Alarm>,
+): void {
+  assertOptions(subject, alarm, names, 'alarm');
+  for (const [name, value] of Object.entries<unknown>({ ...alarm })) {
+    if (value === undefined || (Number.isSafeInteger(value) && Number(value) >= 1)) continue;
+    throw new ValidationError(
+      subject,
+      `alarm.${name} must be a whole number from 1, got ${describeValue(value as number)}: leave it out for no alert`,
+    );
+  }
+}

@@ -1,0 +1,66 @@
+#!/bin/bash
+# Tells the node exporter of this host what only a service's own container knows.
+#   start SERVICE FOLDER MEMORY_MIB COMMAND...   reports in the background, and becomes COMMAND
+#   run SERVICE FOLDER MEMORY_MIB                reports every 10 s
+#   may-stop COMMAND...                          prints the answer of COMMAND as a metric
+#   certificates                                 prints when each certificate expires
+set -u
+folder=/run/brokers/reports
+limit_seconds=60
+
+usage() {
+  cat /sys/fs/cgroup/memory.stat /sys/fs/cgroup/memory/memory.stat 2>/dev/null |
+    awk '$1 == "anon" || $1 == "total_rss" { print "brokers_memory_used_bytes", $2; exit }'
+  (($2 == 0)) || echo "brokers_memory_limit_bytes $(($2 * 1048576))"
+  df -Pk "$1" | awk 'NR == 2 { printf "brokers_disk_used_bytes %.0f\nbrokers_disk_free_bytes %.0f\n", $3 * 1024, $4 * 1024 }'
+}
+
+# Starts a report when it is due. The script `reports` calls it once for each.
+every() {
+  local file=$folder/$((++number))
+  if ((EPOCHSECONDS < ${due[number]:-0})) || kill -0 "${running[number]:-}" 2>/dev/null; then return; fi
+  due[number]=$((EPOCHSECONDS + $1))
+  {
+    if nice timeout -k 5 "$limit_seconds" "${@:2}" >"$file.new"; then mv "$file.new" "$file.prom"; else rm -f "$file.prom"; fi
+  } &
+  running[number]=$!
+}
+
+send() {
+  { echo "$1 $started" && usage "$2" "$3" && awk 1 /dev/null "$folder"/*.prom; } >/dev/tcp/127.0.0.1/9101
+}
+
+run() {
+  local started=$EPOCHSECONDS number due=() running=()
+  shopt -s nullglob
+  rm -rf "$folder"
+  mkdir -p "$folder"
+  while :; do
+    (send "$@")
+    sleep 10
+    number=0
+    # A deploy may bring other reports.
+    # shellcheck source=/dev/null
+    source /opt/brokers/bin/reports
+  done
+}
+
+certificates() {
+  local option path end
+  while IFS='|' read -r option path _; do
+    end=$(openssl x509 -noout -enddate -in "$path") || continue
+    echo "brokers_certificate_expiry_timestamp_seconds{option=\"${option//[\"\\]/}\",file=\"${path##*/}\"} $(date -d "${end#*=}" +%s)"
+  done </etc/brokers/certificates
+}
+
+case ${1:-} in
+  start)
+    # The container's init adopts the loop, so the software finds no child that it has not started.
+    ("$0" run "${@:2:3}" </dev/null >/dev/null 2>&1 &)
+    exec "${@:5}"
+    ;;
+  run) run "${@:2}" ;;
+  may-stop) if ONLY_ASKING=1 "${@:2}" >/dev/null; then echo brokers_may_stop 1; else echo brokers_may_stop 0; fi ;;
+  certificates) certificates ;;
+  *) exit 2 ;;
+esac

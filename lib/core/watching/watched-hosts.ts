@@ -1,0 +1,51 @@
+import { GroupSpec, HostSpec, mainServiceOf } from '../model/host';
+import { programs } from '../model/image-needs';
+import { isExporter } from '../model/metrics';
+import { Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
+import { shellWord } from '../node/container-options';
+import { nodeScript } from '../node/script';
+import { nodeExporter } from './exporters';
+
+const REPORTER = `${SCRIPTS_DIRECTORY}/reporter`;
+/** Asking RabbitMQ starts an Erlang machine, which costs a second of processor time. */
+const MAY_STOP_SECONDS = 120;
+
+/** Gives each host of `group` a node exporter, and has each service report to it. */
+export function watchedHosts(group: GroupSpec): GroupSpec {
+  return { ...group, hosts: group.hosts.map(watchedHost) };
+}
+
+function watchedHost(host: HostSpec): HostSpec {
+  const main = mainServiceOf(host);
+  const measured = host.services.filter(({ name }) => !isExporter(name));
+  const services = host.services.map((service) => ({
+    ...(measured.includes(service) ? reporting(service) : service),
+    // Its container and its data keep their names beside a second service.
+    ...(service.name === main ? { isMain: true } : {}),
+  }));
+  return { ...host, services: [...services, nodeExporter(measured.map(({ name }) => name))] };
+}
+
+function reporting(service: ServiceSpec): ServiceSpec {
+  const { name, command, memoryMiB = 0, volumes, operations, reports = [] } = service;
+  const { mayStop, certificates } = operations;
+  const all: readonly Report[] = [
+    ...(mayStop ? [{ command: [REPORTER, 'may-stop', ...mayStop], everySeconds: MAY_STOP_SECONDS }] : []),
+    ...(certificates ? [{ command: [REPORTER, 'certificates'], everySeconds: 60 }] : []),
+    ...reports,
+  ];
+  const lines = all.map(({ everySeconds, command: words }) =>
+    [everySeconds, ...words.map(shellWord)].join(' '),
+  );
+  const folder = volumes.find(({ mountPath }) => mountPath.startsWith('/var/'))?.mountPath ?? '/';
+  return {
+    ...service,
+    command: [REPORTER, 'start', name, folder, String(memoryMiB), ...command],
+    imageNeeds: { ...service.imageNeeds, ...programs('bash', 'df', 'nice', 'timeout') },
+    scripts: [
+      ...service.scripts,
+      nodeScript('reporter'),
+      { name: 'reports', text: ['#!/bin/bash', ...lines.map((line) => `every ${line}`), ''].join('\n') },
+    ],
+  };
+}
