@@ -126,6 +126,7 @@ export type {
 export { Secret } from './core/secret';
 export type { MirrorChoice, Mirrors } from './images/mirrors';
 export * from './kafka/index';
+export * from './monitoring/index';
 export * from './proxy/index';
 export * from './rabbitmq/index';
 export * from './rocketmq/index';

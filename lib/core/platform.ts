@@ -58,6 +58,12 @@ export interface IPlatform {
   /** Names the zone of a host's reserved address. Hosts of one zone may fail together. @default no zones */
   zoneOf?(address: string): string | undefined;
 
+  /** Tells the size of the data disk of each host of `group`, once it has addresses. @default not known */
+  dataDiskGiBOf?(group: string): number | undefined;
+
+  /** Tells at synth whether its hosts reach those of `other`: in one network, or in peered ones. @default no */
+  reaches?(other: IPlatform): boolean;
+
   /**
    * Reserves an address that no host owns.
    * @throws ValidationError for an address outside the network, or one that is taken.

@@ -1,3 +1,4 @@
+import { whileAtWork } from '../../rollout/agent/at-work';
 import { Member, takeOut } from '../../rollout/agent/leave';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
 import { otherMainService } from '../../rollout/agent/main-service';
@@ -48,12 +49,15 @@ export async function leave(
   const reduced = former.filter(({ host }) => declared.has(host));
   for (const { host, machine, isUnreachable } of reduced)
     if (isUnreachable !== true) await assertNoNewMain(machine, group, host);
-  await takeOut(
-    group,
-    members,
-    gone,
-    reduced.flatMap(({ host, ended }) => ended.map((service) => `${host}/${service}`)),
+  const staying = hosts.flatMap(({ name, services }) =>
+    memberOf(name)
+      .filter(({ isUnreachable }) => isUnreachable !== true)
+      .map(({ engine }) => ({
+        services: services.map((each) => ({ engine, container: each.name, declared: each })),
+      })),
   );
+  const ending = reduced.flatMap(({ host, ended }) => ended.map((service) => `${host}/${service}`));
+  await whileAtWork(staying, () => takeOut(group, members, gone, ending));
   await Promise.all([
     ...gone.map(async ({ machine }) => {
       await stopMachine(machine, { forGood: true });

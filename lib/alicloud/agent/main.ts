@@ -3,6 +3,7 @@
  * It needs Node.js and the provider's Alibaba Cloud credentials.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
+import { whileAtWork } from '../../rollout/agent/at-work';
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
@@ -132,7 +133,8 @@ async function rollOutMachines(
         return { ...placed, unreachable: error.message };
       }
     });
-    await rollOut({ ...groupControlOf(group, controls), resumed }, IO);
+    const reached = controls.filter((host) => !('unreachable' in host));
+    await whileAtWork(reached, () => rollOut({ ...groupControlOf(group, controls), resumed }, IO));
   });
 }
 

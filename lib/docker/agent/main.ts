@@ -5,6 +5,7 @@
  */
 import { rollOut } from '../../rollout/rules/roll-out';
 import { beforeMoves, groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
+import { whileAtWork } from '../../rollout/agent/at-work';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
@@ -70,9 +71,9 @@ async function main(action: string | undefined): Promise<void> {
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
   const engine = new DockerCommand(group);
   const turn = new StackTurn([group.stack, group.network, group.engine ?? group.context ?? '']);
-  if (action === 'operate')
-    await operate(group, { reached: groupControl(engine, group).hosts, gone: [] }, turn);
-  else await turn.deploying(IO, () => deploy(action, engine, group));
+  const { hosts } = groupControl(engine, group);
+  if (action === 'operate') await operate(group, { reached: hosts, gone: [] }, turn);
+  else await turn.deploying(IO, () => whileAtWork(hosts, () => deploy(action, engine, group)));
 }
 
 async function deploy(action: string | undefined, engine: Engine, group: AgentGroup): Promise<void> {

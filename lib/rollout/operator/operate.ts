@@ -1,3 +1,4 @@
+import { whileAtWork } from '../agent/at-work';
 import { IO } from '../agent/console';
 import { repair } from '../agent/drift';
 import { AgentError } from '../agent/engine';
@@ -19,7 +20,8 @@ import { StackTurn } from './turn';
 export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: StackTurn): Promise<void> {
   const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as Operation;
   const group = new ReachedGroup(declared, hosts);
-  const alone = (work: () => Promise<void>): Promise<void> => turn.alone(operation.command, work);
+  const alone = (work: () => Promise<void>): Promise<void> =>
+    turn.alone(operation.command, () => whileAtWork(hosts.reached, work));
   switch (operation.command) {
     case 'status':
       console.log(JSON.stringify(await wholeStatus(group)));

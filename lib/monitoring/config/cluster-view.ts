@@ -1,0 +1,58 @@
+import { HostAlias } from '../../core/model/host';
+import { AlertRule, GroupMetrics, MetricsEndpoint, Panel } from '../../core/model/metrics';
+import { seriesOf } from '../../core/model/promql';
+import { commonAlerts } from './common-alerts';
+import { commonPanels } from './common-panels';
+
+/** Panels under one heading. */
+export interface PanelRow {
+  readonly title: string;
+  readonly panels: readonly Panel[];
+}
+
+/** All that is scraped, checked and drawn of one cluster, as plain data. */
+export interface ClusterView {
+  readonly cluster: string;
+  readonly product: string;
+  readonly hosts: readonly HostAlias[];
+  readonly endpoints: readonly MetricsEndpoint[];
+  /** Each name occurs once. */
+  readonly alerts: readonly AlertRule[];
+  readonly rows: readonly PanelRow[];
+}
+
+/** Joins the groups of each cluster, and adds the alerts and panels that every host has. */
+export function clusterViews(groups: readonly GroupMetrics[]): readonly ClusterView[] {
+  return [...new Set(groups.map(({ cluster }) => cluster))].map((cluster) => {
+    const own = groups.filter((group) => group.cluster === cluster);
+    const series = seriesOf(cluster);
+    const rows = [
+      { title: cluster, panels: own.flatMap(({ panels }) => panels(series)) },
+      { title: 'Hosts', panels: commonPanels(series) },
+    ];
+    return {
+      cluster,
+      product: own[0]?.product ?? cluster,
+      hosts: own.flatMap(({ hosts }) => hosts),
+      endpoints: own.flatMap(({ endpoints }) => endpoints),
+      alerts: joined([...commonAlerts(series), ...own.flatMap(({ alerts }) => alerts(series))]),
+      rows: rows.filter(({ panels }) => panels.length > 0),
+    };
+  });
+}
+
+/** Makes one rule of those that share a name. The first gives all but the expression. */
+function joined(rules: readonly AlertRule[]): readonly AlertRule[] {
+  const firsts = rules.filter((rule) => rules.find(({ name }) => name === rule.name) === rule);
+  return firsts.map((first) => {
+    const all = new Set(rules.filter(({ name }) => name === first.name).map(({ expression }) => expression));
+    return all.size === 1 ? first : { ...first, expression: anyOf([...all]) };
+  });
+}
+
+/** Nests evenly, since parsers limit the depth of an expression. */
+function anyOf(expressions: readonly string[]): string {
+  if (expressions.length <= 8) return expressions.map((each) => `(${each})`).join(' or ');
+  const half = Math.ceil(expressions.length / 2);
+  return `(${anyOf(expressions.slice(0, half))}) or (${anyOf(expressions.slice(half))})`;
+}

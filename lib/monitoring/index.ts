@@ -1,0 +1,4 @@
+export { ExternalMonitoring, type ExternalMonitoringProps } from './external-monitoring';
+export { Monitoring, type MonitoringProps } from './monitoring';
+export { MonitoringVersion } from './version';
+export type { WordingOptions } from './wording';

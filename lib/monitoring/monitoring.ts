@@ -1,0 +1,130 @@
+import { TerraformResource } from 'cdktf';
+import { Construct } from 'constructs';
+import { Peer } from '../core/connections/peer';
+import { ValidationError } from '../core/model/errors';
+import { GroupSpec, HostAlias } from '../core/model/host';
+import { ClientAccess } from '../core/operator-spec';
+import { IPlatform } from '../core/platform';
+import { ServerGroup, ServerGroupProps } from '../core/server-group';
+import { dependAtSynth } from '../core/terraform/late-dependencies';
+import { IWatchable } from '../core/watching/watchable';
+import { ClusterView, clusterViews } from './config/cluster-view';
+import { retentionDays } from './config/retention';
+import { AlertWording } from './config/rule-groups';
+import { OPTIONS } from './options.generated';
+import { ownMetrics } from './own-metrics';
+import { MONITORING, MONITORING_PORTS } from './product';
+import { ruleEvaluator, victoriaMetrics } from './store-services';
+import { MonitoringVersion } from './version';
+import { WatchList } from './watch-list';
+import { wordingOf, WordingOptions } from './wording';
+
+const DASHBOARDS = '/vmui/#/dashboards';
+
+/** Settings of a `Monitoring`. */
+export interface MonitoringProps
+  extends Omit<ServerGroupProps<MonitoringVersion>, 'innerPassword' | 'tls'>, WordingOptions {
+  /** For how many days metrics are kept. @default 30, or less on a data disk under 39 GiB */
+  readonly retentionDays?: number;
+}
+
+/**
+ * One host that collects the metrics of clusters, draws them, and tells people what hurts.
+ * It runs VictoriaMetrics, vmalert and Alertmanager. Its pages ask for the administrator's login.
+ *
+ * @example
+ * const monitoring = new Monitoring(stack, 'monitoring', { platform, notify: [Notify.dingTalk({ url })] });
+ * monitoring.watch(orders, front);
+ */
+export class Monitoring extends ServerGroup<MonitoringVersion> {
+  /** The one host. */
+  public readonly nodes: readonly HostAlias[];
+  readonly #host: HostAlias;
+  readonly #platform: IPlatform;
+  readonly #wording: AlertWording;
+  readonly #retentionDays: number | undefined;
+  readonly #watched: WatchList;
+
+  /** @throws ValidationError for bad input; each rule is named in the error */
+  public constructor(scope: Construct, id: string, props: MonitoringProps) {
+    super(scope, id, props, MONITORING, new.target === Monitoring ? OPTIONS.MonitoringProps : undefined);
+    this.#platform = props.platform;
+    this.#wording = wordingOf(this, props);
+    this.#retentionDays = props.retentionDays;
+    this.nodes = this.reserveHosts({ count: 1, kinds: [MONITORING.kind] });
+    [this.#host] = this.nodes as [HostAlias];
+    const scraper = Peer.ipv4(this.#host.address);
+    this.#watched = new WatchList(this, scraper);
+    this.place();
+    this.exposeMetrics(scraper);
+    const { ready } = this;
+    // New hosts would count as down before their own deploy has ended.
+    if (ready instanceof TerraformResource)
+      dependAtSynth(ready, () =>
+        this.#watched.groups.flatMap((group) =>
+          group.ready instanceof TerraformResource ? [group.ready] : [],
+        ),
+      );
+    // Networks may be peered after `watch`.
+    this.node.addValidation({ validate: () => this.#outOfReach() });
+  }
+
+  /** Address of the dashboards, for browsers that reach the host's own address. */
+  public get dashboardUrl(): string {
+    return `http://${this.#host.address}:${MONITORING_PORTS.pages}${DASHBOARDS}`;
+  }
+
+  /**
+   * Scrapes, checks and draws clusters and pairs. Opens the ports of their metrics to this host alone.
+   * The next deploy rolls over their hosts once.
+   * @throws ValidationError for anything else, and for two of one name
+   */
+  public watch(...groups: readonly IWatchable[]): void {
+    for (const group of groups) if (group !== this) this.#watched.add(group);
+  }
+
+  protected override specInputs(): readonly ClusterView[] {
+    return [...this.#watched.views(), ...clusterViews([ownMetrics(this.hostGroupName, this.#host)])];
+  }
+
+  /** Describes the host with its programs. */
+  protected groupSpec(): GroupSpec {
+    const diskGiB = this.#platform.dataDiskGiBOf?.(this.hostGroupName);
+    const store = {
+      settings: this.commonSettings,
+      administrator: { name: this.administratorName, password: this.administratorPassword },
+      views: this.specInputs(),
+      wording: this.#wording,
+      retentionDays: retentionDays(this, this.#retentionDays, diskGiB),
+    };
+    const services = [victoriaMetrics(store), ruleEvaluator(store)];
+    return {
+      name: this.hostGroupName,
+      hosts: [{ ...this.#host, aliases: [], services }],
+      readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
+    };
+  }
+
+  protected override clientAccess(): ClientAccess {
+    const env = {
+      MONITORING_URL: `http://{endpoint}${DASHBOARDS}`,
+      MONITORING_USERNAME: '{user}',
+      MONITORING_PASSWORD: '{password}',
+    };
+    const texts = { env, uri: 'http://{user:uri}:{password:uri}@{endpoint}' };
+    return { ...this.wayInTo(MONITORING_PORTS.pages), texts };
+  }
+
+  #outOfReach(): string[] {
+    const own = this.#platform;
+    return this.#watched.groups
+      .filter(({ platform }) => platform !== own && own.reaches?.(platform) !== true)
+      .map(
+        ({ title }) =>
+          new ValidationError(
+            this,
+            `a watched cluster must be in reach, got ${title} in another network: peer the networks, or give that one a Monitoring of its own`,
+          ).message,
+      );
+  }
+}

@@ -1,0 +1,16 @@
+import { userNameCheck } from '../core/model/login';
+import { Product } from '../core/model/product';
+import { MonitoringVersion } from './version';
+
+/** Only VictoriaMetrics listens beyond the loopback interface. It passes requests on to vmalert. */
+export const MONITORING_PORTS = { pages: 8428, vmalert: 8880, alertmanager: 9093 } as const;
+
+export const MONITORING: Product<MonitoringVersion> = {
+  kind: 'monitoring',
+  title: 'Monitoring',
+  defaultVersion: MonitoringVersion.V1_151,
+  readyTimeoutSeconds: 180,
+  endpoint: { port: MONITORING_PORTS.pages },
+  clients: [{ name: 'pages', port: MONITORING_PORTS.pages, reach: 'any' }],
+  assertUserName: userNameCheck('._@-', []),
+};

@@ -1,0 +1,124 @@
+import { Login } from '../core/model/login';
+import { tcpPort } from '../core/model/ports';
+import { ISecret, NamedSecret, secretPlaceholder } from '../core/model/secret';
+import { privateFile, readableFile } from '../core/model/server-service';
+import { FileSpec, ServiceSpec } from '../core/model/service';
+import { CommonSettings } from '../core/server-group';
+import { ClusterView } from './config/cluster-view';
+import { renderDashboard } from './config/dashboard';
+import { AlertWording, HEARTBEAT, ruleGroup } from './config/rule-groups';
+import { passwordName, scrapeJobs } from './config/scrape-jobs';
+import { MONITORING_PORTS } from './product';
+import { DATA_FOLDER, MONITORING_USER, monitoringService } from './service';
+
+const FOLDER = '/etc/monitoring';
+const PASSWORDS = `${FOLDER}/passwords`;
+const ADMINISTRATOR = 'administrator';
+const { pages, vmalert, alertmanager } = MONITORING_PORTS;
+/** Share of a machine with 2 GiB that VictoriaMetrics may fill with caches. */
+const CACHE_MIB = 512;
+
+/** Holds what VictoriaMetrics and vmalert are made from. */
+export interface Store {
+  readonly settings: CommonSettings;
+  readonly administrator: Login;
+  readonly views: readonly ClusterView[];
+  readonly wording: AlertWording;
+  readonly retentionDays: number;
+}
+
+/** Describes VictoriaMetrics, which scrapes, stores and draws. */
+export function victoriaMetrics({ settings, administrator, views, retentionDays }: Store): ServiceSpec {
+  const logins = new Map<string, ISecret>([[ADMINISTRATOR, administrator.password]]);
+  for (const view of views)
+    for (const each of view.endpoints)
+      if (each.login) logins.set(passwordName(view, each), each.login.password);
+  const secrets = [...logins].map(([name, secret]) => ({ name, secret }));
+  const jobs = views.flatMap((view) => scrapeJobs(view, PASSWORDS));
+  return monitoringService(settings, {
+    name: 'victoria-metrics',
+    label: 'VictoriaMetrics',
+    programs: ['victoria-metrics'],
+    command: [
+      'victoria-metrics',
+      ...loggerFlags(settings),
+      `-httpListenAddr=:${pages}`,
+      `-httpAuth.username=${administrator.name}`,
+      `-httpAuth.password=file://${PASSWORDS}/${ADMINISTRATOR}`,
+      `-storageDataPath=${DATA_FOLDER}`,
+      `-retentionPeriod=${retentionDays}d`,
+      `-memory.allowedBytes=${CACHE_MIB}MiB`,
+      `-promscrape.config=${FOLDER}/scrape.json`,
+      '-promscrape.configCheckInterval=5s',
+      '-promscrape.suppressScrapeErrorsDelay=5m',
+      // By default a query sees a sample only after 30 s.
+      '-search.latencyOffset=2s',
+      `-vmalert.proxyURL=http://127.0.0.1:${vmalert}`,
+      `-vmui.customDashboardsPath=${FOLDER}/dashboards`,
+    ],
+    readyAt: `${pages}/health`,
+    hasData: true,
+    reservedMemoryMiB: 2 * CACHE_MIB,
+    ports: [tcpPort('pages', pages, 'clients')],
+    files: [
+      jsonFile('scrape.json', { scrape_configs: jobs }),
+      ...views.map((view) =>
+        readableFile(`${FOLDER}/dashboards/${view.cluster}.json`, renderDashboard(view), 'none'),
+      ),
+      ...secrets.map(passwordFile),
+    ],
+    secrets,
+    operations: {
+      check: ['sh', '-c', `victoria-metrics -dryRun -promscrape.config="$0${FOLDER}/scrape.json"`],
+    },
+  });
+}
+
+/** Describes vmalert, which asks VictoriaMetrics by the rules, and tells Alertmanager. */
+export function ruleEvaluator({ settings, administrator, views, wording }: Store): ServiceSpec {
+  const secret = { name: ADMINISTRATOR, secret: administrator.password };
+  return monitoringService(settings, {
+    name: 'vmalert',
+    label: 'vmalert',
+    programs: ['vmalert'],
+    command: [
+      'vmalert',
+      ...loggerFlags(settings),
+      `-httpListenAddr=127.0.0.1:${vmalert}`,
+      // The last two keep the state of alerts over a restart.
+      ...['datasource', 'remoteRead', 'remoteWrite'].flatMap((use) => [
+        `-${use}.url=http://127.0.0.1:${pages}`,
+        `-${use}.basicAuth.username=${administrator.name}`,
+        `-${use}.basicAuth.passwordFile=${PASSWORDS}/${ADMINISTRATOR}`,
+      ]),
+      `-notifier.url=http://127.0.0.1:${alertmanager}`,
+      `-rule=${FOLDER}/rules.json`,
+      '-configCheckInterval=5s',
+      '-rule.evalDelay=2s',
+      // Alertmanager keeps an alert four times as long, which outlasts a restart.
+      '-rule.resendDelay=30s',
+    ],
+    readyAt: `${vmalert}/health`,
+    hasData: false,
+    reservedMemoryMiB: 128,
+    files: [
+      jsonFile('rules.json', { groups: [HEARTBEAT, ...views.map((view) => ruleGroup(view, wording))] }),
+      passwordFile(secret),
+    ],
+    secrets: [secret],
+    operations: { check: ['sh', '-c', `vmalert -dryRun -rule="$0${FOLDER}/rules.json"`] },
+  });
+}
+
+function loggerFlags({ logFormat }: CommonSettings): readonly string[] {
+  return logFormat === 'json' ? ['-loggerFormat=json'] : [];
+}
+
+/** Both programs read YAML, of which JSON is a part. They notice a changed file by themselves. */
+function jsonFile(name: string, value: object): FileSpec {
+  return readableFile(`${FOLDER}/${name}`, JSON.stringify(value, undefined, 2), 'reload');
+}
+
+function passwordFile({ name }: NamedSecret): FileSpec {
+  return privateFile(`${PASSWORDS}/${name}`, secretPlaceholder(name, 'raw'), 'restart', MONITORING_USER);
+}

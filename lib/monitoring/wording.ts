@@ -1,0 +1,29 @@
+import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { assertOneOf } from '../core/config/values';
+import { ValidationError } from '../core/model/errors';
+import { AlertWording, INSTALLED_MANUAL } from './config/rule-groups';
+
+/** Chooses the texts of alerts. */
+export interface WordingOptions {
+  /** Language of the alerts: English or Chinese. @default 'en' */
+  readonly language?: 'en' | 'zh';
+  /**
+   * Address under which your team reads the manual's page `alerts.md`. Alerts link to its sections.
+   * @default the path of that page in the installed package
+   */
+  readonly manualUrl?: string;
+}
+
+/** @throws ValidationError for another language, and for an address that cannot have a section appended */
+export function wordingOf(scope: Construct, { language = 'en', manualUrl }: WordingOptions): AlertWording {
+  assertOneOf(scope, 'language', language, ['en', 'zh']);
+  if (manualUrl !== undefined && !/^https?:\/\/[^\s#@]+$/.test(manualUrl)) {
+    // An address may hold a password.
+    throw new ValidationError(
+      scope,
+      'manualUrl must be an HTTP address without a login or a #: write e.g. https://wiki.example.com/alerts.md',
+    );
+  }
+  return { stack: TerraformStack.of(scope).node.id, language, manualUrl: manualUrl ?? INSTALLED_MANUAL };
+}
