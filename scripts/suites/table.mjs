@@ -51,6 +51,7 @@ const ROCKETMQ = [...product('rocketmq'), 'stacks/rocketmq'];
 const KAFKA = [...product('kafka'), 'stacks/kafka'];
 const ZOOKEEPER = [...product('zookeeper'), 'stacks/zookeeper'];
 const VALKEY = [...product('valkey'), 'stacks/valkey'];
+const MONITORING = [...product('monitoring'), 'images/exporter/'];
 const PRODUCTS = [...RABBITMQ, ...ROCKETMQ, ...KAFKA, ...ZOOKEEPER, ...VALKEY];
 const DOCKER = ['lib/docker/'];
 const ECS = [
@@ -189,6 +190,12 @@ export const TABLE = [
     files: e2e('zookeeper/ensemble'),
   },
   { suite: 'extended', runs: 'beside', affectedBy: [...VALKEY, ...DOCKER], files: e2e('valkey/valkey') },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...MONITORING, ...PRODUCTS],
+    files: parsers('alert-rules'),
+  },
   { suite: 'extended', runs: 'alone', affectedBy: [], files: parsers('proxy-scripts') },
   {
     suite: 'extended',

@@ -1,0 +1,52 @@
+import { chromium } from 'playwright-core';
+import { must } from '../../../scripts/command';
+
+/** A chart as the browser shows it. */
+export interface ShownPanel {
+  readonly title: string;
+  /** Names of its lines. */
+  readonly legend: readonly string[];
+}
+
+/** Says where a dashboard is, and who may see it. */
+export interface DashboardAccess {
+  readonly url: string;
+  readonly username: string;
+  readonly password: string;
+}
+
+/** Opens the dashboard of `cluster` in headless Chromium, and saves a picture of it as `screenshot`. */
+export async function openDashboard(
+  { url, ...httpCredentials }: DashboardAccess,
+  cluster: string,
+  screenshot: string,
+): Promise<readonly ShownPanel[]> {
+  const executablePath = process.env['CHROMIUM'] ?? (await must('sh', '-c', 'command -v chromium')).trim();
+  const browser = await chromium.launch({ executablePath, args: ['--disable-quic', '--no-proxy-server'] });
+  try {
+    const page = await browser.newPage({ httpCredentials, viewport: { width: 1500, height: 1000 } });
+    page.setDefaultTimeout(120_000);
+    await page.goto(`${url}?g0.range_input=5m&g0.step_input=10s`);
+    await page.locator('.vm-dashboards-layout-tabs__tab').getByText(cluster, { exact: true }).click();
+    // Only the first row is open at first.
+    for (const row of (await page.locator('.vm-predefined-dashboard-header').all()).slice(1))
+      await row.click();
+    await page.waitForLoadState('networkidle');
+    await page.locator('.vm-predefined-panel .vm-spinner').last().waitFor({ state: 'detached' });
+    const panels = await page.locator('.vm-predefined-panel').all();
+    const shown: ShownPanel[] = [];
+    for (const panel of panels) {
+      const lines = panel.locator('.vm-legend-item');
+      // A panel without data stays without a legend.
+      await lines
+        .first()
+        .waitFor({ timeout: 10_000 })
+        .catch(() => undefined);
+      shown.push({ title: await panel.locator('h3').innerText(), legend: await lines.allInnerTexts() });
+    }
+    await page.screenshot({ path: screenshot, fullPage: true });
+    return shown;
+  } finally {
+    await browser.close();
+  }
+}

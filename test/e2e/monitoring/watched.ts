@@ -1,0 +1,149 @@
+import { readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { eventually, must, run } from '../../../scripts/command';
+import { MonitoredPlace } from '../apps/monitored-stack';
+import { Deployment } from '../support/deployment';
+import { DashboardAccess, openDashboard } from './dashboard';
+
+/** A series with its newest value. */
+export interface Sample {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
+/** An alert as vmalert has it, before any inhibition. */
+export interface Alert {
+  readonly name: string;
+  readonly state: 'pending' | 'firing';
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
+interface Dashboard {
+  readonly title: string;
+  readonly rows: readonly {
+    readonly panels: readonly { readonly title: string; readonly expr: string[] }[];
+  }[];
+}
+
+/** A deployment of an app that uses `monitoredStack`, and questions to its monitoring host. */
+export class Watched<Settings extends MonitoredPlace> extends Deployment<Settings> {
+  /** Asks for the present value of a PromQL expression. */
+  public async query(expression: string): Promise<readonly Sample[]> {
+    const { data } = await this.json<{ data: { result: { metric: Sample['labels']; value: string[] }[] } }>(
+      `/api/v1/query?query=${encodeURIComponent(expression)}`,
+    );
+    return data.result.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
+  }
+
+  /** Lists the alerts that fire, without `Heartbeat` and `RollOut`. */
+  public async firing(): Promise<readonly Alert[]> {
+    return (await this.alerts()).filter(
+      ({ state, labels }) => state === 'firing' && labels['severity'] !== 'none',
+    );
+  }
+
+  /** Waits until the alert `name` fires. Also resolves during the silence of a roll-out. */
+  public fires(name: string, seconds = 180): Promise<Alert> {
+    return eventually(`the alert ${name}`, seconds, async () =>
+      (await this.firing()).find((alert) => alert.name === name),
+    );
+  }
+
+  /** Waits until all targets answer, and no alert fires or is about to. */
+  public async calm(seconds = 240): Promise<void> {
+    await eventually('no alert', seconds, async () => {
+      const open = (await this.alerts()).filter(({ labels }) => labels['severity'] !== 'none');
+      const up = await this.query('up');
+      if (open.length > 0) throw new Error(JSON.stringify(open.map(({ labels }) => labels)));
+      return (up.length > 0 && up.every(({ value }) => value === 1)) || undefined;
+    });
+  }
+
+  /** Waits until the silence of the last roll-out has ended. */
+  public async awake(): Promise<void> {
+    await eventually('the end of the silence', 240, async () => {
+      const names = (await this.alerts()).map(({ name }) => name);
+      return (names.includes('Heartbeat') && !names.includes('RollOut')) || undefined;
+    });
+  }
+
+  /** Expects data for every query of a cluster's dashboard, and lines in every panel that Chromium shows. */
+  public async expectDashboard(cluster: string): Promise<void> {
+    const { dashboardsSettings } = await this.json<{ dashboardsSettings: Dashboard[] }>(
+      '/vmui/custom-dashboards',
+    );
+    const panels = dashboardsSettings
+      .filter(({ title }) => title === cluster)
+      .flatMap(({ rows }) => rows.flatMap((row) => row.panels));
+    expect(panels).not.toEqual([]);
+    for (const { title, expr } of panels)
+      for (const expression of expr)
+        await eventually(
+          `data for "${title}": ${expression}`,
+          120,
+          async () => (await this.query(expression))[0],
+        );
+    const screenshot = join(tmpdir(), `dashboard-${cluster}.png`);
+    const shown = await openDashboard(await this.access(), cluster, screenshot);
+    console.log(`the dashboard is in ${screenshot}`);
+    expect(shown.map(({ title }) => title)).toEqual(panels.map(({ title }) => title));
+    expect(shown.filter(({ legend }) => legend.length === 0)).toEqual([]);
+  }
+
+  /** Looks for the secrets that the hosts have in all logs, process lists, metrics and alerts, and in `more`. */
+  public async expectNoSecrets(...more: readonly string[]): Promise<void> {
+    const running = (await must('docker', 'ps', '--format={{.Names}}')).split('\n');
+    const containers = (await this.leftovers()).filter((name) => running.includes(name));
+    const secrets = new Set<string>();
+    const texts = new Map([
+      ['the deploy', this.transcript],
+      ['the stack', readFileSync(join(this.directory, 'cdktf.out/stacks/local/cdk.tf.json'), 'utf8')],
+      ['the series', await this.text(`/api/v1/series?match[]=${encodeURIComponent('{__name__!=""}')}`)],
+      ['the targets', await this.text('/api/v1/targets')],
+      ['the alerts', await this.text('/vmalert/api/v1/rules')],
+      ['the messages', more.join('\n')],
+    ]);
+    for (const name of containers) {
+      const { output } = await run('docker', [
+        'exec',
+        name,
+        'sh',
+        '-c',
+        'awk 1 /etc/brokers/secrets/* 2>/dev/null',
+      ]);
+      for (const line of output.split('\n'))
+        if (line.length >= 12 && !line.startsWith('-----')) secrets.add(line);
+      texts.set(`the log of ${name}`, (await run('docker', ['logs', name])).output);
+      texts.set(`the processes of ${name}`, (await run('docker', ['top', name, '-wweo', 'pid,args'])).output);
+    }
+    expect(secrets.size).toBeGreaterThan(1);
+    const telling = [...texts].filter(([, text]) => [...secrets].some((secret) => text.includes(secret)));
+    expect(telling.map(([place]) => place)).toEqual([]);
+  }
+
+  /** Says where the pages are, and who may see them. */
+  public async access(): Promise<DashboardAccess> {
+    const outputs = await this.outputs<{ dashboard_url: string; monitoring_password: string }>();
+    return { url: outputs.dashboard_url, username: 'administrator', password: outputs.monitoring_password };
+  }
+
+  private async alerts(): Promise<readonly Alert[]> {
+    return (await this.json<{ data: { alerts: Alert[] } }>('/vmalert/api/v1/alerts')).data.alerts;
+  }
+
+  private async json<Answer>(path: string): Promise<Answer> {
+    return JSON.parse(await this.text(path)) as Answer;
+  }
+
+  private async text(path: string): Promise<string> {
+    const { url, username, password } = await this.access();
+    const headers = { authorization: `Basic ${btoa(`${username}:${password}`)}` };
+    const response = await fetch(new URL(path, url), { headers, signal: AbortSignal.timeout(30_000) });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
+    return text;
+  }
+}
