@@ -2,6 +2,7 @@
 /** The program `cdktf-brokers`. Its first word chooses the command. */
 import { Command, CommanderError } from 'commander';
 import { ValidationError } from '../core/model/errors';
+import { alertsCommand } from './alerts';
 import { certificatesCommand } from './certificates';
 import { cliCommand } from './cli';
 import { connectCommand } from './connect';
@@ -29,6 +30,7 @@ const program = new Command('cdktf-brokers')
 for (const each of [
   initCommand(),
   statusCommand(),
+  alertsCommand(),
   logsCommand(),
   cliCommand(),
   connectCommand(),

@@ -1,0 +1,44 @@
+import { INHIBIT_RULES } from './inhibit-rules';
+
+/**
+ * Port of the relay on the loopback interface. Its page `/metrics` has `brokers_receiver_failing`, which is 1
+ * while the last message to a `receiver` was not taken, and `brokers_receiver_messages_total` by `result`.
+ */
+export const RELAY_PORT = 9095;
+
+/**
+ * The scrapes of one fault lie up to 10 s apart. So `HostDown` is known before the `ServiceDown` of its host
+ * is sent, and hosts that die together share a message.
+ */
+const CAUSE_TIMES = { group_wait: '12s', group_interval: '15s', repeat_interval: '15s' };
+
+/**
+ * Renders the configuration of Alertmanager, which groups, inhibits and silences. It has no secret.
+ * Alertmanager repeats each alert all the time, and the relay passes on only what is new to a receiver.
+ * Alertmanager's own memory misses the end of a muted alert, and would keep quiet when that fires again.
+ */
+export function renderAlertmanagerConfig(): string {
+  const toRelay = (name: string): object => ({
+    name,
+    webhook_configs: [{ url: `http://127.0.0.1:${RELAY_PORT}/${name}`, send_resolved: false }],
+  });
+  const route = {
+    receiver: 'alerts',
+    group_by: ['cluster', 'alertname'],
+    // Gives a cause the time to fire, and to inhibit its consequences.
+    ...{ group_wait: '30s', group_interval: '1m', repeat_interval: '1m' },
+    routes: [
+      {
+        matchers: ['alertname="Heartbeat"'],
+        receiver: 'heartbeat',
+        // Every third look sends it.
+        ...{ group_wait: '0s', group_interval: '20s', repeat_interval: '45s' },
+      },
+      { matchers: ['severity="none"'], receiver: 'nobody' },
+      { matchers: ['alertname="HostDown"'], group_by: ['alertname'], ...CAUSE_TIMES },
+      { matchers: ['role="cause"'], group_by: ['cluster', 'host'], ...CAUSE_TIMES },
+    ],
+  };
+  const receivers = [toRelay('alerts'), toRelay('heartbeat'), { name: 'nobody' }];
+  return JSON.stringify({ route, receivers, inhibit_rules: INHIBIT_RULES }, undefined, 2);
+}

@@ -1,0 +1,78 @@
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { LogFormat } from '../../core/model/log-format';
+import { has, kindOf, LIST } from '../../core/model/option-kinds';
+import { assertKind } from '../../core/model/options';
+import { assertNoPlaceholder, ISecret, NamedSecret, secretPlaceholder } from '../../core/model/secret';
+import { SecretForm } from '../../core/model/secret-form';
+import { renewableName } from '../../core/model/secret-name';
+import { assertSecretUrl, Notify, ReceiverSettings } from './notify';
+
+/** The relay drops the line break that ends a file. */
+const URL_FORM: SecretForm = {
+  pattern: String.raw`https?://[!-~]+\s*`,
+  rule: 'must be a URL that begins with https:// or http://, in ASCII without blanks',
+};
+const KEY_FORM: SecretForm = { pattern: String.raw`[!-~]+\s*`, rule: 'must be ASCII without blanks' };
+const SMTP_PASSWORD_FORM: SecretForm = { pattern: '[ -~]+', rule: 'must be one line of ASCII' };
+
+/** Says who is told of alerts, and how. */
+export interface Alerting {
+  readonly notify: readonly Notify[];
+  readonly language: 'en' | 'zh';
+  /** URL that is called about once a minute while alerts can get through. @default none is called */
+  readonly heartbeat?: ISecret;
+  /** Name of the stack, which each message begins with. */
+  readonly stack: string;
+}
+
+/** The file of the relay, and the secrets that it names. */
+export interface RelayConfig {
+  readonly text: string;
+  readonly secrets: readonly NamedSecret[];
+}
+
+/** @throws ValidationError for an entry of `notify` that is no receiver, and for a heartbeat in plain text */
+export function assertAlerting(subject: ErrorSubject, { notify, heartbeat, stack }: Alerting): void {
+  assertKind(subject, 'notify', LIST, notify);
+  for (const [index, each] of notify.entries()) {
+    if (has(each, 'kind') && has(each, 'settings')) continue;
+    throw new ValidationError(
+      subject,
+      `notify[${index}] must be a receiver, got ${kindOf(each)}: ` +
+        'use Notify.dingTalk, Notify.feishu, Notify.weCom, Notify.slack, Notify.webhook or Notify.email',
+    );
+  }
+  if (heartbeat !== undefined) assertSecretUrl(subject, 'heartbeat', heartbeat);
+  assertNoPlaceholder(subject, stack);
+}
+
+/** Renders the receivers. Each is named after its kind, and numbered from the second of a kind on. */
+export function relayConfig(
+  { notify, heartbeat, language, stack }: Alerting,
+  logFormat: LogFormat,
+): RelayConfig {
+  const all: readonly { readonly kind: string; readonly settings: ReceiverSettings }[] = [
+    ...notify,
+    ...(heartbeat === undefined ? [] : [{ kind: 'heartbeat', settings: { url: heartbeat } }]),
+  ];
+  const secrets: NamedSecret[] = [];
+  const placeholder = (use: string, secret: ISecret | undefined, form: SecretForm): string | undefined => {
+    if (secret === undefined) return undefined;
+    const name = renewableName(use, secret);
+    secrets.push({ name, secret, form });
+    return secretPlaceholder(name, 'json');
+  };
+  const receivers = all.map(({ kind, settings: { url, secret, ...plain } }, index) => {
+    const number = all.slice(0, index + 1).filter((each) => each.kind === kind).length;
+    const name = number === 1 ? kind : `${kind}-${number}`;
+    return {
+      ...{ name, kind, ...plain },
+      url: placeholder(`${name}-url`, url, URL_FORM),
+      secret:
+        kind === 'email'
+          ? placeholder(`${name}-password`, secret, SMTP_PASSWORD_FORM)
+          : placeholder(`${name}-secret`, secret, KEY_FORM),
+    };
+  });
+  return { text: JSON.stringify({ stack, language, logFormat, receivers }, undefined, 2), secrets };
+}

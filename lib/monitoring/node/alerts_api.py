@@ -1,0 +1,54 @@
+"""Asks Alertmanager and the relay on this host."""
+
+import json
+from datetime import UTC, datetime
+from typing import Any, TypedDict
+from urllib.request import ProxyHandler, build_opener
+
+ALERTMANAGER_PORT, RELAY_PORT = 9093, 9095
+# Fires for as long as vmalert evaluates rules.
+HEARTBEAT = "Heartbeat"
+# vmalert sends each alert twice within this time. Alertmanager keeps it for twice as long.
+RESEND_SECONDS = 60
+
+
+class Status(TypedDict):
+    state: str
+    silencedBy: list[str]
+    inhibitedBy: list[str]
+
+
+class FiringAlert(TypedDict):
+    fingerprint: str
+    labels: dict[str, str]
+    annotations: dict[str, str]
+    startsAt: str
+    updatedAt: str
+    status: Status
+
+
+def ask(port: int, path: str, body: bytes | None = None, seconds: float = 10) -> Any:
+    """Returns the JSON of a page. Posts if there is a body. Ignores a proxy that the engine has set."""
+    with build_opener(ProxyHandler({})).open(f"http://127.0.0.1:{port}{path}", body, seconds) as response:
+        return json.loads(response.read() or "null")
+
+
+def firing_alerts() -> list[FiringAlert]:
+    """Lists silenced and inhibited alerts too."""
+    alerts: list[FiringAlert] = ask(ALERTMANAGER_PORT, "/api/v2/alerts")
+    return alerts
+
+
+def seconds_since(time: str) -> float:
+    return (datetime.now(UTC) - datetime.fromisoformat(time)).total_seconds()
+
+
+def has_just_started() -> bool:
+    """Tells whether Alertmanager may still lack alerts. It forgets all of them when it restarts."""
+    return seconds_since(ask(ALERTMANAGER_PORT, "/api/v2/status")["uptime"]) < RESEND_SECONDS
+
+
+def are_current(alerts: list[FiringAlert]) -> bool:
+    """Tells whether vmalert is at work. Without it all alerts expire, though nothing is mended."""
+    beats = (alert for alert in alerts if alert["labels"].get("alertname") == HEARTBEAT)
+    return any(seconds_since(beat["updatedAt"]) < RESEND_SECONDS for beat in beats)

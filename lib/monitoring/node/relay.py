@@ -1,0 +1,178 @@
+#!/usr/bin/env python3
+"""Takes alerts from Alertmanager to the receivers: relay CONFIGURATION FOLDER. Follows a changed file."""
+
+import json
+import signal
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
+from http.client import HTTPException
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+from alerts_api import RELAY_PORT, are_current, firing_alerts, has_just_started
+from relay_message import Message
+from relay_outbox import Outbox
+from relay_receivers import Receiver
+
+TICK_SECONDS = 0.5
+COMPARE_SECONDS = 2
+
+
+class Relay:
+    def __init__(self, configuration: Path, folder: Path) -> None:
+        self.configuration, self.folder = configuration, folder
+        self.text = self.stack = self.language = self.log_format = ""
+        self.outboxes: dict[str, Outbox] = {}
+        self.deliveries: dict[str, threading.Thread] = {}
+        self.reading = threading.Lock()
+        self.read_configuration()
+
+    def log(self, level: str, text: str) -> None:
+        now = datetime.now(UTC).isoformat(timespec="milliseconds")
+        entry = {"time": now, "level": level, "msg": text}
+        line = json.dumps(entry, ensure_ascii=False) if self.log_format == "json" else f"{now} {level} {text}"
+        print(line + "\n", end="", flush=True)
+
+    def read_configuration(self) -> None:
+        with self.reading:
+            text = self.configuration.read_text(encoding="utf-8")
+            if text == self.text:
+                return
+            read = json.loads(text)
+            self.stack, self.language, self.log_format = read["stack"], read["language"], read["logFormat"]
+            outboxes = {}
+            for entry in read["receivers"]:
+                receiver = Receiver(**{**entry, "to": tuple(entry.get("to", ()))})
+                outbox = self.outboxes.get(receiver.name) or Outbox(receiver, self.folder, self.log)
+                outbox.configure(receiver)
+                outboxes[receiver.name] = outbox
+            self.text, self.outboxes = text, outboxes
+            self.log("info", f"receivers: {', '.join(outboxes) or 'none'}")
+
+    def people(self) -> list[Outbox]:
+        return [outbox for outbox in self.outboxes.values() if outbox.receiver.kind != "heartbeat"]
+
+    def trial(self) -> list[dict[str, str | None]]:
+        message = Message(self.stack, self.language, "trial")
+
+        def attempt(outbox: Outbox) -> dict[str, str | None]:
+            refusal = outbox.attempt(message)
+            return {"name": outbox.receiver.name, "problem": None if refusal is None else str(refusal)}
+
+        with ThreadPoolExecutor(16) as pool:
+            return list(pool.map(attempt, self.people()))
+
+    def beat(self) -> None:
+        if (outbox := self.outboxes.get("heartbeat")) is not None:
+            outbox.attempt(Message(self.stack, self.language, "trial"))
+
+    def receivers(self) -> list[dict[str, object]]:
+        return [
+            {"name": name, "problem": outbox.problem, **outbox.counts, "waiting": len(outbox.waiting)}
+            for name, outbox in self.outboxes.items()
+        ]
+
+    def metrics(self) -> str:
+        outboxes = self.outboxes.items()
+        lines = [
+            "# TYPE brokers_receiver_failing gauge",
+            *(
+                f'brokers_receiver_failing{{receiver="{name}"}} {int(outbox.problem is not None)}'
+                for name, outbox in outboxes
+            ),
+            "# TYPE brokers_receiver_messages_total counter",
+            *(
+                f'brokers_receiver_messages_total{{receiver="{name}",result="{result}"}} {count}'
+                for name, outbox in outboxes
+                for result, count in outbox.counts.items()
+            ),
+        ]
+        return "\n".join(lines) + "\n"
+
+    def keep_comparing(self) -> None:
+        while True:
+            time.sleep(COMPARE_SECONDS)
+            busy = [outbox for outbox in self.people() if outbox.told or outbox.waiting]
+            try:
+                alerts = firing_alerts() if busy and not has_just_started() else []
+            except (OSError, ValueError, HTTPException):
+                alerts = []
+            firing = {alert["fingerprint"] for alert in alerts}
+            muted = {alert["fingerprint"] for alert in alerts if alert["status"]["state"] == "suppressed"}
+            for outbox in busy:
+                if are_current(alerts):
+                    outbox.compare(firing, muted)
+                else:
+                    outbox.missing_since = {}
+
+    def keep_delivering(self) -> None:
+        """Gives each receiver a thread of its own, so that a slow one delays no other."""
+        while True:
+            time.sleep(TICK_SECONDS)
+            self.read_configuration()
+            for outbox in self.people():
+                last = self.deliveries.get(outbox.receiver.name)
+                if outbox.is_due() and not (last and last.is_alive()):
+                    thread = threading.Thread(
+                        target=outbox.deliver, args=(self.stack, self.language), daemon=True
+                    )
+                    self.deliveries[outbox.receiver.name] = thread
+                    thread.start()
+
+
+def handler_of(relay: Relay) -> type[BaseHTTPRequestHandler]:
+    class Handler(BaseHTTPRequestHandler):
+        timeout = 30
+
+        def do_GET(self) -> None:
+            relay.read_configuration()
+            if self.path == "/metrics":
+                self.answer(200, relay.metrics())
+            elif self.path == "/receivers":
+                self.answer(200, json.dumps(relay.receivers()))
+            else:
+                self.answer(404)
+
+        def do_POST(self) -> None:
+            relay.read_configuration()
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            if self.path == "/alerts":
+                alerts = [alert for alert in json.loads(body)["alerts"] if alert["status"] == "firing"]
+                for outbox in relay.people():
+                    outbox.add(alerts)
+                self.answer(200)
+            elif self.path == "/heartbeat":
+                relay.beat()
+                self.answer(200)
+            elif self.path == "/trial":
+                self.answer(200, json.dumps(relay.trial()))
+            else:
+                self.answer(404)
+
+        def answer(self, status: int, text: str = "") -> None:
+            self.send_response(status)
+            self.send_header("Content-Type", "text/plain; charset=utf-8")
+            self.send_header("Content-Length", str(len(text.encode())))
+            self.end_headers()
+            self.wfile.write(text.encode())
+
+        def log_message(self, format: str, *args: object) -> None:
+            """Logs no request: they come every few seconds."""
+
+    return Handler
+
+
+def main(configuration: str, folder: str) -> None:
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    relay = Relay(Path(configuration), Path(folder))
+    server = ThreadingHTTPServer(("127.0.0.1", RELAY_PORT), handler_of(relay))
+    for work in (server.serve_forever, relay.keep_comparing):
+        threading.Thread(target=work, daemon=True).start()
+    relay.keep_delivering()
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,146 @@
+"""Keeps what one receiver has been told, and what it is still to be told."""
+
+import json
+import threading
+import time
+from collections.abc import Callable, Collection, Iterable
+from contextlib import suppress
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import TypedDict
+
+from relay_message import Alert, Message
+from relay_receivers import KINDS, Receiver, Refusal, send
+
+REMINDER_SECONDS = 4 * 3600
+# Lets alerts that end together share a message.
+OVER_AFTER_SECONDS = 10
+# A host that is back needs time to catch up. Alertmanager inhibits its consequences no longer.
+RECOVERY_SECONDS = 120
+FIRST_RETRY_SECONDS, LONGEST_RETRY_SECONDS = 5, 60
+
+
+class Told(TypedDict):
+    alert: Alert
+    at: float
+
+
+class Outbox:
+    """Joins all that waits into one message, and tries again until the receiver takes it."""
+
+    def __init__(self, receiver: Receiver, folder: Path, log: Callable[[str, str], None]) -> None:
+        self.receiver = receiver
+        self.log = log
+        self.file = folder / f"{receiver.name}.json"
+        self.told: dict[str, Told] = {}
+        with suppress(OSError, ValueError):
+            self.told = json.loads(self.file.read_text())
+        self.waiting: dict[str, Alert] = {}
+        self.missing_since: dict[str, float] = {}
+        self.over: set[str] = set()
+        self.recovers_until: dict[str | None, float] = {}
+        self.problem: str | None = None
+        self.counts = {"taken": 0, "refused": 0}
+        self.pause = 0.0
+        self.retry_at = 0.0
+        self.free_at = 0.0
+        # Guards the alerts. It is never held while a receiver is awaited.
+        self.lock = threading.Lock()
+        self.sending = threading.Lock()
+
+    def configure(self, receiver: Receiver) -> None:
+        """Gives a receiver with other settings a new start."""
+        if receiver != self.receiver:
+            self.receiver, self.problem, self.pause, self.retry_at = receiver, None, 0, 0
+
+    def add(self, alerts: Iterable[Alert]) -> None:
+        """Takes firing alerts. Alertmanager repeats them all the time."""
+        with self.lock:
+            for alert in alerts:
+                told = self.told.get(alert["fingerprint"])
+                if self.is_explained(alert):
+                    continue
+                if told is None or time.time() - told["at"] >= REMINDER_SECONDS:
+                    self.waiting[alert["fingerprint"]] = alert
+
+    def is_explained(self, alert: Alert) -> bool:
+        """Tells whether an alert follows from a cause that the receiver knows of, or that has just ended."""
+        labels = alert["labels"]
+        recovers_until = self.recovers_until.get(labels.get("cluster"), 0)
+        return labels.get("role") == "consequence" and time.monotonic() < recovers_until
+
+    def compare(self, firing: Collection[str], muted: Collection[str]) -> None:
+        """Finds the alerts that are over. Alertmanager would not report the end of a muted one."""
+        now = time.monotonic()
+        with self.lock:
+            self.waiting = {
+                key: each for key, each in self.waiting.items() if key in firing and key not in muted
+            }
+            for labels in (told["alert"]["labels"] for told in self.told.values()):
+                if labels.get("role") == "cause":
+                    self.recovers_until[labels.get("cluster")] = now + RECOVERY_SECONDS
+            missing = (key for key in self.told if key not in firing)
+            self.missing_since = {key: self.missing_since.get(key, now) for key in missing}
+            self.over = {
+                key for key, since in self.missing_since.items() if now - since >= OVER_AFTER_SECONDS
+            }
+
+    def is_due(self) -> bool:
+        return bool(self.waiting or self.over) and time.monotonic() >= max(self.retry_at, self.free_at)
+
+    def deliver(self, stack: str, language: str) -> None:
+        """Sends the alerts that fire, or else those that are over."""
+        with self.lock:
+            firing, over = dict(self.waiting), set(self.over)
+            end = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+            ended: list[Alert] = [
+                {**self.told[key]["alert"], "status": "resolved", "endsAt": end} for key in over
+            ]
+        if firing:
+            message = Message(stack, language, "firing", list(firing.values()))
+        elif ended:
+            message = Message(stack, language, "resolved", ended)
+        else:
+            return
+        refusal = self.attempt(message)
+        if refusal is not None and not refusal.is_partial:
+            return
+        with self.lock:
+            for key, alert in firing.items():
+                self.told[key] = {"alert": alert, "at": time.time()}
+                self.waiting.pop(key, None)
+            for key in () if firing else over:
+                del self.told[key]
+                self.over.discard(key)
+            self.save()
+
+    def attempt(self, message: Message) -> Refusal | None:
+        """Sends one message as soon as the rate limit allows, and notes how that went."""
+        with self.sending:
+            time.sleep(max(0, self.free_at - time.monotonic()))
+            receiver, refusal = self.receiver, None
+            try:
+                send(receiver, message)
+            except Refusal as error:
+                refusal = error
+            problem = None if refusal is None else str(refusal)
+            if problem is not None:
+                self.log("error", f"{receiver.name} did not take a message: {problem}")
+            elif self.problem is not None or receiver.kind != "heartbeat":
+                self.log("info", f"{receiver.name} took a message")
+            self.problem = problem
+            self.counts["taken" if refusal is None else "refused"] += 1
+            longer = min(max(FIRST_RETRY_SECONDS, self.pause * 2), LONGEST_RETRY_SECONDS)
+            self.pause = 0 if refusal is None or refusal.is_partial else longer
+            self.retry_at = time.monotonic() + self.pause
+            self.free_at = time.monotonic() + KINDS[receiver.kind].gap_seconds
+            return refusal
+
+    def save(self) -> None:
+        """Lets a restart repeat nothing. Alerts still go out when the disk is full."""
+        try:
+            new = self.file.with_suffix(".new")
+            new.write_text(json.dumps(self.told))
+            new.replace(self.file)
+        except OSError as error:
+            self.log("error", f"a restart may repeat messages: {error}")
