@@ -165,6 +165,8 @@ fi
 [ -n "$into" ] || install_hosts
 while read -r mode owner effect path; do
   case $path in
+    # The manifest of a service without files is an empty line.
+    '') ;;
     "$root"/secrets/*) install_secret "$effect" "$path" ;;
     *) install_file "$mode" "$owner" "$effect" "$path" ;;
   esac
