@@ -1,4 +1,5 @@
 import { HostGroupProps } from '../core/host-group';
+import { LogFormat } from '../core/model/log-format';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { CommunityPlugin } from './community/community-plugin';
@@ -68,6 +69,8 @@ export interface RabbitMqBrokersOptions extends HostGroupProps, NodeSettings {
   readonly openFiles?: number;
   /** How long a deploy waits for all brokers, 1 to 86,400. @default 180 */
   readonly readyTimeoutSeconds?: number;
+  /** How the brokers write their logs. @default 'text' */
+  readonly logFormat?: LogFormat;
 }
 
 export const RABBITMQ_BROKERS_PROPS: OptionNames<RabbitMqBrokersOptions> = OPTIONS.RabbitMqBrokersOptions;

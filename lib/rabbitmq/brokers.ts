@@ -2,8 +2,10 @@ import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
 import { ofKind, readableAsSingleContainers } from '../compatibility/single-container';
 import { assertLimits } from '../core/config/limits';
+import { Peer } from '../core/connections/peer';
 import { ErrorSubject } from '../core/model/errors';
 import { GroupSpec, HostSpec } from '../core/model/host';
+import { ProductMetrics } from '../core/model/metrics';
 import { has } from '../core/model/option-kinds';
 import { defined } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
@@ -14,6 +16,7 @@ import { FileSpec, PortSpec, ServiceSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { ClientAccess } from '../core/operator-spec';
 import { withPairs } from '../core/tls/served-pair';
+import { WatchedGroup } from '../core/watching/watchable';
 import { NodeFileOptions } from './added-file';
 import { brokerService } from './broker-service';
 import { RabbitMqBrokersOptions } from './brokers-props';
@@ -40,6 +43,7 @@ import { ILinkedCluster } from './links/link-endpoint';
 import { LinkGraph, withoutLinks } from './links/link-graph';
 import { managementPathOf } from './management-path';
 import { chooseMetadataStore } from './metadata-store';
+import { BrokerMetrics, reporting } from './metrics/broker-metrics';
 import { NodeAdditions, nodeConfigurationFiles } from './node-configuration';
 import { NodeSetup } from './node-setup';
 import { RabbitMqPlugin, resolvePlugins, withRequired } from './plugins';
@@ -94,6 +98,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
   private expectsProxyProtocol = false;
   readonly #setup: NodeSetup;
   readonly #cookieName: string;
+  readonly #metrics: BrokerMetrics;
 
   protected constructor(
     scope: Construct,
@@ -127,6 +132,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
       subject: this,
     });
     this.definitions.useExchangeTypes(this.#community.exchangeTypes);
+    this.#metrics = new BrokerMetrics(this, this.definitions, this.#setup.lines);
     // Plugins and files may be added until the synth.
     this.node.addValidation({
       validate: () => {
@@ -230,6 +236,16 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     this.declare(() => {
       this.#setup.addFile(path, options);
     });
+  }
+
+  /** Enables `rabbitmq_prometheus` too, where `defaultPlugins` leaves it out. */
+  public override exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
+    this.#metrics.enable();
+    return super.exposeMetrics(scraper);
+  }
+
+  protected override productMetrics(): ProductMetrics {
+    return this.#metrics.declaration();
   }
 
   #ports(): readonly PortSpec[] {
@@ -346,7 +362,8 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
       ports: this.ports,
     });
     const pairs = this.#setup.pairs(withRequired(this.plugins), this.expectsProxyProtocol);
-    return withPairs(this.#community.addTo(service), broker.address, pairs);
+    const watched = this.hasWatcher ? reporting(service, this.settings.tls) : service;
+    return withPairs(this.#community.addTo(watched), broker.address, pairs);
   }
 }
 

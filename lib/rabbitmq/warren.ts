@@ -214,7 +214,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
    */
   private sharing(node: RabbitMqNode): HostSpec {
     const service = this.#alone(node, this.name);
-    const { healthCheck, operations } = service;
+    const { healthCheck, operations, reports } = service;
     const host = this.host(node, {
       ...service,
       command: [`${SCRIPTS_DIRECTORY}/warren-store`],
@@ -222,6 +222,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
       volumes: [...service.volumes, { name: `${this.name}-store`, mountPath: STORE_PATH, shared: true }],
       healthCheck: { ...healthCheck, command: ifActive(healthCheck.command) },
       scripts: [...service.scripts, ...['warren-store', 'warren-if-active'].map(nodeScript)],
+      ...(reports && { reports: reports.map((each) => ({ ...each, command: ifActive(each.command) })) }),
       operations: {
         ...operations,
         ready: ifActive(operations.ready),

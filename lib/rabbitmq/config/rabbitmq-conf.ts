@@ -1,4 +1,5 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { LogFormat } from '../../core/model/log-format';
 import { assertOptions } from '../../core/model/options';
 import { OPTIONS } from '../options.generated';
 import { MAX_MIB } from '../../core/config/limits';
@@ -63,6 +64,8 @@ export interface RabbitMqConf extends Omit<NodeSettings, 'extraConfiguration'> {
   readonly proxyProtocol?: boolean;
   /** @default only plain listeners */
   readonly tls?: TlsConf | undefined;
+  /** @default 'text' */
+  readonly logFormat?: LogFormat;
 }
 
 /** Whether a node keeps metadata on its disk, or in memory only. */
@@ -163,6 +166,7 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
     version.anonymousLogin ? 'anonymous_login_user = none' : '',
     'log.console = true',
     `log.console.level = ${logLevel}`,
+    conf.logFormat === 'json' ? 'log.console.formatter = json' : '',
     // The container's engine keeps the log: no colours in it, and no second copy on the container's disk.
     'log.console.use_colors = off',
     'log.file = false',

@@ -25,6 +25,7 @@ import { needsPcre, patternMatches } from './pattern';
 import { policyDefinition, PolicyOptions } from './policy';
 import { assertApplied, assertMirrorable } from './policy-match';
 import { queueDefinition, QueueOptions } from './queue';
+import { declaredAlarm, DeclaredAlarm } from './queue-alarm';
 import { AddUserOptions } from './user';
 import { Users } from './users';
 import { RabbitMqVersion } from '../version';
@@ -83,6 +84,8 @@ export class DefinitionsBuilder implements Declarations {
   public readonly imported = new Set<object>();
   /** The imported items that name an exchange which their brokers lacked too. */
   public readonly dangling = new Set<object>();
+  /** The thresholds of queues. */
+  public readonly alarms: DeclaredAlarm[] = [];
   private readonly vhosts = new Map<string, VhostDefinition>();
   private readonly policies = new Map<string, PolicyDefinition>();
   private readonly exchanges = new Map<string, ExchangeDefinition>();
@@ -97,13 +100,8 @@ export class DefinitionsBuilder implements Declarations {
     private readonly version: RabbitMqVersion,
     private readonly options: DefinitionsBuilderOptions,
   ) {
-    if (options.defaultQueueType !== undefined)
-      assertOneOf(
-        options.subject ?? 'definitions',
-        'defaultQueueType',
-        options.defaultQueueType,
-        QUEUE_TYPES,
-      );
+    const { subject = 'definitions', defaultQueueType: type } = options;
+    if (type !== undefined) assertOneOf(subject, 'defaultQueueType', type, QUEUE_TYPES);
     this.plugins = options.plugins ?? DEFAULT_PLUGINS;
     this.brokerExchanges = this.exchangesOfBroker();
     this.vhosts.set(DEFAULT_VHOST, vhostDefinition(this.subject('vhost', DEFAULT_VHOST), DEFAULT_VHOST, {}));
@@ -156,7 +154,10 @@ export class DefinitionsBuilder implements Declarations {
     assertKind(subject, 'options', REQUIRED_OBJECT, options);
     const follows = this.options.defaultQueueType !== undefined;
     const { type = follows ? this.defaultQueueType(options.vhost ?? DEFAULT_VHOST) : undefined } = options;
-    this.keepQueue(queueDefinition(subject, this.host(), name, { ...options, ...defined({ type }) }));
+    const queue = queueDefinition(subject, this.host(), name, { ...options, ...defined({ type }) });
+    const alarms = options.alarm === undefined ? [] : [declaredAlarm(subject, queue, options.alarm)];
+    this.keepQueue(queue);
+    this.alarms.push(...alarms);
   }
 
   public keepQueue(queue: QueueDefinition): void {
@@ -267,6 +268,10 @@ export class DefinitionsBuilder implements Declarations {
 
   public policyList(): readonly PolicyDefinition[] {
     return [...this.policies.values()];
+  }
+
+  public bindingList(): readonly BindingDefinition[] {
+    return [...this.bindings.values()];
   }
 
   /** Lists the secrets of users and parameters, under the names that the document has for them. */

@@ -9,6 +9,7 @@ import { RabbitMqVersion } from '../version';
 import { assertArguments } from './arguments';
 import { DeclarationHost } from './declarations';
 import { assertDeclarableName, assertText } from './entity-name';
+import { QueueAlarm } from './queue-alarm';
 import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
 
 /** Settings of a queue. Each names the types that have it. Other types and versions refuse it. */
@@ -81,6 +82,8 @@ export interface QueueOptions extends RemovalOptions {
   readonly filterSizeBytes?: number;
   /** Further arguments by their AMQP names. @default none */
   readonly arguments?: DefinitionValues;
+  /** Thresholds of alerts; classic and quorum. A change leaves the brokers alone. @default none */
+  readonly alarm?: QueueAlarm;
 }
 
 interface Rule {
@@ -100,7 +103,7 @@ interface Rule {
 
 type ArgumentOption = Exclude<
   keyof QueueOptions,
-  'vhost' | 'type' | 'durable' | 'autoDelete' | 'arguments' | 'removalPolicy'
+  'vhost' | 'type' | 'durable' | 'autoDelete' | 'arguments' | 'removalPolicy' | 'alarm'
 >;
 
 const LOCAL: readonly QueueType[] = ['classic', 'quorum'];

@@ -18,7 +18,7 @@ export interface ManagedDeclarations {
 /**
  * Returns what was added to `definitions`, and nothing that would change other things on the brokers.
  * @param user logs in to the API
- * @throws ValidationError for a declaration of `user`, or a secret that Terraform does not know
+ * @throws ValidationError for a declaration of `user`, an alarm, or a secret that Terraform does not know
  */
 export function managedDeclarations(
   definitions: DefinitionsBuilder,
@@ -29,6 +29,13 @@ export function managedDeclarations(
     throw new ValidationError(
       definitions.subject('user', user),
       'must not be management.user, whom another password or other tags would lock out: choose another name',
+    );
+  }
+  const [alarm] = definitions.alarms;
+  if (alarm !== undefined) {
+    throw new ValidationError(
+      definitions.subject('queue', alarm.name),
+      'alarm needs brokers that a Monitoring can watch, got a cluster that something else runs: leave it out',
     );
   }
   const secrets = definitions.secrets();

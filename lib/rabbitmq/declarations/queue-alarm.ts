@@ -1,0 +1,45 @@
+import { assertThresholds } from '../../core/config/thresholds';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { isUnresolved } from '../../core/model/unresolved';
+import { QueueDefinition } from '../config/definitions';
+import { OPTIONS } from '../options.generated';
+
+/** Numbers of messages at which an alert fires, once a `Monitoring` watches the brokers. */
+export interface QueueAlarm {
+  /** Messages in this queue, the unacknowledged ones included; classic and quorum. @default no alert */
+  readonly backlog?: number;
+  /** Messages in a declared queue that gets the dead letters of this one. @default no alert */
+  readonly deadLetters?: number;
+}
+
+/** The thresholds of one queue. The brokers never learn them. */
+export interface DeclaredAlarm extends QueueAlarm {
+  readonly vhost: string;
+  readonly name: string;
+}
+
+/**
+ * Checks the thresholds of `queue`.
+ * @throws ValidationError for a bad threshold, a stream, or a name that is known only at apply
+ */
+export function declaredAlarm(
+  subject: ErrorSubject,
+  queue: QueueDefinition,
+  alarm: QueueAlarm,
+): DeclaredAlarm {
+  const { vhost, name } = queue;
+  assertThresholds(subject, alarm, OPTIONS.QueueAlarm);
+  if (queue.arguments['x-queue-type'] === 'stream') {
+    throw new ValidationError(
+      subject,
+      'alarm is for classic and quorum queues, got a stream, which keeps the messages that were read: leave it out',
+    );
+  }
+  if (isUnresolved(vhost) || isUnresolved(name)) {
+    throw new ValidationError(
+      subject,
+      'alarm needs the names of queue and vhost at synth, got one that is known only at apply: write it out',
+    );
+  }
+  return { ...alarm, vhost, name };
+}

@@ -1,0 +1,7 @@
+#!/bin/bash
+# Prints the metrics of `rabbitmq_report`. Fails while the broker does not serve.
+set -euo pipefail
+
+# Asking Erlang earlier only slows the boot down.
+/opt/brokers/bin/rabbitmq-health
+LIMIT=20 exec /opt/brokers/bin/rabbitmq-node report

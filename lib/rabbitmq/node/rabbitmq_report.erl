@@ -1,0 +1,87 @@
+%% Prints metrics that RabbitMQ's own pages lack, have in some series only, or have at a high price.
+%% Reads tables and counters, and sends no message to a queue.
+-module(rabbitmq_report).
+-export([report/2]).
+-import(rabbitmq_node, [say/2]).
+
+%% A lost majority hits every queue at once, so only the first ones are named.
+-define(NAMED, 10).
+
+%% The states of the running members of quorum queues on a node, and its living leaders of other queues.
+-type view() :: #{atom() | pid() => atom()}.
+
+-spec report([], rabbitmq_node:context()) -> term().
+report([], #{nodes := Declared}) ->
+  Queues = [Queue || Queue <- rabbit_amqqueue:list(), amqqueue:is_durable(Queue)],
+  Leaders = [Pid || Queue <- Queues, Pid <- [amqqueue:get_pid(Queue)], is_pid(Pid)],
+  Views = maps:from_list([{Node, view(Node, Leaders)} || Node <- [node() | nodes()]]),
+  Peers = (Declared -- [node() | nodes()]) ++ partitions(),
+  say("brokers_rabbitmq_unreachable_peers ~b", [length(lists:usort(Peers))]),
+  tell("without_leader", [Queue || Queue <- Queues, not is_led(Queue, amqqueue:get_pid(Queue), Views)]),
+  tell("stalled", stalled(Queues, maps:get(node(), Views))).
+
+%% Mnesia keeps nodes apart after they are connected again.
+-spec partitions() -> [node()].
+partitions() -> try rabbit_node_monitor:partitions() catch _:_ -> [] end.
+
+-spec view(node(), [pid()]) -> view().
+view(Node, Leaders) ->
+  Ask = fun(Module, Function, Arguments) -> erpc:call(Node, Module, Function, Arguments, 2000) end,
+  try
+    States = maps:from_list([{element(1, Row), element(2, Row)} || Row <- Ask(ets, tab2list, [ra_state])]),
+    Living = Ask(lists, filter, [fun erlang:is_process_alive/1, [Pid || Pid <- Leaders, node(Pid) =:= Node]]),
+    maps:merge(maps:with(Ask(erlang, registered, []), States), maps:from_list([{Pid, leader} || Pid <- Living]))
+  catch _:_ -> #{}
+  end.
+
+%% A leader that is cut off still calls itself leader, so it counts only with a majority of members.
+-spec is_led(rabbitmq_node:queue(), term(), #{node() => view()}) -> boolean().
+is_led(Queue, {Name, _}, Views) ->
+  Members = case amqqueue:get_type_state(Queue) of
+    #{nodes := Nodes} when is_map(Nodes) -> maps:keys(Nodes);
+    #{nodes := Nodes} -> Nodes
+  end,
+  States = [State || Node <- Members, {ok, State} <- [maps:find(Name, maps:get(Node, Views, #{}))]],
+  lists:member(leader, States) andalso length(States) > length(Members) div 2;
+is_led(_, Pid, Views) when is_pid(Pid) -> maps:is_key(Pid, maps:get(node(Pid), Views, #{}));
+is_led(_, _, _) -> false.
+
+%% Finds the quorum queues led here that had entries waiting at the last report, and have committed none since.
+-spec stalled([rabbitmq_node:queue()], view()) -> [rabbitmq_node:queue()].
+stalled(Queues, View) ->
+  Waiting = [{Queue, Name, Committed}
+    || Queue <- Queues, {Name, _} <- [amqqueue:get_pid(Queue)], maps:get(Name, View, none) =:= leader,
+       {Committed, Last} <- [indexes(Name)], Last > Committed],
+  Before = application:get_env(?MODULE, waiting, #{}),
+  application:set_env(?MODULE, waiting, maps:from_list([{Name, Committed} || {_, Name, Committed} <- Waiting])),
+  [Queue || {Queue, Name, Committed} <- Waiting, maps:get(Name, Before, none) =:= Committed].
+
+%% Older series have a table in the place of the counters, which each member renews every five seconds.
+-spec indexes(atom()) -> {Committed :: integer(), Last :: integer()} | unknown.
+indexes(Name) ->
+  try ra:key_metrics({Name, node()}) of
+    #{commit_index := Committed, last_index := Last} -> {Committed, Last};
+    _ -> unknown
+  catch _:_ ->
+    case catch ets:lookup(ra_metrics, Name) of
+      [{_, _, _, _, Committed, Written, _}] -> {Committed, Written};
+      _ -> unknown
+    end
+  end.
+
+-spec tell(string(), [rabbitmq_node:queue()]) -> term().
+tell(Trouble, Queues) ->
+  Names = lists:sort([{Vhost, Name} || Queue <- Queues, {_, Vhost, _, Name} <- [amqqueue:get_name(Queue)]]),
+  say("brokers_rabbitmq_queues_~s ~b", [Trouble, length(Names)]),
+  [say("brokers_rabbitmq_queue_~s{vhost=\"~ts\",queue=\"~ts\"} 1", [Trouble, label(Vhost), label(Name)])
+    || {Vhost, Name} <- lists:sublist(Names, ?NAMED)].
+
+%% Clients may name a queue with any bytes, and one bad line would void the whole report.
+-spec label(binary()) -> unicode:chardata().
+label(Name) ->
+  Characters = case unicode:characters_to_list(Name) of
+    Text when is_list(Text) -> Text;
+    _ -> binary_to_list(Name)
+  end,
+  [if Each =:= $"; Each =:= $\\ -> [$\\, Each]; Each =:= $\n -> "\\n"; Each < 32 -> $?; true -> Each end
+    || Each <- Characters].
