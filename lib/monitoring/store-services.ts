@@ -53,6 +53,8 @@ export function victoriaMetrics({ settings, administrator, views, retentionDays 
       '-promscrape.suppressScrapeErrorsDelay=5m',
       // By default a query sees a sample only after 30 s.
       '-search.latencyOffset=2s',
+      // A rule names every queue that has a threshold.
+      '-search.maxQueryLen=1MiB',
       `-vmalert.proxyURL=http://127.0.0.1:${vmalert}`,
       `-vmui.customDashboardsPath=${FOLDER}/dashboards`,
     ],

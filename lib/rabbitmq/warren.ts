@@ -1,7 +1,7 @@
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec } from '../core/model/host';
-import { Command, PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { Command, PortSpec, Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { assertOptions, OptionNames } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { ITopologySource, Topology } from '../core/model/topology';
@@ -53,6 +53,11 @@ const WARREN_PROPS: OptionNames<WarrenOptions> = { ...OPTIONS.WarrenOptions, ...
 const STORE_PATH = '/var/lib/rabbitmq/mnesia';
 /** Exists in the container whose broker has the moving store; see `warren-store`. */
 const HOLDS_STORE = '/run/brokers/holds-store';
+/** Tells monitoring that the broker rests on purpose, while the other one has the store. */
+const STANDBY_REPORT: Report = {
+  command: ['bash', '-c', `${ifActive(['false']).join(' ')} && echo brokers_service_standby 1`],
+  everySeconds: 10,
+};
 
 /**
  * An active RabbitMQ broker, and a standby that takes over when it is gone. A `HaproxyPair` in front sends
@@ -222,7 +227,9 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
       volumes: [...service.volumes, { name: `${this.name}-store`, mountPath: STORE_PATH, shared: true }],
       healthCheck: { ...healthCheck, command: ifActive(healthCheck.command) },
       scripts: [...service.scripts, ...['warren-store', 'warren-if-active'].map(nodeScript)],
-      ...(reports && { reports: reports.map((each) => ({ ...each, command: ifActive(each.command) })) }),
+      ...(reports && {
+        reports: [...reports.map((each) => ({ ...each, command: ifActive(each.command) })), STANDBY_REPORT],
+      }),
       operations: {
         ...operations,
         ready: ifActive(operations.ready),

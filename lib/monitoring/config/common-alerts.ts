@@ -8,6 +8,8 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
   const [free, used] = [series('brokers_disk_free_bytes'), series('brokers_disk_used_bytes')];
   const freeShare = `${free} / (${free} + ${used})`;
   const expiry = series('brokers_certificate_expiry_timestamp_seconds');
+  // A standby has no page, and gets two minutes to take over.
+  const silent = `${series('up')} == 0 unless on (host, service) max_over_time(${series('brokers_service_standby')}[2m])`;
   return [
     {
       name: 'HostDown',
@@ -22,7 +24,7 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
       name: 'ServiceDown',
       // The services of a host that comes back get two minutes to start.
       expression:
-        `min by (host, service) (${series('up')} == 0 or ${series('brokers_service_running')} == 0)` +
+        `min by (host, service) ((${silent}) or ${series('brokers_service_running')} == 0)` +
         ` unless on (host) min_over_time(${host}[2m]) == 0`,
       forSeconds: 20,
       severity: 'critical',

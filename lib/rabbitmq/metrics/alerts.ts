@@ -1,18 +1,17 @@
 import { AlertRule, Series } from '../../core/model/metrics';
+import { promqlText } from '../../core/model/promql';
 import { Threshold, Thresholds } from './thresholds';
 
 const LIST_QUEUES = 'cli {cluster} -- rabbitmqctl list_queues name messages consumers';
 
 /** Declares the alerts of a group of brokers. */
 export function brokerAlerts(series: Series, { backlog, deadLetters }: Thresholds): readonly AlertRule[] {
-  const reached = ({ vhost, queue, messages }: Threshold): string =>
-    `max by (vhost, queue) (${series('rabbitmq_detailed_queue_messages', { vhost, queue })}) >= ${messages}`;
   return [
     ...resourceAlerts(series),
     ...replicationAlerts(series),
-    ...backlog.map((threshold): AlertRule => ({
+    ...reaching(series, backlog).map((expression): AlertRule => ({
       name: 'QueueBacklog',
-      expression: reached(threshold),
+      expression,
       forSeconds: 30,
       severity: 'warning',
       summary: {
@@ -21,9 +20,9 @@ export function brokerAlerts(series: Series, { backlog, deadLetters }: Threshold
       },
       next: LIST_QUEUES,
     })),
-    ...deadLetters.map((threshold): AlertRule => ({
+    ...reaching(series, deadLetters).map((expression): AlertRule => ({
       name: 'QueueDeadLetters',
-      expression: reached(threshold),
+      expression,
       forSeconds: 30,
       severity: 'warning',
       summary: {
@@ -33,6 +32,21 @@ export function brokerAlerts(series: Series, { backlog, deadLetters }: Threshold
       next: LIST_QUEUES,
     })),
   ];
+}
+
+/** Writes one comparison for all queues of a vhost that share a threshold. */
+function reaching(series: Series, thresholds: readonly Threshold[]): readonly string[] {
+  const groups = new Map<string, Omit<Threshold, 'queue'> & { readonly patterns: string[] }>();
+  for (const { vhost, queue, messages } of thresholds) {
+    const id = `${messages} ${vhost}`;
+    const group = groups.get(id) ?? { vhost, messages, patterns: [] };
+    group.patterns.push(queue.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
+    groups.set(id, group);
+  }
+  return [...groups.values()].map(({ vhost, messages, patterns }) => {
+    const inVhost = series('rabbitmq_detailed_queue_messages', { vhost }).slice(0, -1);
+    return `max by (vhost, queue) (${inVhost},queue=~${promqlText(patterns.join('|'))}}) >= ${messages}`;
+  });
 }
 
 function resourceAlerts(series: Series): readonly AlertRule[] {

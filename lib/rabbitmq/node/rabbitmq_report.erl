@@ -51,19 +51,19 @@ is_led(_, _, _) -> false.
 stalled(Queues, View) ->
   Waiting = [{Queue, Name, Committed}
     || Queue <- Queues, {Name, _} <- [amqqueue:get_pid(Queue)], maps:get(Name, View, none) =:= leader,
-       {Committed, Last} <- [indexes(Name)], Last > Committed],
+       {Committed, Last} <- [indexes(Queue, Name)], Last > Committed],
   Before = application:get_env(?MODULE, waiting, #{}),
   application:set_env(?MODULE, waiting, maps:from_list([{Name, Committed} || {_, Name, Committed} <- Waiting])),
   [Queue || {Queue, Name, Committed} <- Waiting, maps:get(Name, Before, none) =:= Committed].
 
 %% Older series have a table in the place of the counters, which each member renews every five seconds.
--spec indexes(atom()) -> {Committed :: integer(), Last :: integer()} | unknown.
-indexes(Name) ->
+-spec indexes(rabbitmq_node:queue(), atom()) -> {Committed :: integer(), Last :: integer()} | unknown.
+indexes(Queue, Name) ->
   try ra:key_metrics({Name, node()}) of
     #{commit_index := Committed, last_index := Last} -> {Committed, Last};
     _ -> unknown
-  catch _:_ ->
-    case catch ets:lookup(ra_metrics, Name) of
+  catch error:undef ->
+    case ets:lookup(ra_metrics, amqqueue:get_name(Queue)) of
       [{_, _, _, _, Committed, Written, _}] -> {Committed, Written};
       _ -> unknown
     end
