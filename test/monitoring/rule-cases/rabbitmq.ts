@@ -1,0 +1,62 @@
+import { RabbitMqCluster } from '../../../lib';
+import { RuleCases } from './rule-cases';
+
+const on = (host: number, metric: string, labels = ''): string =>
+  `${metric}{host="mq-${host}",service="rabbitmq"${labels}}`;
+const messages = (queue: string, vhost = '/'): string =>
+  on(1, 'rabbitmq_detailed_queue_messages', `,vhost=${JSON.stringify(vhost)},queue=${JSON.stringify(queue)}`);
+const [MEMORY, DISK] = [
+  on(1, 'rabbitmq_alarms_memory_used_watermark'),
+  on(1, 'rabbitmq_alarms_free_disk_space_watermark'),
+];
+const JOBS = ',vhost="/",queue="jobs"';
+const peers = (host: number): string => on(host, 'brokers_rabbitmq_unreachable_peers');
+const missed = (host: number): string => on(host, 'brokers_rabbitmq_queues_without_leader');
+const leaderless = (host: number): string => on(host, 'brokers_rabbitmq_queue_without_leader', JOBS);
+const STALLED = on(1, 'brokers_rabbitmq_queue_stalled', JOBS);
+const STANDBY = on(2, 'brokers_service_standby');
+const ODD = String.raw`a"} or {b=\.*|${'$'}x %{y} 订单`;
+
+export const CASES: RuleCases = {
+  declare: (stack, platform) => {
+    const cluster = new RabbitMqCluster(stack, 'mq', { platform });
+    cluster
+      .addQueue('jobs', { alarm: { backlog: 100, deadLetters: 5 } })
+      .deadLetterTo(cluster.addQueue('failed'));
+    cluster.addQueue('jobs.v2', { alarm: { backlog: 100 } });
+    cluster.addVhost('shop').addQueue(ODD, { alarm: { backlog: 7 } });
+    return cluster;
+  },
+  cases: {
+    MemoryAlarm: { healthy: { [MEMORY]: 0 }, faulty: { [MEMORY]: 1 } },
+    DiskAlarm: { healthy: { [DISK]: 0 }, faulty: { [DISK]: 1 } },
+    NetworkPartition: [
+      { healthy: { [peers(1)]: 0, [peers(2)]: 0 }, faulty: { [peers(1)]: 1, [peers(2)]: 2 } },
+      // A broker that is down is no partition, nor is one that has just come back.
+      { healthy: { [peers(1)]: 1, [on(2, 'up')]: 0 }, faulty: { [on(2, 'up')]: 1 } },
+      { healthy: { [peers(1)]: 1, [on(2, 'up')]: '0x117 1x2' }, faulty: { [on(2, 'up')]: '0x110 1x9' } },
+    ],
+    QueueWithoutLeader: {
+      // Only the first broker is cut off.
+      healthy: { [missed(1)]: 1, [leaderless(1)]: 1, [missed(2)]: 0 },
+      faulty: { [missed(2)]: 1, [leaderless(2)]: 1 },
+    },
+    QueueStalled: { healthy: { [STALLED]: '_x117 1x2' }, faulty: { [STALLED]: 1 } },
+    QueueBacklog: [
+      {
+        healthy: { [messages('jobs')]: 99, [messages('jobs', 'shop')]: 500, [messages('jobs-v2')]: 500 },
+        faulty: { [messages('jobs')]: 100 },
+      },
+      { healthy: { [messages(ODD, 'shop')]: 6 }, faulty: { [messages(ODD, 'shop')]: 7 } },
+    ],
+    QueueDeadLetters: {
+      healthy: { [messages('failed')]: 4, [messages('jobs')]: 50 },
+      faulty: { [messages('failed')]: 5 },
+    },
+    // The standby of a warren has no page, and gets two minutes to take over.
+    ServiceDown: {
+      healthy: { [on(2, 'up')]: 0, [STANDBY]: '1x112 stale' },
+      faulty: { [STANDBY]: '1x100 stale' },
+    },
+  },
+};
