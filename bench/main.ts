@@ -6,6 +6,7 @@ import { measureDeploy } from './deploy';
 import { withPart, writeMeasurements } from './figures-page';
 import { measureKafka } from './kafka';
 import { load, machine, quietLoad } from './machine';
+import { measureMonitoring } from './monitoring';
 import { measureNewcomer } from './newcomer';
 import { measurePlans } from './plans';
 import { measureProd } from './prod';
@@ -23,6 +24,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   boot: measureBoot,
   'day-two': measureDayTwo,
   throughput: measureThroughput,
+  monitoring: measureMonitoring,
   rocketmq: measureRocketMq,
   kafka: measureKafka,
 };

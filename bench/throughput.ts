@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { BenchError, eventually, must, run } from './command';
+import { eventually, must, run } from './command';
 import { Deployment, Outputs } from './deployment';
 import { awaitCommand, sweep } from './engine';
+import { createQueue, describeQueue, PORT, target } from './measured-queue';
 import { brokerPrograms, imageOf } from './machine';
 import { PASS_THROUGH_ADDRESS, PREFIX } from './names';
 import { fetchPerfTest, LOAD, PERF_TEST_VERSION, runPerfTest } from './perf-test';
@@ -15,8 +16,6 @@ const ROUNDS = 5;
 const PROXIES = [1, 2].map((number) => `${PREFIX}proxy-${number}`);
 const FIRST_BROKER = `${PREFIX}rabbitmq-1`;
 const PASS_THROUGH = `${PREFIX}pass-through`;
-const QUEUE = 'throughput';
-const PORT = 5672;
 
 /** One way to the brokers. */
 interface Way {
@@ -168,48 +167,6 @@ function listens(host: string): Promise<true | undefined> {
     };
     socket.on('connect', end(true)).on('error', end(undefined)).on('timeout', end(undefined));
   });
-}
-
-/** A new queue whose leader is on the first broker and that has a member on each. */
-async function createQueue(outputs: Outputs): Promise<void> {
-  const queue = {
-    durable: true,
-    arguments: { 'x-queue-type': 'quorum', 'x-queue-leader-locator': 'client-local' },
-  };
-  await api(outputs, 'DELETE');
-  const created = await api(outputs, 'PUT', queue);
-  if (!created.ok)
-    throw new BenchError(`the queue could not be declared: the broker answered ${created.status}`);
-  await eventually('a queue with a member on each broker', 60, async () => {
-    const online = (await describeQueue(outputs))?.online ?? [];
-    return online.length === outputs.management_urls.length ? true : undefined;
-  });
-}
-
-interface QueueDescription {
-  readonly leader?: string;
-  readonly online?: readonly string[];
-}
-
-async function describeQueue(outputs: Outputs): Promise<QueueDescription | undefined> {
-  const response = await api(outputs, 'GET');
-  return response.ok ? ((await response.json()) as QueueDescription) : undefined;
-}
-
-function api(outputs: Outputs, method: string, body?: unknown): Promise<Response> {
-  const { administrator_name, administrator_password, management_urls } = outputs;
-  const login = Buffer.from(`${administrator_name}:${administrator_password}`).toString('base64');
-  return fetch(`${management_urls[0] ?? ''}/api/queues/%2F/${QUEUE}`, {
-    method,
-    headers: { authorization: `Basic ${login}`, 'content-type': 'application/json' },
-    signal: AbortSignal.timeout(30_000),
-    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-  });
-}
-
-function target(outputs: Outputs, host: string): Parameters<typeof runPerfTest>[1] {
-  const { administrator_name: user, administrator_password: password } = outputs;
-  return { host, port: PORT, user, password, queue: QUEUE };
 }
 
 async function javaVersion(): Promise<string> {

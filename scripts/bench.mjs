@@ -16,6 +16,7 @@ const PARTS = [
   'boot',
   'day-two',
   'throughput',
+  'monitoring',
   'rocketmq',
   'kafka',
 ];
@@ -37,6 +38,7 @@ that does nothing else.
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven
                   rocketmq     RocketMQ through its proxies and directly (8 min)
+                  monitoring   throughput with and without it, and a scrape of 2,000 queues (12 min); needs Java and Maven
                   kafka        Kafka's deploy, and its throughput against a cluster set up by hand (5 min)
   --write       put the result into docs/figures.md as well
   --help        print this

@@ -46,6 +46,21 @@ const DEMOS = {
       operator: [outputs.administrator_name, outputs.administrator_password],
     }),
   },
+  monitoring: {
+    what: 'the first, and a host that watches and draws it',
+    network: 'watched-brokers',
+    client: 'demo-client',
+    needs: {},
+    minutes: 6,
+    addresses: ({ amqp_endpoint, management_urls }) => ({
+      AMQP: `${amqp_endpoint} (floating address)`,
+      management: management_urls.join('\n            '),
+    }),
+    logins: (outputs) => ({
+      RabbitMQ: [outputs.administrator_name, outputs.administrator_password],
+      dashboard: [outputs.administrator_name, outputs.monitoring_password],
+    }),
+  },
 };
 const HELP = `Usage: npm run demo [-- OPTION]
 
@@ -54,8 +69,9 @@ prints its addresses. Run again, it changes nothing.
 
   --stack NAME  which one (default local):
 ${Object.entries(DEMOS)
-  .map(([name, { what }]) => `                  ${name.padEnd(9)} ${what}`)
+  .map(([name, { what }]) => `                  ${name.padEnd(10)} ${what}`)
   .join('\n')}
+  --monitoring  short for --stack monitoring; ends with the address of a dashboard
   --passwords   print the user names and passwords of the running demo
   --down        take everything away: containers, network, volumes and the messages in them
   --others      with --down: also what another checkout has started, or a state that is lost
@@ -71,15 +87,22 @@ Environment
 
 Exit code: 0 done, 1 failed, 2 wrong usage, 130 interrupted.`;
 
-const { stack = 'local', ...chosen } = readArguments(
+const {
+  monitoring,
+  stack = monitoring ? 'monitoring' : 'local',
+  ...chosen
+} = readArguments(
   HELP,
   {
     stack: { type: 'string' },
+    monitoring: { type: 'boolean' },
     down: { type: 'boolean' },
     others: { type: 'boolean' },
     passwords: { type: 'boolean' },
   },
-  ({ stack: name = 'local', down: away, others }) => {
+  ({ stack: name = 'local', monitoring: watched, down: away, others }) => {
+    if (watched && name !== 'local')
+      throw new Error('--monitoring is a stack of its own: leave out --stack.');
     if (others && !away) throw new Error('--others goes with --down.');
     if (!Object.hasOwn(DEMOS, name))
       throw new Error(`There is no demo of ${name}: use ${Object.keys(DEMOS).join(' or ')}.`);
@@ -107,6 +130,7 @@ async function up() {
 ${listed({ ...demo.addresses(outputs), passwords: command('--passwords'), remove: command('--down') })}
 
 all done in ${secondsSince(started)}`);
+  if (outputs.dashboard_url !== undefined) say(listed({ dashboard: outputs.dashboard_url }));
   return 0;
 }
 

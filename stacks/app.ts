@@ -9,6 +9,7 @@ import { FederationStack } from './federation';
 import { localImages } from './images';
 import { KafkaStack } from './kafka';
 import { LocalStack } from './local';
+import { MonitoringStack } from './monitoring';
 import { ProdStack } from './prod';
 import { RocketMqStack } from './rocketmq';
 import { ShopStack } from './shop';
@@ -64,6 +65,7 @@ export function createApp(variables: NodeJS.ProcessEnv, folder = 'environments')
   if (isFree('zookeeper')) new ZooKeeperStack(app, 'zookeeper', { images, subnet: '172.29.12.0/24' });
   if (isFree('valkey')) new ValkeyStack(app, 'valkey', { images, subnet: '172.29.13.0/24' });
   if (isFree('shop')) new ShopStack(app, 'shop', { subnet: '172.29.14.0/24' });
+  if (isFree('monitoring')) new MonitoringStack(app, 'monitoring', { subnet: '172.29.15.0/24' });
   for (const environment of environments) addEnvironment(app, environment, ProdStack);
   return app;
 }

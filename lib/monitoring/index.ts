@@ -1,3 +1,10 @@
+export {
+  type EmailOptions,
+  Notify,
+  type SignedRobotOptions,
+  type UrlReceiverOptions,
+  type WebhookOptions,
+} from './alerting/notify';
 export { ExternalMonitoring, type ExternalMonitoringProps } from './external-monitoring';
 export { Monitoring, type MonitoringProps } from './monitoring';
 export { MonitoringVersion } from './version';

@@ -3,11 +3,16 @@ import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostAlias } from '../core/model/host';
+import { defined } from '../core/model/options';
+import { ISecret } from '../core/model/secret';
+import { ServiceSpec } from '../core/model/service';
 import { ClientAccess } from '../core/operator-spec';
 import { IPlatform } from '../core/platform';
 import { ServerGroup, ServerGroupProps } from '../core/server-group';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { IWatchable } from '../core/watching/watchable';
+import { Notify } from './alerting/notify';
+import { alertingServices, alertingTools } from './alerting/services';
 import { ClusterView, clusterViews } from './config/cluster-view';
 import { retentionDays } from './config/retention';
 import { AlertWording } from './config/rule-groups';
@@ -24,6 +29,10 @@ const DASHBOARDS = '/vmui/#/dashboards';
 /** Settings of a `Monitoring`. */
 export interface MonitoringProps
   extends Omit<ServerGroupProps<MonitoringVersion>, 'innerPassword' | 'tls'>, WordingOptions {
+  /** Who is told of alerts. @default nobody; the pages and `cdktf-brokers alerts` show them */
+  readonly notify?: readonly Notify[];
+  /** URL that is called once a minute while alerts can be sent. Its service tells you when that ends. */
+  readonly heartbeat?: ISecret;
   /** For how many days metrics are kept. @default 30, or less on a data disk under 39 GiB */
   readonly retentionDays?: number;
 }
@@ -44,13 +53,23 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
   readonly #wording: AlertWording;
   readonly #retentionDays: number | undefined;
   readonly #watched: WatchList;
+  readonly #alerting: readonly ServiceSpec[];
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: MonitoringProps) {
-    super(scope, id, props, MONITORING, new.target === Monitoring ? OPTIONS.MonitoringProps : undefined);
+    const product = { ...MONITORING, commands: () => ({ tools: alertingTools() }) };
+    super(scope, id, props, product, new.target === Monitoring ? OPTIONS.MonitoringProps : undefined);
     this.#platform = props.platform;
     this.#wording = wordingOf(this, props);
     this.#retentionDays = props.retentionDays;
+    const { notify = [], heartbeat } = props;
+    const { stack, language } = this.#wording;
+    this.#alerting = alertingServices(this, this.commonSettings, {
+      notify,
+      language,
+      stack,
+      ...defined({ heartbeat }),
+    });
     this.nodes = this.reserveHosts({ count: 1, kinds: [MONITORING.kind] });
     [this.#host] = this.nodes as [HostAlias];
     const scraper = Peer.ipv4(this.#host.address);
@@ -97,11 +116,12 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
       wording: this.#wording,
       retentionDays: retentionDays(this, this.#retentionDays, diskGiB),
     };
-    const services = [victoriaMetrics(store), ruleEvaluator(store)];
+    const services = [victoriaMetrics(store), ...this.#alerting, ruleEvaluator(store)];
     return {
       name: this.hostGroupName,
       hosts: [{ ...this.#host, aliases: [], services }],
       readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
+      commandService: 'alertmanager',
     };
   }
 

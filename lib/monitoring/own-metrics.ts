@@ -1,5 +1,6 @@
 import { HostAlias } from '../core/model/host';
 import { GroupMetrics } from '../core/model/metrics';
+import { RELAY_PORT } from './alerting/alertmanager-config';
 import { MONITORING, MONITORING_PORTS } from './product';
 
 /** Declares what the monitoring host checks of itself. */
@@ -15,10 +16,20 @@ export function ownMetrics(cluster: string, host: HostAlias): GroupMetrics {
         host: local,
         service: 'alertmanager',
         port: MONITORING_PORTS.alertmanager,
-        keep: ['alertmanager_(alerts|notifications_total|notification_requests_failed_total)'],
+        keep: ['alertmanager_alerts'],
+      },
+      { name: 'relay', host: local, service: 'relay', port: RELAY_PORT },
+    ],
+    alerts: (series) => [
+      {
+        name: 'ReceiverRefuses',
+        expression: `max by (receiver) (${series('brokers_receiver_failing')}) == 1`,
+        forSeconds: 120,
+        severity: 'warning',
+        summary: { en: 'The receiver {receiver} takes no messages', zh: '接收方 {receiver} 拒收消息' },
+        next: 'alerts --test',
       },
     ],
-    alerts: () => [],
     panels: (series) => [
       {
         title: 'Alerts',

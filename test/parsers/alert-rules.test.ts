@@ -66,12 +66,17 @@ describe.each(NAMES)('the rules of %s', (name) => {
     expect(Object.keys(given.cases)).toEqual(expect.arrayContaining(wanted));
   });
 
-  it.each(['en', 'zh'] as const)('fire for a fault, and only then, in %s', async (language) => {
+  it('show the same labels in both languages', () => {
+    const labels = (text: string): unknown => new Set(text.match(/\{\w+\}/g));
+    for (const { summary } of view.alerts) expect(labels(summary.zh), summary.en).toEqual(labels(summary.en));
+  });
+
+  it('fire for a fault, and only then', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'brokers-rules-'));
     onTestFinished(() => {
       rmSync(folder, { recursive: true });
     });
-    const group = ruleGroup(view, { stack: 'local', language, manualUrl: INSTALLED_MANUAL });
+    const group = ruleGroup(view, { stack: 'local', language: 'en', manualUrl: INSTALLED_MANUAL });
     const tests = Object.entries(given.cases).flatMap(([alert, cases]) => {
       const rule = group.rules.find((each) => each.alert === alert);
       if (rule === undefined) throw new Error(`there is no rule ${alert}`);

@@ -1,0 +1,53 @@
+import { TerraformOutput, TerraformStack } from 'cdktf';
+import { DockerPlatform, HaproxyPair, Monitoring, RabbitMqCluster } from 'cdktf-brokers';
+import { Construct } from 'constructs';
+
+/** Configures the stack with monitoring. */
+export interface MonitoringStackProps {
+  /** @default a free one */
+  readonly subnet?: string;
+  /** Comes before all host names. @default 'watched-' */
+  readonly prefix?: string;
+}
+
+/** RabbitMQ behind a pair of proxies, and the host that watches both, on the Docker engine of this machine. */
+export class MonitoringStack extends TerraformStack {
+  public constructor(
+    scope: Construct,
+    id: string,
+    { subnet, prefix = 'watched-' }: MonitoringStackProps = {},
+  ) {
+    super(scope, id);
+    const platform = new DockerPlatform(this, 'docker', {
+      networkName: `${prefix}brokers`,
+      ...(subnet === undefined ? {} : { subnet }),
+    });
+
+    const orders = new RabbitMqCluster(this, 'orders', {
+      platform,
+      name: `${prefix}orders`,
+      memoryMiB: 2048,
+    });
+    orders.addQueue('incoming', { alarm: { backlog: 10_000 } });
+    const front = new HaproxyPair(this, 'front', {
+      platform,
+      name: `${prefix}front`,
+      listeners: orders.listeners(),
+    });
+
+    // Add receivers as `notify`, e.g. `[Notify.dingTalk({ url: Secret.fromVariable(this, 'robot_url') })]`.
+    const monitoring = new Monitoring(this, 'monitoring', { platform, name: `${prefix}monitoring` });
+    monitoring.watch(orders, front);
+
+    this.output('amqp_endpoint', front.endpoint('amqp'));
+    this.output('management_urls', orders.managementUrls);
+    this.output('administrator_name', orders.administratorName);
+    this.output('administrator_password', orders.administratorPassword.value, true);
+    this.output('dashboard_url', monitoring.dashboardUrl);
+    this.output('monitoring_password', monitoring.administratorPassword.value, true);
+  }
+
+  private output(name: string, value: unknown, sensitive = false): void {
+    new TerraformOutput(this, name, { value, sensitive, staticId: true });
+  }
+}
