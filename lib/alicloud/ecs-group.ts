@@ -52,6 +52,8 @@ export interface EcsGroupProps extends Pick<
   'spec' | 'after' | 'possibleHosts' | 'tags'
 > {
   readonly platform: EcsPlatformProps;
+  /** Checks services that changed after the group was placed. */
+  readonly admit: (spec: GroupSpec) => void;
   /** By the name of the host. */
   readonly machines: ReadonlyMap<string, HostMachine>;
   /** Names the image of a service on a machine. */
@@ -133,6 +135,12 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
 
   public comeAfter(wayIn: ITerraformDependable): void {
     this.ways.push(wayIn);
+  }
+
+  public servicesChanged(): void {
+    const spec = this.props.spec();
+    this.props.admit(spec);
+    for (const { userData } of this.machines) userData.packServices();
   }
 
   /** Returns the instance id of host `name` as a token, or undefined for a host outside this group. */

@@ -4,6 +4,7 @@ import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup, HostSpec, volumesOf } from '../core/model/host';
 import { FLOATING_INTERFACE, withServices } from '../compatibility/single-container';
+import { isExporter } from '../core/model/metrics';
 import { assertServices } from '../core/model/services';
 import { assertOptions } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
@@ -27,6 +28,7 @@ import { assertOwnUnits } from '../machine/machine-units';
 import { IVswitch, networkAreas } from './network';
 import { architectureOf, assertPublicImage } from './public-image';
 import { regionOfZone } from './region';
+import { assertRolledOut, assertRollOutOptions } from './roll-out-options';
 import { assertTags, MOST_OF_MACHINE } from './tags';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { ENGINE_SETTINGS } from '../machine/boot/engine-settings';
@@ -85,7 +87,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     if (props.password !== undefined) assertSecret(this, 'password', props.password);
     this.#images = new ContainerImages(this, props, { region: () => this.region, agent: () => this.#agent });
     assertReadsUserData(this, props.machineImage, props.httpTokens ?? 'required');
-    this.assertReached();
+    assertRollOutOptions(this, props);
     this.node.addValidation({
       validate: () => {
         this.assertMayStop();
@@ -168,10 +170,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     const spec = withServices(given);
     const { name, hosts } = spec();
     if (hosts.length === 0) throw new ValidationError(this, `group ${name} has no hosts`);
-    assertServices(this, spec());
+    this.#assertServices(spec());
     for (const host of hosts) {
-      this.assertOwnVolumes(host);
-      assertOwnUnits(this, host);
       if (this.groups.some((group) => group.instanceId(host.name) !== undefined)) {
         throw new ValidationError(this, `host name ${host.name} is used twice: rename one group`);
       }
@@ -182,6 +182,10 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     const group = new EcsGroup(this, name, {
       spec,
       after,
+      admit: (changed) => {
+        assertRolledOut(this, props, name);
+        this.#assertServices(changed);
+      },
       platform: props,
       machines: new Map(hosts.map((host) => [host.name, this.machineOf(name, host)])),
       imageOf: ({ software }, { instanceType, imageId }) =>
@@ -248,29 +252,6 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return plan;
   }
 
-  /** Checks the options that need a roll-out, and the options that exclude one. */
-  private assertReached(): void {
-    const { rollOut = true, mayStop, renewSystemDisks, systemUpdates } = this.props;
-    if (rollOut && mayStop !== undefined) {
-      throw new ValidationError(
-        this,
-        `mayStop is for machines that no roll-out reaches, got ${mayStop}: leave it out, since a deploy changes one after the other`,
-      );
-    }
-    if (systemUpdates !== undefined && !/^[\w.-]+$/.test(systemUpdates)) {
-      throw new ValidationError(
-        this,
-        `systemUpdates must be letters, digits and . _ -, got "${systemUpdates}": write e.g. 2026-12`,
-      );
-    }
-    if (rollOut || (renewSystemDisks !== true && systemUpdates === undefined)) return;
-    const option = systemUpdates === undefined ? 'renewSystemDisks' : 'systemUpdates';
-    throw new ValidationError(
-      this,
-      `${option} needs a roll-out, which changes machines that run: leave out rollOut: false`,
-    );
-  }
-
   private assertMayStop(): void {
     const { mayStop } = this.props;
     const names = this.#hostNames;
@@ -285,6 +266,14 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     const present = this.groups.flatMap((group) => group.hostNames);
     const possible = this.groups.flatMap(({ node: { id } }) => possibleHosts(id, this.addressed.has(id)));
     assertFormerHosts(this, this.props.deleteDisks ?? [], present, possible);
+  }
+
+  #assertServices(spec: GroupSpec): void {
+    assertServices(this, spec);
+    for (const host of spec.hosts) {
+      this.assertOwnVolumes(host);
+      assertOwnUnits(this, host);
+    }
   }
 
   private assertOwnVolumes(host: HostSpec): void {
@@ -334,7 +323,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   /** Chooses a host's machine. The kinds of its own services outrank the group's other kinds. */
   private machineOf(group: string, { name, address, services }: HostSpec): HostMachine {
     const asked = this.kinds.get(group) ?? [];
-    const kinds = [...new Set([...services.map(({ software }) => software.kind), ...asked])];
+    const own = services.filter((service) => !isExporter(service.name)).map(({ software }) => software.kind);
+    const kinds = [...new Set([...own, ...asked])];
     const options = this.machines.optionsFor(group, kinds);
     const spread = this.spreadOf(group, asked.length === 0 ? kinds : asked);
     if ((options.zoneSpread ?? spread) !== spread) {

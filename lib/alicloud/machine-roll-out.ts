@@ -103,10 +103,9 @@ export class MachineRollOut extends Construct {
   private createHosts(after: readonly ITerraformDependable[]): TerraformData {
     const { spec, machines, agent } = this.props;
     return new TerraformData(this, 'hosts', {
-      triggersReplace: {
-        hosts: machines.map(({ host }) => host),
-        ...severalServices(spec().hosts),
-      },
+      triggersReplace: Lazy.anyValue({
+        produce: () => ({ hosts: machines.map(({ host }) => host), ...severalServices(spec().hosts) }),
+      }),
       // A destroy step cannot refer to other resources, so their values are kept here.
       input: Lazy.anyValue({
         produce: () => ({ machines: this.placed(), ...defined({ role: this.role() }) }),

@@ -12,7 +12,7 @@ import { SYSCTL } from '../machine/boot/sysctl';
 import { ValidationError } from '../core/model/errors';
 import { HostSpec, mainServiceOf, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
-import { SECRETS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { SECRETS_DIRECTORY } from '../core/model/service';
 import { NamedSecret } from '../core/model/secret';
 import { NOT_EMPTY } from '../core/model/secret-form';
 import { describeReference } from '../core/model/secret-reference';
@@ -45,12 +45,11 @@ import {
   inOneBundle,
 } from './user-data-parts';
 import { DockerInstallation } from './docker-installation';
-import { EcsPlatformProps } from './ecs-platform-props';
+import { MachineSources, renderMachineSettings } from './machine-settings';
 
 const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
 /** Terraform compresses a little differently than the estimate does. */
 const ESTIMATE_MARGIN_BYTES = 512;
-const DISK_TIMEOUT_SECONDS = 600;
 
 /** The parts that a machine boots with. */
 interface Boot {
@@ -60,20 +59,13 @@ interface Boot {
 }
 
 /** Settings of the user data of a machine. */
-export interface UserDataProps {
+export interface UserDataProps extends MachineSources {
   /** The host, asked again at synth. */
   readonly host: () => HostSpec;
   /** The same host with only the scripts that its services run themselves. */
   readonly leanHost: () => HostSpec;
-  /** Image of the container of one of its services, with registry and tag. */
-  readonly imageOf: (service: ServiceSpec) => string;
-  /** Name of the bucket with the images, usually a token. Absent where they come from a registry. */
-  readonly bucket: string | undefined;
-  readonly platform: EcsPlatformProps;
   /** Scripts of the group. */
   readonly scripts: PackedScripts;
-  /** Serial number of the data disk, usually a token. Empty for a host without volumes. */
-  readonly diskSerial: string;
 }
 
 /**
@@ -92,7 +84,7 @@ export class UserData extends Construct {
   private readonly fits: string;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
   private readonly packed = new Map<string, string>();
-  private readonly hostScripts: readonly Part[];
+  private hostScripts: readonly Part[] = [];
   private readonly partsOf = keepingLast((host: HostSpec) => this.takeApart(host));
   private readonly bootOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
 
@@ -102,24 +94,11 @@ export class UserData extends Construct {
     private readonly props: UserDataProps,
   ) {
     super(scope, id);
-    const { machineImage, docker, ramRole } = props.platform;
+    const { machineImage, docker } = props.platform;
     this.os = machineImage.os;
     this.imageOf = props.imageOf;
     this.docker = (docker ?? DockerInstallation.fromMirror()).source;
-    this.hostScripts = this.readHostScripts();
-    const scripts = this.parts().filter(({ kind }) => kind === 'script');
-    const paths = this.parts().flatMap(({ kind, path }) => (kind === 'packed' ? [path] : []));
-    // A machine with a role may be given secrets to fetch until synth.
-    if (ramRole !== undefined) {
-      scripts.push(fetchProgram());
-      paths.push(...this.places().map(({ fetchList }) => fetchList));
-    }
-    for (const { path, text } of scripts) this.packed.set(path, props.scripts.pack(path, text).expression);
-    for (const path of new Set(paths)) {
-      const produce = (): string =>
-        terraformText(this.bootParts().find((part) => part.path === path)?.text ?? '');
-      this.packed.set(path, packedExpression(this, path, Lazy.stringValue({ produce })));
-    }
+    this.packServices();
     const document = new TerraformLocal(
       this,
       'document',
@@ -136,6 +115,27 @@ export class UserData extends Construct {
         return [];
       },
     });
+  }
+
+  /** Makes the locals for the files of the host's services. Call it again when the services change. */
+  public packServices(): void {
+    this.hostScripts = this.readHostScripts();
+    const parts = this.parts();
+    const scripts = parts.filter(({ kind }) => kind === 'script');
+    const paths = parts.flatMap(({ kind, path }) => (kind === 'packed' ? [path] : []));
+    // A machine with a role may be given secrets to fetch until synth.
+    if (this.props.platform.ramRole !== undefined) {
+      scripts.push(fetchProgram());
+      paths.push(...this.places().map(({ fetchList }) => fetchList));
+    }
+    for (const { path, text } of scripts)
+      this.packed.set(path, this.props.scripts.pack(path, text).expression);
+    for (const path of paths) {
+      if (this.packed.has(path)) continue;
+      const produce = (): string =>
+        terraformText(this.bootParts().find((part) => part.path === path)?.text ?? '');
+      this.packed.set(path, packedExpression(this, path, Lazy.stringValue({ produce })));
+    }
   }
 
   /**
@@ -378,22 +378,7 @@ export class UserData extends Construct {
     return ServicePlace.allOn(this.props.host());
   }
 
-  /** Renders the settings of the host's shell scripts. Lists use spaces, and no value needs escaping. */
   private settings(diskSerial: string): string {
-    const { registryLogin } = this.props.platform;
-    const places = this.places();
-    const values = {
-      SERVICE: places.map(({ unit }) => unit).join(' '),
-      IMAGE: [...new Set(places.map(({ service }) => this.imageOf(service)))].join(' '),
-      REGISTRY: registryLogin?.server ?? '',
-      REGISTRY_USER: registryLogin?.username ?? '',
-      ...(this.props.bucket === undefined ? {} : { BUCKET: this.props.bucket }),
-      VOLUMES: places.flatMap(({ volumes }) => volumes).join(' '),
-      DISK_SERIAL: diskSerial,
-      DISK_TIMEOUT_SECONDS: String(DISK_TIMEOUT_SECONDS),
-    };
-    return Object.entries(values)
-      .map(([name, value]) => `${name}='${value}'\n`)
-      .join('');
+    return renderMachineSettings(this.places(), { ...this.props, diskSerial });
   }
 }
