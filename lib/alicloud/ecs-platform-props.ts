@@ -31,6 +31,12 @@ export interface ExistingImageBucket {
 export interface EcsPlatformProps {
   readonly network: INetwork;
   /**
+   * Networks that something outside this app connects with `network`, e.g. a Cloud Enterprise Network.
+   * A `Monitoring` on this platform may watch their clusters. Nothing is made for them.
+   * @default only those of a `NetworkPeering`
+   */
+  readonly connectedNetworks?: readonly INetwork[];
+  /**
    * Images of your own, each with its registry: a machine never falls back to Docker Hub.
    * @default the deploy builds the images of this package, and hands them over through an OSS bucket
    */

@@ -25,7 +25,8 @@ import { HostMachine } from './host-machine';
 import { assertReadsUserData, diskOf, MACHINE_TYPES } from './machine';
 import { MachineChoice } from './machine-choice';
 import { assertOwnUnits } from '../machine/machine-units';
-import { IVswitch, networkAreas } from './network';
+import { isSameNetwork, IVswitch, networkAreas } from './network';
+import { NetworkPeering } from './network-peering';
 import { architectureOf, assertPublicImage } from './public-image';
 import { regionOfZone } from './region';
 import { assertRolledOut, assertRollOutOptions } from './roll-out-options';
@@ -41,6 +42,7 @@ import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 /** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
 const RESERVED_AT_END = 3;
 const ZONE_SPREAD = 3;
+const DATA_DISK = { sizeGiB: 100 };
 /** The resource types that a group has besides those of its machines. */
 const GROUP_TYPES = [
   'alicloud_ecs_deployment_set',
@@ -126,6 +128,25 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   /** Names the zone of a host's reserved address. */
   public zoneOf(address: string): string | undefined {
     return this.places.get(address)?.zone;
+  }
+
+  /** Tells the size of the data disks of `group`, once it has addresses. */
+  public dataDiskGiBOf(group: string): number | undefined {
+    const kinds = this.kinds.get(group);
+    return kinds && (this.machines.optionsFor(group, kinds).dataDisk ?? DATA_DISK).sizeGiB;
+  }
+
+  /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
+  public reaches(other: IPlatform): boolean {
+    if (!(other instanceof EcsPlatform)) return false;
+    const { network, connectedNetworks = [] } = this.props;
+    const peerings = this.node.root.node.findAll().filter((each) => each instanceof NetworkPeering);
+    const reached = [
+      network,
+      ...connectedNetworks,
+      ...peerings.flatMap((each) => each.peerOf(network) ?? []),
+    ];
+    return reached.some((each) => isSameNetwork(each, other.props.network));
   }
 
   /**
@@ -343,7 +364,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       deploymentSet: options.deploymentSet ?? true,
       imageId: this.imageFor(options.instanceType),
       systemDisk: diskOf(this, 'systemDisk', options.systemDisk ?? { sizeGiB: 40 }),
-      dataDisk: diskOf(this, 'dataDisk', options.dataDisk ?? { sizeGiB: 100 }),
+      dataDisk: diskOf(this, 'dataDisk', options.dataDisk ?? DATA_DISK),
       vswitch: this.vswitchOf(name, address),
     };
   }

@@ -13,7 +13,7 @@ import { assertOptions, defined } from '../core/model/options';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { parseNetwork, VPC_PREFIX_LENGTHS } from './cidr';
-import { INetwork } from './network';
+import { INetwork, isSameNetwork } from './network';
 import { regionOfZone } from './region';
 import { defaultName, resourceName } from './resource-name';
 import { tagsOf } from './tags';
@@ -113,6 +113,13 @@ export class NetworkPeering extends Construct implements ITopologySource {
     this.createRoute('route-from', from, to.network);
     this.ready = this.createRoute('route-to', to, from.network);
     applyOverrides(overrides, this.node.children);
+  }
+
+  /** Returns the network that this connects with `network`, if that is one of its two. */
+  public peerOf(network: INetwork): INetwork | undefined {
+    const { from, to } = this.props;
+    if (isSameNetwork(network, from.network)) return to.network;
+    return isSameNetwork(network, to.network) ? from.network : undefined;
   }
 
   public describeTopology(): Partial<Topology> {

@@ -284,6 +284,15 @@ export class Network extends Construct implements INetwork, ITopologySource {
   }
 }
 
+/** Tells whether both are one VPC. Two look-ups of it differ in their tokens, not in their vSwitches. */
+export function isSameNetwork(one: INetwork, other: INetwork): boolean {
+  const ids = ({ vpcId, vswitches }: INetwork): string[] => [
+    vpcId,
+    ...vswitches.map((each) => each.vswitchId),
+  ];
+  return ids(one).some((id) => ids(other).includes(id));
+}
+
 /** Describes a network and its zones for a `Topology`. */
 export function networkAreas(
   { vpcId, cidr, vswitches }: INetwork,

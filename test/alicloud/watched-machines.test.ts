@@ -8,6 +8,7 @@ import { Peer } from '../../lib/core/connections/peer';
 import { HostGroup } from '../../lib/core/host-group';
 import { Images } from '../../lib/core/images';
 import { NODE_EXPORTER_PORT } from '../../lib/core/model/metrics';
+import { WatchedGroup } from '../../lib/core/watching/watchable';
 import { KafkaCluster } from '../../lib/kafka';
 import { RabbitMqCluster } from '../../lib/rabbitmq';
 import { RocketMqCluster } from '../../lib/rocketmq';
@@ -30,9 +31,9 @@ function platformOf(stack: TerraformStack, props: Partial<EcsPlatformProps> = {}
   });
 }
 
-function watched(stack: TerraformStack, props: Partial<EcsPlatformProps> = {}): void {
+function watched(stack: TerraformStack, props: Partial<EcsPlatformProps> = {}): readonly WatchedGroup[] {
   const { cluster, pair } = topology(stack, platformOf(stack, props));
-  for (const group of [cluster, pair]) group.exposeMetrics(SCRAPER);
+  return [cluster, pair].flatMap((group) => group.exposeMetrics(SCRAPER));
 }
 
 describe('brokers and a pair that become watched', () => {
