@@ -6,6 +6,7 @@ import { OLDER_SERIES } from './setup/build-image.mjs';
 import { provideImages, provideSeries } from './setup/images.mjs';
 import { exclusively } from './setup/lock.mjs';
 import { PRODUCTS, VALKEY_SERIES, provideProductImage } from './setup/product-images.mjs';
+import { MONITORING_KINDS, provideRecipeImage } from './setup/recipe-images.mjs';
 import { runMain, say, step } from './setup/report.mjs';
 import { checkSystem } from './setup/system.mjs';
 
@@ -25,6 +26,7 @@ registry answers, on Debian otherwise.
   --valkey           as well as the image of Valkey, which is always built here, from Debian's packages
   --valkey-series 9.1
                      as well as the image of Valkey of that release series, ${VALKEY_SERIES.join(' or ')}
+  --monitoring       as well as the images of the monitoring host and of the exporters, which are always built here
   --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their names;
                      log in to it before (\`docker login\`), and out after it: Docker keeps the password
   --help             print this
@@ -32,7 +34,15 @@ registry answers, on Debian otherwise.
 BROKERS_RABBITMQ_IMAGE and BROKERS_PROXY_IMAGE name images to use instead, for instance pushed ones.
 Exit code: 0 done, 1 failed, 2 wrong usage, 130 interrupted.`;
 
-async function provide({ build, pull, push, series, 'valkey-series': valkeySeries, ...products }) {
+async function provide({
+  build,
+  pull,
+  push,
+  series,
+  monitoring,
+  'valkey-series': valkeySeries,
+  ...products
+}) {
   await checkSystem({ linux: true });
   await provideEngine();
   const images = await provideImages(build ? 'build' : pull ? 'pull' : undefined);
@@ -43,6 +53,8 @@ async function provide({ build, pull, push, series, 'valkey-series': valkeySerie
     names[product] = await provideProductImage(product, { registry });
   if (valkeySeries !== undefined)
     names[`valkey ${valkeySeries}`] = await provideProductImage('valkey', { registry, series: valkeySeries });
+  for (const kind of monitoring ? MONITORING_KINDS : [])
+    names[kind] = await provideRecipeImage(kind, { registry });
   if (push !== undefined) {
     for (const image of Object.values(names)) await pushImage(image, push);
   }
@@ -67,6 +79,7 @@ const chosen = readArguments(
   {
     build: { type: 'boolean' },
     kafka: { type: 'boolean' },
+    monitoring: { type: 'boolean' },
     pull: { type: 'boolean' },
     push: { type: 'string' },
     rocketmq: { type: 'boolean' },

@@ -2,24 +2,27 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 
 /** Where a build of images downloads. */
 export interface Mirrors {
-  /** Host that serves Docker Hub's official images below `library`. @default Docker Hub */
+  /** Host that serves Docker Hub's images, the official ones below `library`. @default Docker Hub */
   readonly registry?: string;
   /** Address of Debian's packages, which ends with `/debian`. @default Debian's own */
   readonly debian?: string;
   /** Address of Maven Central. @default Maven Central itself */
   readonly maven?: string;
+  /** Address of a proxy of Go's modules. @default Go's own */
+  readonly go?: string;
 }
 
-/** Names mirrors one by one. `china` chooses all three for mainland China. */
+/** Names mirrors one by one. `china` chooses all of them for mainland China. */
 export type MirrorChoice = 'china' | Mirrors;
 
 const CHINA: Required<Mirrors> = {
   registry: 'docker.m.daocloud.io',
   debian: 'http://mirrors.aliyun.com/debian',
   maven: 'https://maven.aliyun.com/repository/public',
+  go: 'https://goproxy.cn',
 };
 const ADDRESS = /^https?:\/\/[\w.:-]+(?:\/[\w.~-]*)*$/;
-const FORMS = { registry: /^[\w.-]+(?::\d+)?(?:\/[\w.-]*)*$/, debian: ADDRESS, maven: ADDRESS };
+const FORMS = { registry: /^[\w.-]+(?::\d+)?(?:\/[\w.-]*)*$/, debian: ADDRESS, maven: ADDRESS, go: ADDRESS };
 
 /**
  * Returns the mirrors that `choice` means.
@@ -47,6 +50,7 @@ export function withVariables(
     registry: set('BROKERS_REGISTRY_MIRROR'),
     debian: set('BROKERS_DEBIAN_MIRROR'),
     maven: set('BROKERS_MAVEN_MIRROR'),
+    go: set('BROKERS_GO_MIRROR'),
   };
   return {
     ...mirrors,
@@ -57,7 +61,10 @@ export function withVariables(
 
 function checked(subject: ErrorSubject, name: string, value: unknown): string {
   if (!Object.hasOwn(FORMS, name))
-    throw new ValidationError(subject, `mirrors are registry, debian and maven, got ${name}: leave it out`);
+    throw new ValidationError(
+      subject,
+      `mirrors are registry, debian, maven and go, got ${name}: leave it out`,
+    );
   const kind = name as keyof Mirrors;
   if (typeof value === 'string' && FORMS[kind].test(value)) return value.replace(/\/+$/, '');
   // An address may hold a password.

@@ -8,6 +8,11 @@ export interface Recipe {
   readonly debian?: string;
   /** List of archives from Maven Central. */
   readonly jars?: string;
+  /**
+   * The makers' images that the Dockerfile takes programs from, by its build argument.
+   * Without a registry it compiles them with Go, or takes Debian's.
+   */
+  readonly programs?: Readonly<Record<string, string>>;
   /** Further files that the Dockerfile reads. */
   readonly files?: readonly string[];
 }

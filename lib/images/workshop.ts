@@ -73,10 +73,11 @@ export class ImageWorkshop {
     return name;
   }
 
-  /** Resolves to the engine's name for an official image, or to nothing where no registry gives it. */
+  /** Resolves to the engine's name for an image of Docker Hub, or to nothing where no registry gives it. */
   private async pull(image: string, target: Target): Promise<string | undefined> {
     const { registry } = this.mirrors;
-    const name = registry === undefined ? image : `${registry}/library/${image}`;
+    const path = image.includes('/') ? image : `library/${image}`;
+    const name = registry === undefined ? image : `${registry}/${path}`;
     for (const each of new Set([image, name])) if (await this.has(each, target)) return each;
     this.props.print(`pulling ${name}`);
     const words = ['pull', '--quiet', `--platform=linux/${target.architecture}`, name];
@@ -86,12 +87,25 @@ export class ImageWorkshop {
     return undefined;
   }
 
+  /** Resolves to the makers' images by build argument. Stops at the first that fails, which may take long. */
+  private async programs({ programs = {} }: ImageOrder, target: Target): Promise<Record<string, string>> {
+    const names: Record<string, string> = {};
+    for (const [argument, image] of Object.entries(programs)) {
+      const pulled = await this.pull(image, target);
+      if (pulled === undefined) break;
+      names[argument] = pulled;
+    }
+    return names;
+  }
+
   private async build(order: ImageOrder, name: string, base: string, target: Target): Promise<void> {
+    const programs = await this.programs(order, target);
     this.props.print(`building ${name} on ${base}`);
-    const { debian, maven } = this.mirrors;
+    const { debian, maven, go } = this.mirrors;
     const values = {
       ...{ BASE: base, DEBIAN_MIRROR: debian },
       ...(order.jars === undefined ? {} : { JARS: order.jars, MAVEN_MIRROR: maven }),
+      ...(order.programs === undefined ? {} : { ...programs, GO_MIRROR: go }),
     };
     const context = mkdtempSync(join(tmpdir(), 'brokers-image-'));
     try {
@@ -112,7 +126,7 @@ export class ImageWorkshop {
         undefined,
         DOWNLOAD_SECONDS,
       );
-      if (code !== 0) throw new AgentError(buildFailure(name, `${stdout}\n${stderr}`, target));
+      if (code !== 0) throw new AgentError(buildFailure(order, name, `${stdout}\n${stderr}`, target));
     } finally {
       rmSync(context, { recursive: true, force: true });
     }
@@ -130,11 +144,17 @@ interface Target {
   readonly suffix: string;
 }
 
-function buildFailure(name: string, log: string, { architecture, suffix }: Target): string {
+function buildFailure(
+  order: ImageOrder,
+  name: string,
+  log: string,
+  { architecture, suffix }: Target,
+): string {
   const last = log.split('\n').filter((line) => line.trim() !== '');
+  const sources = `Debian and ${order.programs === undefined ? 'Maven Central' : "Go's module proxy"}`;
   const emulation = suffix === '' ? '' : `, and that the engine can run programs for ${architecture}`;
   return [
-    `${name} cannot be built. Check that containers reach Debian and Maven Central, or set mirrors${emulation}:`,
+    `${name} cannot be built. Check that containers reach ${sources}, or set mirrors${emulation}:`,
     ...last.slice(-8).map((line) => `  ${line.slice(0, 200)}`),
   ].join('\n');
 }

@@ -1,7 +1,7 @@
 // Images of the products beside RabbitMQ. They are always built here, and only for those who ask for them.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { MAVEN_PRODUCTS, provideMavenImage } from './maven-images.mjs';
+import { MAVEN_PRODUCTS, provideRecipeImage } from './recipe-images.mjs';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
 
@@ -29,7 +29,7 @@ export function productsOf(words, environments) {
  * @param {{ registry: boolean, series?: string }} options `registry`: whether one may have the base
  */
 export async function provideProductImage(product, options) {
-  if (MAVEN_PRODUCTS.includes(product)) return provideMavenImage(product, options);
+  if (MAVEN_PRODUCTS.includes(product)) return provideRecipeImage(product, options);
   const { series = VALKEY_SERIES[0] } = options;
   const name = `cdktf-brokers/valkey:${series}`;
   const directory = join(ROOT, 'images/valkey');

@@ -1,7 +1,7 @@
 // Images that the tests need besides the brokers' and the proxies': those of the simulator, a current Docker, ShellCheck,
 // iptables, Redis, Valkey, and RocketMQ, Kafka and ZooKeeper with their clients.
 import { join } from 'node:path';
-import { provideMavenImage } from './maven-images.mjs';
+import { provideRecipeImage } from './recipe-images.mjs';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
 import { provideProductImage } from './product-images.mjs';
@@ -59,8 +59,8 @@ export async function provideTestImages({ registry }) {
     // The longest builds come first, so that none runs alone in the end.
     () => provideSimulatorImages({ registry }),
     () => provideCurrentEngine({ registry }),
-    async () => provide({ ...ROCKETMQ_CLIENT, on: await provideMavenImage('rocketmq', { registry }) }),
-    async () => provide({ ...KAFKA_CLIENT, on: await provideMavenImage('kafka', { registry }) }),
+    async () => provide({ ...ROCKETMQ_CLIENT, on: await provideRecipeImage('rocketmq', { registry }) }),
+    async () => provide({ ...KAFKA_CLIENT, on: await provideRecipeImage('kafka', { registry }) }),
     async () => provide({ ...ZOOKEEPER_CLIENT, on: await provideProductImage('zookeeper', { registry }) }),
     () => provideProductImage('valkey', { registry }),
     ...OWN.map((image) => () => provide(image)),

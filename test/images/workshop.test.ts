@@ -30,6 +30,7 @@ class NotingEngine extends Engine {
 
 const RABBITMQ = orderFor('test', { kind: 'rabbitmq', version: '4.3' });
 const KAFKA = orderFor('test', { kind: 'kafka', version: '4.3' });
+const MONITORING = orderFor('test', { kind: 'monitoring', version: '1.151' });
 
 async function changesFor(
   order: typeof KAFKA,
@@ -67,6 +68,25 @@ describe('an image of the package', () => {
     expect(pull).toContain(` ${registry}/library/debian:trixie-slim`);
     for (const value of [`DEBIAN_MIRROR=${debian}`, `MAVEN_MIRROR=${maven}`, 'JARS=jars-4.3.sha256'])
       expect(build).toContain(value);
+  });
+
+  it("takes the makers' programs from a mirror under their own names", async () => {
+    const changes = await changesFor(MONITORING, new NotingEngine([], true), { registry: 'hub.example.com' });
+    for (const value of [
+      'BASE=hub.example.com/library/debian:forky-slim',
+      'VICTORIA_METRICS=hub.example.com/victoriametrics/victoria-metrics:v1.151.0',
+      'VMALERT=hub.example.com/victoriametrics/vmalert:v1.151.0',
+      'ALERTMANAGER=hub.example.com/prom/alertmanager:v0.33.1',
+    ])
+      expect(changes.at(-1)).toContain(` --build-arg=${value} `);
+  });
+
+  it('compiles the same release where no registry answers, after one try', async () => {
+    const engine = new NotingEngine(['cdktf-brokers/debian:forky'], false);
+    const [pull = '', build] = await changesFor(MONITORING, engine, { go: 'https://go.example.com' });
+    expect(build).toContain('BASE=cdktf-brokers/debian:forky --build-arg=GO_MIRROR=https://go.example.com /');
+    const dockerfile = readFileSync(join(RECIPES_FOLDER, 'monitoring/Dockerfile'), 'utf8');
+    expect(dockerfile).toContain(` version=${pull.split(':').at(-1)} `);
   });
 
   it('is refused for a series without a recipe', () => {

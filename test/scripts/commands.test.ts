@@ -114,6 +114,16 @@ describe('images', () => {
     expect(builds?.[0]).toMatch(new RegExp(`BASE=${haproxy ?? ''} .*images/proxy$`));
   });
 
+  it("include those of monitoring on request, with the makers' programs", () => {
+    docker(`pull) echo "Pulling from $2" ;;\n${BUILDING}`);
+    const { status, stdout } = call(['scripts/images.mjs', '--monitoring']);
+    expect(status).toBe(0);
+    expect(calls()).toMatch(
+      /^build .*VMALERT=victoriametrics\/vmalert:.* cdktf-brokers\/monitoring:1\.151 /m,
+    );
+    expect(stdout).toMatch(/^exporter +cdktf-brokers\/exporter:1\.11$/m);
+  });
+
   it('have the base of the proxies that a build by hand has', () => {
     const dockerfile = readFileSync(join(ROOT, 'images/proxy/Dockerfile'), 'utf8');
     expect(/^ARG BASE=(.*)$/m.exec(dockerfile)?.[1]).toBe(registry()['haproxy']);

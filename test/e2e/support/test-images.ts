@@ -30,8 +30,8 @@ export async function provideSeries(series: string): Promise<string> {
 
 /** Builds the image of an older series of Kafka, such as 4.3, which set-up leaves out. Resolves to its name. */
 export async function provideKafkaSeries(series: string): Promise<string> {
-  const { provideMavenImage } = await load<{
-    provideMavenImage: (product: string, options: { registry: boolean; series: string }) => Promise<string>;
-  }>('maven-images');
-  return provideMavenImage('kafka', { registry: engineImages().source === 'registry', series });
+  const { provideRecipeImage } = await load<{
+    provideRecipeImage: (product: string, options: { registry: boolean; series: string }) => Promise<string>;
+  }>('recipe-images');
+  return provideRecipeImage('kafka', { registry: engineImages().source === 'registry', series });
 }
