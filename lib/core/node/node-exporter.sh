@@ -17,8 +17,9 @@ is_younger() {
 
 # The exporter must never read half a file.
 publish() {
-  cat >"$folder/$1.$BASHPID"
-  mv "$folder/$1.$BASHPID" "$folder/$1.prom"
+  local new=$folder/$1.$BASHPID
+  cat >"$new"
+  mv "$new" "$folder/$1.prom"
 }
 
 # Prints what is known of a service whether it runs or not.
