@@ -161,6 +161,7 @@ def handler_of(relay: Relay) -> type[BaseHTTPRequestHandler]:
 
         def log_message(self, format: str, *args: object) -> None:
             """Logs no request: they come every few seconds."""
+            return
 
     return Handler
 
