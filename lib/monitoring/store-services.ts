@@ -2,14 +2,15 @@ import { Login } from '../core/model/login';
 import { tcpPort } from '../core/model/ports';
 import { ISecret, NamedSecret, secretPlaceholder } from '../core/model/secret';
 import { privateFile, readableFile } from '../core/model/server-service';
-import { FileSpec, ServiceSpec } from '../core/model/service';
+import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { nodeScript } from '../core/node/script';
 import { CommonSettings } from '../core/server-group';
 import { ClusterView } from './config/cluster-view';
 import { renderDashboard } from './config/dashboard';
 import { AlertWording, HEARTBEAT, ruleGroup } from './config/rule-groups';
 import { passwordName, scrapeJobs } from './config/scrape-jobs';
 import { MONITORING_PORTS } from './product';
-import { DATA_FOLDER, MONITORING_USER, monitoringService } from './service';
+import { DATA_FOLDER, MONITORING_USER, MonitoringService, monitoringService } from './service';
 
 const FOLDER = '/etc/monitoring';
 const PASSWORDS = `${FOLDER}/passwords`;
@@ -70,9 +71,7 @@ export function victoriaMetrics({ settings, administrator, views, retentionDays 
       ...secrets.map(passwordFile),
     ],
     secrets,
-    operations: {
-      check: ['sh', '-c', `victoria-metrics -dryRun -promscrape.config="$0${FOLDER}/scrape.json"`],
-    },
+    ...checkedBy('victoria-metrics', '-promscrape.config', 'scrape.json'),
   });
 }
 
@@ -108,8 +107,18 @@ export function ruleEvaluator({ settings, administrator, views, wording }: Store
       passwordFile(secret),
     ],
     secrets: [secret],
-    operations: { check: ['sh', '-c', `vmalert -dryRun -rule="$0${FOLDER}/rules.json"`] },
+    ...checkedBy('vmalert', '-rule', 'rules.json'),
   });
+}
+
+/** Lets `program` read the changed file `name` before a deploy installs it. */
+function checkedBy(
+  program: string,
+  flag: string,
+  name: string,
+): Pick<MonitoringService, 'scripts' | 'operations'> {
+  const check = [`${SCRIPTS_DIRECTORY}/monitoring-check`, program, flag, `${FOLDER}/${name}`];
+  return { scripts: [nodeScript('monitoring-check')], operations: { check } };
 }
 
 function loggerFlags({ logFormat }: CommonSettings): readonly string[] {
