@@ -9,7 +9,7 @@ import { ClusterView } from './config/cluster-view';
 import { renderDashboard } from './config/dashboard';
 import { AlertWording, HEARTBEAT, ruleGroup } from './config/rule-groups';
 import { passwordName, scrapeJobs } from './config/scrape-jobs';
-import { MONITORING_PORTS } from './product';
+import { MONITORING, MONITORING_PORTS } from './product';
 import { DATA_FOLDER, MONITORING_USER, MonitoringService, monitoringService } from './service';
 
 const FOLDER = '/etc/monitoring';
@@ -66,7 +66,7 @@ export function victoriaMetrics({ settings, administrator, views, retentionDays 
     files: [
       jsonFile('scrape.json', { scrape_configs: jobs }),
       ...views.map((view) =>
-        readableFile(`${FOLDER}/dashboards/${view.cluster}.json`, renderDashboard(view), 'none'),
+        readableFile(`${FOLDER}/dashboards/${dashboardName(view)}.json`, renderDashboard(view), 'none'),
       ),
       ...secrets.map(passwordFile),
     ],
@@ -119,6 +119,11 @@ function checkedBy(
 ): Pick<MonitoringService, 'scripts' | 'operations'> {
   const check = [`${SCRIPTS_DIRECTORY}/monitoring-check`, program, flag, `${FOLDER}/${name}`];
   return { scripts: [nodeScript('monitoring-check')], operations: { check } };
+}
+
+/** The pages sort by these names, and open the first. */
+function dashboardName({ cluster, product }: ClusterView): string {
+  return `${product === MONITORING.kind ? 'self' : 'cluster'}-${cluster}`;
 }
 
 function loggerFlags({ logFormat }: CommonSettings): readonly string[] {

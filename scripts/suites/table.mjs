@@ -210,6 +210,12 @@ export const TABLE = [
   { suite: 'extended', runs: 'alone', affectedBy: [...KAFKA, ...DOCKER], files: e2e('kafka/kafka') },
 
   { suite: 'scenario', runs: 'alone', affectedBy: DOCKER, files: e2e('services-docker') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...MONITORING, ...RABBITMQ, ...DOCKER],
+    files: e2e('monitoring/hosts'),
+  },
   { suite: 'scenario', runs: 'alone', affectedBy: [...DOCKER, ...ECS], files: e2e('changing-services') },
   {
     suite: 'scenario',

@@ -26,24 +26,28 @@ export async function openDashboard(
   try {
     const page = await browser.newPage({ httpCredentials, viewport: { width: 1500, height: 1000 } });
     page.setDefaultTimeout(120_000);
-    await page.goto(`${url}?g0.range_input=5m&g0.step_input=10s`);
-    await page.locator('.vm-dashboards-layout-tabs__tab').getByText(cluster, { exact: true }).click();
+    await page.goto(`${url}?g0.range_input=5m`);
+    await page.locator('.vm-predefined-panels-tabs__tab').getByText(cluster, { exact: true }).click();
     // Only the first row is open at first.
-    for (const row of (await page.locator('.vm-predefined-dashboard-header').all()).slice(1))
-      await row.click();
-    await page.waitForLoadState('networkidle');
-    await page.locator('.vm-predefined-panel .vm-spinner').last().waitFor({ state: 'detached' });
+    const closed = page.locator('.vm-predefined-dashboard-header:not(.vm-predefined-dashboard-header_open)');
+    while ((await closed.count()) > 0) await closed.first().click();
     const panels = await page.locator('.vm-predefined-panel').all();
     const shown: ShownPanel[] = [];
     for (const panel of panels) {
+      // A panel asks for its data when it comes into view.
+      await panel.scrollIntoViewIfNeeded();
       const lines = panel.locator('.vm-legend-item');
       // A panel without data stays without a legend.
       await lines
         .first()
-        .waitFor({ timeout: 10_000 })
+        .waitFor({ timeout: 30_000 })
         .catch(() => undefined);
-      shown.push({ title: await panel.locator('h3').innerText(), legend: await lines.allInnerTexts() });
+      shown.push({
+        title: await panel.locator('.vm-predefined-panel-header__title').innerText(),
+        legend: await lines.allInnerTexts(),
+      });
     }
+    await page.evaluate('window.scrollTo(0, 0)');
     await page.screenshot({ path: screenshot, fullPage: true });
     return shown;
   } finally {
