@@ -196,6 +196,12 @@ export const TABLE = [
     affectedBy: [...MONITORING, ...PRODUCTS],
     files: parsers('alert-rules'),
   },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    affectedBy: [...MONITORING, ...DOCKER],
+    files: e2e('monitoring/receivers'),
+  },
   { suite: 'extended', runs: 'alone', affectedBy: [], files: parsers('proxy-scripts') },
   {
     suite: 'extended',
@@ -209,6 +215,7 @@ export const TABLE = [
   { suite: 'extended', runs: 'alone', affectedBy: [...ROCKETMQ, ...DOCKER], files: e2e('rocketmq/rocketmq') },
   { suite: 'extended', runs: 'alone', affectedBy: [...KAFKA, ...DOCKER], files: e2e('kafka/kafka') },
 
+  { suite: 'scenario', runs: 'alone', affectedBy: MONITORING, files: e2e('monitoring/alerting') },
   { suite: 'scenario', runs: 'alone', affectedBy: DOCKER, files: e2e('services-docker') },
   {
     suite: 'scenario',

@@ -66,7 +66,13 @@ class Relay:
             return list(pool.map(attempt, self.people()))
 
     def beat(self) -> None:
-        if (outbox := self.outboxes.get("heartbeat")) is not None:
+        """Lets the service behind the heartbeat raise the alarm when no receiver can."""
+        outbox, people = self.outboxes.get("heartbeat"), self.people()
+        if outbox is None:
+            return
+        if people and all(each.keeps_failing() for each in people):
+            outbox.problem = "it is not called while every receiver fails"
+        else:
             outbox.attempt(Message(self.stack, self.language, "trial"))
 
     def receivers(self) -> list[dict[str, object]]:

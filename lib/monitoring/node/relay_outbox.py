@@ -85,6 +85,9 @@ class Outbox:
                 key for key, since in self.missing_since.items() if now - since >= OVER_AFTER_SECONDS
             }
 
+    def keeps_failing(self) -> bool:
+        return self.pause >= LONGEST_RETRY_SECONDS
+
     def is_due(self) -> bool:
         return bool(self.waiting or self.over) and time.monotonic() >= max(self.retry_at, self.free_at)
 
