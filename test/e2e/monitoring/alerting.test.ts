@@ -237,6 +237,7 @@ it('repeats nothing after a restart, and takes no alert for over when the rules 
   const before = robots.taken('webhook').length;
   await must('docker', 'restart', `${NAME}-relay`, `${NAME}-alertmanager`);
   await sleep(80_000);
+  expect((await host.tool('amtool', 'silence', 'query')).output).toContain('quiet-silenced');
   expect(robots.taken('webhook')).toHaveLength(before);
 
   await host.stopRules();
