@@ -22,20 +22,25 @@ export async function openDashboard(
   screenshot: string,
 ): Promise<readonly ShownPanel[]> {
   const executablePath = process.env['CHROMIUM'] ?? (await must('sh', '-c', 'command -v chromium')).trim();
-  const browser = await chromium.launch({ executablePath, args: ['--disable-quic', '--no-proxy-server'] });
+  const browser = await chromium.launch({
+    executablePath,
+    args: ['--disable-gpu', '--disable-quic', '--no-proxy-server'],
+  });
   try {
-    const page = await browser.newPage({ httpCredentials, viewport: { width: 1500, height: 1000 } });
+    // A panel asks for its data only while it is in view.
+    const page = await browser.newPage({ httpCredentials, viewport: { width: 1500, height: 4000 } });
     page.setDefaultTimeout(120_000);
     await page.goto(`${url}?g0.range_input=5m`);
-    await page.locator('.vm-predefined-panels-tabs__tab').getByText(cluster, { exact: true }).click();
+    await page
+      .locator('.vm-predefined-panels-tabs__tab')
+      .getByText(cluster, { exact: true })
+      .dispatchEvent('click');
     // Only the first row is open at first.
     const closed = page.locator('.vm-predefined-dashboard-header:not(.vm-predefined-dashboard-header_open)');
-    while ((await closed.count()) > 0) await closed.first().click();
+    while ((await closed.count()) > 0) await closed.first().dispatchEvent('click');
     const panels = await page.locator('.vm-predefined-panel').all();
     const shown: ShownPanel[] = [];
     for (const panel of panels) {
-      // A panel asks for its data when it comes into view.
-      await panel.scrollIntoViewIfNeeded();
       const lines = panel.locator('.vm-legend-item');
       // A panel without data stays without a legend.
       await lines
@@ -47,8 +52,7 @@ export async function openDashboard(
         legend: await lines.allInnerTexts(),
       });
     }
-    await page.evaluate('window.scrollTo(0, 0)');
-    await page.screenshot({ path: screenshot, fullPage: true });
+    await page.locator('.vm-predefined-panels').screenshot({ path: screenshot });
     return shown;
   } finally {
     await browser.close();
