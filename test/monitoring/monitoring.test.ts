@@ -1,0 +1,124 @@
+import { TerraformStack } from 'cdktf';
+import {
+  DockerPlatform,
+  ExternalMonitoring,
+  IWatchable,
+  Monitoring,
+  MonitoringProps,
+  Peer,
+  RabbitMqCluster,
+  ValkeyReplication,
+} from '../../lib';
+import { RuleGroup } from '../../lib/monitoring/config/rule-groups';
+import { agentServices } from '../docker/agent-view';
+import { addressOf, one, resourcesOf, stack } from '../docker/fixture';
+
+function made(props: Partial<MonitoringProps> = {}, scope: TerraformStack = stack()) {
+  const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24' });
+  const orders = new RabbitMqCluster(scope, 'orders', { platform });
+  const monitoring = new Monitoring(scope, 'monitoring', { platform, ...props });
+  const services = () => agentServices(resourcesOf(scope));
+  const file = (name: string): string =>
+    services()
+      .flatMap(({ files }) => files)
+      .find(({ path }) => path === `/etc/monitoring/${name}`)?.text ?? '';
+  const rules = () =>
+    (JSON.parse(file('rules.json')) as { groups: RuleGroup[] }).groups.flatMap((each) => each.rules);
+  return { scope, platform, orders, monitoring, services, file, rules };
+}
+
+describe('a Monitoring', () => {
+  it('changes nothing of a cluster that it does not watch', () => {
+    const alone = stack();
+    new RabbitMqCluster(alone, 'orders', {
+      platform: new DockerPlatform(alone, 'docker', { subnet: '172.29.0.0/24' }),
+    });
+    const rollOutOf = (scope: TerraformStack) => one(resourcesOf(scope), 'terraform_data', 'orders_roll-out');
+    expect(rollOutOf(made().scope)).toEqual(rollOutOf(alone));
+  });
+
+  it('gives each watched host a node exporter, and keeps the names of its data', () => {
+    const { scope, monitoring, orders, services } = made();
+    const volumes = () => Object.keys(resourcesOf(scope)['docker_volume'] ?? {});
+    const before = volumes();
+    monitoring.watch(orders, orders, monitoring);
+    const ofFirst = services().filter(({ host }) => host.name === 'orders-1');
+    expect(ofFirst.map(({ name, isMain }) => [name, isMain])).toEqual([
+      ['rabbitmq', true],
+      ['node-exporter', undefined],
+    ]);
+    expect(volumes()).toEqual(before);
+  });
+
+  it('scrapes every host, and is deployed after them', () => {
+    const { scope, platform, monitoring, orders, file } = made();
+    const cache = new ValkeyReplication(scope, 'cache', { platform });
+    monitoring.watch(orders, cache);
+    for (const { address } of [...orders.nodes, ...cache.nodes, ...monitoring.nodes])
+      expect(file('scrape.json')).toContain(`"${address}:9100"`);
+    const resources = resourcesOf(scope);
+    expect(one(resources, 'terraform_data', 'monitoring_roll-out')['depends_on']).toEqual(
+      expect.arrayContaining([
+        addressOf(resources, 'orders_roll-out'),
+        addressOf(resources, 'cache_roll-out'),
+      ]),
+    );
+  });
+
+  it('takes a threshold that is declared after `watch`, with the name of its queue as text', () => {
+    const { monitoring, orders, rules } = made();
+    monitoring.watch(orders);
+    orders.addQueue('a"%{HOME}{{.}}', { alarm: { backlog: 77 } });
+    const { expr = '' } = rules().find(({ alert }) => alert === 'QueueBacklog') ?? {};
+    expect(expr).toContain('>= 77');
+    expect(expr).not.toMatch(/%\{|\{\{|a"%/);
+  });
+
+  it('words an alert with its host, the next command and its section', () => {
+    const { monitoring, orders, rules } = made({
+      language: 'zh',
+      manualUrl: 'https://wiki.example.com/%{X}',
+    });
+    monitoring.watch(orders);
+    expect(rules().find(({ alert }) => alert === 'ServiceDown')).toMatchObject({
+      labels: { cluster: 'orders', product: 'rabbitmq', severity: 'critical', role: 'cause' },
+      annotations: {
+        summary: '{{ $labels.host }} 上的 {{ $labels.service }} 已停止服务',
+        next: 'npx cdktf-brokers logs stack {{ $labels.host }}',
+        manual: String.raw`https://wiki.example.com/{{ "\x25{" }}X}#servicedown`,
+      },
+    });
+  });
+
+  it.each<[Partial<MonitoringProps>, string]>([
+    [{ retentionDays: 0 }, 'retentionDays must be a whole number from 1'],
+    [{ language: 'de' as 'en' }, 'language must be one of en, zh, got "de"'],
+    [{ manualUrl: 'https://me:word@example.com/' }, 'manualUrl must be an HTTP address without a login'],
+    [{ notfiy: [] } as object, 'did you mean notify?'],
+  ])('refuses %j', (props, message) => {
+    expect(() => made(props)).toThrow(message);
+  });
+
+  it('refuses what it cannot watch', () => {
+    const { scope, platform, monitoring, orders } = made();
+    expect(() => {
+      monitoring.watch(platform as unknown as IWatchable);
+    }).toThrow('watch takes clusters and pairs whose hosts this library runs, got stack/docker');
+    const other = new DockerPlatform(scope, 'other', { subnet: '172.29.1.0/24' });
+    monitoring.watch(orders, new ValkeyReplication(scope, 'cache', { platform: other }));
+    expect(() => resourcesOf(scope)).toThrow(
+      'a watched cluster must be in reach, got stack/cache in another network',
+    );
+    expect(() => {
+      monitoring.watch(new ValkeyReplication(scope, 'twin', { platform: other, name: 'orders' }));
+    }).toThrow('watched clusters must differ in name, got orders for stack/orders and stack/twin');
+  });
+});
+
+describe('an ExternalMonitoring', () => {
+  it('refuses a scraper that is no peer', () => {
+    expect(
+      () => new ExternalMonitoring(stack(), 'prometheus', { scraper: '10.0.0.1' as unknown as Peer }),
+    ).toThrow("write e.g. Peer.ipv4('10.0.9.5')");
+  });
+});
