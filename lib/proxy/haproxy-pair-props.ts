@@ -1,5 +1,6 @@
 import { HostGroupProps } from '../core/host-group';
 import { isListener } from '../core/listener';
+import { LogFormat } from '../core/model/log-format';
 import { has, OptionKind } from '../core/model/option-kinds';
 import { ISecret } from '../core/model/secret';
 import { HaproxyStatistics } from './config/haproxy-config';
@@ -84,6 +85,10 @@ export interface HaproxyPairProps<Given = HaproxyListener> extends HostGroupProp
    * @default 8405
    */
   readonly healthPort?: number;
+  /** Port of HAProxy's metrics. It is open only while a `Monitoring` watches the pair. @default 8404 */
+  readonly metricsPort?: number;
+  /** How HAProxy and Keepalived write their log. `json` needs Perl in the image. @default 'text' */
+  readonly logFormat?: LogFormat;
   /**
    * How long connections from before a reload may go on. Their old worker no longer checks its servers.
    * @default no limit: a reload cuts no connection

@@ -2,13 +2,15 @@ import { Annotations } from 'cdktf';
 import { Construct } from 'constructs';
 import { ofKind, readableAsSingleContainers } from '../compatibility/single-container';
 import { assertLimits } from '../core/config/limits';
-import { assertInteger } from '../core/config/values';
+import { assertInteger, assertOneOf } from '../core/config/values';
 import { noteFrontEnd } from '../core/front-ends';
 import { HostGroup } from '../core/host-group';
 import { isListener, Listener } from '../core/listener';
 import { wildcardFor } from '../core/model/certificate';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec } from '../core/model/host';
+import { LOG_FORMATS } from '../core/model/log-format';
+import { ProductMetrics } from '../core/model/metrics';
 import { assertOptions, defined, withDefaults } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { renamedOption } from '../core/model/renamed-option';
@@ -18,6 +20,7 @@ import { FileSpec, PortSpec } from '../core/model/service';
 import { ServedTls } from '../core/model/tls';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { FloatingAddress } from '../core/platform';
+import { addressGuard } from './address-guard';
 import { renderHaproxy } from './config/haproxy';
 import { HaproxyConfig, HaproxyStatistics } from './config/haproxy-config';
 import { renderKeepalived } from './config/keepalived';
@@ -25,11 +28,12 @@ import { HaproxyListener } from './haproxy-listener';
 import { HAPROXY_PAIR_PROPS, HaproxyPairProps } from './haproxy-pair-props';
 import { checkHaproxyVersion, DEFAULT_HAPROXY_VERSION } from './haproxy-version';
 import { dateWarnings } from './listener-certificates';
+import { pairMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
 
 /** Default ports of the pair, besides those of its listeners. */
-const PORTS = { statistics: 1080, health: 8405 } as const;
+const PORTS = { statistics: 1080, metrics: 8404, health: 8405 } as const;
 const VRRP: PortSpec = { name: 'vrrp', protocol: 'vrrp', from: 0, to: 0, audience: 'group' };
 /** High priorities let another host take over within milliseconds of an orderly stop. */
 const PRIORITY = { first: 250, step: 10 } as const;
@@ -78,6 +82,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     assertOptions(this, props.vrrp, OPTIONS.VrrpOptions, 'vrrp');
     assertOptions(this, props.extraLines, OPTIONS.HaproxyExtraLines, 'extraLines');
     assertLimits(this, props);
+    assertInteger(this, 'metricsPort', this.#metricsPort, 1, 65_535);
+    assertOneOf(this, 'logFormat', props.logFormat ?? 'text', LOG_FORMATS);
     checkHaproxyVersion(this, props.version ?? DEFAULT_HAPROXY_VERSION);
     const { password, ...statistics } = props.statistics ?? {};
     const defaults = { port: PORTS.statistics, uri: '/haproxy_stats', refreshSeconds: 30, user: 'admin' };
@@ -266,7 +272,9 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
         ],
         ports: this.ports,
       });
-      return { ...host, services: [service], aliases: this.hosts };
+      const needsGuard = this.hasWatcher && this.floating !== undefined;
+      const services = needsGuard ? [{ ...service, isMain: true }, addressGuard(service)] : [service];
+      return { ...host, services, aliases: this.hosts };
     };
     return {
       name: this.hostGroupName,
@@ -278,8 +286,14 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     };
   }
 
+  protected override productMetrics(): ProductMetrics {
+    const { listeners } = this.haproxy();
+    const floatingAddress = this.floating?.address;
+    return pairMetrics({ hosts: this.#hosts, port: this.#metricsPort, listeners, floatingAddress });
+  }
+
   private haproxy(): HaproxyConfig {
-    const { reloadDrainSeconds, extraLines: { global, defaults } = {} } = this.props;
+    const { logFormat, reloadDrainSeconds, extraLines: { global, defaults } = {} } = this.props;
     const given = { ...this.props, 'extraLines.global': global, 'extraLines.defaults': defaults };
     const extraGlobalLines = renamedOption(this, given, 'extraLines.global', 'extraGlobalLines');
     const extraDefaultsLines = renamedOption(this, given, 'extraLines.defaults', 'extraDefaultsLines');
@@ -293,7 +307,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
       },
       floats: this.floating !== undefined,
       statistics: this.statistics,
-      ...defined({ reloadDrainSeconds, extraGlobalLines, extraDefaultsLines }),
+      ...(this.hasWatcher ? { metricsPort: this.#metricsPort } : {}),
+      ...defined({ logFormat, reloadDrainSeconds, extraGlobalLines, extraDefaultsLines }),
     };
   }
 
@@ -321,9 +336,14 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     return [
       ...this.props.listeners.map(({ name, port, audience }) => tcpPort(name, port, audience)),
       tcpPort('statistics', this.statistics.port, 'operators'),
+      ...(this.hasWatcher ? [tcpPort('metrics', this.#metricsPort, 'operators')] : []),
       tcpPort('health', this.healthPort, 'group'),
       ...(this.floating === undefined ? [] : [VRRP]),
     ];
+  }
+
+  get #metricsPort(): number {
+    return this.props.metricsPort ?? PORTS.metrics;
   }
 
   private get healthPort(): number {

@@ -33,16 +33,29 @@ export interface ProxyFeatures {
   /** Whether the host may start while the holder of the floating address does not know it yet. */
   readonly joins: boolean;
   readonly hasTls: boolean;
+  /** Whether the log is JSON. @default false */
+  readonly isJson?: boolean;
 }
 
 /** Lists the scripts of a proxy. Each proxy gets only what it uses, since user data is limited. */
-export function proxyScripts({ floats, joins, hasTls }: ProxyFeatures): readonly ScriptSpec[] {
-  const ofTls = hasTls ? [nodeScript('proxy-tls-reload')] : [];
-  if (!floats) return [...WITHOUT_FLOATING_ADDRESS.map(withoutKeepalived), ...ofTls];
-  if (!joins) return [...WITH_FLOATING_ADDRESS.map(nodeScript), ...ofTls];
+export function proxyScripts({
+  floats,
+  joins,
+  hasTls,
+  isJson = false,
+}: ProxyFeatures): readonly ScriptSpec[] {
+  const optional = [...(hasTls ? ['proxy-tls-reload'] : []), ...(isJson ? ['proxy-json-log'] : [])].map(
+    nodeScript,
+  );
+  if (!floats) return [...WITHOUT_FLOATING_ADDRESS.map(withoutKeepalived), ...optional];
+  if (!joins) return [...WITH_FLOATING_ADDRESS.map(nodeScript), ...optional];
   // The holder answers a new host only after its own change, which waits until the new host is ready.
   const others = WITH_FLOATING_ADDRESS.filter((name) => name !== 'proxy-ready');
-  return [...[...others, 'proxy-check-joining'].map(nodeScript), withoutKeepalived('proxy-ready'), ...ofTls];
+  return [
+    ...[...others, 'proxy-check-joining'].map(nodeScript),
+    withoutKeepalived('proxy-ready'),
+    ...optional,
+  ];
 }
 
 function withoutKeepalived(name: string): ScriptSpec {

@@ -28,6 +28,12 @@ export const FIRST_ALERT: FailurePattern = {
   fatal: true,
 };
 
+/** Finds that alert in a log of JSON. */
+const FIRST_JSON_ALERT: FailurePattern = {
+  pattern: String.raw`"message":"(?<reason>.*\[ALERT\].*)"\}$[^]*`,
+  fatal: true,
+};
+
 /** Parts that the service of a proxy is made from. */
 export interface ProxyService {
   /** Series of HAProxy, if the user has chosen one. */
@@ -51,6 +57,8 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
   const healthPort = String(haproxy.health.port);
   const floats = floatingAddress !== undefined;
   const hasTls = endsTls(haproxy.listeners);
+  const isJson = haproxy.logFormat === 'json';
+  const entrypoint = floats ? 'proxy-entrypoint' : 'proxy-plain-entrypoint';
   const reload = `${SCRIPTS_DIRECTORY}/${hasTls ? 'proxy-tls-reload' : 'proxy-reload'}`;
   const service: ServiceSpec = {
     name: PROXY_KIND,
@@ -64,13 +72,15 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
     },
     imageNeeds: {
       ...programs('haproxy', 'od', 'timeout'),
-      ...programs(...(floats ? ['keepalived', 'ip'] : []), ...(hasTls ? ['perl'] : [])),
+      ...programs(...(floats ? ['keepalived', 'ip'] : []), ...(hasTls || isJson ? ['perl'] : [])),
       'the user haproxy': 'id haproxy',
       ...(floats && proxy.joins
         ? programs('wget')
         : { 'wget or bash': 'command -v wget || command -v bash' }),
     },
-    command: [`${SCRIPTS_DIRECTORY}/${floats ? 'proxy-entrypoint' : 'proxy-plain-entrypoint'}`],
+    command: [...(isJson ? ['proxy-json-log'] : []), entrypoint].map(
+      (name) => `${SCRIPTS_DIRECTORY}/${name}`,
+    ),
     environment: { ...defined({ FLOATING_ADDRESS: floatingAddress }), HEALTH_PORT: healthPort },
     capabilities: [
       // HAProxy's master ends workers that run as another user.
@@ -95,7 +105,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
     openFiles: 2 * totalConnections(haproxy) + 1000,
     ...defined({ memoryMiB }),
     files: [...files, ...authorityFiles(haproxy.listeners)],
-    scripts: proxyScripts({ floats, joins: proxy.joins, hasTls }),
+    scripts: proxyScripts({ floats, joins: proxy.joins, hasTls, isJson }),
     secrets: secretsOf(proxy),
     ports,
     operations: {
@@ -105,7 +115,7 @@ export function proxyService(proxy: ProxyService): ServiceSpec {
       reload: [reload],
       describe: [`${SCRIPTS_DIRECTORY}/${floats ? 'proxy-describe' : 'proxy-plain-describe'}`],
       limitSeconds: { reload: 180 },
-      failures: [FIRST_ALERT],
+      failures: [...(isJson ? [FIRST_JSON_ALERT] : []), FIRST_ALERT],
     },
   };
   return withPairs(service, address, listenerPairs(haproxy.listeners, floatingAddress ?? address));

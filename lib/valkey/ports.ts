@@ -9,6 +9,9 @@ export const VALKEY_PORTS = {
   sentinel: { plain: 26_379, tls: 26_380 },
 } as const;
 
+/** Ports at which a watched host offers the metrics of both programs. */
+export const EXPORTER_PORTS = { server: 9121, sentinel: 9122 } as const;
+
 /** Returns the port at which the hosts reach each other's program. */
 export function innerPortOf(role: ValkeyRole, tls: ServerTlsOptions | undefined): number {
   return VALKEY_PORTS[role][tls?.betweenNodes === undefined ? 'plain' : 'tls'];

@@ -3,7 +3,7 @@ import { Product } from '../core/model/product';
 import { bashProgram } from '../core/node/program';
 import { OPTIONS } from './options.generated';
 import { VALKEY_PORTS } from './ports';
-import { INNER_USER, PROBE_USER } from './user';
+import { INNER_USER, METRICS_USER, PROBE_USER } from './user';
 import { ValkeyVersion } from './version';
 
 const { server, sentinel } = VALKEY_PORTS;
@@ -27,5 +27,5 @@ export const VALKEY: Product<ValkeyVersion> = {
         ? 'tls.plain false needs tls.betweenNodes, since the hosts use the plain ports otherwise, got none: add it'
         : undefined,
   },
-  assertUserName: userNameCheck('._@-', [INNER_USER, PROBE_USER]),
+  assertUserName: userNameCheck('._@-', [INNER_USER, PROBE_USER, METRICS_USER]),
 };

@@ -1,4 +1,5 @@
 import { HostGroupProps } from '../core/host-group';
+import { LogFormat } from '../core/model/log-format';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
 import { ValkeyVersion } from './version';
@@ -67,4 +68,6 @@ export interface ValkeyReplicationProps extends HostGroupProps {
   readonly extraLines?: readonly string[];
   /** How long a deploy waits for all hosts, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
+  /** How servers and sentinels write their logs. `json` needs Valkey 9.0 or later. @default 'text' */
+  readonly logFormat?: LogFormat;
 }

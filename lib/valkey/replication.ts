@@ -1,19 +1,25 @@
 import { Construct } from 'constructs';
+import { Peer } from '../core/connections/peer';
 import { endpointAt, IFrontEnd, Listener, ListenerTarget } from '../core/listener';
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { Login } from '../core/model/login';
+import { ProductMetrics } from '../core/model/metrics';
 import { withDefaults } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { ClientAccess } from '../core/operator-spec';
+import { Secret } from '../core/secret';
 import { ServerGroup } from '../core/server-group';
 import { sensitive, uriEncoded } from '../core/terraform/client-values';
+import { WatchedGroup } from '../core/watching/watchable';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { ListenerOptions } from '../proxy/listener-options';
 import { IListenerTarget } from '../proxy/listener-target';
 import { relianceWarnings } from './config/reliance';
 import { renderSentinelConf } from './config/sentinel-conf';
 import { renderValkeyConf } from './config/valkey-conf';
+import { METRICS_RULES, valkeyExporter } from './exporter';
+import { valkeyMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
 import { innerPortOf, VALKEY_PORTS } from './ports';
 import { assertProbeHolds, primaryCheck, PROBE_RULES } from './probe';
@@ -25,6 +31,7 @@ import {
   Account,
   accountOf,
   ADMINISTRATOR_RULES,
+  METRICS_USER,
   PROBE_USER,
   rulesOf,
   ValkeyUser,
@@ -56,6 +63,7 @@ export class ValkeyReplication
   readonly #settings: ReplicationSettings;
   readonly #probePassword: ISecret;
   readonly #accounts: Account[];
+  #metricsAccount: Account | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: ValkeyReplicationProps) {
@@ -128,11 +136,25 @@ export class ValkeyReplication
     return { links: [{ kind: 'messages', name: 'replication', from, to, ports }] };
   }
 
+  /** Also declares the user of the exporters, with a generated password. */
+  public override exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
+    this.#metricsAccount ??= accountOf(
+      { name: METRICS_USER, password: Secret.generate(this, 'metrics-password') },
+      METRICS_RULES,
+    );
+    return super.exposeMetrics(scraper);
+  }
+
+  protected override productMetrics(): ProductMetrics {
+    return valkeyMetrics(this.nodes);
+  }
+
   /** Describes the hosts, each with its sentinel and its server. */
   protected groupSpec(): GroupSpec {
     const { nodes: hosts, primaryName } = this;
     const settings = this.#settings;
-    const group: ValkeyGroup = { primaryName, settings, hosts, accounts: this.#accounts };
+    const measuring = this.#metricsAccount === undefined ? [] : [this.#metricsAccount];
+    const group: ValkeyGroup = { primaryName, settings, hosts, accounts: [...this.#accounts, ...measuring] };
     return {
       name: this.hostGroupName,
       hosts: hosts.map((host) => ({
@@ -141,6 +163,7 @@ export class ValkeyReplication
         services: [
           valkeyService(group, 'sentinel', host, renderSentinelConf(primaryName, settings, hosts, host)),
           valkeyService(group, 'server', host, renderValkeyConf(settings, host)),
+          ...measuring.map((account) => valkeyExporter(account, settings)),
         ],
       })),
       readyTimeoutSeconds: settings.readyTimeoutSeconds,

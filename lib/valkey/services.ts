@@ -26,6 +26,9 @@ const INNER_PASSWORD_FORM: SecretForm = {
   rule: 'must consist of letters, digits and ._~+/=-',
 };
 
+/** Matches the messages with which a server gives up its start. */
+const GIVES_UP = '(?<reason>(?:Aborting|Failed to load|Bad file format).*)';
+
 const IMAGE_NEEDS = {
   ...serverOf('valkey', 'redis'),
   ...programs('timeout'),
@@ -52,7 +55,7 @@ export function valkeyService(
   host: HostAlias,
   conf: string,
 ): ServiceSpec {
-  const { innerPassword, memoryMiB, tls } = group.settings;
+  const { innerPassword, logFormat, memoryMiB, tls } = group.settings;
   const isServer = role === 'server';
   const ports = VALKEY_PORTS[role];
   const accounts = group.accounts.filter(({ rules }) => rules[role].length > 0);
@@ -94,7 +97,7 @@ export function valkeyService(
       describe: [NODE, 'describe'],
       failures: [
         { pattern: String.raw`^>>> (?<reason>'.*'\n.*)$`, keyword: 'FATAL CONFIG', fatal: false },
-        { pattern: '# (?<reason>(?:Aborting|Failed to load|Bad file format).*)$', fatal: false },
+        { pattern: logFormat === 'json' ? `"message":"${GIVES_UP}"\\}$` : `# ${GIVES_UP}$`, fatal: false },
       ],
     },
   });

@@ -3,8 +3,9 @@ import { assertInteger } from '../core/config/values';
 import { MOST_HOSTS } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { Refusals } from '../core/model/refusals';
+import { compareSeries } from '../core/model/series';
 import { CommonSettings } from '../core/server-group';
-import { Directive, givenDirectives, numberIn } from './config/directives';
+import { Directive, givenDirectives, numberIn, valueIn } from './config/directives';
 import { ValkeyReplicationProps, ValkeyTls } from './replication-props';
 import { ValkeyVersion } from './version';
 
@@ -31,6 +32,7 @@ export function settingsOf(
   assertHosts(subject, hosts);
   assertInteger(subject, 'downAfterMilliseconds', downAfterMilliseconds, 500, 600_000);
   const directives = Refusals.gather(subject, (refusals) => directivesOf(refusals, props, hosts));
+  if (common.logFormat === 'json') assertJsonLog(subject, common.version, directives);
   return { ...common, hosts, tls, memoryMiB, downAfterMilliseconds, directives };
 }
 
@@ -47,6 +49,25 @@ function directivesOf(
     );
   }
   return directives;
+}
+
+function assertJsonLog(
+  subject: ErrorSubject,
+  { line }: ValkeyVersion,
+  directives: readonly Directive[],
+): void {
+  if (compareSeries(line, '9.0') < 0) {
+    throw new ValidationError(
+      subject,
+      `logFormat json needs Valkey 9.0 or later, got version ${line}: use ValkeyVersion.V9_1, or leave it out`,
+    );
+  }
+  const other = valueIn(directives, 'log-format') ?? 'json';
+  if (other === 'json') return;
+  throw new ValidationError(
+    subject,
+    `log-format follows from logFormat json, got "${other}": keep one of the two`,
+  );
 }
 
 function assertHosts(subject: ErrorSubject, hosts: number): void {

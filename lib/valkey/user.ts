@@ -13,6 +13,8 @@ export const DEFAULT_USER = 'default';
 export const INNER_USER = 'inner';
 /** The user as whom proxies look for the primary. */
 export const PROBE_USER = 'probe';
+/** The user as whom the exporter of a watched host asks. */
+export const METRICS_USER = 'cdktf-brokers-metrics';
 
 /** Settings of a user. Every user may log in, `PING`, `WAIT`, and ask the sentinels for the primary. */
 export interface ValkeyUserOptions {

@@ -1,3 +1,4 @@
+import { LogFormat } from '../../core/model/log-format';
 import { withDefaults } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
 import { HaproxyProbe, HaproxyProbeLogin, loginOf } from './haproxy-probe';
@@ -146,6 +147,10 @@ export interface HaproxyConfig {
   readonly health: HaproxyHealth;
   /** Whether clients connect to an address that may move to another host. @default true */
   readonly floats?: boolean;
+  /** Port of HAProxy's own exporter. @default none */
+  readonly metricsPort?: number;
+  /** @default 'text' */
+  readonly logFormat?: LogFormat;
   /** @default no page */
   readonly statistics?: HaproxyStatistics;
   /**
@@ -172,6 +177,8 @@ export const SERVERS_PATH = '/servers';
 export const WORKER_PATH = '/worker';
 /** Sections that this renderer names itself. */
 export const RESERVED_SECTION_NAMES: readonly string[] = ['health', 'statistics'];
+/** Section of the exporter. No listener can have this name. */
+export const METRICS_SECTION = 'own_metrics';
 /** Defaults of a listener by its mode. */
 export const MODE_DEFAULTS = {
   tcp: { balance: 'leastconn', maxConnections: 4000, idleSeconds: 10_800 },

@@ -1,4 +1,5 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { NODE_EXPORTER_PORT } from '../../core/model/metrics';
 import { assertHostName, assertNumberedHostName } from '../../core/model/names';
 import { assertOptions } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
@@ -160,12 +161,19 @@ function assertBalancedPort(
   );
 }
 
-function assertDistinctPorts({ listeners, health, statistics }: HaproxyConfig): void {
+function assertDistinctPorts({ listeners, health, statistics, metricsPort }: HaproxyConfig): void {
   const owners = new Map<number, string>();
   for (const [port, owner] of [
     ...listeners.map(({ name, port }) => [port, `listener ${name}`] as const),
     [health.port, 'the health port'] as const,
     ...(statistics === undefined ? [] : [[statistics.port, 'the statistics page'] as const]),
+    ...(metricsPort === undefined
+      ? []
+      : ([
+          [metricsPort, 'metricsPort'],
+          [NODE_EXPORTER_PORT, 'the node exporter'],
+          [NODE_EXPORTER_PORT + 1, 'the reports to the node exporter'],
+        ] as const)),
   ]) {
     const other = owners.get(port);
     if (other !== undefined) {

@@ -6,6 +6,7 @@ import {
   HEALTH_PATH,
   LISTENERS_PATH,
   maxConnections,
+  METRICS_SECTION,
   MODE_DEFAULTS,
   probeLogin,
   probesOverTls,
@@ -17,6 +18,7 @@ import {
   WORKER_PATH,
 } from './haproxy-config';
 import { assertHaproxyExtra, setsServerDefaults } from './haproxy-extra';
+import { trafficLogLine } from './haproxy-log';
 import { isDnsName } from '../../core/model/names';
 import { RESOLVER_LINES, RESOLVERS } from './haproxy-names';
 import { probeLines, probePasswordLine } from './haproxy-probe';
@@ -63,6 +65,7 @@ const WAYS_OF_LISTENER = {
   bind: 'use port and tls',
   maxconn: 'use maxConnections',
   balance: 'use balance',
+  'log-format': 'leave out logFormat',
   server:
     'servers are the nodes of the target; use backup, check and targetPort, or HaproxyListener.of for servers of your own',
   'option httpchk': 'use check',
@@ -87,7 +90,8 @@ export function renderHaproxy(config: HaproxyConfig): string {
     ...(hasNames ? [{ head: `resolvers ${RESOLVERS}`, lines: RESOLVER_LINES }] : []),
     defaultsSection(config),
     healthSection(config),
-    ...(config.statistics === undefined ? [] : [statisticsSection(config.statistics)]),
+    ...(config.statistics === undefined ? [] : [statisticsSection(config.statistics, config)]),
+    ...(config.metricsPort === undefined ? [] : [metricsSection(config.metricsPort)]),
     ...config.listeners.map((listener) => listenerSection(listener, config)),
   ];
   return `${sections.map(sectionText).join('\n\n')}\n`;
@@ -200,12 +204,15 @@ function distrustLines(listener: HaproxyListenerConfig): readonly string[] {
   ];
 }
 
-function statisticsSection({ port, uri, refreshSeconds, user }: HaproxyStatistics): Section {
+function statisticsSection(
+  { port, uri, refreshSeconds, user }: HaproxyStatistics,
+  { logFormat }: HaproxyConfig,
+): Section {
   return {
     head: 'frontend statistics',
     lines: [
       'mode http',
-      'option httplog',
+      trafficLogLine('http', logFormat),
       `bind 0.0.0.0:${port}`,
       'stats enable',
       `stats uri ${uri}`,
@@ -216,7 +223,25 @@ function statisticsSection({ port, uri, refreshSeconds, user }: HaproxyStatistic
   };
 }
 
-function listenerSection(listener: HaproxyListenerConfig, { floats = true }: HaproxyConfig): Section {
+function metricsSection(port: number): Section {
+  return {
+    head: `frontend ${METRICS_SECTION}`,
+    lines: [
+      'mode http',
+      'no log',
+      `bind 0.0.0.0:${port}`,
+      // An open connection would stay with the old worker after a reload.
+      'option httpclose',
+      'http-request use-service prometheus-exporter if { path /metrics }',
+      'http-request return status 404',
+    ],
+  };
+}
+
+function listenerSection(
+  listener: HaproxyListenerConfig,
+  { floats = true, logFormat }: HaproxyConfig,
+): Section {
   const { mode, check, tls, proxyProtocol = false, extraLines = [] } = listener;
   const defaults = extraLines.filter(setsServerDefaults);
   const others = extraLines.filter((line) => !setsServerDefaults(line));
@@ -232,7 +257,8 @@ function listenerSection(listener: HaproxyListenerConfig, { floats = true }: Hap
         ...(tls === undefined ? [] : [bindWords(listener.name, tls)]),
       ].join(' '),
       `maxconn ${maxConnections(listener)}`,
-      ...(mode === 'tcp' ? ['option tcplog'] : ['option httplog', 'option forwardfor']),
+      trafficLogLine(mode, logFormat),
+      ...(mode === 'http' ? ['option forwardfor'] : []),
       ...(mode === 'http' && tls !== undefined ? ['http-request set-header X-Forwarded-Proto https'] : []),
       ...keepAlive('cli'),
       ...keepAlive('srv'),

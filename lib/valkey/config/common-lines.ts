@@ -1,6 +1,6 @@
 import { secretPlaceholder } from '../../core/model/secret';
-import { ServerTlsOptions } from '../../core/model/tls';
 import { plainPortOf, VALKEY_PORTS, ValkeyRole } from '../ports';
+import type { ReplicationSettings } from '../settings';
 
 /** Where servers and sentinels keep their data, each on a volume of its own. */
 export const HOME = '/var/lib/valkey';
@@ -12,7 +12,7 @@ export const INNER_PLACEHOLDER = secretPlaceholder(INNER_PASSWORD, 'raw');
 const COPIES = '/run/valkey';
 
 /** Renders the lines that the files of a server and of a sentinel begin with. */
-export function commonLines(role: ValkeyRole, tls: ServerTlsOptions | undefined): readonly string[] {
+export function commonLines(role: ValkeyRole, { tls, logFormat }: ReplicationSettings): readonly string[] {
   const forClients = [
     `tls-port ${VALKEY_PORTS[role].tls}`,
     `tls-cert-file ${COPIES}/tls.pem`,
@@ -31,5 +31,6 @@ export function commonLines(role: ValkeyRole, tls: ServerTlsOptions | undefined)
     ...(tls?.betweenNodes === undefined ? [] : betweenNodes),
     `dir ${HOME}`,
     `aclfile ${COPIES}/users.acl`,
+    ...(logFormat === 'json' ? ['log-format json'] : []),
   ];
 }

@@ -16,10 +16,11 @@ const FAILOVER_TIMEOUT_MILLISECONDS = 3000;
  */
 export function renderSentinelConf(
   name: string,
-  { tls, downAfterMilliseconds }: ReplicationSettings,
+  settings: ReplicationSettings,
   hosts: readonly HostAlias[],
   host: HostAlias,
 ): string {
+  const { tls, downAfterMilliseconds } = settings;
   const [server, sentinel] = [innerPortOf('server', tls), innerPortOf('sentinel', tls)];
   const majority = Math.floor(hosts.length / 2) + 1;
   const others = hosts.filter((other) => other.name !== host.name);
@@ -36,7 +37,7 @@ export function renderSentinelConf(
     ...hosts.map(({ address }) => `known-replica ${name} ${address} ${server}`),
     ...others.map((other) => `known-sentinel ${name} ${other.address} ${sentinel} ${idOf(other)}`),
   ].map((line) => `sentinel ${line}`);
-  return `${[...commonLines('sentinel', tls), ...lines].join('\n')}\n`;
+  return `${[...commonLines('sentinel', settings), ...lines].join('\n')}\n`;
 }
 
 /** Derives 40 hexadecimal digits. A sentinel with a new disk thus stays the same voter. */

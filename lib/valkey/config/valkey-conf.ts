@@ -9,7 +9,7 @@ import { dataMiBOf } from './limits';
  * The entry point adds the role.
  */
 export function renderValkeyConf(settings: ReplicationSettings, host: HostAlias): string {
-  const { directives, tls } = settings;
+  const { directives } = settings;
   const defaults = {
     // A primary that restarts has all that it acknowledged, even after a loss of power.
     appendfsync: 'always',
@@ -25,7 +25,7 @@ export function renderValkeyConf(settings: ReplicationSettings, host: HostAlias)
     'repl-diskless-sync-delay': '0',
   };
   const lines = [
-    ...commonLines('server', tls),
+    ...commonLines('server', settings),
     `replica-announce-ip ${host.address}`,
     // Redis knows only these names.
     `masteruser ${INNER_USER}`,

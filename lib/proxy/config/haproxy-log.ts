@@ -1,0 +1,25 @@
+import { LogFormat } from '../../core/model/log-format';
+
+/** Each value is a text, since HAProxy writes `-` or a leading `+` for some numbers. */
+const OF_CONNECTION = {
+  time: '%[date,utime(%Y-%m-%dT%H:%M:%SZ)]',
+  client: '%ci:%cp',
+  listener: '%f',
+  server: '%s',
+  milliseconds: '%Tt',
+  bytes_in: '%U',
+  bytes_out: '%B',
+  termination: '%ts',
+};
+/** A line has at most 1024 bytes. */
+const OF_REQUEST = {
+  status: '%ST',
+  method: '%[capture.req.method,json(utf8s)]',
+  uri: '%[capture.req.uri,bytes(0,256),json(utf8s)]',
+};
+
+/** Renders the line that chooses how a section logs its traffic. */
+export function trafficLogLine(mode: 'tcp' | 'http', format: LogFormat | undefined): string {
+  if (format !== 'json') return `option ${mode}log`;
+  return `log-format '${JSON.stringify({ ...OF_CONNECTION, ...(mode === 'http' ? OF_REQUEST : {}) })}'`;
+}

@@ -1,0 +1,57 @@
+import { tcpPort } from '../core/model/ports';
+import { secretPlaceholder } from '../core/model/secret';
+import { privateFile } from '../core/model/server-service';
+import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
+import { nodeScript } from '../core/node/script';
+import { exporterService } from '../core/watching/exporters';
+import { EXPORTER_PORTS, plainPortOf, VALKEY_PORTS, ValkeyRole } from './ports';
+import { ReplicationSettings } from './settings';
+import { Account, Rules } from './user';
+
+const NAME = 'valkey-exporter';
+const ROLES: readonly ValkeyRole[] = ['server', 'sentinel'];
+
+/** Rules of the exporter's user. It reads no key, no setting and no argument of a command. */
+export const METRICS_RULES: Rules = {
+  server: ['+info', '+slowlog|len'],
+  sentinel: [
+    '+info',
+    ...['masters', 'sentinels', 'slaves', 'ckquorum'].map((question) => `+sentinel|${question}`),
+  ],
+};
+
+/** Describes the service that offers the metrics of a host's server and sentinel. */
+export function valkeyExporter(
+  { name, secret }: Account,
+  { tls, logFormat }: ReplicationSettings,
+): ServiceSpec {
+  const uriOf = (role: ValkeyRole): string => {
+    const plain = plainPortOf(role, tls);
+    return plain === 0
+      ? `rediss://${name}@127.0.0.1:${VALKEY_PORTS[role].tls}`
+      : `redis://${name}@127.0.0.1:${plain}`;
+  };
+  const passwords = Object.fromEntries(
+    ROLES.map((role) => [uriOf(role), secretPlaceholder(secret.name, 'json')]),
+  );
+  const service = exporterService({
+    name: NAME,
+    label: 'Redis exporter',
+    port: EXPORTER_PORTS.server,
+    command: [
+      `${SCRIPTS_DIRECTORY}/${NAME}`,
+      ...ROLES.flatMap((role) => [String(EXPORTER_PORTS[role]), uriOf(role)]),
+    ],
+    programs: ['prometheus-redis-exporter'],
+    environment: { REDIS_USER: name, ...(logFormat === 'json' ? { REDIS_EXPORTER_LOG_FORMAT: 'json' } : {}) },
+    files: [
+      privateFile('/etc/valkey/passwords.json', `${JSON.stringify(passwords)}\n`, 'restart', 'exporter'),
+    ],
+    scripts: [nodeScript(NAME)],
+    secrets: [secret],
+  });
+  return {
+    ...service,
+    ports: [...service.ports, tcpPort('sentinel-exporter', EXPORTER_PORTS.sentinel, 'operators')],
+  };
+}
