@@ -319,4 +319,16 @@ export const TABLE = [
     ],
   },
   { suite: 'scenario', runs: 'alone', affectedBy: [...VALKEY, ...ECS], files: e2e('valkey-machines') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...MONITORING, ...RABBITMQ],
+    files: e2e('monitoring/rabbitmq'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...MONITORING, ...VALKEY],
+    files: e2e('monitoring/valkey'),
+  },
 ];
