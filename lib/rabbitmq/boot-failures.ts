@@ -18,12 +18,24 @@ const CONSOLE_GIVES_UP = '^BOOT FAILED$(?![^]*(?:BOOT FAILED$|startup complete))
 /** Further lines of the same boot, in which the process logs nothing but errors. */
 const ONLY_ERRORS = String.raw`(?:\n(?!Crash dump |${logged(`(?!error)${ANY_LEVEL}`, SAME_PROCESS)}).*)*?\n`;
 
-/** Tells from RabbitMQ's log why a broker did not start. */
-export const BOOT_FAILURES: readonly FailurePattern[] = [
+const LOGGED = [
   // The errors of a process just before it gave up.
   `${logged('error', PROCESS)}${REASON}(?=${ONLY_ERRORS}${GIVES_UP})`,
   // The lines of that process after it gave up.
   `${logged(ANY_LEVEL, PROCESS)}(?<=(?=${GIVES_UP})[^]*)${REASON}`,
-  // The console, where the boot failed before logging began.
-  `^(?!${logged(ANY_LEVEL, PROCESS)})(?<=(?=${CONSOLE_GIVES_UP})[^]*)${REASON}`,
-].map((pattern) => ({ pattern, fatal: true, keyword: 'BOOT FAILED' }));
+];
+/** Matches the console, where the boot failed before logging began. */
+const ON_CONSOLE = `^(?!${logged(ANY_LEVEL, PROCESS)})(?<=(?=${CONSOLE_GIVES_UP})[^]*)${REASON}`;
+/** Matches the console's first paragraph after the heading, between lines of JSON. */
+const BESIDE_JSON = String.raw`^(?!\{"time")(?<=${CONSOLE_GIVES_UP}\n(?:.+\n){1,12})${REASON}`;
+
+function failure(pattern: string): FailurePattern {
+  return { pattern, fatal: true, keyword: 'BOOT FAILED' };
+}
+
+/** Tells from RabbitMQ's log why a broker did not start. */
+export const BOOT_FAILURES: readonly FailurePattern[] = [...LOGGED, ON_CONSOLE].map(failure);
+/** Does the same for a log of JSON. A broker logs text until it has read its settings. */
+export const JSON_BOOT_FAILURES: readonly FailurePattern[] = [...LOGGED, BESIDE_JSON, ON_CONSOLE].map(
+  failure,
+);

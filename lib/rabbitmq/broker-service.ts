@@ -1,8 +1,9 @@
 import { programs, serverOf } from '../core/model/image-needs';
+import { LogFormat } from '../core/model/log-format';
 import { defined } from '../core/model/options';
 import { serverService } from '../core/model/server-service';
 import { FileSpec, PortSpec, SCRIPTS_DIRECTORY, ServiceSecret, ServiceSpec } from '../core/model/service';
-import { BOOT_FAILURES } from './boot-failures';
+import { BOOT_FAILURES, JSON_BOOT_FAILURES } from './boot-failures';
 import { brokerScripts, nodeCommand } from './node-scripts';
 import { RABBITMQ } from './product';
 import { answersUnlessChosen, requiredFlag, UpgradeAnswer, upgradeAnswers } from './upgrades';
@@ -23,6 +24,8 @@ export interface BrokerService {
   readonly ports: readonly PortSpec[];
   readonly memoryMiB?: number;
   readonly openFiles?: number;
+  /** @default 'text' */
+  readonly logFormat?: LogFormat;
 }
 
 /** Describes a broker as the service of a host. `hostName` becomes a part of its Erlang name. */
@@ -76,7 +79,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
         describe: nodeCommand('describe'),
         // Somewhat more than the limits within the commands. An import of many queues takes long.
         limitSeconds: { reload: 960, beforeStop: 600 },
-        failures: BOOT_FAILURES,
+        failures: broker.logFormat === 'json' ? JSON_BOOT_FAILURES : BOOT_FAILURES,
       },
     },
   );

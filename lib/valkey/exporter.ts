@@ -25,14 +25,15 @@ export function valkeyExporter(
   { name, secret }: Account,
   { tls, logFormat }: ReplicationSettings,
 ): ServiceSpec {
-  const uriOf = (role: ValkeyRole): string => {
+  const uriOf = (role: ValkeyRole, user = ''): string => {
     const plain = plainPortOf(role, tls);
     return plain === 0
-      ? `rediss://${name}@127.0.0.1:${VALKEY_PORTS[role].tls}`
-      : `redis://${name}@127.0.0.1:${plain}`;
+      ? `rediss://${user}127.0.0.1:${VALKEY_PORTS[role].tls}`
+      : `redis://${user}127.0.0.1:${plain}`;
   };
+  // A name in the URI itself would be sent as the password.
   const passwords = Object.fromEntries(
-    ROLES.map((role) => [uriOf(role), secretPlaceholder(secret.name, 'json')]),
+    ROLES.map((role) => [uriOf(role, `${name}@`), secretPlaceholder(secret.name, 'json')]),
   );
   const service = exporterService({
     name: NAME,

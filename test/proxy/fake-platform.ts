@@ -30,7 +30,7 @@ export class FakePlatform implements IPlatform {
     this.produce = spec;
     this.after = after;
     spec();
-    return { ready: { fqn: 'terraform_data.members' }, connections: this.connections };
+    return { ready: { fqn: 'terraform_data.members' }, connections: this.connections, servicesChanged: spec };
   }
 
   /** The group as it is at synth. */

@@ -1,0 +1,42 @@
+import { ValkeyReplication } from '../../../lib';
+import { RuleCases } from './rule-cases';
+
+const on = (host: number, metric: string, labels = '', service = 'server'): string =>
+  `redis_${metric}{host="kv-${host}",service="${service}"${labels}}`;
+const info = (host: number, role: string, policy = 'noeviction'): string =>
+  on(host, 'instance_info', `,role="${role}",maxmemory_policy="${policy}"`);
+const quorum = (host: number): string => on(host, 'sentinel_master_ckquorum_status', '', 'sentinel');
+const [USED, MOST, LINK] = [on(1, 'memory_used_bytes'), on(1, 'memory_max_bytes'), on(2, 'master_link_up')];
+const [HOST, SENTINEL] = ['up{host="kv-1"}', on(1, 'up', '', 'sentinel')];
+const ROLES = { [on(1, 'up')]: 1, [on(2, 'up')]: 1, [info(1, 'master')]: 1, [info(2, 'slave')]: 1 };
+
+export const CASES: RuleCases = {
+  declare: (stack, platform) => new ValkeyReplication(stack, 'kv', { platform }),
+  cases: {
+    ServiceDown: [
+      { healthy: { [HOST]: 1, [SENTINEL]: 1 }, faulty: { [SENTINEL]: 0 } },
+      // The exporter and the missing report tell of one fault.
+      {
+        healthy: ROLES,
+        faulty: { [on(1, 'up')]: 0, 'brokers_service_running{host="kv-1",service="server"}': 0 },
+      },
+      { healthy: { [HOST]: '0x112 1x7', [SENTINEL]: 0 }, faulty: { [HOST]: 1 } },
+    ],
+    NoPrimary: { healthy: ROLES, faulty: { [info(1, 'master')]: undefined } },
+    TwoPrimaries: { healthy: ROLES, faulty: { [info(2, 'master')]: 1 } },
+    SentinelsWithoutQuorum: { healthy: { [quorum(1)]: 0, [quorum(2)]: 1 }, faulty: { [quorum(2)]: 0 } },
+    ReplicaWithoutLink: [
+      { healthy: { ...ROLES, [LINK]: 1 }, faulty: { [LINK]: 0 } },
+      { healthy: { [LINK]: 0 }, faulty: ROLES },
+    ],
+    MaxmemoryNear: [
+      { healthy: { ...ROLES, [USED]: 90, [MOST]: 100 }, faulty: { [USED]: 91 } },
+      { healthy: { ...ROLES, [USED]: 99, [MOST]: 0 }, faulty: { [MOST]: 100 } },
+      { healthy: { [info(1, 'master', 'allkeys-lru')]: 1, [USED]: 99, [MOST]: 100 }, faulty: ROLES },
+    ],
+    DiskWritesFail: ['aof_last_write', 'aof_last_bgrewrite', 'rdb_last_bgsave'].map((kind) => ({
+      healthy: { [on(1, `${kind}_status`)]: 1 },
+      faulty: { [on(1, `${kind}_status`)]: 0 },
+    })),
+  },
+};
