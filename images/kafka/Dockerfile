@@ -21,12 +21,15 @@ WORKDIR /archives
 RUN [ ! -e /recipe/authorities.crt ] || cat /recipe/authorities.crt >> /etc/ssl/certs/ca-certificates.crt
 RUN xargs -P 8 -L 1 sh -c '/usr/lib/apt/apt-helper -qq -o APT::Sandbox::User=root \
         download-file "$MAVEN_MIRROR/$1" "$PWD/${1##*/}" "SHA256:$0"' < "/recipe/$JARS"
+# Only a watched server loads the JMX exporter, so it is not on the class path.
+RUN mkdir /agents && mv jmx_prometheus_javaagent-*.jar /agents/jmx-exporter.jar
 
 FROM java
 RUN groupadd --gid 3001 --system kafka \
     && useradd --uid 3001 --system --home-dir /var/lib/kafka --gid kafka kafka \
     && install -d -o kafka -g kafka /var/lib/kafka
 COPY --from=archives /archives /opt/kafka/lib
+COPY --from=archives /agents /opt/kafka/agents
 VOLUME /var/lib/kafka
 EXPOSE 9091 9092 9093
 ENTRYPOINT ["java", "-cp", "/opt/kafka/lib/*"]

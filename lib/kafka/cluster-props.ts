@@ -1,5 +1,6 @@
 import { ServerProperties } from '../core/config/given-properties';
 import { HostGroupProps } from '../core/host-group';
+import { LogFormat } from '../core/model/log-format';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
 import { KafkaQuota, KafkaUserOptions } from './declarations/user';
@@ -119,6 +120,8 @@ export interface KafkaClusterProps extends HostGroupProps {
   readonly controllerProperties?: ServerProperties;
   /** Lines of a `server.properties`, comments included. They count like `settings`. @default none */
   readonly extraLines?: readonly string[];
+  /** How the servers write their logs. A change restarts them one by one. @default 'text' */
+  readonly logFormat?: LogFormat;
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
 }

@@ -1,8 +1,10 @@
 import { Construct } from 'constructs';
+import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { MOST_HOSTS } from '../core/model/addresses';
 import { GroupSpec, HostAlias, HostSpec } from '../core/model/host';
 import { Login } from '../core/model/login';
+import { ProductMetrics } from '../core/model/metrics';
 import { defined, nameOf } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { problemsIn } from '../core/model/problems';
@@ -12,6 +14,7 @@ import { ITopologySource, Topology } from '../core/model/topology';
 import { isUnresolved } from '../core/model/unresolved';
 import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
+import { WatchedGroup } from '../core/watching/watchable';
 import { IListenerTarget } from '../proxy/listener-target';
 import { clientProperties, clientTexts } from './client-properties';
 import { KafkaClusterProps } from './cluster-props';
@@ -32,6 +35,9 @@ import {
   KafkaMember,
   WATCHER_PORTS,
 } from './members';
+import { kafkaAlerts } from './metrics/alerts';
+import { endpointsOf } from './metrics/jmx-exporter';
+import { kafkaPanels } from './metrics/panels';
 import { OPTIONS } from './options.generated';
 import { KAFKA } from './product';
 import { assertNamed, brokerService, controllerService, KafkaServers } from './servers';
@@ -88,6 +94,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   readonly #props: KafkaClusterProps;
   readonly #servers: KafkaServers;
   readonly #declared: KafkaDeclarations;
+  readonly #dedicated: ControllerGroup | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: KafkaClusterProps) {
@@ -96,6 +103,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     const { servers, declared, dedicated } = Refusals.gather(this, (refusals) => this.#planServers(refusals));
     const { settings } = servers;
     this.#servers = servers;
+    this.#dedicated = dedicated;
     this.addWarnings(clusterWarnings(settings, props));
     this.securityProtocol = settings.tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
     const { saslPlain = false } = props.administrator ?? {};
@@ -150,7 +158,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   public addTopic(name: string, options: KafkaTopicOptions = {}): KafkaTopic {
     const topic = topicDeclaration(this, name, options, this.#servers.settings);
     const { replicas } = this.#declared;
-    this.#declared.addTopic(topic);
+    this.#declared.addTopic(topic, options.alarm);
     this.specChanged();
     this.addWarnings(topicWarnings(topic, replicas, this.#servers.settings));
     return topicHandle(name, (user, rule) => {
@@ -199,6 +207,24 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     return { links: [{ kind: 'registers', from: this.nodes, to: controllers.map(hostOf), ports }] };
   }
 
+  /** Makes brokers and controllers offer metrics to `scraper`, dedicated controllers too. `watch` calls it. */
+  public override exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
+    return [...super.exposeMetrics(scraper), ...(this.#dedicated?.exposeMetrics(scraper) ?? [])];
+  }
+
+  protected override productMetrics(): ProductMetrics {
+    const { brokers, controllers } = this.#servers;
+    return {
+      product: KAFKA.kind,
+      endpoints: [
+        ...endpointsOf('broker', brokers),
+        ...endpointsOf('controller', this.#dedicated === undefined ? controllers : []),
+      ],
+      alerts: (series) => kafkaAlerts(series, this.hostGroupName, this.#declared.alarms),
+      panels: kafkaPanels,
+    };
+  }
+
   /** Describes the hosts and their servers. */
   protected groupSpec(): GroupSpec {
     const command = `${SCRIPTS_DIRECTORY}/kafka-group`;
@@ -232,7 +258,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   #hostSpecs(): readonly HostSpec[] {
-    const servers = this.#servers;
+    const servers = { ...this.#servers, isWatched: this.hasWatcher };
     const [declaredJson, passwords] = [this.#declared.render(), this.#declared.secrets()];
     const plainUsers = this.#declared.plainUsers();
     return this.#placesOf(servers.brokers).map((place) => {
@@ -263,7 +289,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     const declared = new KafkaDeclarations(this, settings, this.#props.defaultQuota);
     const hosts = this.reserveHosts({ count: settings.brokers, kinds: [KAFKA.kind] });
     const brokers = brokersOn(hosts);
-    const dedicated = this.#createControllers({ settings, brokers, declared });
+    const dedicated = this.#createControllers({ cluster: this.hostGroupName, settings, brokers, declared });
     const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
     refuseProperties(refusals, settings, controllers, this.#placesOf(brokers));
     return { servers: { settings, controllers, brokers }, declared, dedicated };

@@ -1,9 +1,11 @@
 import { Construct } from 'constructs';
 import { HostGroup, HostGroupProps } from '../core/host-group';
 import { GroupSpec } from '../core/model/host';
+import { ProductMetrics } from '../core/model/metrics';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { KafkaDeclarations } from './declarations/declarations';
 import { controllersOn, KafkaMember } from './members';
+import { endpointsOf } from './metrics/jmx-exporter';
 import { KAFKA } from './product';
 import { controllerService } from './servers';
 import { CHECK_TOPICS, withTopicCheck } from './services';
@@ -13,6 +15,8 @@ const MEMBERS = `${SCRIPTS_DIRECTORY}/kafka-members`;
 
 /** Holds what dedicated controllers know of their cluster. */
 export interface ControlledCluster {
+  /** Name of the group of the brokers. */
+  readonly cluster: string;
   readonly settings: KafkaSettings;
   /** Their copies of the metadata serve a recovery. */
   readonly brokers: readonly KafkaMember[];
@@ -40,9 +44,15 @@ export class ControllerGroup extends HostGroup {
     return this.props.declared.topicCount;
   }
 
+  /** The group of the brokers declares the alerts and panels of both. */
+  protected override productMetrics(): ProductMetrics {
+    const endpoints = endpointsOf('controller', this.members);
+    return { ...super.productMetrics(), cluster: this.props.cluster, endpoints };
+  }
+
   protected groupSpec(): GroupSpec {
     const { settings, brokers } = this.props;
-    const servers = { settings, brokers, controllers: this.members };
+    const servers = { settings, brokers, controllers: this.members, isWatched: this.hasWatcher };
     const topicsJson = this.props.declared.renderTopics();
     return {
       name: this.hostGroupName,

@@ -8,7 +8,7 @@ export type {
   KafkaTls,
 } from './cluster-props';
 export type { KafkaAclOptions, KafkaOperation } from './declarations/acl';
-export type { KafkaTopicOptions } from './declarations/topic';
+export type { KafkaTopicAlarm, KafkaTopicOptions } from './declarations/topic';
 export type { KafkaClientOptions, KafkaQuota, KafkaUser, KafkaUserOptions } from './declarations/user';
 export type { KafkaConsumeOptions, KafkaProduceOptions, KafkaTopic } from './topic';
 export { KafkaVersion } from './version';

@@ -13,6 +13,9 @@ export const KAFKA_PORTS = {
 /** Ports on which the watcher beside a server tells the others what its disk holds. */
 export const WATCHER_PORTS = { controller: 9095, broker: 9096 } as const;
 
+/** Ports of the JMX exporter in a watched server. */
+export const METRICS_PORTS = { broker: 9404, controller: 9405 } as const;
+
 /** Broker N listens for forwarded clients N ports above this one. */
 export const FORWARDED_PORTS_ABOVE = 19_090;
 /** Controller N has the node id N above this one. Broker N has the id N. */

@@ -7,6 +7,7 @@ import { certificateNames, renderClusterJson } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
 import { BrokerConfig, renderBrokerProperties, renderControllerProperties } from './config/server-properties';
 import { forwardedPortName, forwardedPortOf, KAFKA_PORTS, KafkaMember } from './members';
+import { withMetrics } from './metrics/jmx-exporter';
 import { heapMiBOf, kafkaService, withCertificates } from './services';
 import { KafkaSettings } from './settings';
 
@@ -15,6 +16,8 @@ export interface KafkaServers {
   readonly settings: KafkaSettings;
   readonly controllers: readonly KafkaMember[];
   readonly brokers: readonly KafkaMember[];
+  /** Whether they offer metrics. @default false */
+  readonly isWatched?: boolean;
 }
 
 /**
@@ -37,7 +40,8 @@ export function controllerService(
     serverProperties: renderControllerProperties(subject, { ...servers, member }),
     clusterJson: renderClusterJson({ ...servers, listeners: [] }),
   });
-  return withCertificates(service, { ...servers, member }, []);
+  const served = withCertificates(service, { ...servers, member }, []);
+  return servers.isWatched === true ? withMetrics(served, 'controller', member.address) : served;
 }
 
 /**
@@ -64,7 +68,8 @@ export function brokerService(
     serverProperties: renderBrokerProperties(subject, { ...servers, ...broker, heapMiB }),
     clusterJson: renderClusterJson({ ...servers, listeners }),
   });
-  return withCertificates(service, { ...servers, member }, listeners);
+  const served = withCertificates(service, { ...servers, member }, listeners);
+  return servers.isWatched === true ? withMetrics(served, 'broker', member.address) : served;
 }
 
 /** @throws ValidationError unless the certificate and `serverName` have what brokers tell their clients */

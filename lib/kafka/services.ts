@@ -4,13 +4,13 @@ import { tcpPort } from '../core/model/ports';
 import { SecretForm } from '../core/model/secret-form';
 import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { PortSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
-import { ROOT_CAUSE } from '../core/node/java-failure';
+import { javaFailures } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
 import { certificateNames } from './config/cluster-json';
 import { ClientListener } from './config/listeners';
-import { LOG4J2_PROPERTIES } from './config/log4j2-properties';
+import { renderLog4j2Properties } from './config/log4j2-properties';
 import { INNER_PASSWORD } from './config/server-properties';
 import { KAFKA_PORTS, KafkaMember, WATCHER_PORTS } from './members';
 import { KAFKA } from './product';
@@ -80,7 +80,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
     reservedMemoryMiB: memoryMiB[role],
     files: [
       privateFile('/etc/kafka/server.properties', server.serverProperties, effect, 'kafka'),
-      readableFile('/etc/kafka/log4j2.properties', LOG4J2_PROPERTIES, 'restart'),
+      readableFile('/etc/kafka/log4j2.properties', renderLog4j2Properties(settings.logFormat), 'restart'),
       readableFile('/etc/kafka/cluster.json', server.clusterJson, 'none'),
     ],
     scripts: [
@@ -104,7 +104,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
       check: [NODE, 'check'],
       upgrade: [NODE, 'upgrade', version.line],
       describe: [NODE, 'describe'],
-      failures: [ROOT_CAUSE],
+      failures: javaFailures(settings.logFormat),
     },
   });
 }

@@ -1,5 +1,6 @@
 import { ServerProperties } from '../core/config/given-properties';
 import { HostGroupProps } from '../core/host-group';
+import { LogFormat } from '../core/model/log-format';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
@@ -119,6 +120,7 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   /**
    * Whether servers offer Prometheus metrics over HTTP at `/metrics`. Proxies use port 5557. Brokers use
    * 10913 in the first group, 10923 in the second, and so on. Open these ports to Prometheus only.
+   * A cluster that `Monitoring` watches offers them whatever this says.
    * @default false
    */
   readonly metrics?: boolean;
@@ -149,6 +151,12 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   readonly extraBrokerLines?: readonly string[];
   /** Lines `name=value` that count like `proxyProperties`. @default none */
   readonly extraProxyLines?: readonly string[];
+  /**
+   * How the servers write their logs: as text into files on their data disks, or as JSON to the output of
+   * their containers. A change restarts them one by one.
+   * @default 'text'
+   */
+  readonly logFormat?: LogFormat;
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
 }

@@ -9,6 +9,7 @@ import { MOST_HOSTS } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec } from '../core/model/host';
 import { Login } from '../core/model/login';
+import { ProductMetrics } from '../core/model/metrics';
 import { has } from '../core/model/option-kinds';
 import { assertOptions, defined, nameOf, withDefaults } from '../core/model/options';
 import { Refusals } from '../core/model/refusals';
@@ -34,6 +35,9 @@ import { RocketMqTopicOptions } from './declarations/topic';
 import { openToEverybody } from './exposure';
 import { RocketMqConsumerGroup, RocketMqTopic, RocketMqUser, topicHandle, userHandle } from './handles';
 import { ClusterHosts, RocketMqHost } from './hosts';
+import { rocketMqAlerts } from './metrics/alerts';
+import { rocketMqPanels } from './metrics/panels';
+import { endpointsOf } from './metrics/sources';
 import { placeGroups } from './placement';
 import { directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ } from './product';
@@ -76,6 +80,7 @@ export class RocketMqCluster
   private readonly declared: RocketMqDeclarations;
   private readonly groupCount: number;
   private hasDirectClients = false;
+  readonly #replicas: { readonly copies: number; readonly hasControllers: boolean };
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(
@@ -86,7 +91,7 @@ export class RocketMqCluster
     const options = new.target === RocketMqCluster ? ROCKETMQ_CLUSTER_PROPS : undefined;
     super(scope, id, withAdministratorPassword(id, withoutKeyAsText(props)), ROCKETMQ, options);
     const name = this.hostGroupName;
-    const { openFiles, innerPassword } = this.commonSettings;
+    const { openFiles, innerPassword, logFormat } = this.commonSettings;
     const { hosts: count = 3, replication = 'controllers' } = props;
     const { groups = Math.min(2, count), copies = Math.min(2, count) } = props;
     this.assertHosts(count, groups, replication);
@@ -98,6 +103,7 @@ export class RocketMqCluster
       );
     }
     this.groupCount = groups;
+    this.#replicas = { copies, hasControllers: replication === 'controllers' };
     const placement = placeGroups(this, { hosts: count, groups, copies });
     if (replication === 'sync' && copies === 1) {
       throw new ValidationError(this, "replication 'sync' needs copies 2 or more, got 1: use 'async'");
@@ -119,7 +125,7 @@ export class RocketMqCluster
         metrics: props.metrics ?? false,
         memoryMiB,
         innerPassword,
-        ...defined({ openFiles, tls: props.tls }),
+        ...defined({ openFiles, logFormat, tls: props.tls }),
       });
       all.checkProperties(refusals);
       return { settings: combined, hosts: all };
@@ -288,13 +294,23 @@ export class RocketMqCluster
   protected groupSpec(): GroupSpec {
     return {
       name: this.hostGroupName,
-      hosts: this.hosts.specs(this.declared),
+      hosts: (this.hasWatcher ? this.hosts.watched() : this.hosts).specs(this.declared),
       readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
       commandService: 'name-server',
       limitSeconds: { joined: 1200, leave: 3600 },
       joinedCommand: [JOINED],
       driftCommand: [JOINED, 'drift'],
       leaveCommand: [`${SCRIPTS_DIRECTORY}/rocketmq-leave`],
+    };
+  }
+
+  protected override productMetrics(): ProductMetrics {
+    const cluster = { name: this.hostGroupName, alarms: this.declared.alarms, ...this.#replicas };
+    return {
+      product: ROCKETMQ.kind,
+      endpoints: endpointsOf(this.groupSpec().hosts),
+      alerts: (series) => rocketMqAlerts(series, cluster),
+      panels: rocketMqPanels,
     };
   }
 

@@ -2,6 +2,8 @@ import { quoted, valueOf } from '../core/config/given-properties';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';
+import { LogFormat } from '../core/model/log-format';
+import { defined } from '../core/model/options';
 import { tcpPort } from '../core/model/ports';
 import { Refusals } from '../core/model/refusals';
 import { ISecret } from '../core/model/secret';
@@ -17,8 +19,9 @@ import { renderNameServerConf } from './config/name-server-conf';
 import { renderProxyJson } from './config/proxy-json';
 import { ServerSettings } from './config/server-settings';
 import { RocketMqDeclarations } from './declarations/declarations';
+import { withReports } from './metrics/sources';
 import { BrokerGroup } from './placement';
-import { brokerMetricsPort, brokerPort, brokerPorts, ROCKETMQ_PORTS } from './ports';
+import { brokerMetricsPort, brokerPort, brokerPorts, METRICS_PORT_NAME, ROCKETMQ_PORTS } from './ports';
 import { withCertificate } from './proxy-certificate';
 import { DATA_DIRECTORY, JOINED, RocketMqRole, rocketMqService, RocketMqService } from './services';
 import { RocketMqVersion } from './version';
@@ -41,8 +44,11 @@ export interface ClusterHostsProps {
   /** Number of controllers. They run on the first hosts. */
   readonly controllers: number;
   readonly settings: ServerSettings;
-  /** Whether servers offer metrics to Prometheus. */
+  /** Whether brokers and proxies offer metrics to Prometheus. */
   readonly metrics: boolean;
+  /** Whether controllers offer them too, and servers report. @default false */
+  readonly isWatched?: boolean;
+  readonly logFormat?: LogFormat;
   readonly memoryMiB: Required<RocketMqMemory>;
   /** Password that the servers use with each other. */
   readonly innerPassword: ISecret;
@@ -62,6 +68,11 @@ export class ClusterHosts {
     return [...this.props.hosts];
   }
 
+  /** Returns the same hosts with all that monitoring needs. */
+  public watched(): ClusterHosts {
+    return new ClusterHosts(this.subject, { ...this.props, metrics: true, isWatched: true });
+  }
+
   /**
    * Describes the hosts and their services.
    * @throws ValidationError for what cannot be rendered
@@ -72,9 +83,11 @@ export class ClusterHosts {
     return hosts.map((host, index) => ({
       ...host,
       services: [
-        this.nameServer(host, cluster, declared),
+        this.reporting(this.nameServer(host, cluster, declared), { masters: 20 }),
         ...groups.flatMap((group, place) =>
-          group.hosts.includes(index) ? [this.broker(host, group, place, cluster)] : [],
+          group.hosts.includes(index)
+            ? [this.reporting(this.broker(host, group, place, cluster), { copies: 20, consumers: 30 })]
+            : [],
         ),
         this.proxy(host, cluster),
       ],
@@ -186,9 +199,22 @@ export class ClusterHosts {
     return serversOn(hosts.slice(0, controllers), ROCKETMQ_PORTS.controller);
   }
 
+  private reporting(server: ServiceSpec, seconds: Readonly<Record<string, number>>): ServiceSpec {
+    return this.props.isWatched === true ? withReports(server, seconds) : server;
+  }
+
   private nameServer(host: RocketMqHost, cluster: FileSpec, declared: RocketMqDeclarations): ServiceSpec {
     const peers = this.controllers();
-    const controller = { peers, self: host.name, directory: `${DATA_DIRECTORY}/controller` };
+    const hasMetrics = this.props.isWatched === true && host.name in peers;
+    const metrics = hasMetrics
+      ? { address: host.address, port: ROCKETMQ_PORTS.controllerMetrics }
+      : undefined;
+    const controller = {
+      peers,
+      self: host.name,
+      directory: `${DATA_DIRECTORY}/controller`,
+      ...defined({ metrics }),
+    };
     const port = ROCKETMQ_PORTS.nameServer;
     const text = renderNameServerConf(this.subject, {
       port,
@@ -199,6 +225,7 @@ export class ClusterHosts {
       ports: [
         tcpPort('name-server', port, 'group'),
         ...(host.name in peers ? [tcpPort('controller', ROCKETMQ_PORTS.controller, 'group')] : []),
+        ...metricsPorts(metrics?.port),
       ],
       memoryMiB: this.props.memoryMiB.nameServer,
       files: [file('name-server.conf', text), cluster, file('declared.json', declared.render(), 'none')],
@@ -311,7 +338,7 @@ function serversOn(hosts: readonly RocketMqHost[], port: number): Readonly<Recor
 }
 
 function metricsPorts(port: number | undefined): readonly PortSpec[] {
-  return port === undefined ? [] : [tcpPort('metrics', port, 'operators')];
+  return port === undefined ? [] : [tcpPort(METRICS_PORT_NAME, port, 'operators')];
 }
 
 function file(name: string, text: string, onChange: ChangeEffect = 'restart'): FileSpec {

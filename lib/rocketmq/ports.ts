@@ -8,7 +8,11 @@ export const ROCKETMQ_PORTS = {
   remotingProxy: 8080,
   grpcProxy: 8081,
   proxyMetrics: 5557,
+  controllerMetrics: 5558,
 } as const;
+
+/** Names the port of a server's metrics. */
+export const METRICS_PORT_NAME = 'metrics';
 
 /** Broker port of the first group. Each further group adds `STEP`. */
 const FIRST_BROKER = 10_911;

@@ -1,7 +1,8 @@
 import { javaServer, programs } from '../core/model/image-needs';
+import { LogFormat } from '../core/model/log-format';
 import { defined } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
-import { serverService } from '../core/model/server-service';
+import { readableFile, serverService } from '../core/model/server-service';
 import {
   FileSpec,
   PortSpec,
@@ -11,10 +12,11 @@ import {
   ServiceSecret,
   ServiceSpec,
 } from '../core/model/service';
-import { ROOT_CAUSE } from '../core/node/java-failure';
+import { javaFailures } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { INNER_PASSWORD, INNER_PASSWORD_FORM } from './config/broker-conf';
+import { JSON_LOGBACK_XML, LOGBACK_PATH } from './config/logback-xml';
 import { ROCKETMQ } from './product';
 import { RocketMqVersion } from './version';
 
@@ -76,6 +78,7 @@ export interface RocketMqService {
   readonly ports: readonly PortSpec[];
   readonly memoryMiB: number;
   readonly openFiles?: number;
+  readonly logFormat?: LogFormat;
   readonly files: readonly FileSpec[];
   readonly innerPassword: ISecret;
   /** Secrets in addition to the inner password. @default none */
@@ -88,7 +91,7 @@ export interface RocketMqService {
 
 /** Describes the container of one server. */
 export function rocketMqService(server: RocketMqService): ServiceSpec {
-  const { role, host, group, port, ports, memoryMiB, files } = server;
+  const { role, host, group, port, ports, memoryMiB, files, logFormat } = server;
   const { label, main, arguments: words } = PROGRAMS[role];
   return serverService(ROCKETMQ, server, {
     name: group ?? role,
@@ -109,7 +112,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     // Killing it is safe by then: confirmed messages are in its files and in its copies.
     stopTimeoutSeconds: 60,
     reservedMemoryMiB: memoryMiB,
-    files,
+    files: logFormat === 'json' ? [...files, readableFile(LOGBACK_PATH, JSON_LOGBACK_XML, 'restart')] : files,
     scripts: [
       ...['install-files', 'rocketmq-entrypoint', 'rocketmq-health'].map(nodeScript),
       ...['rocketmq-node', 'rocketmq-prepare'].map(pythonScript),
@@ -128,7 +131,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
       ...(role === 'broker' ? { beforeStop: [NODE, 'hand-over'], leads: [NODE, 'leads'] } : {}),
       ...server.operations,
       limitSeconds: { beforeStop: 600 },
-      failures: [ROOT_CAUSE],
+      failures: javaFailures(logFormat),
     },
   });
 }

@@ -1,5 +1,6 @@
 import { ServerProperties } from '../core/config/given-properties';
 import { HostGroupProps } from '../core/host-group';
+import { LogFormat } from '../core/model/log-format';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
 import { ZooKeeperVersion } from './version';
@@ -57,6 +58,8 @@ export interface ZooKeeperEnsembleProps extends HostGroupProps {
   readonly properties?: ServerProperties;
   /** Lines of a `zoo.cfg`, comments included. They count like `settings`. @default none */
   readonly extraLines?: readonly string[];
+  /** How the servers write their logs. A change restarts them one by one. @default 'text' */
+  readonly logFormat?: LogFormat;
   /** How long a deploy waits for all members, 1 to 86,400. @default 180 */
   readonly readyTimeoutSeconds?: number;
 }

@@ -1,6 +1,7 @@
 import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
 import { GroupSpec, HostAlias } from '../core/model/host';
+import { ProductMetrics } from '../core/model/metrics';
 import { NodePorts } from '../core/model/ports';
 import { Refusals } from '../core/model/refusals';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
@@ -10,6 +11,9 @@ import { IListenerTarget } from '../proxy/listener-target';
 import { renderEnsembleJson } from './config/ensemble-json';
 import { renderZooCfg } from './config/zoo-cfg';
 import { ZooKeeperEnsembleProps } from './ensemble-props';
+import { zooKeeperAlerts } from './metrics/alerts';
+import { zooKeeperPanels } from './metrics/panels';
+import { endpointOf, renderProviderLines, withProvider } from './metrics/provider';
 import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
 import { ZOOKEEPER } from './product';
@@ -85,22 +89,30 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
     return { ...this.wayInTo(this.clientPort), texts: { env, java } };
   }
 
+  protected override productMetrics(): ProductMetrics {
+    return {
+      product: ZOOKEEPER.kind,
+      endpoints: this.nodes.map(endpointOf),
+      alerts: (series) => zooKeeperAlerts(series, this.nodes.length),
+      panels: zooKeeperPanels,
+    };
+  }
+
   /** Describes the hosts and their servers. */
   protected groupSpec(): GroupSpec {
     const command = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
     const servers = {
       settings: this.#settings,
       users: this.logins,
-      zooCfg: this.#zooCfg,
+      zooCfg: this.#zooCfg + (this.hasWatcher ? renderProviderLines(this, this.#settings.properties) : ''),
       ensembleJson: renderEnsembleJson(this.nodes, this.#settings.properties),
     };
     return {
       name: this.hostGroupName,
-      hosts: this.nodes.map((host, index) => ({
-        ...host,
-        aliases: [],
-        services: [memberService(servers, index + 1, host.address)],
-      })),
+      hosts: this.nodes.map((host, index) => {
+        const member = memberService(servers, index + 1, host.address);
+        return { ...host, aliases: [], services: [this.hasWatcher ? withProvider(member) : member] };
+      }),
       readyTimeoutSeconds: this.#settings.readyTimeoutSeconds,
       checkCommand: [CHECK, 'omissions'],
       joinedCommand: [command, 'joined'],

@@ -4,13 +4,13 @@ import { tcpPort } from '../core/model/ports';
 import { SecretForm } from '../core/model/secret-form';
 import { privateFile, readableFile, serverService } from '../core/model/server-service';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
-import { ROOT_CAUSE } from '../core/node/java-failure';
+import { javaFailures } from '../core/node/java-failure';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-pair';
 import { heapMiBOf } from './config/heap';
 import { INNER_PASSWORD, passwordNameOf, renderJaasConf } from './config/jaas-conf';
-import { LOGBACK_XML } from './config/logback-xml';
+import { renderLogbackXml } from './config/logback-xml';
 import { plainPortOf } from './config/zoo-cfg';
 import { ZooKeeperTls } from './ensemble-props';
 import { ZOOKEEPER_PORTS } from './ports';
@@ -43,7 +43,7 @@ export function memberService(servers: ZooKeeperServers, id: number, address: st
 }
 
 function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
-  const { innerPassword, memoryMiB, tls } = servers.settings;
+  const { innerPassword, logFormat, memoryMiB, tls } = servers.settings;
   const port = plainPortOf(tls);
   return serverService(ZOOKEEPER, servers.settings, {
     imageNeeds: { ...javaServer(ZOOKEEPER.kind), ...(tls && programs('openssl')) },
@@ -62,7 +62,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     files: [
       readableFile('/etc/zookeeper/zoo.cfg', servers.zooCfg, 'restart'),
       privateFile('/etc/zookeeper/jaas.conf', renderJaasConf(servers.users), 'restart', 'zookeeper'),
-      readableFile('/etc/zookeeper/logback.xml', LOGBACK_XML, 'restart'),
+      readableFile('/etc/zookeeper/logback.xml', renderLogbackXml(logFormat), 'restart'),
       readableFile('/etc/zookeeper/ensemble.json', servers.ensembleJson, 'none'),
     ],
     scripts: [
@@ -90,7 +90,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
       leads: [NODE, 'leads'],
       check: [CHECK, 'files'],
       describe: [NODE, 'describe'],
-      failures: [ROOT_CAUSE],
+      failures: javaFailures(logFormat),
     },
   });
 }

@@ -1,3 +1,4 @@
+import { LogFormat } from '../model/log-format';
 import { FailurePattern } from '../model/service';
 
 /** Begins a line of a Java stack trace. */
@@ -9,3 +10,15 @@ export const ROOT_CAUSE: FailurePattern = {
   pattern: `${EXCEPTION}(?:Caused by: |Exception in thread "[^"]*" )?(?<reason>.+)$(?![^]*${EXCEPTION})`,
   fatal: false,
 };
+
+/** Begins the stack trace in a line of JSON. */
+const JSON_TRACE = '"exception":"(?!")';
+const JSON_ROOT_CAUSE: FailurePattern = {
+  pattern: String.raw`${JSON_TRACE}(?![^]*?${JSON_TRACE})(?:.*\\nCaused by: )?(?<reason>(?:[^"\\]|\\[^n])+)`,
+  fatal: false,
+};
+
+/** Finds why a Java server has ended. Java prints an exception that nobody catches as text, whatever the format. */
+export function javaFailures(format: LogFormat = 'text'): readonly FailurePattern[] {
+  return format === 'json' ? [ROOT_CAUSE, JSON_ROOT_CAUSE] : [ROOT_CAUSE];
+}

@@ -1,12 +1,28 @@
+import { LogFormat } from '../../core/model/log-format';
+
+const JSON_MEMBERS = [
+  '"time":"%d{ISO8601_OFFSET_DATE_TIME_HHCMM}"',
+  '"level":"%p"',
+  '"logger":"%c"',
+  '"message":"%enc{%m}{JSON}"',
+  '"exception":"%enc{%ex}{JSON}"',
+];
+const LAYOUTS: Readonly<Record<LogFormat, readonly string[]>> = {
+  text: ['pattern=[%d] %p %m (%c{1})%n'],
+  json: [`pattern={${JSON_MEMBERS.join(',')}}%n`, 'alwaysWriteExceptions=false'],
+};
+
 /** Sends the log to the container's output, where the engine rotates it. */
-export const LOG4J2_PROPERTIES = [
-  'appender.console.type=Console',
-  'appender.console.name=console',
-  'appender.console.layout.type=PatternLayout',
-  'appender.console.layout.pattern=[%d] %p %m (%c{1})%n',
-  'rootLogger.level=INFO',
-  'rootLogger.appenderRef.console.ref=console',
-  // Log4j would stop before the server has told of its shutdown.
-  'shutdownHook=disable',
-  '',
-].join('\n');
+export function renderLog4j2Properties(format: LogFormat = 'text'): string {
+  return [
+    'appender.console.type=Console',
+    'appender.console.name=console',
+    'appender.console.layout.type=PatternLayout',
+    ...LAYOUTS[format].map((line) => `appender.console.layout.${line}`),
+    'rootLogger.level=INFO',
+    'rootLogger.appenderRef.console.ref=console',
+    // Log4j would stop before the server has told of its shutdown.
+    'shutdownHook=disable',
+    '',
+  ].join('\n');
+}

@@ -4,7 +4,7 @@ import { nearest } from '../../core/model/nearest';
 import { NamedSecret } from '../../core/model/secret';
 import { KafkaSettings } from '../settings';
 import { AclRule } from './acl';
-import { DEFAULT_PARTITIONS, replicasOf, TopicDeclaration } from './topic';
+import { DEFAULT_PARTITIONS, KafkaTopicAlarm, replicasOf, TopicDeclaration } from './topic';
 import { KafkaQuota, KafkaUserOptions, passwordNameOf, PLAIN_PASSWORD_FORM, quotaValues } from './user';
 
 interface UserDeclaration extends Login {
@@ -16,6 +16,8 @@ interface UserDeclaration extends Login {
 export class KafkaDeclarations {
   /** Counts the replicas of all topics. */
   public replicas = 0;
+  /** Thresholds by topic. The nodes do not get them. */
+  public readonly alarms = new Map<string, KafkaTopicAlarm>();
   /** Topics by their names with underscores for dots. Kafka's metrics cannot tell the two apart. */
   private readonly topics = new Map<string, TopicDeclaration>();
   private readonly users = new Map<string, UserDeclaration>();
@@ -35,7 +37,7 @@ export class KafkaDeclarations {
   }
 
   /** @throws ValidationError for a name that is taken */
-  public addTopic(topic: TopicDeclaration): void {
+  public addTopic(topic: TopicDeclaration, alarm?: KafkaTopicAlarm): void {
     const key = topic.name.replaceAll('.', '_');
     const other = this.topics.get(key)?.name;
     if (other === topic.name)
@@ -47,6 +49,7 @@ export class KafkaDeclarations {
       );
     }
     this.topics.set(key, topic);
+    if (alarm !== undefined) this.alarms.set(topic.name, { ...alarm });
     this.replicas += replicasOf(topic, this.settings);
   }
 

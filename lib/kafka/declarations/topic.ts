@@ -1,4 +1,5 @@
 import { givenProperties, ServerProperties } from '../../core/config/given-properties';
+import { assertThresholds } from '../../core/config/thresholds';
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
@@ -10,6 +11,12 @@ export const DEFAULT_PARTITIONS = 3;
 /** One request may write 10,000 metadata records, and a partition takes one. */
 const MOST_PARTITIONS = 9000;
 const OWN_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', '__cluster_metadata'];
+
+/** Counts at which `Monitoring` tells of a topic. */
+export interface KafkaTopicAlarm {
+  /** Messages of all partitions that one consumer group has yet to commit. @default no alert */
+  readonly consumerLag?: number;
+}
 
 /** Settings of a topic. An omitted option applies only to a new topic. */
 export interface KafkaTopicOptions extends RemovalOptions {
@@ -29,10 +36,12 @@ export interface KafkaTopicOptions extends RemovalOptions {
    * @default the brokers' retention; the topic keeps its other configs
    */
   readonly config?: ServerProperties;
+  /** Takes effect in a watched cluster. A change touches no broker. @default no alerts */
+  readonly alarm?: KafkaTopicAlarm;
 }
 
 /** A topic as the nodes make it. It lacks the options that the user has omitted. */
-export interface TopicDeclaration extends Omit<KafkaTopicOptions, 'config'> {
+export interface TopicDeclaration extends Omit<KafkaTopicOptions, 'config' | 'alarm'> {
   readonly name: string;
   readonly config?: Readonly<Record<string, string>>;
 }
@@ -64,6 +73,7 @@ export function topicDeclaration(
   if (OWN_TOPICS.includes(name))
     throw new ValidationError(subject, `topic must not be one of Kafka's own, got "${name}": leave it out`);
   assertOptions(subject, options, OPTIONS.KafkaTopicOptions);
+  assertThresholds(subject, options.alarm, OPTIONS.KafkaTopicAlarm);
   const { partitions, replicationFactor } = options;
   const copies = replicationFactor ?? limits.replicationFactor;
   assertInteger(subject, `partitions of topic ${name}`, partitions ?? DEFAULT_PARTITIONS, 1, MOST_PARTITIONS);

@@ -57,6 +57,11 @@ export interface BrokerConfig {
   readonly given?: readonly GivenProperty[];
 }
 
+/** Gives the way around a property about metrics, of a broker or a proxy. */
+export const METRICS_WAYS: Ways = Object.fromEntries(
+  Object.keys(metricsProperties('', 0)).map((name) => [name, 'leave it out, metrics and watch set it']),
+);
+
 /** Gives the way around a property about logins, of a broker or a proxy. */
 export const AUTHENTICATION_WAYS: Ways = {
   authenticationEnabled: 'use authentication',
@@ -66,6 +71,7 @@ export const AUTHENTICATION_WAYS: Ways = {
 
 const WAYS: Ways = {
   ...AUTHENTICATION_WAYS,
+  ...METRICS_WAYS,
   initAuthenticationUser: 'use administrator',
   flushCommitLogLeastPages: 'leave it out, since a power cut would lose more messages',
   cleanFileForciblyEnable: 'leave it out, since a full disk would lose unconsumed messages',

@@ -1,5 +1,6 @@
 import { ErrorSubject } from '../../core/model/errors';
 import { Properties, renderProperties } from '../../core/config/properties';
+import { metricsProperties } from './broker-conf';
 
 /** A controller inside of a name server; a majority of all elects the masters of the groups. */
 export interface ControllerConfig {
@@ -8,6 +9,8 @@ export interface ControllerConfig {
   readonly self: string;
   /** Absolute path of its data. */
   readonly directory: string;
+  /** Where it serves Prometheus. @default nowhere */
+  readonly metrics?: { readonly address: string; readonly port: number };
 }
 
 /** Settings of a name server. */
@@ -25,7 +28,7 @@ export function renderNameServerConf(subject: ErrorSubject, { port, controller }
   });
 }
 
-function elected({ peers, self, directory }: ControllerConfig): Properties {
+function elected({ peers, self, directory, metrics }: ControllerConfig): Properties {
   // A hyphen separates a peer's name from its address, so the name must have none.
   const nameOf = (host: string): string => host.replaceAll('-', '_');
   return {
@@ -39,5 +42,6 @@ function elected({ peers, self, directory }: ControllerConfig): Properties {
     // A broker that lacks messages never becomes a master.
     enableElectUncleanMaster: false,
     notifyBrokerRoleChanged: true,
+    ...(metrics && metricsProperties(metrics.address, metrics.port)),
   };
 }

@@ -1,7 +1,13 @@
 import { ErrorSubject } from '../../core/model/errors';
 import { Refusals } from '../../core/model/refusals';
 import { secretPlaceholder } from '../../core/model/secret';
-import { AUTHENTICATION_WAYS, INNER_PASSWORD, INNER_USER, metricsProperties } from './broker-conf';
+import {
+  AUTHENTICATION_WAYS,
+  INNER_PASSWORD,
+  INNER_USER,
+  METRICS_WAYS,
+  metricsProperties,
+} from './broker-conf';
 import { GivenProperty } from '../../core/config/given-properties';
 import { additionsTo, Properties, Ways } from '../../core/config/properties';
 
@@ -28,6 +34,7 @@ export interface RocketMqProxyConfig {
 
 const WAYS: Ways = {
   ...AUTHENTICATION_WAYS,
+  ...METRICS_WAYS,
   enableTopicMessageTypeCheck: "use topics: 'declared'",
   remotingAccessAddr: 'use sendRemotingClientsTo',
   tlsKeyPath: 'use tls',

@@ -1,9 +1,18 @@
+import { assertThresholds } from '../../core/config/thresholds';
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject } from '../../core/model/errors';
 import { assertOptions, defined } from '../../core/model/options';
 import { assertConsumerGroupName } from './names';
 import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
+
+/** Counts at which `Monitoring` tells of a consumer group. */
+export interface RocketMqConsumerGroupAlarm {
+  /** Messages of all its topics that it has yet to consume. @default no alert */
+  readonly consumerLag?: number;
+  /** Its dead letters that are still stored, and that no consumer has read. @default no alert */
+  readonly deadLetters?: number;
+}
 
 /**
  * Settings of consumers that share the messages of topics.
@@ -14,10 +23,12 @@ export interface RocketMqConsumerGroupOptions extends RemovalOptions {
   readonly retries?: number;
   /** Whether a message waits for the one before it; for topics of type FIFO. @default false */
   readonly ordered?: boolean;
+  /** Takes effect in a watched cluster. A change touches no broker. @default no alerts */
+  readonly alarm?: RocketMqConsumerGroupAlarm;
 }
 
 /** A consumer group as the nodes get it, with only the options that the code names. */
-export interface ConsumerGroupDeclaration extends RocketMqConsumerGroupOptions {
+export interface ConsumerGroupDeclaration extends Omit<RocketMqConsumerGroupOptions, 'alarm'> {
   readonly name: string;
 }
 
@@ -29,6 +40,7 @@ export function consumerGroupDeclaration(
 ): ConsumerGroupDeclaration {
   assertOptions(subject, options, OPTIONS.RocketMqConsumerGroupOptions);
   assertConsumerGroupName(subject, name);
+  assertThresholds(subject, options.alarm, OPTIONS.RocketMqConsumerGroupAlarm);
   const { retries, ordered } = options;
   if (retries !== undefined) assertInteger(subject, `retries of consumer group ${name}`, retries, 0, 10_000);
   return { name, ...defined({ retries, ordered }), ...removalOf(subject, options) };

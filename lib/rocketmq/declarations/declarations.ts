@@ -8,6 +8,7 @@ import { AclRule, aclRules, joined, RocketMqAclOptions, withRouteOfNewTopics } f
 import {
   ConsumerGroupDeclaration,
   consumerGroupDeclaration,
+  RocketMqConsumerGroupAlarm,
   RocketMqConsumerGroupOptions,
 } from './consumer-group';
 import { RocketMqTopicOptions, TopicDeclaration, topicDeclaration } from './topic';
@@ -30,6 +31,8 @@ interface Rights {
 
 /** Collects the declarations of a cluster, in the order in which they are added. */
 export class RocketMqDeclarations {
+  /** Thresholds by consumer group. The nodes do not get them. */
+  public readonly alarms = new Map<string, RocketMqConsumerGroupAlarm>();
   private readonly topics = new Map<string, TopicDeclaration>();
   private readonly consumerGroups = new Map<string, ConsumerGroupDeclaration>();
   private readonly users = new Map<string, User>();
@@ -60,6 +63,7 @@ export class RocketMqDeclarations {
   public addConsumerGroup(name: string, options: RocketMqConsumerGroupOptions): void {
     this.assertNew('consumer group', name, this.consumerGroups);
     this.consumerGroups.set(name, consumerGroupDeclaration(this.subject, name, options));
+    if (options.alarm !== undefined) this.alarms.set(name, { ...options.alarm });
   }
 
   /** @param kind `Super` for one who may do everything */

@@ -1,13 +1,21 @@
+import { logbackJsonPattern } from '../../core/config/logback-json';
+import { LogFormat } from '../../core/model/log-format';
 import { HOME } from './zoo-cfg';
+
+const PATTERNS: Readonly<Record<LogFormat, string>> = {
+  text: String.raw`[%d] %p %m \(%c{0}\)%n%ex{5}`,
+  json: logbackJsonPattern(),
+};
 
 /**
  * Sends the log to the container's output, where the engine rotates it. Health checks leave no lines.
  * Errors of the quorum also go to a file, from which the node scripts learn that the data cannot be loaded.
  */
-export const LOGBACK_XML = `<configuration>
+export function renderLogbackXml(format: LogFormat = 'text'): string {
+  return `<configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
-      <pattern>[%d] %p %m \\(%c{0}\\)%n%ex{5}</pattern>
+      <pattern>${PATTERNS[format]}</pattern>
     </encoder>
   </appender>
   <appender name="errors" class="ch.qos.logback.core.rolling.RollingFileAppender">
@@ -37,3 +45,4 @@ export const LOGBACK_XML = `<configuration>
   </root>
 </configuration>
 `;
+}

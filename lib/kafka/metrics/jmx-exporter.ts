@@ -1,0 +1,87 @@
+import { HostAlias } from '../../core/model/host';
+import { MetricsEndpoint } from '../../core/model/metrics';
+import { tcpPort } from '../../core/model/ports';
+import { readableFile } from '../../core/model/server-service';
+import { SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../../core/model/service';
+import { pythonScript } from '../../core/node/script';
+import { METRICS_PORTS } from '../members';
+
+type Role = keyof typeof METRICS_PORTS;
+/** An attribute of an MBean, and the metric that it becomes. */
+type Reading = readonly [bean: string, attribute: string, metric: string];
+
+const AGENT = '/opt/kafka/agents/jmx-exporter.jar';
+const SETTINGS = '/etc/kafka/jmx-exporter.yaml';
+const REPORT = 'kafka-report';
+
+const CONTROLLER = 'kafka.controller:type=KafkaController,name=';
+const REPLICAS = 'kafka.server:type=ReplicaManager,name=';
+const TOPICS = 'kafka.server:type=BrokerTopicMetrics,name=';
+const PRODUCE = 'kafka.network:type=RequestMetrics,name=TotalTimeMs,request=Produce';
+/** Names each MBean in full, so that a scrape costs the same however many partitions there are. */
+const READINGS: Readonly<Record<Role, readonly Reading[]>> = {
+  controller: [
+    [`${CONTROLLER}ActiveControllerCount`, 'Value', 'kafka_controller_active'],
+    [`${CONTROLLER}OfflinePartitionsCount`, 'Value', 'kafka_controller_offline_partitions'],
+  ],
+  broker: [
+    [`${REPLICAS}LeaderCount`, 'Value', 'kafka_server_leader_partitions'],
+    [`${REPLICAS}UnderMinIsrPartitionCount`, 'Value', 'kafka_server_under_min_isr_partitions'],
+    [`${REPLICAS}UnderReplicatedPartitions`, 'Value', 'kafka_server_under_replicated_partitions'],
+    [`${TOPICS}MessagesInPerSec`, 'Count', 'kafka_server_messages_in_total'],
+    [`${TOPICS}BytesInPerSec`, 'Count', 'kafka_server_bytes_in_total'],
+    [`${TOPICS}BytesOutPerSec`, 'Count', 'kafka_server_bytes_out_total'],
+    [PRODUCE, '99thPercentile', 'kafka_network_produce_p99_milliseconds'],
+  ],
+};
+
+/** Describes the pages of the servers of one role. */
+export function endpointsOf(role: Role, hosts: readonly HostAlias[]): readonly MetricsEndpoint[] {
+  return hosts.map(({ name, address }) => ({
+    name: role,
+    host: { name, address },
+    service: role,
+    port: METRICS_PORTS[role],
+    keep: ['kafka_.*', 'jvm_memory_.*', 'jvm_gc_.*'],
+  }));
+}
+
+/** Makes a server load the JMX exporter. A broker also reports what no MBean has. */
+export function withMetrics(server: ServiceSpec, role: Role, address: string): ServiceSpec {
+  const port = METRICS_PORTS[role];
+  const agent = `-javaagent:${AGENT}=${address}:${port}:${SETTINGS}`;
+  const watched = {
+    ...server,
+    imageNeeds: { ...server.imageNeeds, [`the JMX exporter ${AGENT}`]: `test -e ${AGENT}` },
+    environment: { ...server.environment, JAVA_AGENT: agent },
+    files: [...server.files, readableFile(SETTINGS, renderSettings(READINGS[role]), 'restart')],
+    scripts: server.scripts.map(withAgent),
+    ports: [...server.ports, tcpPort(`${role}-metrics`, port, 'operators')],
+  };
+  if (role === 'controller') return watched;
+  const report = `${SCRIPTS_DIRECTORY}/${REPORT}`;
+  return {
+    ...watched,
+    scripts: [...watched.scripts, pythonScript(REPORT)],
+    reports: [
+      { command: [report, 'disk'], everySeconds: 20 },
+      { command: [report, 'lag'], everySeconds: 30 },
+    ],
+  };
+}
+
+/** Changes the server's command alone. Kafka's tools would take an agent from JAVA_TOOL_OPTIONS too. */
+function withAgent(script: ScriptSpec): ScriptSpec {
+  if (script.name !== 'kafka-entrypoint') return script;
+  return { ...script, text: script.text.replace(' -cp ', () => ' "$JAVA_AGENT" -cp ') };
+}
+
+/** Renders JSON, which is YAML too. */
+function renderSettings(readings: readonly Reading[]): string {
+  const rules = readings.map(([bean, attribute, name]) => ({
+    pattern: `${bean.replace(':', '<').replaceAll(',', ', ')}><>${attribute}:`,
+    name,
+    type: name.endsWith('_total') ? 'COUNTER' : 'GAUGE',
+  }));
+  return `${JSON.stringify({ includeObjectNames: readings.map(([bean]) => bean), rules }, null, 2)}\n`;
+}

@@ -1,0 +1,35 @@
+import { Panel, Series } from '../../core/model/metrics';
+import { byConsumerGroup, inSyncCopies } from './alerts';
+
+/** Lists the charts of a cluster. */
+export function rocketMqPanels(series: Series): readonly Panel[] {
+  const inAndOut = (title: string, unit: Panel['unit'], metric: string): Panel => ({
+    title,
+    unit,
+    queries: ['in', 'out'].map((way) => ({
+      expression: `sum by (service) (rate(${series(`${metric}_${way}_total`, { is_system: 'false' })}[1m]))`,
+      legend: `{service} ${way}`,
+    })),
+  });
+  const largest = (title: string, metric: string): Panel => ({
+    title,
+    unit: 'count',
+    queries: [{ expression: `topk(10, ${byConsumerGroup(series(metric))})`, legend: '{consumer_group}' }],
+  });
+  return [
+    inAndOut('Messages', 'per second', 'rocketmq_messages'),
+    inAndOut('Bytes of messages', 'bytes per second', 'rocketmq_throughput'),
+    largest('Largest consumer lags', 'brokers_rocketmq_consumer_lag'),
+    largest('Unread dead letters', 'brokers_rocketmq_dead_letters'),
+    {
+      title: 'Copies in sync',
+      unit: 'count',
+      queries: [{ expression: inSyncCopies(series), legend: '{service}' }],
+    },
+    {
+      title: 'Not yet flushed',
+      unit: 'bytes',
+      queries: [{ expression: series('rocketmq_storage_flush_behind_bytes'), legend: '{host} {service}' }],
+    },
+  ];
+}

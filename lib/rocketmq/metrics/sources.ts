@@ -1,0 +1,41 @@
+/** Tells monitoring where the metrics of RocketMQ come from. */
+import { HostSpec } from '../../core/model/host';
+import { MetricsEndpoint } from '../../core/model/metrics';
+import { SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/service';
+import { pythonScript } from '../../core/node/script';
+import { METRICS_PORT_NAME } from '../ports';
+
+const REPORT = 'rocketmq-report';
+/** Leaves out histograms and most series by topic. */
+const KEPT = [
+  'rocketmq_(messages|throughput)_(in|out)_total',
+  'rocketmq_(broker_permission|proxy_up|send_to_dlq_messages_total)',
+  'rocketmq_storage_(dispatch|flush)_behind_bytes',
+  'role',
+];
+
+/** Lists the pages of brokers, proxies and controllers. A name server without a controller has none. */
+export function endpointsOf(hosts: readonly HostSpec[]): readonly MetricsEndpoint[] {
+  return hosts.flatMap(({ name, address, services }) =>
+    services.flatMap(({ name: service, ports }) =>
+      ports
+        .filter((port) => port.name === METRICS_PORT_NAME)
+        .map(({ from: port }) => ({ name: service, host: { name, address }, service, port, keep: KEPT })),
+    ),
+  );
+}
+
+/**
+ * Has a server report what no page has.
+ * @param seconds time between two runs, by the action of the script
+ */
+export function withReports(server: ServiceSpec, seconds: Readonly<Record<string, number>>): ServiceSpec {
+  return {
+    ...server,
+    scripts: [...server.scripts, pythonScript(REPORT)],
+    reports: Object.entries(seconds).map(([subject, everySeconds]) => ({
+      command: [`${SCRIPTS_DIRECTORY}/${REPORT}`, subject],
+      everySeconds,
+    })),
+  };
+}

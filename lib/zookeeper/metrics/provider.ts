@@ -1,0 +1,52 @@
+import { GivenProperty } from '../../core/config/given-properties';
+import { additionsTo, renderProperties } from '../../core/config/properties';
+import { ErrorSubject } from '../../core/model/errors';
+import { HostAlias } from '../../core/model/host';
+import { MetricsEndpoint } from '../../core/model/metrics';
+import { tcpPort } from '../../core/model/ports';
+import { ServiceSpec } from '../../core/model/service';
+import { ZOOKEEPER_PORTS } from '../ports';
+import { ZOOKEEPER } from '../product';
+
+const ARCHIVE = '/opt/zookeeper/lib/zookeeper-prometheus-metrics-*.jar';
+const PROVIDER = {
+  'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+  'metricsProvider.httpPort': ZOOKEEPER_PORTS.metrics,
+  'metricsProvider.exportJvmInfo': true,
+};
+/** A busy member queues a million samples by default, in the heap that its znodes need. */
+const DEFAULTS = { 'metricsProvider.maxQueueSize': 10_000 };
+const WAYS = Object.fromEntries(Object.keys(PROVIDER).map((name) => [name, 'leave it out, watch sets it']));
+/** The provider has a thousand series, and gives their names no prefix. */
+const KEPT = [
+  'jvm_(info|memory_.*|gc_.*)',
+  '(commit|proposal|znode|ephemerals|watch)_count',
+  '(readlatency|updatelatency|fsynctime)_(count|sum)',
+  'approximate_data_size|num_alive_connections|outstanding_requests|synced_followers',
+];
+
+/**
+ * Renders the lines of `zoo.cfg` that turn ZooKeeper's provider on, unless the user has given them.
+ * @throws ValidationError for a given property that contradicts them
+ */
+export function renderProviderLines(subject: ErrorSubject, given: readonly GivenProperty[]): string {
+  additionsTo(subject, PROVIDER, given, WAYS);
+  const missing = Object.entries({ ...PROVIDER, ...DEFAULTS }).filter(([name]) =>
+    given.every((each) => each.name !== name),
+  );
+  return renderProperties(subject, Object.fromEntries(missing));
+}
+
+/** Gives a member what the provider needs beside its lines. */
+export function withProvider(member: ServiceSpec): ServiceSpec {
+  return {
+    ...member,
+    imageNeeds: { ...member.imageNeeds, [`the metrics provider ${ARCHIVE}`]: `ls ${ARCHIVE}` },
+    ports: [...member.ports, tcpPort('metrics', ZOOKEEPER_PORTS.metrics, 'operators')],
+  };
+}
+
+/** Describes the page of one member. */
+export function endpointOf(host: HostAlias): MetricsEndpoint {
+  return { name: 'member', host, service: ZOOKEEPER.kind, port: ZOOKEEPER_PORTS.metrics, keep: KEPT };
+}
