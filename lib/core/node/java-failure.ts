@@ -14,11 +14,11 @@ export const ROOT_CAUSE: FailurePattern = {
 /** Begins the stack trace in a line of JSON. */
 const JSON_TRACE = '"exception":"(?!")';
 const JSON_ROOT_CAUSE: FailurePattern = {
-  pattern: String.raw`${JSON_TRACE}(?![^]*?${JSON_TRACE})(?:.*\\nCaused by: )?(?<reason>(?:[^"\\]|\\[^n])+)`,
+  pattern: String.raw`${JSON_TRACE}(?![^]*?(?:${JSON_TRACE}|\n${FRAME}))(?:.*\\nCaused by: )?(?<reason>(?:[^"\\]|\\[^n])+)`,
   fatal: false,
 };
 
 /** Finds why a Java server has ended. Java prints an exception that nobody catches as text, whatever the format. */
 export function javaFailures(format: LogFormat = 'text'): readonly FailurePattern[] {
-  return format === 'json' ? [ROOT_CAUSE, JSON_ROOT_CAUSE] : [ROOT_CAUSE];
+  return format === 'json' ? [JSON_ROOT_CAUSE, ROOT_CAUSE] : [ROOT_CAUSE];
 }

@@ -1,7 +1,7 @@
 import { LogFormat } from '../../core/model/log-format';
 
 const JSON_MEMBERS = [
-  '"time":"%d{ISO8601_OFFSET_DATE_TIME_HHCMM}"',
+  `"time":"%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX}{UTC}"`,
   '"level":"%p"',
   '"logger":"%c"',
   '"message":"%enc{%m}{JSON}"',
