@@ -1,0 +1,17 @@
+import { GroupSpec } from '../../../lib/core/model/host';
+import { isExporter } from '../../../lib/core/model/metrics';
+import { ServiceSpec } from '../../../lib/core/model/service';
+
+/** Lets the kernel wake a sleeping thread 10 ms late. Threads of RocketMQ poll every millisecond. */
+const SLACK = ['/bin/sh', '-c', 'echo 10000000 >/proc/self/timerslack_ns; exec "$@"', 'sh'];
+
+/** Gives the servers of a group a Java that compiles and polls less, on the package's own image. */
+export function frugalJava(group: GroupSpec): GroupSpec {
+  return { ...group, hosts: group.hosts.map((host) => ({ ...host, services: host.services.map(frugal) })) };
+}
+
+function frugal(service: ServiceSpec): ServiceSpec {
+  if (isExporter(service.name)) return service;
+  const environment = { ...service.environment, JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1' };
+  return { ...service, command: [...SLACK, ...service.command], environment };
+}

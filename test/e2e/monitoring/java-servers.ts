@@ -1,0 +1,45 @@
+import { spawn } from 'node:child_process';
+import { expect } from 'vitest';
+import { must, run } from '../../../scripts/command';
+import { MonitoredPlace } from '../apps/monitored-stack';
+import { expectNoLoss } from '../support/steady-traffic';
+import { ITrafficClient, Traffic } from '../traffic/traffic';
+import { Watched } from './watched';
+
+/** Adds `watch` under the traffic of `client`. Expects that each of `servers` starts once, and nothing is lost. */
+export async function expectOneRoll(
+  watched: Pick<Watched<MonitoredPlace>, 'toldOf'>,
+  client: ITrafficClient,
+  servers: readonly string[],
+): Promise<void> {
+  const traffic = await Traffic.start(client);
+  const events = spawn('docker', ['events', '--filter=event=start', '--format={{.Actor.Attributes.name}}']);
+  let started = '';
+  events.stdout.setEncoding('utf8').on('data', (text: string) => (started += text));
+  try {
+    await watched.toldOf({ isWatched: true });
+    await expectNoLoss('watch', traffic);
+  } finally {
+    events.kill();
+    await client.close();
+  }
+  const restarted = started.split('\n').filter((name) => servers.includes(name));
+  expect(restarted.sort()).toEqual([...servers].sort());
+}
+
+/** Expects that `servers` log JSON, beside a few lines of their start scripts and of Java itself. */
+export async function expectJsonLogs(servers: readonly string[]): Promise<void> {
+  for (const server of servers) {
+    const lines = (await run('docker', ['logs', server])).stdout.trim().split('\n');
+    const events = lines.filter((line) => line.startsWith('{')).map((line): unknown => JSON.parse(line));
+    expect(events.length, server).toBeGreaterThan(5);
+    expect(events[0]).toMatchObject({ time: expect.stringMatching(/^\d{4}-.*T.*Z$/) as string });
+    const others = lines.filter((line) => !line.startsWith('{'));
+    expect(others.length, `${server}: ${others.join('\n')}`).toBeLessThan(10);
+  }
+}
+
+/** Kills containers. The engine does not start them again. */
+export async function kill(...containers: readonly string[]): Promise<void> {
+  await must('docker', 'kill', ...containers);
+}
