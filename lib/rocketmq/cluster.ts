@@ -310,7 +310,7 @@ export class RocketMqCluster
       product: ROCKETMQ.kind,
       endpoints: endpointsOf(this.groupSpec().hosts),
       alerts: (series) => rocketMqAlerts(series, cluster),
-      panels: rocketMqPanels,
+      panels: (series) => rocketMqPanels(series, cluster),
     };
   }
 

@@ -308,6 +308,19 @@ export const TABLE = [
     ],
   },
   { suite: 'scenario', runs: 'alone', affectedBy: [...ZOOKEEPER, ...ECS], files: e2e('zookeeper-machines') },
+  { suite: 'scenario', runs: 'alone', affectedBy: [...MONITORING, ...KAFKA], files: e2e('monitoring/kafka') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...MONITORING, ...ZOOKEEPER],
+    files: e2e('monitoring/zookeeper'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...MONITORING, ...ROCKETMQ],
+    files: e2e('monitoring/rocketmq'),
+  },
   {
     suite: 'scenario',
     runs: 'alone',

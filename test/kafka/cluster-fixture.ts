@@ -35,7 +35,7 @@ export interface Made {
 /** Makes the cluster `kafka` on Docker. */
 export function made(props: Partial<KafkaClusterProps> = {}): Made {
   const scope = stack();
-  const images = Images.onEngine({ kafka: 'kafka:test', proxy: 'proxy:test' });
+  const images = Images.onEngine({ kafka: 'kafka:test', proxy: 'proxy:test', exporter: 'exporter:test' });
   const platform = new KeepingPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
   const cluster = new KafkaCluster(scope, 'kafka', { platform, ...props });
   const groups = () => platform.specs.map((spec) => spec());

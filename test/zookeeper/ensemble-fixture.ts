@@ -19,7 +19,7 @@ export interface Made {
 /** Makes the ensemble `zookeeper` on Docker. */
 export function made(props: Partial<ZooKeeperEnsembleProps> = {}): Made {
   const scope = stack();
-  const images = Images.onEngine({ zookeeper: 'zookeeper:test' });
+  const images = Images.onEngine({ zookeeper: 'zookeeper:test', exporter: 'exporter:test' });
   const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
   const place = vi.spyOn(platform, 'place');
   const ensemble = new ZooKeeperEnsemble(scope, 'zookeeper', { platform, ...props });

@@ -5,23 +5,16 @@ const ESCAPES = [
   [String.raw`\t`, String.raw`\\t`],
   [String.raw`[\x00-\x1f]`, '?'],
 ] as const;
+const MEMBERS = [
+  `"time":"%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX",UTC}"`,
+  '"level":"%p"',
+  '"logger":"%c"',
+  `"message":"${escaped('%m')}"`,
+  `"exception":"${escaped('%ex{5}')}"`,
+];
 
-/**
- * Returns a pattern of Logback that writes one JSON object a line. It needs no encoder beyond Logback's own.
- * @param message conversion that gives the text of an event
- */
-export function logbackJsonPattern(message = '%m'): string {
-  const members = {
-    time: `%d{"yyyy-MM-dd'T'HH:mm:ss.SSSXXX",UTC}`,
-    level: '%p',
-    logger: '%c',
-    message: escaped(message),
-    exception: escaped('%ex{5}'),
-  };
-  const texts = Object.entries(members).map(([name, conversion]) => `"${name}":"${conversion}"`);
-  // Without %nopex, Logback appends the stack trace once more.
-  return `{${texts.join(',')}}%nopex%n`;
-}
+/** Has Logback write one JSON object a line, without an encoder of its own. `%nopex` drops a second stack trace. */
+export const LOGBACK_JSON_PATTERN = `{${MEMBERS.join(',')}}%nopex%n`;
 
 function escaped(conversion: string): string {
   return ESCAPES.reduce((inner, [found, put]) => `%replace(${inner}){'${found}','${put}'}`, conversion);

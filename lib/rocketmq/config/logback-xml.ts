@@ -1,18 +1,25 @@
-import { logbackJsonPattern } from '../../core/config/logback-json';
+import { LOGBACK_JSON_PATTERN } from '../../core/config/logback-json';
 
 /** A server prefers this name to that of the settings for its log files, which each start writes. */
 export const LOGBACK_PATH = '/opt/rocketmq/conf/rmq.logback-test.xml';
 
 /** Loggers that write a line for each request, connection or second. */
-const BUSY_LOGGERS = ['AuthAudit', 'ProxyWatermark', 'Remoting', 'Stats', 'Traffic', 'WaterMark'];
-/** A server logs its settings and those of its users. This drops such a line from its first secret on. */
-const MESSAGE = String.raw`%replace(%m){'(?is)(password|secretKey|Credentials|initAuthenticationUser)\W.*','$1 ...'}`;
+const BUSY_LOGGERS = [
+  'AuthAudit',
+  'NamesrvWaterMark',
+  'Pop',
+  'ProxyWatermark',
+  'Remoting',
+  'Stats',
+  'Traffic',
+  'WaterMark',
+];
 
 /** Sends all logs of a server as JSON to the container's output, where the engine rotates them. */
 export const JSON_LOGBACK_XML = `<configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
-      <pattern>${logbackJsonPattern(MESSAGE)}</pattern>
+      <pattern>${LOGBACK_JSON_PATTERN}</pattern>
     </encoder>
   </appender>
 ${BUSY_LOGGERS.map((name) => `  <logger name="Rocketmq${name}" level="WARN"/>`).join('\n')}

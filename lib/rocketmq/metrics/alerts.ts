@@ -1,9 +1,6 @@
 import { AlertRule, Series } from '../../core/model/metrics';
 import { RocketMqConsumerGroupAlarm } from '../declarations/consumer-group';
 
-/** Value of a controller's metric `role` while it leads. */
-const LEADER = 3;
-
 /** Holds what the alerts know of a cluster. */
 export interface WatchedCluster {
   readonly name: string;
@@ -80,7 +77,7 @@ function brokerAlerts(series: Series, { copies, hasControllers }: WatchedCluster
 function controllerAlert(series: Series): AlertRule {
   return {
     name: 'NoActiveController',
-    expression: `max(${series('role')}) < ${LEADER}`,
+    expression: `max(${series('brokers_rocketmq_controller_active')}) == 0`,
     forSeconds: 30,
     severity: 'critical',
     summary: {

@@ -1,8 +1,8 @@
 import { Panel, Series } from '../../core/model/metrics';
-import { byConsumerGroup, inSyncCopies } from './alerts';
+import { byConsumerGroup, inSyncCopies, WatchedCluster } from './alerts';
 
 /** Lists the charts of a cluster. */
-export function rocketMqPanels(series: Series): readonly Panel[] {
+export function rocketMqPanels(series: Series, { hasControllers }: WatchedCluster): readonly Panel[] {
   const inAndOut = (title: string, unit: Panel['unit'], metric: string): Panel => ({
     title,
     unit,
@@ -30,6 +30,23 @@ export function rocketMqPanels(series: Series): readonly Panel[] {
       title: 'Not yet flushed',
       unit: 'bytes',
       queries: [{ expression: series('rocketmq_storage_flush_behind_bytes'), legend: '{host} {service}' }],
+    },
+    ...(hasControllers ? controllerPanels(series) : []),
+  ];
+}
+
+function controllerPanels(series: Series): readonly Panel[] {
+  const heard = `max by (broker_set) (${series('active_broker_num')})`;
+  return [
+    {
+      title: 'Active controller',
+      unit: 'count',
+      queries: [{ expression: series('brokers_rocketmq_controller_active'), legend: '{host}' }],
+    },
+    {
+      title: 'Brokers that the controllers hear',
+      unit: 'count',
+      queries: [{ expression: heard, legend: '{broker_set}' }],
     },
   ];
 }

@@ -11,7 +11,7 @@ const KEPT = [
   'rocketmq_(messages|throughput)_(in|out)_total',
   'rocketmq_(broker_permission|proxy_up|send_to_dlq_messages_total)',
   'rocketmq_storage_(dispatch|flush)_behind_bytes',
-  'role',
+  'active_broker_num|election_total',
 ];
 
 /** Lists the pages of brokers, proxies and controllers. A name server without a controller has none. */

@@ -1,7 +1,7 @@
 #!/usr/bin/env -S python3 -B
 # rocketmq-report ACTION
 # Prints the metrics of this server that RocketMQ lacks, in Prometheus's text format.
-#   masters     for a name server: whether each broker group has a master
+#   masters     for a name server: whether each broker group has a master, and whether its controller leads
 #   copies      for a broker: whether its disk is full; for a master also the size of its in-sync set
 #   consumers   for a master: the lag and the unread dead letters of each consumer group
 # RocketMQ's own metric forgets the lag of a group whose consumers are all gone.
@@ -35,6 +35,11 @@ def masters() -> None:
     for group in CLUSTER["groups"]:
         has_master = "0" in remoting.registered(CLUSTER["nameServers"][HOST], group)
         print(f'brokers_rocketmq_has_master{{broker_group="{group}"}} {int(has_master)}')
+    # RocketMQ's own metric `role` sums up changes, and misses those before its page opens.
+    if HOST in CLUSTER["controllers"]:
+        with contextlib.suppress(OSError, Trouble):
+            info = remoting.told(CLUSTER["controllers"][HOST], remoting.CONTROLLER_INFO)
+            print("brokers_rocketmq_controller_active", int(info.get("isLeader") == "true"))
 
 
 def in_sync() -> int:

@@ -1,10 +1,10 @@
-import { logbackJsonPattern } from '../../core/config/logback-json';
+import { LOGBACK_JSON_PATTERN } from '../../core/config/logback-json';
 import { LogFormat } from '../../core/model/log-format';
 import { HOME } from './zoo-cfg';
 
 const PATTERNS: Readonly<Record<LogFormat, string>> = {
   text: String.raw`[%d] %p %m \(%c{0}\)%n%ex{5}`,
-  json: logbackJsonPattern(),
+  json: LOGBACK_JSON_PATTERN,
 };
 
 /**

@@ -27,14 +27,14 @@ export async function expectOneRoll(
   expect(restarted.sort()).toEqual([...servers].sort());
 }
 
-/** Expects that `servers` log JSON, beside a few lines of their start scripts and of Java itself. */
+/** Expects that `servers` log JSON, beside a few lines of their start scripts and the stack traces that Java prints. */
 export async function expectJsonLogs(servers: readonly string[]): Promise<void> {
   for (const server of servers) {
     const lines = (await run('docker', ['logs', server])).stdout.trim().split('\n');
     const events = lines.filter((line) => line.startsWith('{')).map((line): unknown => JSON.parse(line));
     expect(events.length, server).toBeGreaterThan(5);
     expect(events[0]).toMatchObject({ time: expect.stringMatching(/^\d{4}-.*T.*Z$/) as string });
-    const others = lines.filter((line) => !line.startsWith('{'));
+    const others = lines.filter((line) => !/^(?:[{\t]|java\.|Caused by)/.test(line));
     expect(others.length, `${server}: ${others.join('\n')}`).toBeLessThan(10);
   }
 }

@@ -87,5 +87,5 @@ it('shows no secret', () => watched.expectNoSecrets());
 
 it('tells that no controller is active', async () => {
   await kill(controller(1), controller(2));
-  await watched.fires('NoActiveController');
+  expect((await watched.fires('NoActiveController')).labels['severity']).toBe('critical');
 });

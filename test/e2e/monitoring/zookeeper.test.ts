@@ -69,10 +69,10 @@ it('tells of requests that wait for a disk', async () => {
   await startTraffic();
   // The majority needs both members that are left.
   await must('docker', 'exec', member(2), 'bash', '-c', HANG_DISK);
-  await watched.fires('RequestsStalled', 240);
+  expect((await watched.fires('RequestsStalled', 240)).labels['severity']).toBe('critical');
 });
 
 it('tells of an ensemble without a leader', async () => {
   await kill(member(2));
-  await watched.fires('EnsembleWithoutLeader');
+  expect((await watched.fires('EnsembleWithoutLeader')).labels['severity']).toBe('critical');
 });

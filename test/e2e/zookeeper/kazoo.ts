@@ -7,7 +7,7 @@ import { DeployedEnsemble } from './deployed-ensemble';
 export type Kazoo = (ids: readonly number[], ...job: readonly (string | number)[]) => Promise<string>;
 
 /** Installs kazoo in the folder of `ensemble`. */
-export async function installKazoo(ensemble: Pick<DeployedEnsemble, "directory" | "login">): Promise<Kazoo> {
+export async function installKazoo(ensemble: Pick<DeployedEnsemble, 'directory' | 'login'>): Promise<Kazoo> {
   const programs = await installPythonPackages(ensemble.directory, 'kazoo==2.11.0', 'pure-sasl==0.6.2');
   return async (ids, ...job) => {
     const { servers, password } = await ensemble.login();

@@ -1,6 +1,6 @@
 import { FIRST_ALERT } from '../../../lib/proxy/proxy-service';
 import { BOOT_FAILURES } from '../../../lib/rabbitmq/boot-failures';
-import { ROOT_CAUSE } from '../../../lib/core/node/java-failure';
+import { javaFailures, ROOT_CAUSE } from '../../../lib/core/node/java-failure';
 import { failedStartIn, reasonIn } from '../../../lib/rollout/agent/reason';
 
 const bootFailure = (text: string) => failedStartIn(text, BOOT_FAILURES);
@@ -95,6 +95,31 @@ describe('the reason why a server of RocketMQ does not start', () => {
 
   it('proves no failed start of a server that runs again', () => {
     expect(failedStartIn(log('java.io.IOException: reset', ...calls), [ROOT_CAUSE])).toBeUndefined();
+  });
+
+  describe('in a log of JSON', () => {
+    const event = (message: string, ...trace: readonly string[]): string =>
+      JSON.stringify({ level: 'ERROR', message, exception: trace.map((line) => `${line}\n`).join('') });
+    const reasonOf = (...lines: readonly string[]) => reasonIn(log(...lines), javaFailures('json'));
+    const survived = event('goes on', 'java.io.IOException: reset', ...calls);
+    const causes = [
+      'Caused by: java.io.IOException: no port',
+      ...calls,
+      'Caused by: java.net.BindException: in use',
+    ];
+    const fatal = event('ends', 'java.lang.RuntimeException: no start', ...calls, ...causes, ...calls);
+
+    it('is the root cause of the last exception', () => {
+      expect(reasonOf(survived, fatal, event('"exception":"none"'))).toBe('java.net.BindException: in use');
+      expect(reasonOf(fatal, survived)).toBe('java.io.IOException: reset');
+      expect(reasonOf(event('serves'))).toBeUndefined();
+    });
+
+    it('is the later one beside a stack trace that Java has printed as text', () => {
+      const printed = ['java.lang.Error: uncaught', ...calls];
+      expect(reasonOf(survived, ...printed)).toBe('java.lang.Error: uncaught');
+      expect(reasonOf(...printed, fatal)).toBe('java.net.BindException: in use');
+    });
   });
 
   it('is none where the log has no exception, or its begin is cut off', () => {

@@ -1,0 +1,67 @@
+import { KafkaCluster } from '../../../lib';
+import { RuleCases } from './rule-cases';
+
+const controller = (metric: string, host: number): string =>
+  `kafka_controller_${metric}{host="kafka-${host}",service="controller"}`;
+const broker = (metric: string, host = 1, more = ''): string =>
+  `${metric}{host="kafka-${host}",service="broker"${more}}`;
+const lag = (topic: string, host = 1): string =>
+  broker('brokers_kafka_consumer_lag', host, `,consumer_group="billing",topic="${topic}"`);
+/** Is 0 on two brokers, and then 2 on both. */
+const counted = (metric: string) => ({
+  healthy: { [broker(metric, 1)]: 0, [broker(metric, 2)]: 0 },
+  faulty: { [broker(metric, 1)]: 2, [broker(metric, 2)]: 2 },
+});
+const pool = (name: string): string => broker('jvm_memory_pool_used_bytes', 1, `,pool="${name}"`);
+const HEAP = { [broker('jvm_memory_max_bytes', 1, ',area="heap"')]: 1000 };
+const ELECTED = { [controller('active', 1)]: 1, [controller('active', 2)]: 0 };
+const STOPS = broker('brokers_kafka_stops_producers');
+
+export const CASES: RuleCases = {
+  declare: (stack, platform) => {
+    const kafka = new KafkaCluster(stack, 'kafka', { platform });
+    kafka.addTopic('orders', { alarm: { consumerLag: 100 } });
+    kafka.addTopic('clicks.v1', { alarm: { consumerLag: 5000 } });
+    kafka.addTopic('logs');
+    return kafka;
+  },
+  cases: {
+    NoActiveController: [
+      { healthy: ELECTED, faulty: { [controller('active', 1)]: undefined } },
+      // An election is no failure.
+      { healthy: { [controller('active', 1)]: '1x118 0 0' }, faulty: { [controller('active', 1)]: 0 } },
+    ],
+    PartitionWithoutLeader: {
+      // Only the active controller counts.
+      healthy: {
+        ...ELECTED,
+        [controller('offline_partitions', 1)]: 0,
+        [controller('offline_partitions', 2)]: 4,
+      },
+      faulty: { [controller('offline_partitions', 1)]: 1 },
+    },
+    PartitionStalled: counted('kafka_server_under_min_isr_partitions'),
+    PartitionUnderReplicated: counted('kafka_server_under_replicated_partitions'),
+    WritesStopped: { healthy: { [STOPS]: 0 }, faulty: { [STOPS]: 1 } },
+    HeapLow: [
+      {
+        healthy: { ...HEAP, [pool('G1 Old Gen')]: 790, [pool('G1 Eden Space')]: 200 },
+        faulty: { [pool('G1 Old Gen')]: 820 },
+      },
+      // The collector has reclaimed it.
+      {
+        healthy: { ...HEAP, [pool('G1 Old Gen')]: '850x114 300 850x4' },
+        faulty: { [pool('G1 Old Gen')]: 850 },
+      },
+    ],
+    ConsumerLag: [
+      { healthy: { [lag('orders')]: 99, [lag('logs')]: 1e6 }, faulty: { [lag('orders')]: 100 } },
+      { healthy: { [lag('clicks.v1')]: 4999 }, faulty: { [lag('clicks.v1')]: 5000 } },
+      // Two brokers report a group that moves.
+      {
+        healthy: { [lag('orders', 1)]: 60, [lag('orders', 2)]: 60 },
+        faulty: { [lag('orders', 1)]: 100, [lag('orders', 2)]: 101 },
+      },
+    ],
+  },
+};

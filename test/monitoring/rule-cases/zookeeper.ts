@@ -1,0 +1,31 @@
+import { ZooKeeperEnsemble } from '../../../lib';
+import { RuleCases } from './rule-cases';
+
+const of = (metric: string, host = 1, more = ''): string =>
+  `${metric}{host="zookeeper-${host}",service="zookeeper"${more}}`;
+const [FOLLOWERS, PROPOSALS, COMMITS] = [of('synced_followers'), of('proposal_count'), of('commit_count')];
+const WAITING = of('outstanding_requests', 2);
+const OLD = of('jvm_memory_pool_bytes_used', 1, ',pool="G1 Old Gen"');
+const STUCK = { [FOLLOWERS]: 4, [WAITING]: 7, [PROPOSALS]: 105, [COMMITS]: 100 };
+
+export const CASES: RuleCases = {
+  declare: (stack, platform) => new ZooKeeperEnsemble(stack, 'zookeeper', { platform, hosts: 5 }),
+  cases: {
+    EnsembleWithoutLeader: {
+      healthy: { [of('jvm_info', 1)]: 1, [of('jvm_info', 2)]: 1, [FOLLOWERS]: 2 },
+      faulty: { [FOLLOWERS]: undefined },
+    },
+    FollowersMissing: { healthy: { [FOLLOWERS]: 4 }, faulty: { [FOLLOWERS]: 3 } },
+    RequestsStalled: [
+      // Busy with writes, busy with reads, idle, and no longer the leader.
+      { healthy: { ...STUCK, [PROPOSALS]: '5+9x120', [COMMITS]: '0+9x120' }, faulty: STUCK },
+      { healthy: { ...STUCK, [COMMITS]: 105 }, faulty: STUCK },
+      { healthy: { ...STUCK, [WAITING]: 0 }, faulty: STUCK },
+      { healthy: { ...STUCK, [FOLLOWERS]: '4x10 stale' }, faulty: STUCK },
+    ],
+    HeapLow: {
+      healthy: { [of('jvm_memory_bytes_max', 1, ',area="heap"')]: 1000, [OLD]: 790 },
+      faulty: { [OLD]: 820 },
+    },
+  },
+};
