@@ -8,6 +8,7 @@ export const ZOOKEEPER_PORTS = {
   election: 3888,
   /** Members with empty disks agree on a new ensemble here. */
   founding: 3889,
-  /** Is open while the ensemble is watched. */
-  metrics: 7000,
 } as const;
+
+/** Port of the metrics of a watched member. */
+export const METRICS_PORT = 7000;

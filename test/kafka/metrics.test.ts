@@ -1,4 +1,4 @@
-import { Peer } from '../../lib';
+import { KafkaTopicAlarm, Peer } from '../../lib';
 import { seriesOf } from '../../lib/core/model/promql';
 import { made } from './cluster-fixture';
 
@@ -55,7 +55,7 @@ describe('a watched Kafka cluster', () => {
     [{ consumerLag: 0 }, 'alarm.consumerLag must be a whole number from 1, got 0'],
     [{ consumerlag: 5 }, 'consumerLag'],
   ])('refuses the alarm %j', (alarm, message) => {
-    expect(() => made().cluster.addTopic('orders', { alarm })).toThrow(message);
+    expect(() => made().cluster.addTopic('orders', { alarm: alarm as KafkaTopicAlarm })).toThrow(message);
   });
 });
 

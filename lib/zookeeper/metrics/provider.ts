@@ -5,13 +5,13 @@ import { HostAlias } from '../../core/model/host';
 import { MetricsEndpoint } from '../../core/model/metrics';
 import { tcpPort } from '../../core/model/ports';
 import { ServiceSpec } from '../../core/model/service';
-import { ZOOKEEPER_PORTS } from '../ports';
+import { METRICS_PORT } from '../ports';
 import { ZOOKEEPER } from '../product';
 
 const ARCHIVE = '/opt/zookeeper/lib/zookeeper-prometheus-metrics-*.jar';
 const PROVIDER = {
   'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
-  'metricsProvider.httpPort': ZOOKEEPER_PORTS.metrics,
+  'metricsProvider.httpPort': METRICS_PORT,
   'metricsProvider.exportJvmInfo': true,
 };
 /** A busy member queues a million samples by default, in the heap that its znodes need. */
@@ -42,11 +42,11 @@ export function withProvider(member: ServiceSpec): ServiceSpec {
   return {
     ...member,
     imageNeeds: { ...member.imageNeeds, [`the metrics provider ${ARCHIVE}`]: `ls ${ARCHIVE}` },
-    ports: [...member.ports, tcpPort('metrics', ZOOKEEPER_PORTS.metrics, 'operators')],
+    ports: [...member.ports, tcpPort('metrics', METRICS_PORT, 'operators')],
   };
 }
 
 /** Describes the page of one member. */
 export function endpointOf(host: HostAlias): MetricsEndpoint {
-  return { name: 'member', host, service: ZOOKEEPER.kind, port: ZOOKEEPER_PORTS.metrics, keep: KEPT };
+  return { name: 'member', host, service: ZOOKEEPER.kind, port: METRICS_PORT, keep: KEPT };
 }
