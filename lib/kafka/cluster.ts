@@ -207,7 +207,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     return { links: [{ kind: 'registers', from: this.nodes, to: controllers.map(hostOf), ports }] };
   }
 
-  /** Makes brokers and controllers offer metrics to `scraper`, dedicated controllers too. `watch` calls it. */
+  /** Makes all servers offer metrics to `scraper`, dedicated controllers too. `watch` calls it. */
   public override exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
     return [...super.exposeMetrics(scraper), ...(this.#dedicated?.exposeMetrics(scraper) ?? [])];
   }

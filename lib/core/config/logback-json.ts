@@ -1,4 +1,4 @@
-/** Replaces what a JSON string cannot hold. Logback would end an option at a quote, so the patterns name none. */
+/** Replaces what a JSON string cannot hold. A quote would end an option of Logback, so it is in hex. */
 const ESCAPES = [
   [String.raw`[\x22\x5c]`, String.raw`\\$0`],
   [String.raw`\n`, String.raw`\\n`],
@@ -13,7 +13,7 @@ const MEMBERS = [
   `"exception":"${escaped('%ex{5}')}"`,
 ];
 
-/** Has Logback write one JSON object a line, without an encoder of its own. `%nopex` drops a second stack trace. */
+/** Has Logback write one JSON object a line. `%nopex` drops a second stack trace. */
 export const LOGBACK_JSON_PATTERN = `{${MEMBERS.join(',')}}%nopex%n`;
 
 function escaped(conversion: string): string {

@@ -18,7 +18,7 @@ const JSON_ROOT_CAUSE: FailurePattern = {
   fatal: false,
 };
 
-/** Finds why a Java server has ended. Java prints an exception that nobody catches as text, whatever the format. */
+/** Finds why a Java server has ended. Java prints an uncaught exception as text in either format. */
 export function javaFailures(format: LogFormat = 'text'): readonly FailurePattern[] {
   return format === 'json' ? [JSON_ROOT_CAUSE, ROOT_CAUSE] : [ROOT_CAUSE];
 }

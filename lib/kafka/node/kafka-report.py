@@ -41,8 +41,8 @@ def committed(broker: Connection) -> dict[str, dict[Key, int]]:
 
 def offsets(leader: Connection, keys: Collection[Key], time: int) -> dict[Key, int]:
     found = {}
-    asked = {key: {"PartitionIndex": key[1], "CurrentLeaderEpoch": NO_EPOCH, "Timestamp": time} for key in keys}
-    for topics in cluster.by_topic(asked):
+    asked = {"CurrentLeaderEpoch": NO_EPOCH, "Timestamp": time}
+    for topics in cluster.by_topic({key: {"PartitionIndex": key[1], **asked} for key in keys}):
         request = [{"Name": name, "Partitions": each} for name, each in topics.items()]
         for topic in leader.ask("ListOffsets", ANY_ERROR, ReplicaId=CONSUMER, Topics=request)["Topics"]:
             for each in topic["Partitions"]:

@@ -87,7 +87,8 @@ def consumers() -> None:
             dead[topic.removeprefix(DEAD_LETTERS)] = min(counts)
     for metric, values in ("consumer_lag", lags), ("dead_letters", dead):
         for group, count in values.items():
-            print(f"brokers_rocketmq_{metric}{{consumer_group={json.dumps(group, ensure_ascii=False)}}} {count}")
+            # A broker takes only letters, digits and %|_- in the name of a group.
+            print(f'brokers_rocketmq_{metric}{{consumer_group="{group}"}} {count}')
 
 
 remoting.main({"masters": masters, "copies": copies, "consumers": consumers}[sys.argv[1]])

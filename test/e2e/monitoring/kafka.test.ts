@@ -69,7 +69,7 @@ it('tells of a full disk', async () => {
 
 it('tells of a heap that a cleaner fills, and of the partitions of a dead broker', async () => {
   const old = `jvm_memory_pool_used_bytes{pool="G1 Old Gen",host="${CLUSTER}-2",service="broker"}`;
-  const [{ value = 0 } = {}] = await watched.query(old);
+  const value = (await watched.query(old))[0]?.value ?? NaN;
   // The cleaner has a quarter of the heap so far.
   const buffer = Math.round(HEAP_MIB * 2 ** 20 * (0.86 + 0.25) - value);
   const entity = ['--entity-type=brokers', '--entity-name=2'];

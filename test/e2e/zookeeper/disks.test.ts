@@ -46,7 +46,7 @@ describe('a ZooKeeper ensemble', () => {
     expect(await ensemble.refused({ properties: PATIENT })).toContain(
       "add 'extendedTypesEnabled': true, 'autopurge.snapRetainCount': 50 to properties",
     );
-    const provider = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
+    const provider = 'com.example.OwnMetricsProvider';
     const properties = { ...KEEPING, 'metricsProvider.className': provider };
     expect(await ensemble.refused({ properties })).toContain(`the image has no class ${provider}`);
     expect(await containers(ensemble.names(...IDS))).toEqual(before);
