@@ -7,7 +7,8 @@ import { nodeScript } from '../core/node/script';
  * The network of a host with several services outlives each of them, and would keep the address.
  */
 export function addressGuard({ software, environment }: ServiceSpec): ServiceSpec {
-  const ready = ['test', '-e', '/run/brokers/started'];
+  // The shell ignores the options that a roll-out appends.
+  const ready = ['bash', '-c', 'test -e /run/brokers/started', 'ready'];
   return {
     name: 'address-guard',
     software: { ...software, label: 'Address guard' },
