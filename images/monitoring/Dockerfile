@@ -21,7 +21,7 @@ RUN apt-get update \
 
 # A file authorities.crt beside this one adds certificate authorities, such as that of a company's proxy.
 FROM python AS programs
-ARG GO_MIRROR=https://proxy.golang.org
+ARG GO_MIRROR=
 # COPY needs one file that exists. The brackets make the others optional.
 COPY Dockerfil[e] authorities.cr[t] /recipe/
 COPY --from=victoria-metrics /etc/passwd /victoria-metrics-pro[d] /taken/
