@@ -1,3 +1,9 @@
+export {
+  CloudMonitorAlarms,
+  type CloudMonitorAlarmsProps,
+  type CloudMonitorTarget,
+} from './cloud-monitor/alarms';
+export type { CloudMonitorContact } from './cloud-monitor/contacts';
 export { HaVip, type HaVipAttributes, type HaVipProps, type IHaVip } from './havip';
 export { LoadBalancer, type LoadBalancerProps } from './load-balancer';
 export {

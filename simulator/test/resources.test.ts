@@ -52,7 +52,7 @@ test('a resource of every type is wholly known once it exists, and then as plann
     const open = Object.keys(created).filter((name) => hasUnknown(created[name] ?? null));
     if (changed.length + open.length > 0) unsettled[type] = [...changed, ...open];
   }
-  expect(resources.size).toBe(70);
+  expect(resources.size).toBe(71);
   expect(unsettled).toEqual({});
 });
 

@@ -133,6 +133,11 @@ const RESERVED: Readonly<Record<string, Ways>> = {
     'server_id server_ip server_type port': SERVERS,
     server_group_id: FIXED,
   },
+  alicloud_cloud_monitor_service_metric_alarm_rule: {
+    contact_groups: 'use the options contactGroups and contacts',
+    webhook: 'use a contact, since an override would put the URL into cdktf.out',
+    'metric_alarm_rule_id rule_name namespace metric_name resources no_data_policy': FIXED,
+  },
   alicloud_pvtz_zone: { zone_name: 'use the option zoneName' },
   alicloud_pvtz_zone_attachment: { 'vpcs vpc_ids': 'use the option networks', zone_id: FIXED },
   alicloud_pvtz_zone_record: {

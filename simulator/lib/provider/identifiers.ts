@@ -35,6 +35,7 @@ const PREFIXES: Readonly<Record<string, string>> = {
  * `{a|b}`: the first of the two that is set; `#`: a part that the cloud makes up.
  */
 const COMPOSED: Readonly<Record<string, string>> = {
+  alicloud_cloud_monitor_service_metric_alarm_rule: '{metric_alarm_rule_id}',
   alicloud_cms_alarm_contact: '{alarm_contact_name}',
   alicloud_cms_alarm_contact_group: '{alarm_contact_group_name}',
   alicloud_cr_namespace: '{name}',

@@ -1,0 +1,82 @@
+// The package's root loads these bindings on first use. Most stacks make no contacts.
+import { cmsAlarmContact, cmsAlarmContactGroup } from '@cdktf/provider-alicloud';
+import { Construct } from 'constructs';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { assertOptions, defined } from '../../core/model/options';
+import { assertSecret, ISecret } from '../../core/model/secret';
+import { isUnresolved } from '../../core/model/unresolved';
+import { OPTIONS } from '../options.generated';
+
+/** A contact's name has at most 40 characters, and ends with its number. */
+const NAME = /^[\p{L}\d][\p{L}\d._-]{1,35}$/u;
+const FORMS = {
+  email: { form: /^[\w.+'=-]+@[a-z\d][a-z\d.-]*$/i, example: 'ops@example.com' },
+  phone: { form: /^\+?\d[\d-]{4,19}$/, example: '13800000000' },
+};
+
+/** Somebody whom CloudMonitor tells, in at least one way. */
+export interface CloudMonitorContact {
+  /** Gets alarms after its owner has followed the link in a first mail. @default none */
+  readonly email?: string;
+  /** Gets alarms after its owner has followed the link in a first message. @default none */
+  readonly phone?: string;
+  /** URL of a DingTalk robot that asks for no signature. It ends up in the state. @default none */
+  readonly dingTalkUrl?: ISecret;
+}
+
+/**
+ * Makes the contacts `NAME-1` and so on, and their group `name`.
+ * @returns the group's name as a token
+ * @throws ValidationError for a name that the cloud refuses, and for a contact that nothing reaches
+ */
+export function createContactGroup(
+  scope: Construct,
+  name: string,
+  contacts: readonly CloudMonitorContact[],
+  language: 'en' | 'zh',
+): string {
+  if (!NAME.test(name)) {
+    throw new ValidationError(
+      scope,
+      `name must have 2 to 36 letters, digits, . _ or -, got "${name}": choose another name`,
+    );
+  }
+  const describe = `Gets the alarms of ${name}`;
+  const made = contacts.map((contact, index) => {
+    assertContact(scope, `contacts[${index}]`, contact);
+    return new cmsAlarmContact.CmsAlarmContact(scope, `contact-${index + 1}`, {
+      alarmContactName: `${name}-${index + 1}`,
+      describe,
+      lang: language === 'zh' ? 'zh-cn' : 'en',
+      ...defined({
+        channelsMail: contact.email,
+        channelsSms: contact.phone,
+        channelsDingWebHook: contact.dingTalkUrl?.value,
+      }),
+    });
+  });
+  return new cmsAlarmContactGroup.CmsAlarmContactGroup(scope, 'contact-group', {
+    alarmContactGroupName: name,
+    describe,
+    contacts: made.map(({ id }) => id),
+  }).id;
+}
+
+function assertContact(subject: ErrorSubject, option: string, contact: CloudMonitorContact): void {
+  assertOptions(subject, contact, OPTIONS.CloudMonitorContact, option);
+  const { email, phone, dingTalkUrl: url } = contact;
+  if ((email ?? phone ?? url) === undefined)
+    throw new ValidationError(subject, `${option} must have email, phone or dingTalkUrl, got none: add one`);
+  for (const way of ['email', 'phone'] as const) {
+    const [given, { form, example }] = [contact[way], FORMS[way]];
+    if (given === undefined || form.test(given) || isUnresolved(given)) continue;
+    throw new ValidationError(subject, `${option}.${way} must look like ${example}, got "${given}"`);
+  }
+  if (url === undefined) return;
+  assertSecret(subject, `${option}.dingTalkUrl`, url);
+  if (url.reference === undefined && url.generated !== true) return;
+  throw new ValidationError(
+    subject,
+    `${option}.dingTalkUrl must be known to Terraform, got a ${url.generated === true ? 'generated' : 'fetched'} secret: use Secret.fromVariable(scope, id)`,
+  );
+}
