@@ -3,14 +3,18 @@ import { KAFKA_SETTINGS, KAFKA_TOPIC } from './kafka-settings';
 import { FRONT_ENDS } from './products';
 import {
   about,
+  alarm,
   flag,
+  logFormat,
   networks,
   oneOf,
+  path,
   properties,
   releaseSeries,
   section,
   text,
   texts,
+  threshold,
   whole,
 } from './values';
 
@@ -32,11 +36,6 @@ const clusterName = v.pipe(
 const userName = v.pipe(
   v.string(),
   v.regex(/^[A-Za-z][\w-]*$/, 'must be named with letters, digits, _ and -'),
-);
-/** No message may repeat the value, which could be a private key. */
-const path = v.pipe(
-  v.string('must be the path of a file'),
-  v.check((value) => !/[\r\n]|-----/.test(value), 'must be the path of a file, got its content'),
 );
 const removalPolicy = v.optional(
   about('With `delete`, removing the declaration later deletes its messages too.', oneOf('retain', 'delete')),
@@ -91,6 +90,7 @@ const COMMON = {
   readyTimeoutSeconds: v.optional(
     about('How long a deploy waits for the servers.', whole(1, 86_400, 'seconds')),
   ),
+  logFormat: v.optional(about("Format of the servers' logs. Defaults to the environment's.", logFormat)),
   settings: v.optional(about("Settings of the servers, by the product's own names.", properties)),
   tls: v.optional(
     about(
@@ -136,6 +136,10 @@ const RABBITMQ = section(
       overflow: v.optional(oneOf('drop-head', 'reject-publish', 'reject-publish-dlx')),
       singleActiveConsumer: v.optional(flag),
       arguments: v.optional(about('Further x-arguments.', properties)),
+      alarm: alarm({
+        backlog: threshold('Messages in the queue.'),
+        deadLetters: threshold('Messages in the queue that gets its dead letters.'),
+      }),
       removalPolicy,
     }),
     users: byName(

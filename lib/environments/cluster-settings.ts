@@ -14,12 +14,12 @@ export interface NamedCluster {
 /** Lists the clusters of an environment in the order of the file. */
 export function clustersOf({ clusters = {}, ...environment }: EnvironmentSettings): readonly NamedCluster[] {
   return Object.entries(clusters).map(([name, own]) => {
-    const { product, slot, hosts, instanceType, dataDiskGiB, frontEnd, clients } = own;
+    const { product, slot, hosts, instanceType, dataDiskGiB, frontEnd, clients, logFormat } = own;
     const version = 'version' in own ? own.version : undefined;
     const settings: EnvironmentSettings = {
       ...environment,
       architecture: product === 'rabbitmq' ? 'quorum' : product,
-      ...defined({ hosts, instanceType, dataDiskGiB, frontEnd, clients, version }),
+      ...defined({ hosts, instanceType, dataDiskGiB, frontEnd, clients, logFormat, version }),
     };
     return { name, slot, own, settings };
   });

@@ -1,8 +1,6 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { statSync } from 'node:fs';
 import { EcsPlatform } from '../alicloud/ecs-platform';
-import { ValidationError } from '../core/model/errors';
 import { defined } from '../core/model/options';
 import { ServerTlsOptions } from '../core/model/tls';
 import { Secret } from '../core/secret';
@@ -11,11 +9,12 @@ import { ClusterSettings } from './cluster-schema';
 import { clustersOf, NamedCluster } from './cluster-settings';
 import { ClusterPlace, EcsSite } from './ecs-site';
 import { addKafka } from './kafka-site';
+import { addMonitoring } from './monitoring-site';
 import { addRabbitMq } from './rabbitmq-site';
 import { addRocketMq } from './rocketmq-site';
 import { EnvironmentSettings } from './settings-schema';
 import { SiteMachines } from './site-machines';
-import { readText } from './text-file';
+import { existingFile, readText } from './text-file';
 import { addValkey } from './valkey-site';
 import { addZooKeeper } from './zookeeper-site';
 
@@ -46,6 +45,7 @@ export function buildClusters(stack: TerraformStack, environment: EnvironmentSet
         hosts,
         openFiles,
         readyTimeoutSeconds,
+        logFormat: settings.logFormat,
         settings: own.settings,
         tls: tlsOf(cluster, site),
       }),
@@ -54,6 +54,11 @@ export function buildClusters(stack: TerraformStack, environment: EnvironmentSet
     site.output('administrator_name', servers.administratorName);
     site.outputSecret('administrator_password', servers.administratorPassword);
   }
+  addMonitoring(
+    stack,
+    EcsSite.ofMonitoring(stack, machines, environment, stack.node.id),
+    stack.node.findAll(),
+  );
 }
 
 /**
@@ -87,13 +92,8 @@ function addCluster(place: ClusterPlace, own: ClusterSettings): ServerGroup {
 /** Reads the certificates. Terraform reads the key, or the nodes fetch it. */
 function tlsOf({ name, own: { tls } }: NamedCluster, site: EcsSite): ServerTlsOptions | undefined {
   if (tls === undefined) return undefined;
-  const existing = (setting: string, path: string): string => {
-    if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return path;
-    throw new ValidationError(
-      `clusters.${name}.tls.${setting}`,
-      `must name a file, got ${path}: write its path from the folder of cdktf.json`,
-    );
-  };
+  const existing = (setting: string, path: string): string =>
+    existingFile(`clusters.${name}.tls.${setting}`, path);
   const read = (setting: string, path: string): string => readText(existing(setting, path), path);
   const { serverName, plain } = tls;
   const authority = tls.authority === undefined ? undefined : read('authority', tls.authority);

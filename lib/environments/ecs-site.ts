@@ -11,6 +11,7 @@ import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { Listener } from '../core/listener';
 import { ValidationError } from '../core/model/errors';
+import { LogFormat } from '../core/model/log-format';
 import { Login } from '../core/model/login';
 import { defined } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
@@ -49,6 +50,7 @@ export interface ProductProps {
   readonly hosts?: number;
   readonly openFiles: number;
   readonly readyTimeoutSeconds?: number;
+  readonly logFormat?: LogFormat;
   readonly administrator: { readonly password?: Secret };
   readonly innerPassword?: Secret;
 }
@@ -101,6 +103,33 @@ export class EcsSite implements IOutputs {
     return new EcsSite(scope, machines, settings, { name, brokersName: `${name}-${kind}`, idPrefix });
   }
 
+  /** Returns the place of the monitoring host of the network `name`. */
+  public static ofMonitoring(
+    scope: Construct,
+    machines: SiteMachines,
+    settings: EnvironmentSettings,
+    name: string,
+    idPrefix = '',
+  ): EcsSite {
+    const own = `${name}-monitoring`;
+    return new EcsSite(scope, machines, settings, {
+      name: own,
+      brokersName: own,
+      idPrefix: `${idPrefix}monitoring_`,
+    });
+  }
+
+  /** Returns the place of the monitoring host beside the one cluster of `alone`. */
+  public forMonitoring(): EcsSite {
+    return EcsSite.ofMonitoring(
+      this.scope,
+      this.machines,
+      this.settings,
+      this.props.name,
+      this.props.idPrefix,
+    );
+  }
+
   /** Reads from the settings what the products beside RabbitMQ have in common. */
   public productProps(): ProductProps {
     const { platform, brokersName: name, settings } = this;
@@ -110,7 +139,11 @@ export class EcsSite implements IOutputs {
       openFiles: settings.openFiles,
       administrator: this.secret('password', 'administrator-password'),
       ...this.secret('innerPassword', 'inner-password'),
-      ...defined({ hosts: hostsOf(settings), readyTimeoutSeconds: settings.readyTimeoutSeconds }),
+      ...defined({
+        hosts: hostsOf(settings),
+        readyTimeoutSeconds: settings.readyTimeoutSeconds,
+        logFormat: settings.logFormat,
+      }),
     };
   }
 
@@ -155,6 +188,15 @@ export class EcsSite implements IOutputs {
   public secret<Name extends string>(prop: Name, secret: string): Partial<Record<Name, Secret>> {
     const found = fetchedSecret(this.settings, `${this.props.name}-${secret}`);
     return found === undefined ? {} : ({ [prop]: found } as Record<Name, Secret>);
+  }
+
+  /** Returns a secret that somebody else issues. It is a Terraform variable, unless the nodes fetch it. */
+  public givenSecret(secret: string, description: string): Secret {
+    const variable = `${this.props.idPrefix ?? ''}${secret.replaceAll('-', '_')}`;
+    return (
+      this.secret('found', secret).found ??
+      Secret.fromVariable(TerraformStack.of(this.scope), variable, description)
+    );
   }
 
   /** Outputs the value of a secret, or its name if the nodes fetch it. */

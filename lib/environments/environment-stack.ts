@@ -7,6 +7,7 @@ import { EcsSite } from './ecs-site';
 import { Environment } from './environments';
 import { serveKafka } from './kafka-site';
 import { buildLinkedSites } from './linked-sites';
+import { addMonitoring } from './monitoring-site';
 import { ProductName } from './products';
 import { createProvider, keepState } from './provider';
 import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
@@ -71,10 +72,9 @@ export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSet
 function buildCluster(stack: TerraformStack, settings: EnvironmentSettings): void {
   const { architecture, queues, quorumQueues } = settings;
   const site = EcsSite.alone(stack, settings, stack.node.id);
-  if (!isRabbitMq(architecture)) {
-    SERVE[architecture](stack, site);
-    return;
-  }
-  const { create } = RABBITMQ_ARCHITECTURES[architecture];
-  serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));
+  if (isRabbitMq(architecture)) {
+    const { create } = RABBITMQ_ARCHITECTURES[architecture];
+    serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));
+  } else SERVE[architecture](stack, site);
+  addMonitoring(stack, site.forMonitoring(), stack.node.findAll());
 }

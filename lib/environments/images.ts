@@ -1,6 +1,8 @@
 import { IImageSource, ImageName, Images } from '../core/images';
+import { EXPORTER } from '../core/watching/exporters';
+import { MONITORING } from '../monitoring/product';
 import { clustersOf } from './cluster-settings';
-import { pushedImages } from './image-names';
+import { pushedImages, SeriesImages } from './image-names';
 import { kindOf, seriesOf } from './settings';
 import { EnvironmentSettings } from './settings-schema';
 
@@ -11,12 +13,17 @@ import { EnvironmentSettings } from './settings-schema';
 export function environmentImages(settings: EnvironmentSettings): { readonly images?: IImageSource } {
   const { registry } = settings;
   if (registry === undefined) return {};
-  const nameOf = (kind: keyof typeof settings.images, series?: string): string =>
+  const nameOf = (kind: keyof SeriesImages, series?: string): string =>
     `${registry}/${settings.images[kind] ?? pushedImages(series)[kind]}`;
   const clusters =
     settings.clusters === undefined ? [settings] : clustersOf(settings).map((each) => each.settings);
   const rabbitmq: Record<string, string> = {};
   const names: Record<string, ImageName> = { proxy: nameOf('proxy') };
+  if (settings.monitoring !== undefined) {
+    names['exporter'] = `${registry}/${settings.images.exporter ?? `exporter:${EXPORTER.version}`}`;
+    names['monitoring'] =
+      `${registry}/${settings.images.monitoring ?? `monitoring:${MONITORING.defaultVersion.line}`}`;
+  }
   for (const cluster of clusters) {
     const kind = kindOf(cluster.architecture);
     if (kind === 'rabbitmq') rabbitmq[seriesOf(cluster)] = nameOf(kind, seriesOf(cluster));

@@ -8,6 +8,7 @@ import { createFederatedSites } from './architectures/federation';
 import { createShovelSites } from './architectures/shovel';
 import { SiteProps } from './architectures/site';
 import { EcsSite } from './ecs-site';
+import { addMonitoring } from './monitoring-site';
 import { createProvider, keepState } from './provider';
 import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
 import { fetchedSecret } from './secrets';
@@ -19,6 +20,7 @@ const EXCHANGE = 'events';
 
 interface Site {
   readonly name: string;
+  readonly scope: Construct;
   readonly provider: AlibabaCloudProvider;
   readonly ecs: EcsSite;
   readonly tags: Readonly<Record<string, string>>;
@@ -32,9 +34,11 @@ export function buildLinkedSites(stack: TerraformStack, settings: SitesSettings)
   if (first !== undefined) keepState(stack, first);
   const props = Object.fromEntries(sites.map(({ name, ecs }) => [name, rabbitMqProps(ecs)]));
   const clusters = createClusters(stack, settings, props);
-  for (const { name, ecs } of sites) {
+  for (const { name, scope, ecs } of sites) {
     const cluster = clusters.get(name);
-    if (cluster !== undefined) serveRabbitMq(ecs, cluster);
+    if (cluster === undefined) continue;
+    serveRabbitMq(ecs, cluster);
+    addMonitoring(scope, ecs.forMonitoring(), [cluster, ...scope.node.findAll()]);
   }
 }
 
@@ -43,7 +47,7 @@ function createSite(stack: TerraformStack, name: string, settings: EnvironmentSe
   const scope = new Construct(stack, `${name}-site`);
   useProvider(scope, provider);
   const ecs = EcsSite.alone(scope, settings, `${stack.node.id}-${name}`, `${name}_`);
-  return { name, provider, ecs, tags: settings.tags };
+  return { name, scope, provider, ecs, tags: settings.tags };
 }
 
 /** Every site with every other: links go from each to each. */

@@ -29,6 +29,7 @@ export function rabbitMqProps(site: EcsSite): SiteProps {
       memoryMiB: settings.memoryMiB,
       hosts: hostsOf(settings),
       readyTimeoutSeconds: settings.readyTimeoutSeconds,
+      logFormat: settings.logFormat,
     }),
   };
 }

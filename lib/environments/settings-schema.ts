@@ -2,11 +2,13 @@ import * as v from 'valibot';
 import { ARCHITECTURE_NAMES } from './architectures/index';
 import { CLUSTERS } from './cluster-schema';
 import { KAFKA_SETTINGS } from './kafka-settings';
+import { MONITORING_SETTINGS } from './monitoring-schema';
 import { FRONT_ENDS, PRODUCT_NAMES } from './products';
 import {
   about,
   flag,
   identifier,
+  logFormat,
   network,
   networks,
   oneOf,
@@ -135,6 +137,8 @@ export const SETTINGS = section(
           kafka: v.optional(text),
           zookeeper: v.optional(text),
           valkey: v.optional(text),
+          exporter: v.optional(text),
+          monitoring: v.optional(text),
         }),
       ),
       {},
@@ -148,6 +152,13 @@ export const SETTINGS = section(
       v.pipe(networks, v.minLength(1, 'must name at least one network')),
     ),
     operators: v.optional(about('Networks of those who may open the management pages.', networks), []),
+    monitoring: v.optional(
+      about(
+        'Adds a host that watches all clusters and pairs. `operators` may open its pages.',
+        MONITORING_SETTINGS,
+      ),
+    ),
+    logFormat: v.optional(about('Format of the logs of all servers; text when absent.', logFormat)),
     heartbeatSeconds: v.optional(about('AMQP heartbeat of brokers and clients.', whole(1)), 60),
     memoryMiB: v.optional(
       about(

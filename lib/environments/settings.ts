@@ -149,6 +149,7 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
   const problems = [
     ...strangers,
     ...registryProblems(settings),
+    ...monitoringProblems(settings),
     ...(settings.clusters === undefined ? brokersProblems(settings) : ofClusters),
   ];
   if (secrets === 'generated' || ramRole !== undefined) return problems;
@@ -163,6 +164,18 @@ function registryProblems({ registry, registryUser, images }: EnvironmentSetting
   return Object.entries({ registryUser, images: Object.keys(images)[0] })
     .filter(([, value]) => value !== undefined)
     .map(([name]) => `${name}: does nothing without registry: name the registry, or leave it out`);
+}
+
+function monitoringProblems({ monitoring, rollOut, clusters = {} }: EnvironmentSettings): readonly string[] {
+  if (monitoring === undefined) return [];
+  return [
+    ...(rollOut
+      ? []
+      : ['monitoring: needs a roll-out, which brings exporters to machines that run: leave out rollOut']),
+    ...('monitoring' in clusters
+      ? ['clusters.monitoring: is the name of the monitoring host: choose another']
+      : []),
+  ];
 }
 
 function brokersProblems(settings: EnvironmentSettings): readonly string[] {

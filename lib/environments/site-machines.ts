@@ -11,6 +11,9 @@ import { Secret } from '../core/secret';
 import { environmentImages } from './images';
 import { EnvironmentSettings } from './settings-schema';
 
+/** Holds the metrics of 30 days. */
+const METRICS_GIB = 40;
+
 /** Tells the machines of one site from those of the others. */
 export interface SiteMachinesProps {
   /** Prefix of the network's names in the cloud. */
@@ -78,6 +81,13 @@ export class SiteMachines {
       renewSystemDisks: settings.renewSystemDisks,
       machines: {
         ...Object.fromEntries(brokers),
+        monitoring: {
+          instanceType: settings.monitoring?.instanceType ?? settings.instanceType,
+          systemDisk,
+          dataDisk: { sizeGiB: settings.monitoring?.dataDiskGiB ?? METRICS_GIB, ...key },
+          // It has one machine.
+          deploymentSet: false,
+        },
         // A floating address lives in one zone.
         proxy: {
           instanceType: settings.proxyInstanceType ?? settings.instanceType,

@@ -28,3 +28,12 @@ export function readText(path: string, name: string): string {
     throw new ValidationError(name, 'is no text in UTF-8: save it with that encoding');
   }
 }
+
+/** Returns `path`. @throws ValidationError unless it names a file */
+export function existingFile(setting: string, path: string): string {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return path;
+  throw new ValidationError(
+    setting,
+    `must name a file, got ${path}: write its path from the folder of cdktf.json`,
+  );
+}

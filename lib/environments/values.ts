@@ -19,6 +19,13 @@ export const texts = v.array(text, 'must be a list');
 export const releaseSeries = v.pipe(text, v.regex(/^\d+\.\d+$/, "must be a series, e.g. '4.3'"));
 export const network = v.pipe(v.string(NETWORK), v.regex(/^\d+\.\d+\.\d+\.\d+\/\d+$/, NETWORK));
 
+/** No message may repeat the value, which could be a private key. */
+export const path = v.pipe(
+  v.string('must be the path of a file'),
+  v.check((value) => !/[\r\n]|-----/.test(value), 'must be the path of a file, got its content'),
+);
+export const logFormat = oneOf('text', 'json');
+
 export const networks = v.array(network, 'must be a list');
 /** Takes the settings of a server by their own names. */
 export const properties = v.record(
@@ -52,6 +59,20 @@ export function oneOf<const Words extends readonly string[]>(
   ...words: Words
 ): v.PicklistSchema<Words, string> {
   return v.picklist(words, `must be ${alternatives(words)}`);
+}
+
+/** Takes the thresholds of a queue, a topic or a consumer group. */
+export function alarm<const Entries extends v.ObjectEntries>(
+  thresholds: Entries,
+): v.OptionalSchema<v.GenericSchema<unknown, { [Name in keyof Entries]?: number }>, undefined> {
+  const schema = section(thresholds) as v.GenericSchema<unknown, { [Name in keyof Entries]?: number }>;
+  return v.optional(about('Counts at which `monitoring` raises an alert.', schema));
+}
+
+export function threshold(
+  description: string,
+): v.OptionalSchema<v.GenericSchema<unknown, number>, undefined> {
+  return v.optional(about(description, whole(1)));
 }
 
 /** Writes `a, b or c`. */

@@ -19,6 +19,7 @@ export type StackChoices = Pick<
   | 'erlangCookie'
   | 'administrator'
   | 'readyTimeoutSeconds'
+  | 'logFormat'
 >;
 
 /** Holds a stack's choices for the brokers of an architecture. */

@@ -1,0 +1,99 @@
+import * as v from 'valibot';
+import { about, alternatives, flag, oneOf, path, section, text, texts, whole } from './values';
+
+const KINDS = ['dingTalk', 'feishu', 'weCom', 'slack', 'webhook', 'email'];
+/** Each message that has these words leaves the value out, which could be a secret. */
+const HIDDEN = 'got something else';
+
+const secret = v.optional(v.never('is a secret: leave it out, and set the variable that a deploy asks for'));
+const certificateAuthority = v.optional(about('PEM file of the authority that signed the server.', path));
+
+const RECEIVER = v.variant(
+  'kind',
+  [
+    section({
+      kind: v.picklist(['dingTalk', 'feishu']),
+      signed: v.optional(about('Whether the robot asks for signatures, whose key is a secret too.', flag)),
+      url: secret,
+      secret,
+    }),
+    section({ kind: v.picklist(['weCom', 'slack']), url: secret }),
+    section({ kind: v.literal('webhook'), certificateAuthority, url: secret }),
+    section(
+      {
+        kind: v.literal('email'),
+        host: about('Name or IPv4 address of the SMTP server.', text),
+        port: v.optional(whole(1, 65_535)),
+        tls: v.optional(oneOf('starttls', 'implicit', 'none')),
+        certificateAuthority,
+        from: about("The sender's address.", text),
+        to: about('Addresses that get the alerts.', texts),
+        username: v.optional(about('Login at the server, whose password is a secret.', text)),
+        password: secret,
+      },
+      { host: 'name the SMTP server', from: "name the sender's address", to: 'list the addresses' },
+    ),
+  ],
+  ({ input }) => {
+    const got = typeof input === 'string' && /^[\w -]{1,20}$/.test(input) ? `got ${input}` : HIDDEN;
+    return `must name the kind ${alternatives(KINDS)}, ${input === undefined ? 'got none' : got}: write e.g. { kind: dingTalk }`;
+  },
+);
+
+/** Becomes a part of the names of its secrets. */
+const receiverName = v.pipe(
+  v.string(),
+  v.regex(/^[a-z][a-z0-9]*$/, 'must be named with lower-case letters and digits'),
+);
+
+const CLOUD_MONITOR = v.pipe(
+  section({
+    contactGroups: v.optional(about('Names of contact groups that exist in CloudMonitor.', texts)),
+    emails: v.optional(about('Addresses to make contacts of. Add new ones at the end.', texts)),
+  }),
+  v.check(
+    ({ contactGroups = [], emails = [] }) => contactGroups.length + emails.length > 0,
+    'must reach somebody, got nobody: list contactGroups or emails',
+  ),
+);
+
+/** Describes the setting `monitoring`. */
+export const MONITORING_SETTINGS = section({
+  notify: v.optional(
+    about(
+      'Receivers of alerts by name. Their URLs, keys and passwords are secrets.',
+      v.record(
+        receiverName,
+        RECEIVER,
+        `must be receivers by name, ${HIDDEN}: write e.g. ops: { kind: dingTalk }`,
+      ),
+    ),
+  ),
+  heartbeat: v.optional(
+    about(
+      'Calls a URL once a minute while alerts can be sent. The URL is a secret.',
+      v.boolean(`must be true or false, ${HIDDEN}: the URL is a secret, which a deploy asks for`),
+    ),
+  ),
+  language: v.optional(about('Language of the alerts; en when absent.', oneOf('en', 'zh'))),
+  manualUrl: v.optional(about("Address under which your team reads the manual's page on alerts.", text)),
+  retentionDays: v.optional(
+    about(
+      'Days for which metrics are kept; 30 when absent, or what the disk holds.',
+      whole(1, 36_500, 'days'),
+    ),
+  ),
+  instanceType: v.optional(
+    about("Instance type of the monitoring host. Defaults to the environment's.", text),
+  ),
+  dataDiskGiB: v.optional(about('Size of the disk for metrics; 40 when absent.', whole(20, 32_768, 'GiB'))),
+  cloudMonitor: v.optional(
+    about('Alarms of CloudMonitor for all machines and load balancers.', CLOUD_MONITOR),
+  ),
+});
+
+/** The checked settings of `monitoring`. */
+export type MonitoringSettings = v.InferOutput<typeof MONITORING_SETTINGS>;
+
+/** The checked settings of one entry of `notify`. */
+export type ReceiverSettings = v.InferOutput<typeof RECEIVER>;
