@@ -5,10 +5,10 @@ import { ValidationError } from '../core/model/errors';
 import { assertOptions } from '../core/model/options';
 import { assertSecret } from '../core/model/secret';
 import { SoftwareSpec } from '../core/model/service';
+import { listBesideStack } from '../core/terraform/beside-stack';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
 import { orderFor } from '../images/recipes';
-import { listBesideStack } from '../images/stack-images';
-import { assertRegistry, WantedImage } from '../images/wanted-image';
+import { assertRegistry, IMAGES_FILE, WantedImage } from '../images/wanted-image';
 import { EcsPlatformProps, RegistryLogin } from './ecs-platform-props';
 import { assertExistingBucket, ImageBucket, ImageBucketProps } from './image-bucket';
 import { OPTIONS } from './options.generated';
@@ -37,7 +37,7 @@ export class ContainerImages {
     if (registry !== undefined) assertRegistry(platform, 'registry', registry);
     if (imageBucket !== undefined) assertExistingBucket(platform, imageBucket);
     if (registryLogin !== undefined) this.assertLogin(registryLogin);
-    listBesideStack(platform, () => [...this.wanted.values()]);
+    listBesideStack(platform, IMAGES_FILE, () => [...this.wanted.values()]);
   }
 
   /** Returns the bucket, which the first call makes. Returns nothing where machines pull from a registry. */

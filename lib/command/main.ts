@@ -7,6 +7,7 @@ import { certificatesCommand } from './certificates';
 import { cliCommand } from './cli';
 import { connectCommand } from './connect';
 import { drillCommand } from './drill';
+import { exportMonitoringCommand } from './export-monitoring';
 import { imagesCommand } from './images';
 import { initCommand } from './init';
 import { logsCommand } from './logs';
@@ -41,6 +42,7 @@ for (const each of [
   supportCommand(),
   imagesCommand(),
   certificatesCommand(),
+  exportMonitoringCommand(),
 ])
   program.addCommand(
     each.exitOverride().showHelpAfterError(`Usage: cdktf-brokers ${each.name()} ${each.usage()}`),

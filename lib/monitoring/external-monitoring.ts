@@ -4,7 +4,6 @@ import { ValidationError } from '../core/model/errors';
 import { kindOf } from '../core/model/option-kinds';
 import { assertOptions } from '../core/model/options';
 import { IWatchable } from '../core/watching/watchable';
-import { AlertWording } from './config/rule-groups';
 import { OPTIONS } from './options.generated';
 import { WatchList } from './watch-list';
 import { wordingOf, WordingOptions } from './wording';
@@ -24,7 +23,6 @@ export interface ExternalMonitoringProps extends WordingOptions {
  */
 export class ExternalMonitoring extends Construct {
   readonly #watched: WatchList;
-  protected readonly wording: AlertWording;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: ExternalMonitoringProps) {
@@ -36,8 +34,8 @@ export class ExternalMonitoring extends Construct {
         `scraper must be a Peer, got ${kindOf(props.scraper)}: write e.g. Peer.ipv4('10.0.9.5')`,
       );
     }
-    this.wording = wordingOf(this, props);
     this.#watched = new WatchList(this, props.scraper);
+    this.#watched.export(wordingOf(this, props), 'external');
   }
 
   /**

@@ -74,6 +74,7 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
     [this.#host] = this.nodes as [HostAlias];
     const scraper = Peer.ipv4(this.#host.address);
     this.#watched = new WatchList(this, scraper);
+    this.#watched.export(this.#wording, 'own');
     this.place();
     this.exposeMetrics(scraper);
     const { ready } = this;

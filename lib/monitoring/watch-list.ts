@@ -2,8 +2,11 @@ import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
 import { has, kindOf } from '../core/model/option-kinds';
+import { listBesideStack } from '../core/terraform/beside-stack';
 import { IWatchable, WatchedGroup } from '../core/watching/watchable';
 import { ClusterView, clusterViews } from './config/cluster-view';
+import { AlertWording } from './config/rule-groups';
+import { exportedCluster, MONITORING_FILE, Scraper } from './export/exported-cluster';
 
 /** The clusters and pairs that one scraper watches. */
 export class WatchList {
@@ -45,6 +48,13 @@ export class WatchList {
     }
     this.watched.set(watchable, groups);
     return groups;
+  }
+
+  /** Leaves the clusters beside the synthesised stack, for the command `export-monitoring`. */
+  public export(wording: AlertWording, scraper: Scraper): void {
+    listBesideStack(this.owner, MONITORING_FILE, () =>
+      this.views().map((view) => exportedCluster(view, wording, scraper)),
+    );
   }
 
   /** Describes the clusters in the order of the calls. Ask it at synth. */

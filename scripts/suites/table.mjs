@@ -194,7 +194,7 @@ export const TABLE = [
     suite: 'extended',
     runs: 'beside',
     affectedBy: [...MONITORING, ...PRODUCTS],
-    files: parsers('alert-rules'),
+    files: parsers('alert-rules', 'exported-monitoring'),
   },
   {
     suite: 'extended',
@@ -343,5 +343,11 @@ export const TABLE = [
     runs: 'alone',
     affectedBy: [...MONITORING, ...VALKEY],
     files: e2e('monitoring/valkey'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...MONITORING, ...ECS],
+    files: e2e('monitoring/machines'),
   },
 ];

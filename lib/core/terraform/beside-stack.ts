@@ -1,0 +1,27 @@
+import { TerraformStack } from 'cdktf';
+import { IConstruct } from 'constructs';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const ofStacks = new WeakMap<TerraformStack, Map<string, (() => readonly object[])[]>>();
+
+/**
+ * Adds entries to a JSON list beside the synthesised stack, for a command of `cdktf-brokers`.
+ * @param entries is asked at synth, and must have no secret
+ */
+export function listBesideStack(scope: IConstruct, file: string, entries: () => readonly object[]): void {
+  const stack = TerraformStack.of(scope);
+  const files = ofStacks.get(stack) ?? new Map<string, (() => readonly object[])[]>();
+  files.set(file, [...(files.get(file) ?? []), entries]);
+  if (ofStacks.has(stack)) return;
+  ofStacks.set(stack, files);
+  const { synthesizer } = stack;
+  stack.synthesizer = {
+    synthesize: (session) => {
+      synthesizer.synthesize(session);
+      const folder = join(session.outdir, session.manifest.forStack(stack).workingDirectory);
+      for (const [name, all] of files)
+        writeFileSync(join(folder, name), JSON.stringify(all.flatMap((each) => each())));
+    },
+  };
+}

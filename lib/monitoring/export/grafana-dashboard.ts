@@ -1,0 +1,59 @@
+import { VizLegendOptionsBuilder } from '@grafana/grafana-foundation-sdk/common';
+import {
+  DashboardBuilder,
+  DashboardCursorSync,
+  DatasourceVariableBuilder,
+  RowBuilder,
+} from '@grafana/grafana-foundation-sdk/dashboard';
+import { DataqueryBuilder } from '@grafana/grafana-foundation-sdk/prometheus';
+import { PanelBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
+import { shortDigest } from '../../core/model/digest';
+import { Panel } from '../../core/model/metrics';
+import { ExportedCluster } from './exported-cluster';
+
+/** People choose their Prometheus at the top of the dashboard. */
+const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
+const UNITS: Readonly<Record<Panel['unit'], string>> = {
+  count: 'short',
+  bytes: 'bytes',
+  seconds: 's',
+  percent: 'percent',
+  'per second': 'cps',
+  'bytes per second': 'binBps',
+};
+
+/** Renders the dashboard of a cluster for Grafana. Its uid depends only on the two names. */
+export function renderGrafanaDashboard(stack: string, { cluster, product, rows }: ExportedCluster): string {
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- only the latest Grafana reads its successor
+  const dashboard = new DashboardBuilder(`${cluster} (${stack})`)
+    .uid(`brokers-${shortDigest(`${stack}/${cluster}`)}`)
+    .tags(['cdktf-brokers', product])
+    .time({ from: 'now-1h', to: 'now' })
+    .refresh('30s')
+    .tooltip(DashboardCursorSync.Crosshair)
+    .withVariable(new DatasourceVariableBuilder('datasource').label('Data source').type(DATASOURCE.type));
+  let id = 0;
+  for (const { title, panels } of rows) {
+    dashboard.withRow(new RowBuilder(title).id(++id));
+    for (const panel of panels) dashboard.withPanel(chartOf(panel).id(++id));
+  }
+  return `${JSON.stringify(dashboard.build(), undefined, 2)}\n`;
+}
+
+function chartOf({ title, unit, queries }: Panel): PanelBuilder {
+  const targets = queries.map(({ expression, legend }, index) =>
+    new DataqueryBuilder()
+      .refId(`Q${index + 1}`)
+      .expr(expression)
+      .legendFormat(legend.replace(/\{\w+\}/g, '{$&}')),
+  );
+  return new PanelBuilder()
+    .title(title)
+    .datasource(DATASOURCE)
+    .unit(UNITS[unit])
+    .min(0)
+    .span(8)
+    .height(8)
+    .legend(new VizLegendOptionsBuilder().showLegend(true))
+    .targets(targets);
+}
