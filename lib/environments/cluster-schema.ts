@@ -198,6 +198,10 @@ const ROCKETMQ = section(
     consumerGroups: byName('Consumer groups by name.', {
       ordered: v.optional(flag),
       retries: v.optional(whole(0)),
+      alarm: alarm({
+        consumerLag: threshold('Messages that it has yet to consume.'),
+        deadLetters: threshold('Its dead letters that nobody has read.'),
+      }),
       removalPolicy,
     }),
     users: byName(

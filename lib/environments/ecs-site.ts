@@ -265,6 +265,7 @@ export class EcsSite implements IOutputs {
       name: `${this.props.name}-proxy`,
       listeners: proxy(),
       statistics: this.secret('password', 'statistics-password'),
+      ...defined({ logFormat: settings.logFormat }),
     });
     for (const cidr of settings.clients) {
       for (const port of ports.clients) pair.connections.allowFrom(Peer.ipv4(cidr), port, 'clients');

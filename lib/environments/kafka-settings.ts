@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { about, properties, whole } from './values';
+import { about, alarm, properties, threshold, whole } from './values';
 
 const count = whole(1);
 
@@ -8,14 +8,15 @@ export const KAFKA_TOPIC = {
   partitions: v.optional(count),
   replicationFactor: v.optional(count),
   config: v.optional(properties),
+  alarm: alarm({ consumerLag: threshold('Messages that one consumer group has yet to commit.') }),
 };
-const topic = v.strictObject(KAFKA_TOPIC, 'must be partitions, replicationFactor or config');
+const topic = v.strictObject(KAFKA_TOPIC, 'must be partitions, replicationFactor, config or alarm');
 
 /** Describes the settings of an environment that only Kafka reads, and that have no sibling elsewhere. */
 export const KAFKA_SETTINGS = {
   topicOptions: v.optional(
     about(
-      "Partitions, `replicationFactor` and `config` of Kafka's `topics`, by name.",
+      "Partitions, `replicationFactor`, `config` and `alarm` of Kafka's `topics`, by name.",
       v.record(v.string(), topic, 'must be options by the name of a topic'),
     ),
   ),

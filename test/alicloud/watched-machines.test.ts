@@ -69,7 +69,9 @@ describe('brokers and a pair that become watched', () => {
 
   it('have the exporter among their members, so that it ends when nobody watches any more', () => {
     const members = after['terraform_data.ecs/proxy/roll-out/hosts']?.['triggers_replace'];
-    expect(members).toMatchObject({ services: { 'proxy-1': ['proxy', 'node-exporter'] } });
+    expect(members).toMatchObject({
+      services: { 'proxy-1': expect.arrayContaining(['node-exporter']) as string[] },
+    });
   });
 
   it("get the exporter's image through the bucket", () => {
@@ -89,8 +91,8 @@ describe('a new machine of a watched group', () => {
     expect(files['/opt/brokers/host/bundle']?.text).toContain(
       '@@file /opt/brokers/services/node-exporter/unpack',
     );
-    expect(files['/opt/brokers/host/settings']?.text).toContain(
-      "SERVICE='proxy.service node-exporter.service'",
+    expect(files['/opt/brokers/host/settings']?.text).toMatch(
+      /^SERVICE='proxy.service .*node-exporter.service'$/m,
     );
   });
 

@@ -172,6 +172,38 @@ describe('bad settings of monitoring', () => {
   });
 });
 
+describe('clusters of the other products', () => {
+  const clusters = {
+    events: { product: 'kafka', slot: 1, hosts: 1, topics: { clicks: { alarm: { consumerLag: 1111 } } } },
+    jobs: {
+      product: 'rocketmq',
+      slot: 2,
+      frontEnd: 'nlb',
+      consumerGroups: { work: { alarm: { consumerLag: 2222, deadLetters: 3333 } } },
+    },
+    locks: { product: 'zookeeper', slot: 3 },
+    carts: { product: 'valkey', slot: 4, frontEnd: 'haproxy-keepalived', version: '9.1' },
+  };
+  const values = {
+    ...NETWORK,
+    registry: undefined,
+    instanceType: 'ecs.g8i.xlarge',
+    clusters,
+    monitoring: {},
+  };
+  const json = built({ ...values, logFormat: 'json' });
+
+  it.each([1111, 2222, 3333])('have the threshold %d of an alarm', (threshold) => {
+    expect(shown(json, 'prod-monitoring')).toContain(`>=${threshold}`);
+  });
+
+  it("all take the environment's logFormat, and so does a pair", () => {
+    const text = built(values);
+    const groups = [...Object.keys(clusters), 'carts-proxy'].map((name) => `prod-${name}`);
+    expect(groups.filter((group) => shown(json, group) === shown(text, group))).toEqual([]);
+  });
+});
+
 describe('logFormat', () => {
   const JSON_LOG = 'log.console.formatter=json';
 
