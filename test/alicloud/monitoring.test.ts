@@ -12,6 +12,7 @@ import { Peer } from '../../lib/core/connections/peer';
 import { Monitoring, MonitoringProps } from '../../lib/monitoring';
 import { ZooKeeperEnsemble } from '../../lib/zookeeper';
 import { ofType, Resources, resourcesOf, stackOf } from './synthesis';
+import { userDataOf } from './user-data-document';
 
 const MACHINE = { instanceType: 'ecs.g8i.large', zoneSpread: 1 };
 const SMALL = { instanceType: 'ecs.c8i.large', dataDisk: { sizeGiB: 30 } };
@@ -83,6 +84,14 @@ describe('monitoring on a machine', () => {
   it('shows its pages only to whom the user allows', () => {
     const fromOthers = admitted(resources, 'monitoring').filter((rule) => !rule.endsWith('10.1.0.21/32'));
     expect(fromOthers).toEqual(['8428/8428 from 10.9.0.0/24']);
+  });
+
+  it('starts only after the clusters, whose hosts would count as down before', () => {
+    const rollOut = resources['terraform_data.ecs/monitoring/roll-out/hosts-serve'];
+    expect(rollOut?.['depends_on']).toContainEqual(expect.stringContaining('ecs_zk_roll-out_hosts-serve'));
+    const paths = Object.keys(userDataOf(stackOf(inOneNetwork), 'monitoring-1').files);
+    expect(paths).toContain('/opt/brokers/host/settings');
+    expect(paths.filter((path) => path.endsWith('.service'))).toEqual([]);
   });
 
   it('refuses a retention that its disk cannot hold', () => {
