@@ -123,6 +123,7 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
       hosts: [{ ...this.#host, aliases: [], services }],
       readyTimeoutSeconds: this.commonSettings.readyTimeoutSeconds,
       commandService: 'alertmanager',
+      rollOut: { startsLast: true },
     };
   }
 

@@ -41,6 +41,12 @@ describe('the first start of a group', () => {
     expect(engine.asked).toHaveLength(1);
   });
 
+  it('leaves a group that starts last to its roll-out', async () => {
+    const engine = engineWith('');
+    await startFirst(engine, { ...GROUP, rollOut: { startsLast: true } }, DECLARED, 'state-1');
+    expect(engine.asked).toEqual([]);
+  });
+
   it('leaves what fails to the roll-out, and says so', async () => {
     const print = vi.spyOn(console, 'log').mockReturnValue();
     const engine = engineWith('', (line) =>

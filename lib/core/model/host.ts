@@ -24,6 +24,8 @@ export interface HostSpec extends Partial<SingleContainer> {
 export interface RollOutSpec {
   /** Host names in waves. Each wave ends before the next begins. @default the declared order */
   readonly waves?: readonly (readonly string[])[];
+  /** Whether first containers must wait for all that the group comes after. @default they start at once */
+  readonly startsLast?: boolean;
 }
 
 /** Hosts that form one system. */

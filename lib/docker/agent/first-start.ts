@@ -19,6 +19,7 @@ export async function startFirst(
   declared: readonly string[],
   state: string,
 ): Promise<void> {
+  if (group.rollOut?.startsLast === true) return;
   const found = await labelled(engine, group.labels);
   if (found.some((each) => each.group === group.name || !declared.includes(each.group))) return;
   if (!(await hasNetwork(engine, group, state))) return;
