@@ -1,5 +1,5 @@
 import { AlertRule, Series } from '../../core/model/metrics';
-import { heapAlert, HeapMetrics } from '../../core/watching/java-heap';
+import { heapAlert, HeapMetrics } from '../../core/watching/java-heap-metrics';
 import { KafkaTopicAlarm } from '../declarations/topic';
 
 export const HEAP: HeapMetrics = {

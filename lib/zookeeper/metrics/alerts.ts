@@ -1,5 +1,5 @@
 import { AlertRule, Series } from '../../core/model/metrics';
-import { heapAlert, HeapMetrics } from '../../core/watching/java-heap';
+import { heapAlert, HeapMetrics } from '../../core/watching/java-heap-metrics';
 
 export const HEAP: HeapMetrics = {
   usedByPool: 'jvm_memory_pool_bytes_used',

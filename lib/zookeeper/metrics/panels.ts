@@ -1,5 +1,5 @@
 import { Panel, Series } from '../../core/model/metrics';
-import { heapPanel } from '../../core/watching/java-heap';
+import { heapPanel } from '../../core/watching/java-heap-metrics';
 import { HEAP } from './alerts';
 
 /** Lists the charts of an ensemble. */
