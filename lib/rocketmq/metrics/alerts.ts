@@ -32,8 +32,8 @@ export function rocketMqAlerts(series: Series, cluster: WatchedCluster): readonl
 
 function brokerAlerts(series: Series, { copies, hasControllers }: WatchedCluster): readonly AlertRule[] {
   // The second bit allows writes. A former master lacks it until its restart, and reports no in-sync set.
-  const isReadOnly = `${series('rocketmq_broker_permission')} % 4 < bool 2`;
-  const readOnlyMaster = `(${isReadOnly}) == 1 and on (host, service) ${series('brokers_rocketmq_in_sync_copies')}`;
+  const isReadOnly = `${series('rocketmq_broker_permission')} % 4 < 2`;
+  const readOnlyMaster = `${isReadOnly} and on (host, service) ${series('brokers_rocketmq_in_sync_copies')}`;
   return [
     {
       name: 'BrokerGroupWithoutMaster',

@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { expect } from 'vitest';
-import { must, run } from '../../../scripts/command';
+import { must } from '../../../scripts/command';
 import { MonitoredPlace } from '../apps/monitored-stack';
 import { expectNoLoss } from '../support/steady-traffic';
 import { ITrafficClient, Traffic } from '../traffic/traffic';
+import { logOf } from './faults';
 import { Watched } from './watched';
 
 /** Adds `watch` under the traffic of `client`. Expects that each of `servers` starts once, and nothing is lost. */
@@ -30,11 +31,10 @@ export async function expectOneRoll(
 /** Expects that `servers` log JSON, beside a few lines of their start scripts and the stack traces that Java prints. */
 export async function expectJsonLogs(servers: readonly string[]): Promise<void> {
   for (const server of servers) {
-    const lines = (await run('docker', ['logs', server])).stdout.trim().split('\n');
-    const events = lines.filter((line) => line.startsWith('{')).map((line): unknown => JSON.parse(line));
+    const { objects: events, texts } = await logOf(server);
     expect(events.length, server).toBeGreaterThan(5);
     expect(events[0]).toMatchObject({ time: expect.stringMatching(/^\d{4}-.*T.*Z$/) as string });
-    const others = lines.filter((line) => !/^(?:[{\t]|java\.|Caused by)/.test(line));
+    const others = texts.filter((line) => !/^(?:\t|java\.|Caused by)/.test(line));
     expect(others.length, `${server}: ${others.join('\n')}`).toBeLessThan(10);
   }
 }

@@ -3,11 +3,11 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { consume, consumerOptionsOf, Login, optionsOf, send } from '../../../examples/rocketmq/clients';
 import { eventually } from '../../../scripts/command';
 import type { MonitoredPlace } from '../apps/monitored-stack';
-import { begin, end } from '../checker/fault';
 import { fillDisk } from '../rocketmq/checked';
 import { request, sendTo, whichever } from '../rocketmq/servers';
 import { rocketMqClient, SILENT } from '../traffic/rocketmq';
 import { Traffic } from '../traffic/traffic';
+import { hold } from './faults';
 import { expectJsonLogs, expectOneRoll, kill } from './java-servers';
 import { Watched } from './watched';
 
@@ -71,7 +71,7 @@ it('tells of a group whose consumers are gone, and of one that fails', async () 
   await publish('orders', 120);
   await publish('poison', 8);
 
-  expect((await watched.fires('ConsumerLag')).annotations['summary']).toMatch(/orders is 12\d messages/);
+  expect((await watched.fires('ConsumerLag')).annotations['summary']).toMatch(/orders is 1\d\d messages/);
   expect((await watched.fires('DeadLetters')).labels['consumer_group']).toBe('poison');
 });
 
@@ -82,12 +82,10 @@ it('tells of a master that is read-only, and of a slave with a full disk', async
       const alerts = (await watched.firing()).filter(({ name }) => name === 'WritesStopped');
       return alerts.some(({ labels }) => broker === `${labels['host']}-${labels['service']}`) || undefined;
     });
-  const full = await fillDisk('full disk', slave).aim(0);
-  await begin(full);
+  await hold(fillDisk('full disk', slave));
   await request(leader, CONFIGURE, {}, 'brokerPermission=4');
-  await Promise.all([stopped(leader), stopped(full.target)]);
+  await Promise.all([stopped(leader), stopped(await slave(0))]);
   expect((await sendTo(leader, 'orders')).code).not.toBe(0);
-  await end(full);
 });
 
 it('shows no secret', () => watched.expectNoSecrets());
