@@ -75,7 +75,7 @@ async function expectOneRoll(isWatched: boolean): Promise<void> {
   const told = await watched.toldOf({ isWatched });
   await expectNoLoss(isWatched ? 'watch' : 'no watch', flowing);
   const stops = HOSTS.map(({ name }) =>
-    told.match(new RegExp(`^${name}.server: (?:replaced|restarted)`, 'gm')),
+    told.match(new RegExp(`^${name}, server: (?:replaced|restarted)`, 'gm')),
   );
   expect(
     stops.map((lines) => lines?.length),
@@ -100,7 +100,7 @@ describe('a running replication that speaks only TLS', () => {
   it('has data in every panel, and no alert', async () => {
     const flowing = await traffic();
     await watched.calm();
-    await watched.expectDashboard(NAME);
+    for (const group of [NAME, `${PREFIX}-front`]) await watched.expectDashboard(group);
     await expectNoLoss('the dashboard', flowing);
     expect(await watched.query('redis_up == 1')).toHaveLength(6);
   });
