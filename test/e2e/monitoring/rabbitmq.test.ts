@@ -194,7 +194,11 @@ describe('a running cluster behind a pair', () => {
 describe('a warren whose metrics are hard to find', () => {
   it('is scraped where the store is, and its standby is not down', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'brokers-warren-'));
-    const { certificate, key } = issueServerCertificate({ folder, name: 'mq', hosts: ['mq.example.com'] });
+    const { certificate, key } = issueServerCertificate({
+      folder,
+      name: 'mq',
+      hosts: ['172.29.173.11', '172.29.173.12'],
+    });
     const watched = new Watched<MonitoredRabbitMq>(
       { prefix: 'e2e-wwarren', subnet: '172.29.173.0/24', warren: { certificate, key } },
       'monitored-rabbitmq',
