@@ -61,7 +61,7 @@ export interface IPlatform {
   /** Tells the size of the data disk of each host of `group`, once it has addresses. @default not known */
   dataDiskGiBOf?(group: string): number | undefined;
 
-  /** Tells at synth whether its hosts reach those of `other`: in one network, or in peered ones. @default no */
+  /** Tells at synth whether its hosts reach those of `other`, e.g. in a peered network. @default no */
   reaches?(other: IPlatform): boolean;
 
   /**

@@ -151,7 +151,7 @@ export interface ServiceOperations {
    */
   readonly describe?: Command;
   /**
-   * Tells monitoring that the group is being changed on purpose. Runs every 20 s during a deploy or a command.
+   * Tells monitoring that the group is changed on purpose. Runs every 20 s during a deploy or a command.
    * @default nobody is told
    */
   readonly atWork?: Command;

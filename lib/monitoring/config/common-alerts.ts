@@ -69,7 +69,7 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
     },
     {
       name: 'DiskFillsSoon',
-      // A young cluster grows until its retention sets in, so a trend counts only on a disk that is half full.
+      // A young cluster grows until its retention sets in, so a trend counts only on a half-full disk.
       expression:
         `min by (host) (100 * ${freeShare} < 5` +
         ` or (100 * ${freeShare} < 50 and predict_linear(${free}[1h], ${DAY_SECONDS}) < 0))`,
