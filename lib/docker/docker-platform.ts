@@ -199,8 +199,9 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
   }
 
   #claimContainers({ name, hosts }: GroupSpec): void {
-    for (const container of hosts.flatMap(containerNames)) {
-      if ((this.containerNames.get(container) ?? name) !== name)
+    const containers = hosts.flatMap(containerNames);
+    for (const [index, container] of containers.entries()) {
+      if ((this.containerNames.get(container) ?? name) !== name || containers.indexOf(container) !== index)
         throw new ValidationError(this, `host name ${container} is used twice: rename one group`);
       this.containerNames.set(container, name);
     }

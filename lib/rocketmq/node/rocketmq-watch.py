@@ -40,6 +40,12 @@ def fullness(was_full: bool) -> str:
   return (percent > (resume if was_full else stop)) * (f'the disk is {percent} % full, so {GROUP} takes no '
     f'messages until it is at {resume} %: enlarge it, or deploy a shorter retentionHours')
 
+def cut_logs() -> None:
+  """Empties a log of RocksDB at 10 MB, which would grow to 1 GiB. Counts blocks, since RocksDB writes on behind a hole."""
+  for path in STORE.parent.glob('logs/*/*_LOG*'):
+    if path.stat().st_blocks > 20000:
+      os.truncate(path, 0)
+
 def watch() -> None:
   """
   Stops the master's writes while this disk is full. RocketMQ lets a slave fill its disk to the last byte.
@@ -49,6 +55,7 @@ def watch() -> None:
   while True:
     with contextlib.suppress(OSError):
       note_retention()
+      cut_logs()
     with contextlib.suppress(OSError):
       full = fullness(bool(full))
       if full != remoting.text_if_any(FULL):
