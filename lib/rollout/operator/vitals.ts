@@ -5,9 +5,13 @@ import { ServiceStatus, Usage } from '../agent/service-status';
 
 const MIB = 1024 * 1024;
 const ASK_SECONDS = 60;
-/** Prints the memory of the container's processes without cached files, then the disk of the folder $0. */
+/**
+ * Prints the memory of the container's processes without cached files, then the disk of the folder $0.
+ * Adds up the processes where the kernel keeps no account of the container.
+ */
 const MEASURE = `cat /sys/fs/cgroup/memory.stat /sys/fs/cgroup/memory/memory.stat 2>/dev/null |
-  awk '$1 == "anon" || $1 == "total_rss" { print "memory", $2 }'
+  awk '$1 == "anon" || $1 == "total_rss" { print "memory", $2 }' | grep . ||
+  cat /proc/[0-9]*/status 2>/dev/null | awk '$1 == "RssAnon:" { sum += $2 } END { printf "memory %.0f\\n", sum * 1024 }'
 [ -z "$0" ] || df -Pk "$0" | awk 'NR == 2 { print "disk", $3, $3 + $4 }'`;
 
 /** Measures the memory and the disk of a service. A container that does not run has neither. */
