@@ -23,6 +23,15 @@ export const EXPLAINED: readonly ExplainedFinding[] = [
     reason:
       'A rule that drops, among the proxies: this one of the scanner takes every rule for one that admits. VRRP can only be opened as all protocols with the ports taken away again.',
   })),
+  ...Object.entries({
+    CKV_ALI_6:
+      'The archives hold public software and no secret. `imageBucket` names a bucket with a key of its own.',
+    CKV_ALI_10: 'An archive has the digest of its recipe in its name, and a deploy can build it again.',
+    CKV_ALI_11:
+      'Machines read over the internal endpoint of their region, which acceleration does not serve.',
+    CKV_ALI_12:
+      'Access logs need a second bucket, which the account chooses. `imageBucket` names a bucket that has them.',
+  }).map(([rule, reason]) => ({ rule, resources: /_image-archives_bucket_/, reason })),
   {
     rule: 'BROKERS_DATA_DISK_OWN_KEY',
     reason:
