@@ -233,6 +233,12 @@ export const TABLE = [
   {
     suite: 'scenario',
     runs: 'alone',
+    affectedBy: [...PRODUCTS, ...ECS],
+    files: e2e('newcomer-machines'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
     affectedBy: [...RABBITMQ, ...DOCKER],
     files: [
       ...e2e('roll-out', 'tls-cluster', 'recovery/rabbitmq', 'removal/rabbitmq'),

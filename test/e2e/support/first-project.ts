@@ -1,0 +1,82 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CommandResult, must, run } from '../../../scripts/command';
+import { EmptyProject } from '../../package/empty-project';
+import { Login } from '../contract/row';
+import { Product } from '../contract/rows';
+
+/** Lists a tool of each product, with what it prints. The first word has all that a shell would read. */
+export function toolsOf(prefix: string): readonly (readonly [Product, readonly string[], string])[] {
+  return [
+    ['valkey', ['valkey-cli', 'echo', `$(id) "a" 'b'; c`], `$(id) "a" 'b'; c`],
+    ['rabbitmq', ['rabbitmqctl', 'list_queues', 'name'], 'orders'],
+    ['zookeeper', ['zkCli', 'ls', '/'], 'zookeeper]'],
+    ['kafka', ['kafka-topics', '--list'], 'orders'],
+    ['rocketmq', ['mqadmin', 'listUser', '-c', `${prefix}rocketmq`], 'administrator'],
+  ];
+}
+
+/** Resolves to the output of a command, which must end with 0. */
+export async function succeeding(ending: Promise<CommandResult>): Promise<string> {
+  const { code, output } = await ending;
+  expect(code, output).toBe(0);
+  return output;
+}
+
+/** Reads the login in a URI. */
+export function loginIn(uri: string): Login {
+  const { host, username, password } = new URL(uri);
+  return { endpoint: host, user: username, password };
+}
+
+/** A folder in which somebody with only the installed package types its commands. */
+export class FirstProject {
+  /** More variables for every command. */
+  public environment: NodeJS.ProcessEnv = {};
+  private readonly directory: string;
+
+  public constructor(
+    private readonly installed: EmptyProject,
+    private readonly product: Product,
+  ) {
+    this.directory = join(installed.directory, product);
+  }
+
+  /** Runs `init`, and passes its program through `edit`. Resolves to what the command printed. */
+  public async init(edit: (program: string) => string, ...options: readonly string[]): Promise<string> {
+    mkdirSync(this.directory);
+    const output = await succeeding(this.brokers('init', this.product, ...options));
+    const program = join(this.directory, 'main.ts');
+    writeFileSync(program, edit(readFileSync(program, 'utf8')));
+    return output;
+  }
+
+  public brokers(...words: readonly string[]): Promise<CommandResult> {
+    const program = join(this.installed.installed('cdktf-brokers'), 'dist/lib/command/main.js');
+    return this.run(process.execPath, program, ...words);
+  }
+
+  public cdktf(...words: readonly string[]): Promise<CommandResult> {
+    return this.run('npx', 'cdktf', ...words, '--skip-provider-lock');
+  }
+
+  /** Reads the variables that `connect` prints for the user `app`. */
+  public async login(group: string): Promise<Login> {
+    const text = await succeeding(this.brokers('connect', group, '--user', 'app', '--as', 'env'));
+    const values = (text.match(/(?<==).*/g) ?? []).map((value) => value.replace(/^'|'$/g, ''));
+    const [first = ''] = values;
+    if (first.includes('://')) return loginIn(first);
+    return { endpoint: first, user: values.at(-2) ?? '', password: values.at(-1) ?? '' };
+  }
+
+  /** Runs `support`, and resolves to the text of all files in its archive. */
+  public async supportText(): Promise<string> {
+    await succeeding(this.brokers('support', '--output', 'support.tgz'));
+    return must('tar', '-xzOf', join(this.directory, 'support.tgz'));
+  }
+
+  private run(command: string, ...words: readonly string[]): Promise<CommandResult> {
+    const env = { ...process.env, CI: '1', CHECKPOINT_DISABLE: '1', ...this.environment };
+    return run(command, words, { cwd: this.directory, env });
+  }
+}
