@@ -234,7 +234,13 @@ export const TABLE = [
     suite: 'scenario',
     runs: 'alone',
     affectedBy: [...PRODUCTS, ...ECS],
-    files: e2e('newcomer-machines'),
+    files: e2e('newcomer-machines', 'several-clusters'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...RABBITMQ, ...KAFKA, ...VALKEY, ...DOCKER, 'stacks/shop'],
+    files: e2e('shop'),
   },
   {
     suite: 'scenario',
