@@ -101,11 +101,20 @@ progress(Queue) ->
   Type = amqqueue:get_type(Queue),
   Rows = try Type:status(Vhost, Name) catch _:_ -> [] end,
   [{column([node, <<"Node Name">>], Row),
-    column([offset, <<"Last Written">>, <<"Log Index">>], Row),
+    written(Row),
     column([committed_offset, <<"Commit Index">>], Row)}
     || is_list(Rows), Row <- Rows,
        lists:member(column([role, <<"Raft State">>], Row), [writer, replica, leader, follower]),
        lists:member(column([<<"Membership">>], Row), [none, voter])].
+
+%% A member that has started from a snapshot tells an older position until the next entry comes (4.3).
+-spec written(proplists:proplist()) -> term().
+written(Row) ->
+  Written = column([offset, <<"Last Written">>, <<"Log Index">>], Row),
+  case column([<<"Snapshot Index">>], Row) of
+    Snapshot when is_integer(Snapshot) -> max(Written, Snapshot);
+    _ -> Written
+  end.
 
 -spec column([atom() | binary()], proplists:proplist()) -> term().
 column([], _) -> none;
