@@ -51,11 +51,25 @@ unsynchronised() ->
 %% Asks as `check_if_node_is_quorum_critical` does, and drops its false alarms.
 -spec critical(by_name()) -> [unicode:chardata()].
 critical(Replicated) ->
-  Suspects =
-    try rabbit_upgrade_preparation:list_with_minimum_quorum_for_cli()
-    catch error:undef -> rabbit_quorum_queue:list_with_minimum_quorum_for_cli()
-    end,
+  Suspects = try suspects() catch error:badarg -> all_suspects(Replicated) end,
   [maps:get(<<"readable_name">>, Suspect) || Suspect <- Suspects, is_critical(Suspect, Replicated)].
+
+-spec suspects() -> [map()].
+suspects() ->
+  try rabbit_upgrade_preparation:list_with_minimum_quorum_for_cli()
+  catch error:undef -> rabbit_quorum_queue:list_with_minimum_quorum_for_cli()
+  end.
+
+%% RabbitMQ's list crashes on a queue whose name is not in Latin-1.
+-spec all_suspects(by_name()) -> [map()].
+all_suspects(Replicated) ->
+  Components = [Name
+    || Name <- [rabbitmq_metadata, rabbit_stream_coordinator], is_pid(whereis(Name)),
+       Members <- [case ra:members({Name, node()}) of {ok, Ids, _} -> [Node || {_, Node} <- Ids]; _ -> [] end],
+       not is_majority_elsewhere([Node || Node <- Members, rabbit:is_running(Node)], Members)],
+  [#{<<"name">> => Name, <<"readable_name">> => atom_to_list(Name)} || Name <- Components] ++
+  [#{<<"name">> => Name, <<"virtual_host">> => Vhost, <<"readable_name">> => name_of(Queue)}
+    || {{Vhost, Name}, {Queue, _}} <- maps:to_list(Replicated)].
 
 %% An atom names the metadata store or the coordinator of streams.
 %% RabbitMQ assumes that the member on this node runs, but members of quorum queues stop when a node drains.
