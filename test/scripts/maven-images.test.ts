@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/load';
 
-/** Reads the instructions of a Dockerfile up to its last stage, without comments. */
+/** Reads the instructions of a Dockerfile up to the download of its archives, without comments. */
 function beginningOf(product: string): string | undefined {
   const text = readFileSync(join(ROOT, 'images', product, 'Dockerfile'), 'utf8').replace(/^#.*\n/gm, '');
-  return /^[\s\S]*?^FROM java$/m.exec(text)?.[0];
+  return /^[\s\S]*?download-file.*$/m.exec(text)?.[0];
 }
 
 it.each(['rocketmq', 'zookeeper'])(

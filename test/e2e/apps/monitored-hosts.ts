@@ -18,7 +18,11 @@ export function declare(app: App, settings: MonitoredHosts): void {
   const { stack, platform, watch } = monitoredStack(app, settings);
   const orders = new RabbitMqCluster(stack, 'orders', { platform, name: `${prefix}-orders`, memoryMiB });
   orders.addQueue('incoming');
-  const tls = pair && { certificate: readFileSync(pair.certificate, 'utf8'), key: Secret.fromFile(pair.key) };
+  const tls = pair && {
+    certificate: readFileSync(pair.certificate, 'utf8'),
+    key: Secret.fromFile(pair.key),
+    serverName: 'front.test',
+  };
   const front = new HaproxyPair(stack, 'front', {
     platform,
     name: `${prefix}-front`,
