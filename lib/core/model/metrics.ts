@@ -49,7 +49,7 @@ export interface AlertRule {
   readonly severity: 'critical' | 'warning';
   /** @default it stands by itself */
   readonly role?: AlertRole;
-  /** One sentence without a full stop. `{LABEL}` stands for a label of the series, `{value}` for its value. */
+  /** One sentence without a full stop. `{LABEL}` stands for a series' label, `{value}` for its value. */
   readonly summary: Texts;
   /** Words after `cdktf-brokers` that help next, e.g. `logs {host}`. Name no queue or topic in it. */
   readonly next: string;

@@ -41,7 +41,7 @@ def fullness(was_full: bool) -> str:
     f'messages until it is at {resume} %: enlarge it, or deploy a shorter retentionHours')
 
 def cut_logs() -> None:
-  """Empties a log of RocksDB at 10 MB, which would grow to 1 GiB. Counts blocks, since RocksDB writes on behind a hole."""
+  """Empties a log of RocksDB at 10 MB, not 1 GiB. Counts blocks, since RocksDB writes on behind a hole."""
   for path in STORE.parent.glob('logs/*/*_LOG*'):
     if path.stat().st_blocks > 20000:
       os.truncate(path, 0)
