@@ -62,7 +62,8 @@ it('tells of a missing follower, and of a heap that large writes fill', async ()
     await setTimeout(25_000);
   }
   expect((await watched.fires('FollowersMissing')).annotations['summary']).toMatch(/: 1$/);
-  expect((await watched.fires('HeapLow')).labels['host']).toBe(member(1));
+  // Both members keep the writes.
+  expect([member(1), member(2)]).toContain((await watched.fires('HeapLow')).labels['host']);
 });
 
 it('tells of requests that wait for a disk', async () => {
