@@ -237,6 +237,11 @@ describe('may-stop', () => {
   const MIRRORED = queue('classic', 'get_slave_pids => [self()]');
   const UNSYNCED = '(list_local_mirrored_classic_without_synchronised_mirrors, [])';
   const QUEUE = suspect('<<"q">>');
+  const CRASH = '(list_with_minimum_quorum_for_cli, []) -> error(badarg)';
+  const WHOLE = queues(queue('quorum', `members => ${ALL}, online => ${ALL}`));
+  /** Members that have committed entry 5, and tell entry 2 as their last. */
+  const fromSnapshot = (index: number): string =>
+    `(status, _) -> [[{<<"Node Name">>, N}, {<<"Raft State">>, follower}, {<<"Last Written">>, 2}, {<<"Snapshot Index">>, ${index}}, {<<"Commit Index">>, 5}] || N <- ${ALL}]`;
 
   it.each([
     ['the others have everything', [QUEUE, queues(STREAM), offsets(5, 5, 0)], /^0 $/],
@@ -250,6 +255,14 @@ describe('may-stop', () => {
     ],
     ['a member is behind', [queues(STREAM), offsets(5, 4, 5)], /^75 queue q .* still catches up$/],
     ['mirrors are behind', [`${UNSYNCED} -> [${MIRRORED}, ${MIRRORED}]`], /^75 no mirror .*, and 1 more$/],
+    ['the others have started from a snapshot', [WHOLE, fromSnapshot(5)], /^0 $/],
+    ['the others have an older snapshot', [WHOLE, fromSnapshot(1)], /^75 /],
+    ["RabbitMQ's list crashes, and the others have everything", [CRASH, WHOLE, fromSnapshot(5)], /^0 $/],
+    [
+      "RabbitMQ's list crashes, and a member is down",
+      [CRASH, queues(queue('quorum', `members => ${ALL}, online => ${nodes(1, 3)}`))],
+      /^75 /,
+    ],
     ['the broker fails', ['(list, []) -> error(no)'], /^69 the broker does not tell: Error: no$/],
   ])('when %s', async (_, answers, told) => {
     const { code, output } = await act('may-stop', answers);
