@@ -26,7 +26,7 @@ export function declare(app: App, settings: MonitoredHosts): void {
   const front = new HaproxyPair(stack, 'front', {
     platform,
     name: `${prefix}-front`,
-    memoryMiB: 256,
+    memoryMiB: 1024,
     // A holder that a busy machine keeps waiting keeps the address.
     vrrp: { missedAdverts: 30 },
     listeners: [HaproxyListener.amqp(orders), ...(tls ? [HaproxyListener.amqps(orders, { tls })] : [])],
