@@ -103,7 +103,8 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
     {
       ...common,
       name: 'SentinelsWithoutQuorum',
-      expression: `max(${series('redis_sentinel_master_ckquorum_status')}) == 0`,
+      // The answer's text is a label. VictoriaMetrics shows a former one for minutes if only a digit differs.
+      expression: `max(last_over_time(${series('redis_sentinel_master_ckquorum_status')}[30s])) == 0`,
       summary: {
         en: 'Too few sentinels reach each other to replace the primary',
         zh: '可互通的哨兵数量不足，无法进行主从切换',
