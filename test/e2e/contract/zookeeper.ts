@@ -4,7 +4,10 @@ import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
 import { buildFrugalImage, PATIENT } from '../zookeeper/deployed-ensemble';
 import { Row } from './row';
 
-const SHOW_SETTINGS = 'exec 3<>/dev/tcp/127.0.0.1/2181; echo conf >&3; cat <&3';
+const NODE = '/opt/brokers/bin/zookeeper-node';
+
+const answerOf = (server: string, word: string): Promise<string> =>
+  must('docker', 'exec', server, 'bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/2181; echo ${word} >&3; cat <&3`);
 
 export const ROW: Row = {
   images: (zookeeper) => buildFrugalImage(zookeeper).then(() => ({ zookeeper })),
@@ -24,13 +27,16 @@ export const ROW: Row = {
   valuesOf: ({ servers }) =>
     Promise.all(
       servers.map(async (server) => {
-        const settings = await must('docker', 'exec', server, 'bash', '-c', SHOW_SETTINGS);
+        const settings = await answerOf(server, 'conf');
         return Number(/^maxClientCnxns=(\d+)/m.exec(settings)?.[1]);
       }),
     ),
-  drift: ({ servers: [server = ''] }) =>
-    must('docker', 'exec', server, '/opt/brokers/bin/zookeeper-node', 'client', 'reconfig', '-remove', '3'),
-  drifted: [/-3 has no vote/],
+  drift: async ({ servers: [first = '', second = ''] }) => {
+    // A leader that loses its vote ends every connection before it has answered.
+    const follower = (await answerOf(second, 'srvr')).includes('Mode: leader') ? '3' : '2';
+    await must('docker', 'exec', first, NODE, 'client', 'reconfig', '-remove', follower);
+  },
+  drifted: [/-[23] has no vote/],
   tlsPorts: [2181],
   client: ({ endpoint: servers, user, password }) => zooKeeperClient({ servers, user, password }),
   refusalOf: async ({ endpoint: servers, user, password }) =>
