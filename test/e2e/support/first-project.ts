@@ -5,8 +5,11 @@ import { EmptyProject } from '../../package/empty-project';
 import { Login } from '../contract/row';
 import { Product } from '../contract/rows';
 
-/** Lists a tool of each product, with what it prints. The first word has all that a shell would read. */
-export function toolsOf(prefix: string): readonly (readonly [Product, readonly string[], string])[] {
+/** A product, the words of one of its tools, and what that prints. */
+export type ProductTool = readonly [Product, readonly string[], string];
+
+/** Lists a tool of each product. The first word has all that a shell would read. */
+export function toolsOf(prefix: string): readonly ProductTool[] {
   return [
     ['valkey', ['valkey-cli', 'echo', `$(id) "a" 'b'; c`], `$(id) "a" 'b'; c`],
     ['rabbitmq', ['rabbitmqctl', 'list_queues', 'name'], 'orders'],
