@@ -1,4 +1,3 @@
-import { tcpPort } from '../core/model/ports';
 import { secretPlaceholder } from '../core/model/secret';
 import { privateFile } from '../core/model/server-service';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
@@ -35,10 +34,10 @@ export function valkeyExporter(
   const passwords = Object.fromEntries(
     ROLES.map((role) => [uriOf(role, `${name}@`), secretPlaceholder(secret.name, 'json')]),
   );
-  const service = exporterService({
+  return exporterService({
     name: NAME,
     label: 'Redis exporter',
-    port: EXPORTER_PORTS.server,
+    ports: { [NAME]: EXPORTER_PORTS.server, 'sentinel-exporter': EXPORTER_PORTS.sentinel },
     command: [
       `${SCRIPTS_DIRECTORY}/${NAME}`,
       ...ROLES.flatMap((role) => [String(EXPORTER_PORTS[role]), uriOf(role)]),
@@ -51,8 +50,4 @@ export function valkeyExporter(
     scripts: [nodeScript(NAME)],
     secrets: [secret],
   });
-  return {
-    ...service,
-    ports: [...service.ports, tcpPort('sentinel-exporter', EXPORTER_PORTS.sentinel, 'operators')],
-  };
 }

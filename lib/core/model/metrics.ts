@@ -92,7 +92,10 @@ export interface GroupMetrics extends Required<ProductMetrics> {
 /** Port of the node exporter of a watched host. It also has the reports of the host's services. */
 export const NODE_EXPORTER_PORT = 9100;
 
-/** Tells whether a service only measures others. It has no data, and no cluster needs it. */
+/**
+ * Tells whether a service only measures others. It has no data, and no cluster needs it.
+ * Goes by the name, since nothing else is known of a service that is no longer declared.
+ */
 export function isExporter(service: string): boolean {
   return service.endsWith('-exporter');
 }

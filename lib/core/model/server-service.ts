@@ -3,6 +3,19 @@ import { Product } from './product';
 import { ChangeEffect, FileSpec, HealthCheck, SCRIPTS_DIRECTORY, ServiceSpec, SoftwareSpec } from './service';
 import { SoftwareVersion } from './software-version';
 
+/**
+ * Capabilities of an entry point that hands files to a user, then becomes that user.
+ * The container's init runs as root, and passes the stop signal on.
+ */
+export const SWITCHING_USER: readonly string[] = [
+  'CHOWN',
+  'DAC_OVERRIDE',
+  'FOWNER',
+  'KILL',
+  'SETGID',
+  'SETUID',
+];
+
 /** The parts of a service in which the servers of products differ. */
 export interface Server extends Omit<
   ServiceSpec,
@@ -42,9 +55,7 @@ export function serverService(
       ...software,
     },
     command: [`${SCRIPTS_DIRECTORY}/${kind}-entrypoint`, ...words],
-    // The entry point hands files to the server's user, then becomes that user.
-    // The container's init runs as root, and passes the stop signal on to the server.
-    capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
+    capabilities: SWITCHING_USER,
     volumes: [{ name: 'data', mountPath: `/var/lib/${kind}` }],
     healthCheck: { command, intervalSeconds, timeoutSeconds, retries, startPeriodSeconds },
     ...defined({ openFiles }),

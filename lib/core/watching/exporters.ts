@@ -2,7 +2,9 @@
 import { programs } from '../model/image-needs';
 import { NODE_EXPORTER_PORT } from '../model/metrics';
 import { tcpPort } from '../model/ports';
+import { SWITCHING_USER } from '../model/server-service';
 import { Command, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
+import { sidecarService } from '../model/sidecar';
 import { nodeScript } from '../node/script';
 
 /** The software of the image that has all exporters. Its version is that of the node exporter. */
@@ -17,40 +19,28 @@ export interface Exporter extends Partial<
   /** Ends with `-exporter`. */
   readonly name: string;
   readonly label: string;
-  readonly port: number;
+  /** Its ports by name. The first tells whether it is ready. */
+  readonly ports: Readonly<Record<string, number>>;
   /** The program and its arguments. It runs as the user `exporter`. */
   readonly command: Command;
   /** Programs that the image must have. */
   readonly programs: readonly string[];
 }
 
-/** Describes an exporter as a service. It keeps no data, and may stop at any time. */
-export function exporterService({ name, label, port, command, ...more }: Exporter): ServiceSpec {
-  const { programs: needed, environment = {}, files = [], scripts = [], secrets = [] } = more;
-  const ready = [`${SCRIPTS_DIRECTORY}/port-ready`, String(port)];
-  return {
-    name,
+/** Describes an exporter as a service. */
+export function exporterService(exporter: Exporter): ServiceSpec {
+  const { label, ports, command, programs: needed, scripts = [], ...more } = exporter;
+  return sidecarService({
+    ...more,
     software: { ...EXPORTER, label, look: 'proxy', versionIsChecked: false },
     imageNeeds: { ...programs('bash', 'setpriv', ...needed), 'the user exporter': 'id exporter' },
     command: [`${SCRIPTS_DIRECTORY}/run-as`, 'exporter', ...command],
-    environment,
-    capabilities: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'KILL', 'SETGID', 'SETUID'],
-    volumes: [],
-    healthCheck: {
-      command: ready,
-      intervalSeconds: 120,
-      timeoutSeconds: 5,
-      retries: 3,
-      startPeriodSeconds: 30,
-    },
-    stopTimeoutSeconds: 5,
+    capabilities: SWITCHING_USER,
     reservedMemoryMiB: EXPORTER_MIB,
-    files,
     scripts: [...['install-files', 'run-as', 'port-ready'].map(nodeScript), ...scripts],
-    secrets,
-    ports: [tcpPort(name, port, 'operators')],
-    operations: { ready },
-  };
+    ports: Object.entries(ports).map(([name, port]) => tcpPort(name, port, 'operators')),
+    ready: [`${SCRIPTS_DIRECTORY}/port-ready`, String(Object.values(ports)[0])],
+  });
 }
 
 /** Describes the exporter of the machine's metrics, which also offers the reports of `services`. */
@@ -59,7 +49,7 @@ export function nodeExporter(services: readonly string[]): ServiceSpec {
   const service = exporterService({
     name: NODE_EXPORTER,
     label: 'Node exporter',
-    port: NODE_EXPORTER_PORT,
+    ports: { [NODE_EXPORTER]: NODE_EXPORTER_PORT },
     command: [program, 'serve', ...services],
     programs: ['prometheus-node-exporter', 'socat'],
     scripts: [nodeScript('node-exporter')],

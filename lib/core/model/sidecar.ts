@@ -1,0 +1,38 @@
+import { ServiceSpec } from './service';
+
+type Given =
+  | 'name'
+  | 'software'
+  | 'imageNeeds'
+  | 'command'
+  | 'capabilities'
+  | 'reservedMemoryMiB'
+  | 'scripts';
+type Optional = 'environment' | 'files' | 'secrets' | 'ports';
+
+/** The parts in which sidecars differ. */
+export interface Sidecar extends Pick<ServiceSpec, Given>, Partial<Pick<ServiceSpec, Optional>> {
+  /** Exits 0 while it works. */
+  readonly ready: ServiceSpec['command'];
+}
+
+/** Describes a small service beside a server. It keeps no data, and may stop at any time. */
+export function sidecarService({ ready, ...given }: Sidecar): ServiceSpec {
+  return {
+    environment: {},
+    files: [],
+    secrets: [],
+    ports: [],
+    ...given,
+    volumes: [],
+    healthCheck: {
+      command: ready,
+      intervalSeconds: 120,
+      timeoutSeconds: 5,
+      retries: 3,
+      startPeriodSeconds: 30,
+    },
+    stopTimeoutSeconds: 5,
+    operations: { ready },
+  };
+}
