@@ -8,7 +8,7 @@ export const KAFKA_TOPIC = {
   partitions: v.optional(count),
   replicationFactor: v.optional(count),
   config: v.optional(properties),
-  alarm: alarm({ consumerLag: threshold('Messages that one consumer group has yet to commit.') }),
+  alarm: alarm({ consumerLag: threshold('Alerts when a consumer group is this many messages behind.') }),
 };
 const topic = v.strictObject(KAFKA_TOPIC, 'must be partitions, replicationFactor, config or alarm');
 

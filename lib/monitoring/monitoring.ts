@@ -145,7 +145,7 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
         ({ title }) =>
           new ValidationError(
             this,
-            `a watched cluster must be in reach, got ${title} in another network: peer the networks, or give that one a Monitoring of its own`,
+            `watch takes only clusters that this host can reach, got ${title} in another network: peer the networks, or give that one a Monitoring of its own`,
           ).message,
       );
   }

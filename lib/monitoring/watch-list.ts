@@ -8,7 +8,7 @@ import { ClusterView, clusterViews } from './config/cluster-view';
 import { AlertWording } from './config/rule-groups';
 import { exportedCluster, MONITORING_FILE, Scraper } from './export/exported-cluster';
 
-/** The clusters and pairs that one scraper watches. */
+/** Lists the clusters and pairs that one scraper watches. */
 export class WatchList {
   private readonly watched = new Map<IWatchable, readonly WatchedGroup[]>();
 

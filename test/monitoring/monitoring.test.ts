@@ -107,7 +107,7 @@ describe('a Monitoring', () => {
     const other = new DockerPlatform(scope, 'other', { subnet: '172.29.1.0/24' });
     monitoring.watch(orders, new ValkeyReplication(scope, 'cache', { platform: other }));
     expect(() => resourcesOf(scope)).toThrow(
-      'a watched cluster must be in reach, got stack/cache in another network',
+      'watch takes only clusters that this host can reach, got stack/cache in another network',
     );
     expect(() => {
       monitoring.watch(new ValkeyReplication(scope, 'twin', { platform: other, name: 'orders' }));

@@ -14,7 +14,7 @@ const OWN_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_
 
 /** Counts at which `Monitoring` tells of a topic. */
 export interface KafkaTopicAlarm {
-  /** Messages of all partitions that one consumer group has yet to commit. @default no alert */
+  /** Alerts when a consumer group is this many messages behind, over all partitions. @default no alert */
   readonly consumerLag?: number;
 }
 

@@ -10,7 +10,7 @@ export type RobotKind = 'dingtalk' | 'feishu' | 'wecom' | 'slack' | 'webhook' | 
 /** A request that reached a robot. */
 export interface RobotMessage {
   readonly kind: RobotKind;
-  /** As `Date.now()`. */
+  /** Time of its arrival, in milliseconds since 1970. */
   readonly at: number;
   readonly text: string;
   readonly body: Readonly<Record<string, unknown>>;
