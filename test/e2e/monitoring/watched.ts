@@ -107,12 +107,13 @@ export class Watched<Settings extends MonitoredPlace> extends Deployment<Setting
       ['the messages', more.join('\n')],
     ]);
     for (const name of containers) {
+      // Leaves certificates out: they are public, and share lines with the authority in the stack.
       const { output } = await run('docker', [
         'exec',
         name,
         'sh',
         '-c',
-        'awk 1 /etc/brokers/secrets/* 2>/dev/null',
+        "awk '/BEGIN CERTIFICATE/, /END CERTIFICATE/ { next } 1' /etc/brokers/secrets/* 2>/dev/null",
       ]);
       for (const line of output.split('\n'))
         if (line.length >= 12 && !line.startsWith('-----')) secrets.add(line);
