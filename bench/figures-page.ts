@@ -65,6 +65,12 @@ export const QUESTIONS: readonly Question[] = [
     beside: ['direct to the first broker', 'without proxies'],
   },
   {
+    what: 'RabbitMQ: send with monitoring, in a run of its own',
+    part: 'Monitoring',
+    answer: 'with monitoring',
+    beside: ['without monitoring', 'without'],
+  },
+  {
     what: 'RocketMQ: send through the proxies',
     part: 'RocketMQ',
     answer: 'through the proxies',
