@@ -1,12 +1,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ROOT } from '../../scripts/load';
 import { MachineCloud, MachineNetwork, startMachineCloud } from '../../simulator/lib';
 import { EmptyProject } from '../package/empty-project';
 import { FirstProject, succeeding, toolsOf } from './support/first-project';
 import { nightCommands } from './support/night-commands';
 
 const CIDR = '172.26.80.0/22';
+const FRUGAL_JAVA = JSON.stringify(join(ROOT, 'dist/test/e2e/apps/frugal-java.js'));
+const FRUGAL_ROCKETMQ = `class extends brokers.RocketMqCluster {
+  protected override groupSpec() { return require(${FRUGAL_JAVA}).frugalJava(super.groupSpec()); }
+}`;
 
 const installed = new EmptyProject([]);
 
@@ -18,6 +23,8 @@ function simulated(program: string): string {
       .replaceAll('10.0.0.0/16', CIDR)
       // RabbitMQ keeps as much disk free as it sees memory. A simulated disk has 8 GiB.
       .replace('{ platform, version }', '{ platform, version, memoryMiB: 1024 }')
+      // Ten servers of RocketMQ share this machine's processor. A starved proxy misses a fixed limit of 3 s.
+      .replace('new brokers.RocketMqCluster', `new (${FRUGAL_ROCKETMQ})`)
   );
 }
 
