@@ -82,6 +82,12 @@ export const QUESTIONS: readonly Question[] = [
     answer: 'our cluster',
     beside: ['the cluster by hand', 'on a cluster set up by hand'],
   },
+  {
+    what: 'Valkey: back up 1 GB',
+    part: 'Backup',
+    answer: 'backup of 1 GB',
+    beside: ['backup of 100 MB', 'for 100 MB'],
+  },
   { what: 'Synthesise 300 nodes', part: 'Synth', answer: '300 nodes', beside: ['30 nodes', 'for 30'] },
   {
     what: 'Plan 4,000 queues with their bindings',

@@ -1,5 +1,6 @@
 /** Measures the parts that are named as arguments and prints what came out; `--write` keeps it in docs/figures.md. */
 import { BenchError, Interrupted, watchSignals } from './command';
+import { measureBackup } from './backup';
 import { measureBoot } from './boot';
 import { measureDayTwo } from './day-two';
 import { measureDeploy } from './deploy';
@@ -25,6 +26,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   'day-two': measureDayTwo,
   throughput: measureThroughput,
   monitoring: measureMonitoring,
+  backup: measureBackup,
   rocketmq: measureRocketMq,
   kafka: measureKafka,
 };

@@ -158,3 +158,6 @@ export type {
   Texts,
 } from './core/model/metrics';
 export type { IWatchable, WatchedGroup } from './core/watching/watchable';
+export * from './backup/index';
+export type { GroupBackup, ProductBackup, TrialCluster } from './core/model/backup';
+export type { ISavable, Keeping, RoleAccess, SavedCluster } from './core/savable';

@@ -40,6 +40,11 @@ export class ContainerImages {
     listBesideStack(platform, IMAGES_FILE, () => [...this.wanted.values()]);
   }
 
+  /** Name of the role that reads the bucket, once there is one. */
+  public get role(): string | undefined {
+    return this.made?.role;
+  }
+
   /** Returns the bucket, which the first call makes. Returns nothing where machines pull from a registry. */
   public bucket(tags: ImageBucketProps['tags']): ImageBucket | undefined {
     if (this.props.images !== undefined || this.props.registry !== undefined) return undefined;

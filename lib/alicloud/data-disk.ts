@@ -1,25 +1,26 @@
 import { EcsDisk } from '@cdktf/provider-alicloud/lib/ecs-disk';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
+import { addSnapshots } from './disk-snapshots';
 import { dataDiskId } from './former-disks';
-import { Disk } from './machine';
+import { HostMachine } from './host-machine';
 import { REPLACING_DISK } from './machine-changes';
 import { tagsOf } from './tags';
 
 /** Settings of the data disk of a host. */
 export interface DataDiskProps {
-  readonly zone: string;
-  readonly disk: Disk;
+  readonly machine: Pick<HostMachine, 'vswitch' | 'dataDisk' | 'snapshots'>;
   readonly deletionProtection: boolean;
   readonly tags: Readonly<Record<string, string>>;
 }
 
 /** Creates the disk that holds the data of `host`, and outlives its machine. */
 export function createDataDisk(group: Construct, host: string, props: DataDiskProps): EcsDisk {
-  const { zone, disk, deletionProtection, tags } = props;
-  return new EcsDisk(group, dataDiskId(host), {
+  const { machine, deletionProtection, tags } = props;
+  const { vswitch, dataDisk: disk, snapshots } = machine;
+  const made = new EcsDisk(group, dataDiskId(host), {
     diskName: `${host}-data`,
-    zoneId: zone,
+    zoneId: vswitch.zone,
     category: disk.category,
     size: disk.size,
     // Without it, a running machine does not see that the disk became larger.
@@ -30,4 +31,6 @@ export function createDataDisk(group: Construct, host: string, props: DataDiskPr
     ...tagsOf(group, tags),
     lifecycle: { preventDestroy: deletionProtection, ignoreChanges: [...REPLACING_DISK] },
   });
+  if (snapshots !== undefined) addSnapshots(group, { ...snapshots, host, diskId: made.id, tags });
+  return made;
 }

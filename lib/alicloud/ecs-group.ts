@@ -255,12 +255,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const disk =
       volumesOf(host).length === 0
         ? undefined
-        : createDataDisk(this, host.name, {
-            zone: vswitch.zone,
-            disk: dataDisk,
-            deletionProtection,
-            tags: props.tags,
-          });
+        : createDataDisk(this, host.name, { machine, deletionProtection, tags: props.tags });
     // A disk's serial number is its id without "d-"; see "Query the serial numbers of disks".
     const diskSerial = disk === undefined ? '' : Fn.substr(disk.id, 2, -1);
     const userData = new UserData(this, `${host.name}-user-data`, {

@@ -4,9 +4,10 @@ import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup, HostSpec, volumesOf } from '../core/model/host';
 import { FLOATING_INTERFACE, withServices } from '../compatibility/single-container';
-import { isExporter } from '../core/model/metrics';
+import { isAdded } from '../core/model/sidecar';
 import { assertServices } from '../core/model/services';
 import { assertOptions } from '../core/model/options';
+import { RoleAccess } from '../core/savable';
 import { assertSecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import {
@@ -17,6 +18,7 @@ import {
   RoleAddressRequest,
 } from '../core/platform';
 import { assertIdentifiers } from '../core/terraform/identifiers';
+import { BucketAccess } from './bucket-access';
 import { ContainerImages } from './container-images';
 import { EcsGroup } from './ecs-group';
 import { EcsPlatformProps } from './ecs-platform-props';
@@ -134,6 +136,16 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   public dataDiskGiBOf(group: string): number | undefined {
     const kinds = this.kinds.get(group);
     return kinds && (this.machines.optionsFor(group, kinds).dataDisk ?? DATA_DISK).sizeGiB;
+  }
+
+  /** Lets the machines' RAM role keep backups in a folder of OSS. @throws ValidationError without a role */
+  public allowAccess(access: RoleAccess): void {
+    const { ramRole: role = this.#images.role, network } = this.props;
+    if (role === undefined)
+      throw new ValidationError(this, 'Backup.oss needs a RAM role of the machines, got none: set ramRole');
+    const id = `backups-${access.id.slice(-8)}`;
+    if (this.node.tryFindChild(id) === undefined)
+      new BucketAccess(this, id, { ...access, role, vpcId: network.vpcId });
   }
 
   /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
@@ -344,7 +356,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   /** Chooses a host's machine. The kinds of its own services outrank the group's other kinds. */
   private machineOf(group: string, { name, address, services }: HostSpec): HostMachine {
     const asked = this.kinds.get(group) ?? [];
-    const own = services.filter((service) => !isExporter(service.name)).map(({ software }) => software.kind);
+    const own = services.filter((service) => !isAdded(service.name)).map(({ software }) => software.kind);
     const kinds = [...new Set([...own, ...asked])];
     const options = this.machines.optionsFor(group, kinds);
     const spread = this.spreadOf(group, asked.length === 0 ? kinds : asked);
@@ -365,6 +377,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       imageId: this.imageFor(options.instanceType),
       systemDisk: diskOf(this, 'systemDisk', options.systemDisk ?? { sizeGiB: 40 }),
       dataDisk: diskOf(this, 'dataDisk', options.dataDisk ?? DATA_DISK),
+      snapshots: options.snapshots,
       vswitch: this.vswitchOf(name, address),
     };
   }

@@ -2,7 +2,7 @@ import { ISecurityGroup } from '../core/connections/connections';
 import { defined } from '../core/model/options';
 import { DeclaredInstance } from './agent/instance';
 import { EcsPlatformProps } from './ecs-platform-props';
-import { Disk } from './machine';
+import { Disk, SnapshotOptions } from './machine';
 import { IVswitch } from './network';
 import { Overrides } from './overrides/overrides';
 
@@ -13,6 +13,7 @@ export interface HostMachine {
   readonly vswitch: IVswitch;
   readonly systemDisk: Disk;
   readonly dataDisk: Disk;
+  readonly snapshots: SnapshotOptions | undefined;
   /** Whether the cloud keeps it apart from others of its group. */
   readonly deploymentSet: boolean;
   /** Groups that it is in, besides the firewall of its group. */

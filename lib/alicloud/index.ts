@@ -40,7 +40,13 @@ export { SecurityGroup, type SecurityGroupProps } from './security-group';
 export { DockerInstallation } from './docker-installation';
 export { EcsPlatform } from './ecs-platform';
 export type { EcsPlatformProps } from './ecs-platform-props';
-export type { DiskOptions, HttpTokens, MachineOptions, MachineResourceType } from './machine';
+export type {
+  DiskOptions,
+  HttpTokens,
+  MachineOptions,
+  MachineResourceType,
+  SnapshotOptions,
+} from './machine';
 export { type IMachineImage, MachineImage, type MachineImageOptions } from './machine-image';
 export type { ExistingImageBucket, RegistryLogin } from './ecs-platform-props';
 export type { MachineOs } from '../machine/boot/docker-install';

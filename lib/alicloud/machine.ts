@@ -21,6 +21,14 @@ export interface DiskOptions {
   readonly kmsKeyId?: string;
 }
 
+/** Says when the cloud takes snapshots of data disks. */
+export interface SnapshotOptions {
+  /** Hours of each day in UTC+8, 0 to 23. @default [3] */
+  readonly hours?: readonly number[];
+  /** How many days a snapshot stays, 1 to 65,535. @default 7 */
+  readonly keepDays?: number;
+}
+
 /** The machines of one role. */
 export interface MachineOptions {
   /** e.g. `ecs.g8i.large`. */
@@ -33,6 +41,12 @@ export interface MachineOptions {
    * @default 100 GiB
    */
   readonly dataDisk?: DiskOptions;
+  /**
+   * Has the cloud take snapshots of the data disks, which hold the messages. It takes each by itself, so
+   * those of a group are not of one moment.
+   * @default none
+   */
+  readonly snapshots?: SnapshotOptions;
   /**
    * Number of zones that hosts are spread over, in the network's order. Host n is in zone n modulo this
    * number. It does not follow the network's zones, so that a new zone moves no host.

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
-import { createInterface } from 'node:readline/promises';
 import { tellAgent } from '../rollout/status/stack-agents';
+import { confirm } from './confirm';
 import { Project } from './project';
 import { command, UsageError } from './usage';
 
@@ -20,15 +20,7 @@ export function drillCommand(): Command {
       const { name, stack, operator } = agent.request;
       if (operator?.drill === undefined) throw new UsageError(`${name} holds no messages: name a cluster`);
       const warning = `This kills one server of ${name} in ${stack}, and cuts its clients off.`;
-      if (!yes) await confirm(warning, name);
+      if (!yes) await confirm(warning, name, 'nothing was killed');
       process.exitCode = await tellAgent(agent, { command: 'drill' });
     });
-}
-
-async function confirm(warning: string, name: string): Promise<void> {
-  if (!process.stdin.isTTY) throw new UsageError(`${warning} Add --yes where nobody can be asked.`);
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const answer = await terminal.question(`${warning}\nType ${name} to go on: `);
-  terminal.close();
-  if (answer.trim() !== name) throw new Error('nothing was killed');
 }

@@ -2,7 +2,9 @@
 /** The program `cdktf-brokers`. Its first word chooses the command. */
 import { Command, CommanderError } from 'commander';
 import { ValidationError } from '../core/model/errors';
+import { adoptCommand } from './adopt';
 import { alertsCommand } from './alerts';
+import { backupCommand } from './backup';
 import { certificatesCommand } from './certificates';
 import { cliCommand } from './cli';
 import { connectCommand } from './connect';
@@ -13,6 +15,7 @@ import { initCommand } from './init';
 import { logsCommand } from './logs';
 import { repairCommand } from './repair';
 import { restartCommand } from './restart';
+import { restoreCommand } from './restore';
 import { statusCommand } from './status';
 import { supportCommand } from './support';
 import { switchOverCommand } from './switch-over';
@@ -39,6 +42,9 @@ for (const each of [
   switchOverCommand(),
   drillCommand(),
   repairCommand(),
+  backupCommand(),
+  restoreCommand(),
+  adoptCommand(),
   supportCommand(),
   imagesCommand(),
   certificatesCommand(),

@@ -10,7 +10,7 @@ const MORE = `Tells of each host whether it serves or why not, its role, its mem
 Lists the users, rights, queues, topics and settings that differ from their declarations. Changes nothing.
 
 Exit code: 0 all serve as declared, 1 one does not serve or cannot be asked, 2 wrong usage,
-3 all serve, but something differs from the declarations.`;
+3 all serve, but something differs from the declarations, or a backup has failed or is overdue.`;
 
 interface Options {
   readonly json?: boolean;

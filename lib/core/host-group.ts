@@ -14,6 +14,7 @@ import { assertKind, assertOptions, defined, OptionNames } from './model/options
 import { problemsIn } from './model/problems';
 import { assertSecret, ISecret } from './model/secret';
 import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
+import { RoleAccess } from './savable';
 import { Secret } from './secret';
 import { shortenSynthErrors } from './terraform/synth-errors';
 import { AdvertisedAddresses } from './model/advertised-addresses';
@@ -59,12 +60,14 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   // Private to JavaScript, so that subclasses may have members of the same names.
   readonly #props: HostGroupProps;
   readonly #specOf = keepingLast(() => {
-    const spec = this.groupSpec();
+    const own = this.groupSpec();
+    const spec = this.#withKeepers?.(own) ?? own;
     return this.forPlatform(this.#isWatched ? watchedHosts(spec) : spec);
   }, isDeepStrictEqual);
   readonly #ownAddresses = new AdvertisedAddresses();
   #changes = 0;
   #isWatched = false;
+  #withKeepers: ((spec: GroupSpec) => GroupSpec) | undefined;
   #placed: IPlacedGroup | undefined;
 
   static {
@@ -109,17 +112,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
    * @throws ValidationError on a platform that cannot add the exporters
    */
   public exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
-    if (this.#placed?.servicesChanged === undefined) {
-      throw new ValidationError(
-        this,
-        'the platform must add exporters to its hosts, got one without IPlacedGroup.servicesChanged: implement that',
-      );
-    }
-    if (!this.#isWatched) {
-      this.#isWatched = true;
-      this.specChanged();
-      this.#placed.servicesChanged();
-    }
+    if (!this.#isWatched) this.#addServices('exporters', () => (this.#isWatched = true));
     const metrics = (): GroupMetrics => {
       const { name, hosts } = this.#spec();
       const aliases = hosts.map((host) => ({ name: host.name, address: host.address }));
@@ -128,6 +121,24 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     for (const port of new Set([NODE_EXPORTER_PORT, ...metrics().endpoints.map((each) => each.port)]))
       this.connections.allowFrom(scraper, Port.tcp(port), 'metrics');
     return [{ platform: this.#props.platform, ready: this.ready, metrics }];
+  }
+
+  /**
+   * Has `withKeepers` add the services of backups to each answer of `groupSpec`.
+   * @throws ValidationError for a second call, and on a platform that cannot add services or give access
+   */
+  protected addKeepers(withKeepers: (spec: GroupSpec) => GroupSpec, access?: RoleAccess): void {
+    if (this.#withKeepers !== undefined)
+      throw new ValidationError(this, 'a cluster has one Backup, got a second: leave it out of one');
+    const { platform } = this.#props;
+    if (access !== undefined && platform.allowAccess === undefined) {
+      throw new ValidationError(
+        this,
+        'Backup.oss needs the RAM role of an ECS machine, got another platform: use Backup.s3 with an access key',
+      );
+    }
+    if (access !== undefined) platform.allowAccess?.(access);
+    this.#addServices('the services of backups', () => (this.#withKeepers = withKeepers));
   }
 
   /** Whether `groupSpec` must turn on the endpoints of `productMetrics`. */
@@ -205,6 +216,18 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     if (given === undefined) return Secret.generate(this, id);
     assertSecret(this, prop, given);
     return given;
+  }
+
+  #addServices(what: string, add: () => unknown): void {
+    if (this.#placed?.servicesChanged === undefined) {
+      throw new ValidationError(
+        this,
+        `the platform must add ${what} to its hosts, got one without IPlacedGroup.servicesChanged: implement that`,
+      );
+    }
+    add();
+    this.specChanged();
+    this.#placed.servicesChanged();
   }
 
   #spec(): GroupSpec {

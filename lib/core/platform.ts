@@ -3,6 +3,7 @@ import { IConnectable } from './connections/connections';
 import { GroupSpec, SingleContainerGroup } from './model/host';
 import { HostRole } from './model/container-spec';
 import { AdvertisedAddresses } from './model/advertised-addresses';
+import { RoleAccess } from './savable';
 
 /** Asks for the fixed addresses of a group's hosts. */
 export interface AddressRequest {
@@ -40,7 +41,7 @@ export interface IPlacedGroup extends IConnectable {
    * Does nothing if `wayIn` waits for this group itself, or lies in another stack.
    */
   comeAfter?(wayIn: ITerraformDependable): void;
-  /** Reads the group's containers again, which may have changed or become more. Monitoring needs it. */
+  /** Reads the group's containers again, which may have changed. Monitoring and backups need it. */
   servicesChanged?(): void;
 }
 
@@ -60,6 +61,12 @@ export interface IPlatform {
 
   /** Tells the size of the data disk of each host of `group`, once it has addresses. @default not known */
   dataDiskGiBOf?(group: string): number | undefined;
+
+  /**
+   * Lets all hosts read, write and delete in a folder of OSS by their role. May be repeated.
+   * @default hosts have no role
+   */
+  allowAccess?(access: RoleAccess): void;
 
   /** Tells at synth whether its hosts reach those of `other`, e.g. in a peered network. @default no */
   reaches?(other: IPlatform): boolean;

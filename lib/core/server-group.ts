@@ -18,6 +18,7 @@ import { ServerTlsOptions } from './model/tls';
 import { bashProgram } from './node/program';
 import { ClientAccess, usersOn, wayInTo } from './operator-spec';
 import { OPTIONS } from './options.generated';
+import { ISavable, Keeping, SavedCluster } from './savable';
 import { Secret } from './secret';
 import { addressWarnings, checkTls } from './tls/tls-check';
 
@@ -65,7 +66,10 @@ export interface CommonSettings<Version extends SoftwareVersion = SoftwareVersio
  * The hosts of one product: the base of every cluster. Derives version, accounts, endpoints and listeners
  * from the product's declaration.
  */
-export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVersion> extends HostGroup {
+export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVersion>
+  extends HostGroup
+  implements ISavable
+{
   /** The hosts in the order of their numbers. */
   public abstract readonly nodes: readonly HostAlias[];
   /** The release series that the servers run. */
@@ -161,6 +165,28 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
         target: this.targetOf(host),
       }));
     });
+  }
+
+  /**
+   * Makes the hosts take backups. A `Backup` calls it.
+   * @throws ValidationError for a product that declares none, and for a second `Backup`
+   */
+  public keepBackups({ withKeepers, roleAccess }: Keeping): void {
+    const { kind, title, backup } = this.#product;
+    if (backup === undefined)
+      throw new ValidationError(this, `${title} has no backups, got it in a Backup: leave it out of that`);
+    const { trial, ...declared } = backup();
+    const cluster = (): SavedCluster => ({
+      ...{ ...declared, product: kind, series: this.version.line },
+      trial: { ...trial, props: { ...trial.props, ...this.trialProps() } },
+      ...defined({ userSeed: this.#userSeed }),
+    });
+    this.addKeepers((spec) => withKeepers(spec, cluster()), roleAccess);
+  }
+
+  /** Lists the props that a cluster needs to take this one's backup, as far as JSON carries them. */
+  protected trialProps(): object {
+    return {};
   }
 
   /** Lists the ports of `listeners`. Override it where the settings decide them. */

@@ -132,7 +132,9 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
   private addImagesAndVolumes(hosts: readonly HostSpec[]): void {
     for (const host of hosts) {
       const settings = host.services.map((service) => this.settingsOf(host, service));
-      for (const name of settings.flatMap(({ volumes }) => Object.keys(volumes))) this.addVolume(name);
+      const sources = settings.flatMap(({ volumes }) => Object.keys(volumes));
+      // A path names a folder of the engine's machine.
+      for (const name of sources) if (!name.startsWith('/')) this.addVolume(name);
     }
   }
 

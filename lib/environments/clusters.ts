@@ -9,6 +9,7 @@ import { ClusterSettings } from './cluster-schema';
 import { clustersOf, NamedCluster } from './cluster-settings';
 import { ClusterPlace, EcsSite } from './ecs-site';
 import { addKafka } from './kafka-site';
+import { addBackup } from './backup-site';
 import { addMonitoring } from './monitoring-site';
 import { addRabbitMq } from './rabbitmq-site';
 import { addRocketMq } from './rocketmq-site';
@@ -54,11 +55,9 @@ export function buildClusters(stack: TerraformStack, environment: EnvironmentSet
     site.output('administrator_name', servers.administratorName);
     site.outputSecret('administrator_password', servers.administratorPassword);
   }
-  addMonitoring(
-    stack,
-    EcsSite.ofMonitoring(stack, machines, environment, stack.node.id),
-    stack.node.findAll(),
-  );
+  const beside = EcsSite.beside.bind(EcsSite, stack, machines, environment, { name: stack.node.id });
+  addBackup(stack, beside('backup'), stack.node.findAll());
+  addMonitoring(stack, beside('monitoring'), stack.node.findAll());
 }
 
 /**

@@ -103,31 +103,25 @@ export class EcsSite implements IOutputs {
     return new EcsSite(scope, machines, settings, { name, brokersName: `${name}-${kind}`, idPrefix });
   }
 
-  /** Returns the place of the monitoring host of the network `name`. */
-  public static ofMonitoring(
+  /** Returns the place of what serves all clusters of the network `name`. */
+  public static beside(
     scope: Construct,
     machines: SiteMachines,
     settings: EnvironmentSettings,
-    name: string,
-    idPrefix = '',
+    { name, idPrefix = '' }: Pick<EcsSiteProps, 'name' | 'idPrefix'>,
+    what: 'monitoring' | 'backup',
   ): EcsSite {
-    const own = `${name}-monitoring`;
+    const own = `${name}-${what}`;
     return new EcsSite(scope, machines, settings, {
       name: own,
       brokersName: own,
-      idPrefix: `${idPrefix}monitoring_`,
+      idPrefix: `${idPrefix}${what}_`,
     });
   }
 
-  /** Returns the place of the monitoring host beside the one cluster of `alone`. */
-  public forMonitoring(): EcsSite {
-    return EcsSite.ofMonitoring(
-      this.scope,
-      this.machines,
-      this.settings,
-      this.props.name,
-      this.props.idPrefix,
-    );
+  /** Returns such a place beside the one cluster of `alone`. */
+  public beside(what: 'monitoring' | 'backup'): EcsSite {
+    return EcsSite.beside(this.scope, this.machines, this.settings, this.props, what);
   }
 
   /** Reads from the settings what the products beside RabbitMQ have in common. */

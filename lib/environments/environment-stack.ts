@@ -7,6 +7,7 @@ import { EcsSite } from './ecs-site';
 import { Environment } from './environments';
 import { serveKafka } from './kafka-site';
 import { buildLinkedSites } from './linked-sites';
+import { addBackup } from './backup-site';
 import { addMonitoring } from './monitoring-site';
 import { ProductName } from './products';
 import { createProvider, keepState } from './provider';
@@ -76,5 +77,6 @@ function buildCluster(stack: TerraformStack, settings: EnvironmentSettings): voi
     const { create } = RABBITMQ_ARCHITECTURES[architecture];
     serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));
   } else SERVE[architecture](stack, site);
-  addMonitoring(stack, site.forMonitoring(), stack.node.findAll());
+  addBackup(stack, site.beside('backup'), stack.node.findAll());
+  addMonitoring(stack, site.beside('monitoring'), stack.node.findAll());
 }

@@ -1,3 +1,4 @@
+import { KEEPER_SOFTWARE } from '../backup/keepers';
 import { IImageSource, ImageName, Images } from '../core/images';
 import { EXPORTER } from '../core/watching/exporters';
 import { MONITORING } from '../monitoring/product';
@@ -24,6 +25,8 @@ export function environmentImages(settings: EnvironmentSettings): { readonly ima
     names['monitoring'] =
       `${registry}/${settings.images.monitoring ?? `monitoring:${MONITORING.defaultVersion.line}`}`;
   }
+  if (settings.backup !== undefined)
+    names['backup'] = `${registry}/${settings.images.backup ?? `backup:${KEEPER_SOFTWARE.version}`}`;
   for (const cluster of clusters) {
     const kind = kindOf(cluster.architecture);
     if (kind === 'rabbitmq') rabbitmq[seriesOf(cluster)] = nameOf(kind, seriesOf(cluster));

@@ -8,6 +8,7 @@ import { createFederatedSites } from './architectures/federation';
 import { createShovelSites } from './architectures/shovel';
 import { SiteProps } from './architectures/site';
 import { EcsSite } from './ecs-site';
+import { addBackup } from './backup-site';
 import { addMonitoring } from './monitoring-site';
 import { createProvider, keepState } from './provider';
 import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
@@ -38,7 +39,8 @@ export function buildLinkedSites(stack: TerraformStack, settings: SitesSettings)
     const cluster = clusters.get(name);
     if (cluster === undefined) continue;
     serveRabbitMq(ecs, cluster);
-    addMonitoring(scope, ecs.forMonitoring(), [cluster, ...scope.node.findAll()]);
+    addBackup(scope, ecs.beside('backup'), [cluster]);
+    addMonitoring(scope, ecs.beside('monitoring'), [cluster, ...scope.node.findAll()]);
   }
 }
 

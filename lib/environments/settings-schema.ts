@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { ARCHITECTURE_NAMES } from './architectures/index';
 import { CLUSTERS } from './cluster-schema';
 import { KAFKA_SETTINGS } from './kafka-settings';
+import { BACKUP_SETTINGS } from './backup-schema';
 import { MONITORING_SETTINGS } from './monitoring-schema';
 import { FRONT_ENDS, PRODUCT_NAMES } from './products';
 import {
@@ -139,6 +140,7 @@ export const SETTINGS = section(
           valkey: v.optional(text),
           exporter: v.optional(text),
           monitoring: v.optional(text),
+          backup: v.optional(text),
         }),
       ),
       {},
@@ -157,6 +159,9 @@ export const SETTINGS = section(
         'Adds a host that watches all clusters and pairs. `operators` may open its pages.',
         MONITORING_SETTINGS,
       ),
+    ),
+    backup: v.optional(
+      about('Saves all clusters, but no message of RabbitMQ, Kafka or RocketMQ.', BACKUP_SETTINGS),
     ),
     logFormat: v.optional(about('Format of the logs of all servers; text when absent.', logFormat)),
     heartbeatSeconds: v.optional(about('AMQP heartbeat of brokers and clients.', whole(1)), 60),

@@ -150,6 +150,9 @@ function contradictions(settings: EnvironmentSettings): readonly string[] {
     ...strangers,
     ...registryProblems(settings),
     ...monitoringProblems(settings),
+    ...(settings.backup === undefined || settings.rollOut
+      ? []
+      : ['backup: needs a roll-out, which brings its services to machines that run: leave out rollOut']),
     ...(settings.clusters === undefined ? brokersProblems(settings) : ofClusters),
   ];
   if (secrets === 'generated' || ramRole !== undefined) return problems;

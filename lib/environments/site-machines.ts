@@ -58,12 +58,14 @@ export class SiteMachines {
     const { docker } = settings;
     const key = settings.kmsKey === undefined ? {} : { kmsKeyId: settings.kmsKey };
     const systemDisk = { sizeGiB: settings.systemDiskGiB, ...key };
+    const { snapshots } = settings.backup ?? {};
     const brokers = Object.entries(this.props.brokers).map(([name, own]): [string, MachineOptions] => [
       name,
       {
         instanceType: own.instanceType,
         systemDisk,
         dataDisk: { sizeGiB: own.dataDiskGiB, ...key },
+        ...(snapshots && { snapshots: defined(snapshots) }),
         zoneSpread: own.zoneSpread,
         deploymentSet: own.deploymentSet,
       },

@@ -1,5 +1,8 @@
 import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { pythonModule } from '../core/node/python-module';
+import { pythonScript } from '../core/node/script';
 import { kafkaCommands } from './commands';
 import { INNER_USER } from './declarations/user';
 import { FORWARDED_PORTS_ABOVE, KAFKA_PORTS } from './members';
@@ -14,6 +17,16 @@ export const KAFKA: Product<KafkaVersion> = {
   endpoint: { port: KAFKA_PORTS.clients },
   clients: [{ name: 'broker', port: FORWARDED_PORTS_ABOVE, reach: 'each' }],
   commands: kafkaCommands,
+  backup: () => ({
+    file: 'metadata.json',
+    overwrites:
+      'Quotas, and the offsets of groups without members, are replaced. Missing topics and rights are added. ' +
+      'No message comes back.',
+    program: [`${SCRIPTS_DIRECTORY}/kafka-backup`],
+    scripts: [pythonScript('kafka-backup'), pythonModule('kafka_offsets')],
+    restoresOn: 'live',
+    trial: { classes: { cluster: 'KafkaCluster', version: 'KafkaVersion' }, props: { hosts: 1 } },
+  }),
   administratorOptions: OPTIONS.KafkaAdministrator,
   tls: {
     options: OPTIONS.KafkaTls,

@@ -272,6 +272,10 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     return { ...(isTls ? secure : plain), texts: amqpTexts(isTls, this.heartbeatSeconds), logins };
   }
 
+  protected override trialProps(): object {
+    return { plugins: this.plugins };
+  }
+
   /** Tells whether `plugin` is enabled, directly or as a dependency. */
   protected hasPlugin(plugin: RabbitMqPlugin): boolean {
     return withRequired(this.plugins).includes(plugin);

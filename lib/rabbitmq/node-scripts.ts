@@ -84,7 +84,7 @@ function needing({ name, text }: ScriptSpec, needs: readonly string[]): ScriptSp
 }
 
 /** Reads Erlang without comments, types and layout. The first line stays empty, since `escript` skips it. */
-function erlangScript(name: string, extension = 'erl'): ScriptSpec {
+export function erlangScript(name: string, extension = 'erl'): ScriptSpec {
   const text = sourceOf(`${name}.${extension}`)
     .replace(/^ *%.*$/gm, '')
     .replace(/^-(?:spec|type|export_type)\b.*?\.$/gms, '')

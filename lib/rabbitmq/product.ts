@@ -1,5 +1,8 @@
 import { Product } from '../core/model/product';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { nodeScript } from '../core/node/script';
 import { rabbitMqCommands } from './commands';
+import { erlangScript } from './node-scripts';
 import { OPTIONS } from './options.generated';
 import { AMQP } from './protocols';
 import { RabbitMqVersion } from './version';
@@ -16,6 +19,16 @@ export const RABBITMQ = {
     { name: 'amqps', port: AMQP.tls.port, reach: 'any', protocol: 'amqp' },
   ],
   commands: rabbitMqCommands,
+  backup: () => ({
+    file: 'definitions.json',
+    overwrites:
+      'Users, rights, policies and links of the same names are replaced, unless the code declares them. ' +
+      'Its policies apply to present messages at once, and its links start. No message comes back.',
+    program: [`${SCRIPTS_DIRECTORY}/rabbitmq-backup`],
+    scripts: [nodeScript('rabbitmq-backup'), erlangScript('rabbitmq_import')],
+    restoresOn: 'live',
+    trial: { classes: { cluster: 'RabbitMqCluster', version: 'RabbitMqVersion' }, props: { hosts: 1 } },
+  }),
   tls: { options: OPTIONS.RabbitMqTls },
   innerSecret: { option: 'erlangCookie', id: 'erlang-cookie' },
 } as const satisfies Product<RabbitMqVersion>;

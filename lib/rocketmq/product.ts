@@ -1,5 +1,7 @@
 import { Product } from '../core/model/product';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { pythonProgram } from '../core/node/program';
+import { pythonScript } from '../core/node/script';
 import { assertUserName } from './declarations/names';
 import { OPTIONS } from './options.generated';
 import { ROCKETMQ_PORTS } from './ports';
@@ -19,6 +21,19 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
   commands: () => ({
     tools: { mqadmin: pythonProgram('rocketmq-drill', 'mqadmin') },
     drill: pythonProgram('rocketmq-drill'),
+  }),
+  backup: () => ({
+    file: 'metadata.json',
+    overwrites:
+      'Offsets are replaced, and so are users and rules that the code does not declare. ' +
+      'Missing topics and groups are added. No message comes back.',
+    program: [`${SCRIPTS_DIRECTORY}/rocketmq-backup`],
+    scripts: [pythonScript('rocketmq-backup')],
+    restoresOn: 'live',
+    trial: {
+      classes: { cluster: 'RocketMqCluster', version: 'RocketMqVersion' },
+      props: { hosts: 1, groups: 1, copies: 1, replication: 'async' },
+    },
   }),
   tls: {
     options: OPTIONS.RocketMqTls,

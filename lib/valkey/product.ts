@@ -1,6 +1,8 @@
 import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
+import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { bashProgram } from '../core/node/program';
+import { nodeScript } from '../core/node/script';
 import { OPTIONS } from './options.generated';
 import { VALKEY_PORTS } from './ports';
 import { INNER_USER, METRICS_USER, PROBE_USER } from './user';
@@ -19,6 +21,14 @@ export const VALKEY: Product<ValkeyVersion> = {
   commands: () => ({
     tools: { 'valkey-cli': bashProgram('valkey-drill', 'cli') },
     drill: bashProgram('valkey-drill'),
+  }),
+  backup: () => ({
+    file: 'dump.rdb',
+    overwrites: 'All servers stop, and all their keys are replaced.',
+    program: [`${SCRIPTS_DIRECTORY}/valkey-backup`],
+    scripts: [nodeScript('valkey-backup')],
+    restoresOn: 'first',
+    trial: { classes: { cluster: 'ValkeyReplication', version: 'ValkeyVersion' }, props: {} },
   }),
   tls: {
     options: OPTIONS.ValkeyTls,

@@ -4,7 +4,7 @@ import { endpointAt, IFrontEnd, Listener, ListenerTarget } from '../core/listene
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { Login } from '../core/model/login';
 import { ProductMetrics } from '../core/model/metrics';
-import { withDefaults } from '../core/model/options';
+import { defined, withDefaults } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { ClientAccess } from '../core/operator-spec';
@@ -15,6 +15,7 @@ import { WatchedGroup } from '../core/watching/watchable';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { ListenerOptions } from '../proxy/listener-options';
 import { IListenerTarget } from '../proxy/listener-target';
+import { numberIn } from './config/directives';
 import { relianceWarnings } from './config/reliance';
 import { renderSentinelConf } from './config/sentinel-conf';
 import { renderValkeyConf } from './config/valkey-conf';
@@ -60,6 +61,7 @@ export class ValkeyReplication
   public readonly sentinelPort: number;
   /** Name under which clients ask the sentinels for the primary. It is the name of the group. */
   public readonly primaryName: string;
+  readonly #trialProps: object;
   readonly #settings: ReplicationSettings;
   readonly #probePassword: ISecret;
   readonly #accounts: Account[];
@@ -76,6 +78,8 @@ export class ValkeyReplication
     );
     const settings = settingsOf(this, props, this.commonSettings);
     this.#settings = settings;
+    const databases = numberIn(settings.directives, 'databases');
+    this.#trialProps = defined({ memoryMiB: props.memoryMiB, settings: defined({ databases }) });
     this.addWarnings(relianceWarnings(settings.directives, settings));
     const protocol = settings.tls === undefined ? 'plain' : 'tls';
     this.port = VALKEY_PORTS.server[protocol];
@@ -143,6 +147,10 @@ export class ValkeyReplication
       METRICS_RULES,
     );
     return super.exposeMetrics(scraper);
+  }
+
+  protected override trialProps(): object {
+    return this.#trialProps;
   }
 
   protected override productMetrics(): ProductMetrics {

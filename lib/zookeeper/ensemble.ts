@@ -2,6 +2,7 @@ import { Construct } from 'constructs';
 import { Port } from '../core/connections/port';
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { ProductMetrics } from '../core/model/metrics';
+import { defined } from '../core/model/options';
 import { NodePorts } from '../core/model/ports';
 import { Refusals } from '../core/model/refusals';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
@@ -40,6 +41,7 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
     { from: ZOOKEEPER_PORTS.quorum, to: ZOOKEEPER_PORTS.quorum, use: 'replication' },
     { from: ZOOKEEPER_PORTS.election, to: ZOOKEEPER_PORTS.founding, use: 'elections' },
   ];
+  readonly #trialProps: object;
   readonly #settings: ZooKeeperSettings;
   readonly #zooCfg: string;
 
@@ -57,6 +59,11 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
       return { settings: read, zooCfg: renderZooCfg(refusals, read) };
     });
     this.#settings = settings;
+    const buffer = /^jute\.maxbuffer=(.*)/m.exec(zooCfg)?.[1];
+    this.#trialProps = defined({
+      memoryMiB: props.memoryMiB,
+      settings: defined({ 'jute.maxbuffer': buffer }),
+    });
     this.#zooCfg = zooCfg;
     this.nodes = this.reserveHosts({ count: settings.hosts, kinds: [ZOOKEEPER.kind] });
     this.place();
@@ -76,6 +83,10 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
    */
   public addUser(name: string, options: ZooKeeperUserOptions = {}): ZooKeeperUser {
     return userHandle(this.addLogin(name, options, OPTIONS.ZooKeeperUserOptions), this.connectString);
+  }
+
+  protected override trialProps(): object {
+    return this.#trialProps;
   }
 
   /** Prints a login file for Java. */

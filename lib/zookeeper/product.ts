@@ -2,6 +2,7 @@ import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { pythonProgram } from '../core/node/program';
+import { pythonScript } from '../core/node/script';
 import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
 import { INNER_USER } from './user';
@@ -17,6 +18,14 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   commands: () => ({
     tools: { zkCli: [`${SCRIPTS_DIRECTORY}/zookeeper-node`, 'client'] },
     drill: pythonProgram('zookeeper-drill'),
+  }),
+  backup: () => ({
+    file: 'data.tar',
+    overwrites: 'All members stop, and all their znodes and sessions are replaced.',
+    program: [`${SCRIPTS_DIRECTORY}/zookeeper-backup`],
+    scripts: [pythonScript('zookeeper-backup')],
+    restoresOn: 'all',
+    trial: { classes: { cluster: 'ZooKeeperEnsemble', version: 'ZooKeeperVersion' }, props: {} },
   }),
   tls: { options: OPTIONS.ZooKeeperTls },
   // A user named `super` would pass every ACL of the scheme `sasl`.

@@ -48,10 +48,11 @@ const RABBITMQ = [
   'stacks/shovel',
 ];
 const ROCKETMQ = [...product('rocketmq'), 'stacks/rocketmq'];
-const KAFKA = [...product('kafka'), 'stacks/kafka'];
+const KAFKA = [...product('kafka'), 'images/mirror/', 'stacks/kafka'];
 const ZOOKEEPER = [...product('zookeeper'), 'stacks/zookeeper'];
 const VALKEY = [...product('valkey'), 'stacks/valkey'];
 const MONITORING = [...product('monitoring'), 'images/exporter/'];
+const BACKUP = product('backup');
 const PRODUCTS = [...RABBITMQ, ...ROCKETMQ, ...KAFKA, ...ZOOKEEPER, ...VALKEY];
 const DOCKER = ['lib/docker/'];
 const ECS = [
@@ -216,6 +217,27 @@ export const TABLE = [
   { suite: 'extended', runs: 'alone', affectedBy: [...KAFKA, ...DOCKER], files: e2e('kafka/kafka') },
 
   { suite: 'scenario', runs: 'alone', affectedBy: MONITORING, files: e2e('monitoring/alerting') },
+  ...Object.entries({
+    rabbitmq: RABBITMQ,
+    rocketmq: ROCKETMQ,
+    kafka: KAFKA,
+    zookeeper: ZOOKEEPER,
+    valkey: VALKEY,
+  }).map(
+    /** @returns {Row} */
+    ([kind, paths]) => ({
+      suite: 'scenario',
+      runs: 'alone',
+      affectedBy: [...BACKUP, ...paths, ...DOCKER],
+      files: e2e(`backup/${kind}`),
+    }),
+  ),
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...BACKUP, ...VALKEY, ...ECS],
+    files: e2e('backup/machines'),
+  },
   { suite: 'scenario', runs: 'alone', affectedBy: DOCKER, files: e2e('services-docker') },
   {
     suite: 'scenario',
@@ -300,6 +322,7 @@ export const TABLE = [
         'kafka/day-two-recovery',
         'kafka/day-two-room',
         'kafka/day-two-tls',
+        'kafka/mirror',
         'kafka/moved-ports',
         'kafka/settings',
         'kafka/timeouts',

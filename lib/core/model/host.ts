@@ -1,4 +1,5 @@
 import { Command, PortSpec, ServiceSecret, ServiceSpec, VolumeSpec } from './service';
+import { GroupBackup } from './backup';
 import { OperatorSpec } from './operator';
 import { SingleContainer } from './container-spec';
 
@@ -72,6 +73,8 @@ export interface GroupSpec {
   /** Time limit of each command of the group, in seconds. @default 180 for `check`, else 3600 */
   readonly limitSeconds?: Readonly<Partial<Record<'check' | 'joined' | 'leave' | 'settle', number>>>;
   readonly rollOut?: RollOutSpec;
+  /** A `Backup` sets it. @default it has no backups */
+  readonly backup?: GroupBackup;
   /** Is asked at synth, when all users and front ends are known. @default no tools, logins or drill */
   readonly operator?: () => OperatorSpec;
 }

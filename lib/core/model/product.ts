@@ -1,3 +1,4 @@
+import { ProductBackup } from './backup';
 import { ErrorSubject } from './errors';
 import { Login } from './login';
 import { ProductCommands } from './operator';
@@ -51,6 +52,8 @@ export interface Product<Version extends SoftwareVersion = SoftwareVersion> {
   readonly clients: readonly ClientPort[];
   /** Reads the programs behind `cli` and `drill`. @default the product has neither */
   readonly commands?: () => ProductCommands;
+  /** Reads what a `Backup` saves. @default it refuses the product */
+  readonly backup?: () => ProductBackup;
   /** Names that the option `administrator` takes. @default `name` and `password` */
   readonly administratorOptions?: OptionNames<Partial<Login>>;
   /** @default the product has no TLS, and refuses the option */

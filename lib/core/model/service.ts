@@ -213,6 +213,8 @@ export interface ServiceSpec {
   /** Linux capabilities without the `CAP_` prefix; all others are dropped. */
   readonly capabilities: readonly string[];
   readonly volumes: readonly VolumeSpec[];
+  /** Paths in the container, by the folder of the machine that is mounted there. @default none */
+  readonly machineFolders?: Readonly<Record<string, string>>;
   readonly healthCheck: HealthCheck;
   /** Time for an orderly stop before the container is killed. */
   readonly stopTimeoutSeconds: number;
@@ -241,6 +243,7 @@ export type ServiceSettings = Pick<
   | 'stopTimeoutSeconds'
   | 'memoryMiB'
   | 'openFiles'
+  | 'machineFolders'
 >;
 
 /** A secret as the container of a service has it, a file under `SECRETS_DIRECTORY`. */

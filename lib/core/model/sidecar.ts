@@ -1,3 +1,5 @@
+import { KEEPER } from './backup';
+import { isExporter } from './metrics';
 import { ServiceSpec } from './service';
 
 type Given =
@@ -8,7 +10,7 @@ type Given =
   | 'capabilities'
   | 'reservedMemoryMiB'
   | 'scripts';
-type Optional = 'environment' | 'files' | 'secrets' | 'ports';
+type Optional = 'environment' | 'files' | 'secrets' | 'ports' | 'machineFolders' | 'reports';
 
 /** The parts in which sidecars differ. */
 export interface Sidecar extends Pick<ServiceSpec, Given>, Partial<Pick<ServiceSpec, Optional>> {
@@ -35,4 +37,9 @@ export function sidecarService({ ready, ...given }: Sidecar): ServiceSpec {
     stopTimeoutSeconds: 5,
     operations: { ready },
   };
+}
+
+/** Tells whether a service is one that `watch` or a `Backup` has added. No cluster needs it. */
+export function isAdded(service: string): boolean {
+  return isExporter(service) || service.split('/').at(-1) === KEEPER;
 }

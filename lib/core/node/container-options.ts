@@ -5,7 +5,7 @@ import { ServiceSettings } from '../model/service';
 export const SETTINGS_LABEL = 'cdktf-brokers.settings';
 
 /** Settings that a container is made with. A change of any of them replaces the container. */
-export interface ContainerSettings extends ServiceSettings {
+export interface ContainerSettings extends Omit<ServiceSettings, 'machineFolders'> {
   /** Name or id of the image. */
   readonly image: string;
   /** Paths in the container, by the volume or the machine's folder that is mounted there. */
@@ -19,10 +19,11 @@ export type ContainerOption = readonly [option: string, value: string];
 export function containerSettings(
   service: ServiceSettings,
   image: string,
-  volumes: ContainerSettings['volumes'],
+  ofPlatform: ContainerSettings['volumes'],
 ): ContainerSettings {
   const { command, environment, capabilities, healthCheck, stopTimeoutSeconds, memoryMiB, openFiles } =
     service;
+  const volumes = { ...ofPlatform, ...service.machineFolders };
   const limits = defined({ memoryMiB, openFiles });
   return { image, command, environment, capabilities, volumes, healthCheck, stopTimeoutSeconds, ...limits };
 }

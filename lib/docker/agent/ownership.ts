@@ -33,8 +33,9 @@ export async function begin(
   if (takenOver !== network) {
     throw new AgentError(
       `${found.join(', ')} of ${network} are on this engine, and no deploy from this state has made them: another checkout runs them, ` +
-        'or their state is lost. Deploy from there, or give this stack another network name. To take them over on purpose, with their ' +
-        `data, deploy with BROKERS_TAKE_OVER=${network} in the environment`,
+        'or their state is lost. Deploy from there, or give this stack another network name. After a lost state, run ' +
+        'npx cdktf-brokers adopt. To replace them on purpose, with their data and new passwords, ' +
+        `deploy with BROKERS_TAKE_OVER=${network} in the environment`,
     );
   }
   await removeContainers(engine, containers);

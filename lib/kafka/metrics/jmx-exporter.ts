@@ -3,6 +3,7 @@ import { MetricsEndpoint } from '../../core/model/metrics';
 import { tcpPort } from '../../core/model/ports';
 import { readableFile } from '../../core/model/server-service';
 import { SCRIPTS_DIRECTORY, ScriptSpec, ServiceSpec } from '../../core/model/service';
+import { pythonModule } from '../../core/node/python-module';
 import { pythonScript } from '../../core/node/script';
 import { METRICS_PORTS } from '../members';
 
@@ -62,7 +63,7 @@ export function withMetrics(server: ServiceSpec, role: Role, address: string): S
   const report = `${SCRIPTS_DIRECTORY}/${REPORT}`;
   return {
     ...watched,
-    scripts: [...watched.scripts, pythonScript(REPORT)],
+    scripts: [...watched.scripts, pythonScript(REPORT), pythonModule('kafka_offsets')],
     reports: [
       { command: [report, 'disk'], everySeconds: 20 },
       { command: [report, 'lag'], everySeconds: 30 },

@@ -8,6 +8,7 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
   const [free, used] = [series('brokers_disk_free_bytes'), series('brokers_disk_used_bytes')];
   const freeShare = `${free} / (${free} + ${used})`;
   const expiry = series('brokers_certificate_expiry_timestamp_seconds');
+  const backup = (time: string): string => `max(${series(`brokers_backup_${time}_timestamp_seconds`)})`;
   // A standby has no page, and gets two minutes to take over.
   const silent = `${series('up')} == 0 unless on (host, service) max_over_time(${series('brokers_service_standby')}[2m])`;
   return [
@@ -91,6 +92,15 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
         zh: '{option} 的证书将在 {value} 天后过期',
       },
       next: 'certificates --help',
+    },
+    {
+      name: 'BackupMissing',
+      expression: `${backup('failure')} > ${backup('newest')} or ${backup('overdue')} < time()`,
+      // Another host tries within minutes.
+      forSeconds: 600,
+      severity: 'warning',
+      summary: { en: 'The last backup has failed, or is overdue', zh: '最近一次备份失败或已逾期' },
+      next: 'status',
     },
   ];
 }

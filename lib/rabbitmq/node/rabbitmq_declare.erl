@@ -3,7 +3,7 @@
 %% An import adds and updates, and never deletes. A queue or exchange that exists keeps its arguments.
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
 -module(rabbitmq_declare).
--export([declare/2, repair/2, restore/2, apply_file/2]).
+-export([declare/2, repair/2, restore/2, apply_file/2, import_items/2]).
 -import(rabbitmq_node, [fail/3, retry/2]).
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
 -import(rabbitmq_ledger, [entries/1, left/2]).
@@ -33,6 +33,12 @@ restore([], #{nodes := Nodes}) ->
   {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
   Declared = declared(Definitions),
   is_taken(Text) andalso import(definitions_of(missing(Declared), Declared), Nodes).
+
+%% Imports items that are not declared, and fails unless the broker has made them.
+-spec import_items(rabbitmq_items:items(), [node()]) -> ok.
+import_items(Items, Nodes) ->
+  import(definitions_of(maps:keys(Items), Items), Nodes),
+  assert_made(missing(Items)).
 
 %% Deletes what holds messages only now, and strikes all that has left from the ledger.
 %% Returns the rights that were given by hand.

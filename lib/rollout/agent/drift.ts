@@ -18,6 +18,16 @@ export interface GroupStatus {
   readonly drift?: readonly string[];
   /** Why the servers could not be compared. @default they were */
   readonly uncompared?: string;
+  /** @default the group has no backups */
+  readonly backup?: BackupStatus;
+}
+
+/** Tells how the backups of a group stand. */
+export interface BackupStatus {
+  /** Time of the newest, as ISO 8601. @default there is none */
+  readonly newest?: string;
+  /** Why the last has failed, or that one is overdue. @default all is well */
+  readonly problem?: string;
 }
 
 /** Holds the hosts of a group that take commands, and the status of all its hosts. */

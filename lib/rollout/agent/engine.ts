@@ -73,7 +73,7 @@ export abstract class Engine {
   public exec(
     host: string,
     command: readonly string[],
-    options: { readonly input?: string; readonly limitSeconds?: number } = {},
+    options: { readonly input?: string | Buffer; readonly limitSeconds?: number } = {},
   ): Promise<CommandResult> {
     const { input, limitSeconds } = options;
     if (input === undefined) return this.run(['exec', host, ...command], input, limitSeconds);

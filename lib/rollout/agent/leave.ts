@@ -1,5 +1,5 @@
 import { mainServiceOf } from '../../core/model/host';
-import { isExporter } from '../../core/model/metrics';
+import { isAdded } from '../../core/model/sidecar';
 import { UNAPPLIED } from './checksums';
 import { WORK_SECONDS } from './container-service';
 import { AgentError, CommandResult, Engine, lastLine } from './engine';
@@ -36,7 +36,7 @@ export async function takeOut(
   // The software of a main service knows nothing of the services beside it.
   const withMain = group.hosts.filter((host) => mainServiceOf(host) !== undefined).map((host) => host.name);
   const ending = services.filter(
-    (service) => !isExporter(service) && !withMain.some((host) => service.startsWith(`${host}/`)),
+    (service) => !isAdded(service) && !withMain.some((host) => service.startsWith(`${host}/`)),
   );
   if (leaveCommand === undefined || leaving.length + ending.length === 0) return;
   const speaker = await speakerOf(group, members);

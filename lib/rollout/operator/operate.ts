@@ -3,12 +3,15 @@ import { IO } from '../agent/console';
 import { repair } from '../agent/drift';
 import { AgentError } from '../agent/engine';
 import { DeclaredGroup, variable } from '../agent/request';
+import { Backups } from './backups';
 import { printLogin } from './connect';
 import { drill } from './drill';
+import { heldSecrets } from './held-secrets';
 import { printLogs } from './logs';
 import { CliOperation, Operation, OPERATION_VARIABLE } from './operation';
 import { FoundHosts, ReachedGroup } from './reached-group';
 import { restartHosts, switchOver } from './restart';
+import { Restore } from './restore';
 import { wholeStatus } from './status';
 import { supportFiles } from './support';
 import { StackTurn } from './turn';
@@ -24,11 +27,9 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
     turn.alone(operation.command, () => whileAtWork(hosts.reached, work));
   switch (operation.command) {
     case 'status':
-      console.log(JSON.stringify(await wholeStatus(group)));
-      return;
+      return answer(wholeStatus(group));
     case 'support':
-      console.log(JSON.stringify(await supportFiles(group)));
-      return;
+      return answer(supportFiles(group));
     case 'logs':
       return printLogs(group, operation);
     case 'cli':
@@ -43,7 +44,26 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
       return alone(() => switchOver(group, IO));
     case 'drill':
       return alone(() => drill(group, IO));
+    case 'backups':
+      return answer(new Backups(group).list(operation.group));
+    case 'backup':
+      IO.print(`${declared.name}: ${await new Backups(group).take('command')} has taken a backup`);
+      return;
+    case 'backup-access':
+      return answer(new Backups(group).access());
+    case 'backup-record':
+      return answer(new Backups(group).record(operation));
+    case 'count':
+      return answer(new Backups(group).count());
+    case 'secrets':
+      return answer(heldSecrets(group, operation.service, operation.names));
+    case 'restore':
+      return alone(() => new Restore(group, IO).run(operation));
   }
+}
+
+async function answer(value: Promise<unknown>): Promise<void> {
+  console.log(JSON.stringify(await value));
 }
 
 async function runTool(group: ReachedGroup, { tool, words, host }: CliOperation): Promise<void> {

@@ -5,7 +5,26 @@ export const OPERATION_VARIABLE = 'BROKERS_OPERATION';
 
 /** A command's request to the agent of one group. */
 export type Operation =
-  | { readonly command: 'status' | 'repair' | 'support' | 'switch-over' | 'drill' }
+  | {
+      readonly command:
+        | 'status'
+        | 'repair'
+        | 'support'
+        | 'switch-over'
+        | 'drill'
+        | 'backup'
+        | 'backup-access'
+        | 'count';
+    }
+  | { readonly command: 'backups'; readonly group: string }
+  | {
+      readonly command: 'backup-record';
+      readonly group: string;
+      readonly id: string;
+      readonly names: readonly string[];
+    }
+  | { readonly command: 'secrets'; readonly service: string; readonly names: readonly string[] }
+  | RestoreOperation
   | { readonly command: 'restart'; readonly host?: string }
   | LogsOperation
   | CliOperation
@@ -35,4 +54,13 @@ export interface ConnectOperation {
   readonly format: ClientFormat;
   /** Takes the place of the endpoints. */
   readonly at?: string;
+}
+
+export interface RestoreOperation {
+  readonly command: 'restore';
+  /** A backup in the repository of a group, or the absolute path of a file or folder. */
+  readonly source: { readonly group: string; readonly id: string } | { readonly path: string };
+  readonly savesFirst: boolean;
+  /** See `ProductBackup.program`. */
+  readonly flags: readonly ('trial' | 'saved-offsets')[];
 }

@@ -1,16 +1,19 @@
+import { defined } from '../../core/model/options';
 import { GroupStatus, groupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
+import { Backups } from './backups';
 import { ReachedGroup } from './reached-group';
 import { stopAnswerOf, usageOf } from './vitals';
 
 /** Asks for all that `status` tells of a group. */
 export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   const statuses = await group.statuses();
-  const [status, hosts] = await Promise.all([
+  const [status, hosts, backup] = await Promise.all([
     groupStatus(group.declared, { reached: group.hosts.reached, statuses }),
     withVitals(group, statuses),
+    group.declared.backup && new Backups(group).status(),
   ]);
-  return { ...status, hosts };
+  return { ...status, hosts, ...defined({ backup }) };
 }
 
 /** Adds to `statuses` the use of memory and disks, and who may stop. */

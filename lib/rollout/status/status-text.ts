@@ -1,4 +1,4 @@
-import { GroupStatus } from '../agent/drift';
+import { BackupStatus, GroupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
 import { Usage } from '../agent/service-status';
 
@@ -10,11 +10,12 @@ const DIFFERS = 3;
 /** Formats one line a service below its group: whether it serves, since when, its software and its files. */
 export function statusText(groups: readonly GroupStatus[]): string {
   return groups
-    .flatMap(({ name, hosts, drift = [], uncompared }) => [
+    .flatMap(({ name, hosts, drift = [], uncompared, backup }) => [
       headline(name, hosts),
       ...table(hosts.map(cells)),
       ...drift.map((line) => `  differs: ${line}`),
       ...(uncompared === undefined ? [] : [`  cannot be compared with its declarations: ${uncompared}`]),
+      ...(backup === undefined ? [] : [backupLine(backup)]),
     ])
     .join('\n');
 }
@@ -30,6 +31,8 @@ export function verdictOf(
     : groups.some(({ drift }) => drift !== undefined)
       ? [`Servers differ from their declarations: npx cdktf-brokers repair ${stack}`]
       : [];
+  if (groups.some(({ backup }) => backup?.problem !== undefined))
+    advice.push(`A backup is missing: npx cdktf-brokers backup now ${stack}`);
   const fails =
     hosts.some(({ problem }) => problem !== undefined) ||
     groups.some(({ uncompared }) => uncompared !== undefined);
@@ -41,6 +44,11 @@ function headline(name: string, services: readonly HostStatus[]): string {
   const [all, failing] = [count(services), count(services.filter(({ problem }) => problem !== undefined))];
   const needed = count(services.filter(({ mayStop }) => mayStop === false));
   return `${name}: ${all - failing} of ${all} serve${needed === 0 ? '' : `, ${needed} must not stop`}`;
+}
+
+function backupLine({ newest, problem }: BackupStatus): string {
+  const last = newest === undefined ? 'none yet' : `the newest is of ${minutes(newest)}`;
+  return `  backups: ${last}${problem === undefined ? '' : `; FAILING: ${problem}`}`;
 }
 
 /** Words the use of memory and disk, and whether the service may stop. */

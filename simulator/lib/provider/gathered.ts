@@ -25,8 +25,9 @@ export function disksOf(cloud: Cloud, { id, values }: StoredResource): readonly 
     .flatMap((attachment) => cloud.get('alicloud_ecs_disk', spelled(attachment.values['disk_id'])) ?? []);
   return [
     { type: 'system', disk_name: '', size: numberOf(values['system_disk_size'], 40) },
-    ...attached.map(({ values: disk }) => ({
+    ...attached.map(({ id: diskId, values: disk }) => ({
       type: 'data',
+      disk_id: diskId,
       disk_name: spelled(disk['disk_name']),
       size: numberOf(disk['size'], 20),
     })),

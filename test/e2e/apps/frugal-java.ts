@@ -1,5 +1,5 @@
 import { GroupSpec } from '../../../lib/core/model/host';
-import { isExporter } from '../../../lib/core/model/metrics';
+import { isAdded } from '../../../lib/core/model/sidecar';
 import { ServiceSpec } from '../../../lib/core/model/service';
 
 /** Lets the kernel wake a sleeping thread 10 ms late. Threads of RocketMQ poll every millisecond. */
@@ -11,7 +11,7 @@ export function frugalJava(group: GroupSpec): GroupSpec {
 }
 
 function frugal(service: ServiceSpec): ServiceSpec {
-  if (isExporter(service.name)) return service;
+  if (isAdded(service.name)) return service;
   const environment = { ...service.environment, JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1' };
   return { ...service, command: [...SLACK, ...service.command], environment };
 }

@@ -153,6 +153,11 @@ export class Deployment<S extends CommonSettings = Settings> {
    */
   public async apply(): Promise<CommandResult> {
     if (!existsSync(this.stateFile)) await this.sweep();
+    return this.applyBesideLeftovers();
+  }
+
+  /** As `apply`, but leaves what the engine has of a state that is gone. */
+  public applyBesideLeftovers(): Promise<CommandResult> {
     return this.terraform('apply', '-auto-approve');
   }
 
@@ -182,7 +187,12 @@ export class Deployment<S extends CommonSettings = Settings> {
 
   /** Runs a command of `cdktf-brokers` on the stack. */
   public command(name: 'status' | 'repair'): Promise<CommandResult> {
-    return this.run(process.execPath, join(ROOT, 'dist/lib/command/main.js'), name, 'local');
+    return this.brokers(name, 'local');
+  }
+
+  /** Runs `cdktf-brokers` with these words in the folder of the stack. */
+  public brokers(...words: readonly string[]): Promise<CommandResult> {
+    return this.run(process.execPath, join(ROOT, 'dist/lib/command/main.js'), ...words);
   }
 
   /** Takes away what `destroy` would, by Terraform itself. */

@@ -36,7 +36,7 @@ export function loginIn(uri: string): Login {
 export class FirstProject {
   /** More variables for every command. */
   public environment: NodeJS.ProcessEnv = {};
-  private readonly directory: string;
+  public readonly directory: string;
 
   public constructor(
     private readonly installed: EmptyProject,

@@ -48,7 +48,7 @@ export async function ask<T>(outputs: Administrator, url: string, path: string):
 export async function tell(
   outputs: Administrator,
   url: string,
-  method: 'PUT' | 'DELETE',
+  method: 'PUT' | 'POST' | 'DELETE',
   path: string,
   body?: object,
 ): Promise<void> {

@@ -7,6 +7,8 @@ const of = (metric: string): string => `brokers_${metric}{host="a-1",service="se
 const [RUNS, FREE, USED] = [of('service_running'), of('disk_free_bytes'), of('disk_used_bytes')];
 const STARTS = of('service_unplanned_starts_total');
 const EXPIRY = 'brokers_certificate_expiry_timestamp_seconds{host="a-1",option="tls"}';
+const backup = (time: string): string => of(`backup_${time}_timestamp_seconds`);
+const [NEWEST, FAILURE, OVERDUE] = [backup('newest'), backup('failure'), backup('overdue')];
 const AVAILABLE = 'node_memory_MemAvailable_bytes{host="a-1"}';
 const AT_WORK = 'brokers_at_work{host="a-1"}';
 const UP = { [HOST]: 1, [PAGE]: 1, [RUNS]: 1 };
@@ -48,5 +50,9 @@ export const CASES: RuleCases = {
       { healthy: { [FREE]: '40000-10x120', [USED]: 1000 }, faulty: { [USED]: 60_000 } },
     ],
     CertificateExpires: { healthy: { [EXPIRY]: 15 * 86_400 }, faulty: { [EXPIRY]: 13 * 86_400 } },
+    BackupMissing: [
+      { healthy: { [NEWEST]: 200, [FAILURE]: 100, [OVERDUE]: 86_400 }, faulty: { [FAILURE]: 300 } },
+      { healthy: { [NEWEST]: 0, [FAILURE]: 0, [OVERDUE]: 86_400 }, faulty: { [OVERDUE]: 1 } },
+    ],
   },
 };

@@ -1,0 +1,115 @@
+/** Describes the hosts of a group that is saved. */
+import { BACKUP_FORMAT, KEEPER, USER_SEED } from '../core/model/backup';
+import { GroupSpec, HostSpec, mainServiceOf } from '../core/model/host';
+import { programs } from '../core/model/image-needs';
+import { ISecret } from '../core/model/secret';
+import { readableFile } from '../core/model/server-service';
+import { Command, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSecret, ServiceSpec } from '../core/model/service';
+import { isAdded, sidecarService } from '../core/model/sidecar';
+import { pythonModule } from '../core/node/python-module';
+import { nodeScript, pythonScript } from '../core/node/script';
+import { SavedCluster } from '../core/savable';
+import { BackupTarget } from './target';
+
+/** The software of the keepers' image. Its version is that of restic. */
+export const KEEPER_SOFTWARE = { kind: KEEPER, version: '0.19' } as const;
+const NODE = `${SCRIPTS_DIRECTORY}/backup-node`;
+const COURIER = `${SCRIPTS_DIRECTORY}/backup-courier`;
+/** Opening a repository takes restic 64 MiB, and its packs as much again. */
+const KEEPER_MIB = 128;
+const MODULES = ['access', 'link', 'record', 'repository', 'schedule', 'settings'];
+
+/** The checked options of a `Backup`. */
+export interface KeeperSettings {
+  readonly target: BackupTarget;
+  /** Is 0 for keepers that only read. */
+  readonly everySeconds: number;
+  readonly keep: number;
+  readonly key: ISecret;
+  /** Lets a keeper and its server know each other. Also tells this deployment's backups from earlier ones. */
+  readonly link: ISecret;
+}
+
+/** Gives each host of `group` a keeper, which runs restic, and its servers a courier, which talks to that. */
+export function withKeepers(group: GroupSpec, cluster: SavedCluster, settings: KeeperSettings): GroupSpec {
+  const { scripts: _, userSeed: __, ...declared } = cluster;
+  const home = `/var/lib/${cluster.product}/restore`;
+  const link = { name: 'backup-link', secret: settings.link };
+  const giver = group.commandService ?? group.hosts[0]?.services[0]?.name;
+  const keeping = group.hosts.filter(({ services }) => services.some(({ name }) => name === giver));
+  const serviceOf = (service: ServiceSpec): ServiceSpec => {
+    if (service.name === giver) return withCourier(giving(service, cluster, link), home, cluster.program);
+    return isAdded(service.name) || cluster.restoresOn === 'live'
+      ? service
+      : withCourier(withScripts(service, cluster.scripts), home);
+  };
+  const hostOf = (host: HostSpec): HostSpec => {
+    if (!keeping.includes(host)) return host;
+    const main = mainServiceOf(host);
+    // The container and the data of a main service keep their names beside a second service.
+    const services = host.services.map((each) => ({
+      ...serviceOf(each),
+      ...(each.name === main ? { isMain: true } : {}),
+    }));
+    const { product, file } = cluster;
+    const facts = { group: group.name, product, file, rank: keeping.indexOf(host), hosts: keeping.length };
+    return { ...host, services: [...services, keeper(facts, settings, link)] };
+  };
+  return {
+    ...group,
+    hosts: group.hosts.map(hostOf),
+    backup: { ...declared, keeper: [NODE], courier: [COURIER, home], staged: `${home}/staged` },
+  };
+}
+
+/** Gives the service that hands files to its keeper all that it needs. */
+function giving(service: ServiceSpec, { scripts, userSeed }: SavedCluster, link: ServiceSecret): ServiceSpec {
+  const seed =
+    userSeed === undefined ? [] : [{ name: USER_SEED, secret: userSeed, onChange: 'none' } as const];
+  return { ...withScripts(service, scripts), secrets: [...service.secrets, link, ...seed] };
+}
+
+function withScripts(service: ServiceSpec, scripts: readonly ScriptSpec[]): ServiceSpec {
+  const added = scripts.filter(({ name }) => service.scripts.every((each) => each.name !== name));
+  return { ...service, scripts: [...service.scripts, ...added] };
+}
+
+/** @param program answers the keeper. A service without one only waits while a restore lasts */
+function withCourier(service: ServiceSpec, home: string, program: Command = ['-']): ServiceSpec {
+  return {
+    ...withScripts(service, [nodeScript('backup-courier')]),
+    command: [COURIER, home, 'start', program.join(' '), ...service.command],
+    imageNeeds: { ...service.imageNeeds, ...programs('bash') },
+    operations: { ...service.operations, ready: [COURIER, home, 'ready', ...service.operations.ready] },
+  };
+}
+
+function keeper(facts: object, settings: KeeperSettings, link: ServiceSecret): ServiceSpec {
+  const { target, everySeconds, keep, key } = settings;
+  const { repositories, options, credentials, machineFolders } = target;
+  const variables = Object.fromEntries(Object.entries(credentials).map(([name, each]) => [name, each.name]));
+  const access = { repositories, options, variables, byRole: target.oss !== undefined };
+  const file = { ...facts, format: BACKUP_FORMAT, everySeconds, keep, ...access };
+  return sidecarService({
+    name: KEEPER,
+    software: { ...KEEPER_SOFTWARE, label: 'restic', look: 'proxy', versionIsChecked: false },
+    imageNeeds: programs('bash', 'python3', 'restic', 'setpriv'),
+    command: [`${SCRIPTS_DIRECTORY}/run-as`, 'root', NODE, 'serve'],
+    // A folder of the machine may belong to anybody.
+    capabilities: ['DAC_OVERRIDE', 'SETGID'],
+    machineFolders,
+    reservedMemoryMiB: KEEPER_MIB,
+    files: [readableFile('/etc/backup/settings.json', `${JSON.stringify(file, null, 2)}\n`, 'restart')],
+    scripts: [
+      ...['install-files', 'run-as'].map(nodeScript),
+      pythonScript('backup-node'),
+      ...['node_command', ...MODULES.map((name) => `backup_${name}`)].map(pythonModule),
+    ],
+    secrets: [{ name: 'backup-key', secret: key }, ...Object.values(credentials)]
+      .map((secret): ServiceSecret => ({ ...secret, onChange: 'restart' }))
+      .concat(link),
+    // A target that is away must not stop a deploy. The shell ignores the options that a roll-out appends.
+    ready: ['bash', '-c', 'test -e /run/brokers/started', 'ready'],
+    reports: [{ command: [NODE, 'metrics'], everySeconds: 30 }],
+  });
+}

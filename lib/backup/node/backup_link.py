@@ -1,0 +1,89 @@
+"""Gives orders to the courier in the server's container, which calls once a second."""
+
+import contextlib
+import hashlib
+import hmac
+import io
+import secrets
+import shutil
+import socket
+import time
+from collections.abc import Iterator
+from typing import IO
+
+from backup_settings import signature
+from node_command import NOT_YET, Trouble
+
+PORT = 9102
+CALL_SECONDS = 10
+# A server may have to write all of its data before it sends the first byte.
+SILENT_SECONDS = 900
+
+
+@contextlib.contextmanager
+def ordered(listener: socket.socket, order: str) -> Iterator[io.BufferedIOBase]:
+    """Waits for a caller that knows the secret of the link, and gives it an order."""
+    deadline = time.monotonic() + CALL_SECONDS
+    while (left := deadline - time.monotonic()) > 0:
+        listener.settimeout(left)
+        try:
+            connection = listener.accept()[0]
+        except TimeoutError:
+            break
+        with connection, connection.makefile("rwb") as stream:
+            connection.settimeout(CALL_SECONDS)
+            if is_courier(stream, order):
+                connection.settimeout(SILENT_SECONDS)
+                yield stream
+                return
+    raise Trouble("its server does not run", NOT_YET)
+
+
+def is_courier(stream: io.BufferedIOBase, order: str) -> bool:
+    own = secrets.token_hex(16)
+    try:
+        theirs = stream.readline(100).decode(errors="replace").strip()
+        stream.write(f"{signature('keeper', theirs)} {own} {order}\n".encode())
+        stream.flush()
+        return hmac.compare_digest(stream.readline(100).strip(), signature("courier", own).encode())
+    except OSError:
+        return False
+
+
+def result_of(listener: socket.socket) -> str:
+    """Returns the last line that the last order has printed."""
+    with ordered(listener, "result") as stream:
+        code, _, words = stream.readline().decode(errors="replace").strip().partition(" ")
+    if code != "0":
+        raise Trouble(words or "its server has ended", NOT_YET if code == str(NOT_YET) else 1)
+    return words
+
+
+def fetch(order: str, output: IO[bytes]) -> None:
+    """Copies the server's answer to an order. Raises trouble unless it is whole."""
+    with socket.create_server(("127.0.0.1", PORT)) as listener:
+        try:
+            with ordered(listener, order) as stream:
+                shutil.copyfileobj(stream, output)
+        except OSError as error:
+            raise Trouble(f"the backup breaks off: {error}") from None
+        result_of(listener)
+
+
+def lines_of(order: str) -> list[str]:
+    answer = io.BytesIO()
+    fetch(order, answer)
+    return answer.getvalue().decode().splitlines()
+
+
+def deliver(source: IO[bytes]) -> None:
+    """Has the server stage a file for a restore. Raises trouble unless it has every byte."""
+    digest = hashlib.sha256()
+    with socket.create_server(("127.0.0.1", PORT)) as listener:
+        # The result says why a courier has hung up.
+        with contextlib.suppress(OSError), ordered(listener, "store") as stream:
+            while chunk := source.read(1 << 20):
+                digest.update(chunk)
+                stream.write(chunk)
+        if result_of(listener) != digest.hexdigest():
+            raise Trouble("its server has got only a part of the backup")

@@ -1,0 +1,131 @@
+/** Checks the places where backups are stored. */
+import { ValidationError } from '../core/model/errors';
+import { has, REQUIRED_TEXT } from '../core/model/option-kinds';
+import { assertKind, assertOptions } from '../core/model/options';
+import { assertSecret, ISecret, NamedSecret } from '../core/model/secret';
+import { describeValue, isUnresolved } from '../core/model/unresolved';
+import { RoleAccess } from '../core/savable';
+import { OPTIONS } from './options.generated';
+
+/** Where the keepers see a folder of their machine. */
+const MOUNT = '/var/backups/brokers';
+/** Has no empty name, no `.` and no `..`. */
+const NAMES = String.raw`[\w-][\w.-]*(?:/[\w-][\w.-]*)*`;
+/** Has a pattern and an example for each part of an address. */
+const FORMS = {
+  endpoint: [/^(?:https?:\/\/)?[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::\d+)?$/i, 'oss-cn-hangzhou.aliyuncs.com'],
+  bucket: [/^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/, 'acme-backups'],
+  prefix: [new RegExp(`^${NAMES}$`), 'brokers/prod'],
+  region: [/^[\w-]+$/, 'cn-hangzhou'],
+} as const;
+/** These services take the bucket only as a part of the host name. */
+const BUCKET_IN_HOST = /\.(?:aliyuncs|myqcloud)\.com(?::\d+)?$/;
+
+/** A bucket of a service that speaks S3. */
+export interface S3Options {
+  /** Host of the service, e.g. `oss-cn-hangzhou.aliyuncs.com`. Only `http://` turns TLS off. */
+  readonly endpoint: string;
+  readonly bucket: string;
+  /** Folder in the bucket, e.g. `brokers/prod`. @default the top */
+  readonly prefix?: string;
+  /** @default the service is asked */
+  readonly region?: string;
+  readonly accessKeyId: ISecret;
+  readonly secretAccessKey: ISecret;
+  /** Whether the bucket is a part of the host name. @default true for OSS, COS and Amazon's S3 */
+  readonly bucketInHost?: boolean;
+}
+
+/** Says where in OSS backups lie. */
+export interface OssOptions {
+  /** Folder in the bucket, e.g. `brokers/prod`. @default the top */
+  readonly prefix?: string;
+  /** Region of the bucket. Machines reach another region only through the internet. @default the machines' */
+  readonly region?: string;
+  /** Host of OSS, e.g. that of a private link. Only `http://` turns TLS off. @default the region's */
+  readonly endpoint?: string;
+}
+
+/** A place for backups, such as `Backup.oss(…)`. Each cluster gets a restic repository in it. */
+export interface BackupTarget {
+  /** The place as restic names it. */
+  readonly repositories: string;
+  /** Values of restic's `--option`. */
+  readonly options: readonly string[];
+  /** Secrets by the variable in which restic gets them. */
+  readonly credentials: Readonly<Record<string, NamedSecret>>;
+  readonly machineFolders: Readonly<Record<string, string>>;
+  /** The folder that the machines' role must reach. @default no role is used */
+  readonly oss?: Omit<RoleAccess, 'id'>;
+}
+
+/** @throws ValidationError for a malformed option, and for a key in plain text */
+export function s3Target(options: S3Options): BackupTarget {
+  const subject = 'Backup.s3';
+  assertOptions(subject, options, OPTIONS.S3Options);
+  const { accessKeyId, secretAccessKey, ...place } = options;
+  assertForms(subject, place);
+  assertSecret(subject, 'accessKeyId', accessKeyId);
+  assertSecret(subject, 'secretAccessKey', secretAccessKey);
+  return {
+    ...bucketTarget(place),
+    credentials: {
+      AWS_ACCESS_KEY_ID: { name: 'backup-access-key-id', secret: accessKeyId },
+      AWS_SECRET_ACCESS_KEY: { name: 'backup-secret-access-key', secret: secretAccessKey },
+    },
+  };
+}
+
+/** @throws ValidationError for a malformed name or option */
+export function ossTarget(given: string | { readonly id: string }, options: OssOptions): BackupTarget {
+  const subject = 'Backup.oss';
+  assertOptions(subject, options, OPTIONS.OssOptions);
+  const bucket = has(given, 'id') ? (given as { readonly id: string }).id : (given as string);
+  assertKind(subject, 'bucket', REQUIRED_TEXT, bucket);
+  assertForms(subject, { ...options, bucket });
+  // A keeper fills in the region of its machine.
+  const region = `oss-${options.region ?? '{region}'}`;
+  const { endpoint = `${region}.aliyuncs.com`, prefix = '' } = options;
+  return { ...bucketTarget({ ...options, endpoint, bucket, region }), oss: { bucket, prefix } };
+}
+
+function bucketTarget(place: Omit<S3Options, 'accessKeyId' | 'secretAccessKey'>): BackupTarget {
+  const {
+    endpoint,
+    bucket,
+    prefix,
+    region,
+    bucketInHost = BUCKET_IN_HOST.test(endpoint) || undefined,
+  } = place;
+  return {
+    repositories: `s3:${[endpoint, bucket, prefix ?? []].flat().join('/')}`,
+    options: [
+      ...(region === undefined ? [] : [`s3.region=${region}`]),
+      ...(bucketInHost === undefined ? [] : [`s3.bucket-lookup=${bucketInHost ? 'dns' : 'path'}`]),
+    ],
+    credentials: {},
+    machineFolders: {},
+  };
+}
+
+function assertForms(subject: string, given: Partial<Record<keyof typeof FORMS, string>>): void {
+  for (const [name, [form, example]] of Object.entries(FORMS)) {
+    const value = given[name as keyof typeof FORMS];
+    if (value === undefined || form.test(value) || isUnresolved(value)) continue;
+    // An address may hold a password.
+    const shown = value.includes('@') ? 'one with a login' : describeValue(value);
+    throw new ValidationError(subject, `${name} must look like ${example}, got ${shown}`);
+  }
+}
+
+/** @throws ValidationError unless `path` is absolute and plain */
+export function folderTarget(path: string): BackupTarget {
+  assertKind('Backup.folder', 'path', REQUIRED_TEXT, path);
+  if (!new RegExp(`^/${NAMES}$`).test(path)) {
+    throw new ValidationError(
+      'Backup.folder',
+      `path must be absolute, of letters, digits and ._-, got ${describeValue(path)}: write e.g. /mnt/backups`,
+    );
+  }
+  return { repositories: MOUNT, options: [], credentials: {}, machineFolders: { [path]: MOUNT } };
+}

@@ -1,0 +1,108 @@
+import { Command } from 'commander';
+import { randomUUID } from 'node:crypto';
+import { STATE_LABEL } from '../docker/agent/labels';
+import { AgentGroup } from '../docker/agent/request';
+import { DockerCommand } from '../rollout/agent/docker-command';
+import { askAgent, GroupAgent } from '../rollout/status/stack-agents';
+import { confirm } from './confirm';
+import { generatedSecretsOf, valuesOf } from './generated-secrets';
+import { FILL_IN, importBlocks } from './import-blocks';
+import { Project } from './project';
+import { resourcesIn, StackResource } from './stack-resources';
+import { Terraform } from './terraform';
+import { TerraformState } from './terraform-state';
+import { command } from './usage';
+
+const MORE = `Reads the generated passwords, cookies and keys from the hosts, and writes them into the state.
+Changes no host. The next deploy restarts nothing. For ECS, it prints the import blocks of that deploy:
+  npx cdktf-brokers adopt prod > imports.tf
+
+Exit code: 0 done, 1 failed or refused, 2 wrong usage.`;
+
+export function adoptCommand(): Command {
+  return command('adopt', 'Take running clusters into a new state, when theirs is lost', MORE)
+    .argument('[STACK]', 'may be left out where there is one')
+    .option('-y, --yes', 'do not ask about secrets that no host has')
+    .action(async (name: string | undefined, { yes = false }: { readonly yes?: boolean }) => {
+      const project = Project.synthesise();
+      const stack = project.stack(name);
+      const [agents, resources] = [project.groups(stack), resourcesIn(stack.directory)];
+      const terraform = await Terraform.forState(stack);
+      const state = await TerraformState.pull(terraform);
+      if (resources.some((each) => rollsOut(each) && state.has(`${each.type}.${each.name}`)))
+        throw new Error(
+          `the state of ${stack.name} has its clusters already: npx cdktf deploy ${stack.name}`,
+        );
+      const secrets = await heldSecrets(agents);
+      const lost = resources.filter((each) => generates(each) && !secrets.has(each.name));
+      if (lost.length > 0) {
+        const warning = `No host has these secrets, so the next deploy generates others: ${lost.map((each) => each.name).join(', ')}.`;
+        if (yes) console.error(warning);
+        else await confirm(warning, stack.name, 'the state is unchanged');
+      }
+      for (const [resource, value] of secrets) state.setSecret(resource, value);
+      const networks = await Promise.all(
+        resources
+          .filter(
+            (each) => each.type === 'docker_network' && JSON.stringify(each.values).includes(STATE_LABEL),
+          )
+          .map((each) => networkOf(each, agents)),
+      );
+      for (const { owner, ownerId } of networks) state.setId(owner, ownerId);
+      await state.push();
+      for (const { address, id } of networks)
+        if (!state.has(address)) await terraform.run(['import', address, id]);
+      console.error(`${stack.name}: the state has the ${secrets.size} generated secrets of its hosts again`);
+      if (resources.some(({ type }) => type.startsWith('alicloud_'))) printImports(stack.name, resources);
+      console.error(`Read the plan, which must replace nothing: npx cdktf deploy ${stack.name}`);
+    });
+}
+
+function rollsOut({ values }: StackResource): boolean {
+  return JSON.stringify(values['provisioner'] ?? '').includes('.js roll-out"');
+}
+
+function generates({ values }: StackResource): boolean {
+  return values['triggers_replace'] === '${sensitive(sha256(uuid()))}';
+}
+
+/** Resolves to the generated secrets on the hosts, by their resource. */
+async function heldSecrets(agents: readonly GroupAgent[]): Promise<ReadonlyMap<string, string>> {
+  const found = new Map<string, string>();
+  for (const agent of agents) {
+    const secrets = generatedSecretsOf(agent);
+    for (const service of new Set(secrets.map((each) => each.service))) {
+      const wanted = secrets.filter((each) => each.service === service && !found.has(each.resource));
+      const values = await valuesOf(wanted, (names) =>
+        askAgent(agent, { command: 'secrets', service, names }),
+      );
+      for (const [resource, value] of values) found.set(resource, value);
+    }
+  }
+  return found;
+}
+
+/** Asks the engine for a network, and for the id of the resource that marks it as a state's own. */
+async function networkOf(
+  { type, name, values }: StackResource,
+  agents: readonly GroupAgent[],
+): Promise<Readonly<Record<'address' | 'id' | 'owner' | 'ownerId', string>>> {
+  const network = String(values['name']);
+  const group = agents.map(({ request }) => request as AgentGroup).find((each) => each.network === network);
+  const told = await new DockerCommand(group).require(
+    ['network', 'inspect', `--format={{.Id}} {{index .Labels "${STATE_LABEL}"}}`, network],
+    `the network ${network} is not on the engine`,
+  );
+  // A network of an earlier release has no owner.
+  const [id = '', ownerId = randomUUID()] = told.trim().split(' ');
+  const [, owner = ''] = /terraform_data\.([\w-]+)\.id/.exec(JSON.stringify(values['labels'])) ?? [];
+  return { address: `${type}.${name}`, id, owner, ownerId };
+}
+
+function printImports(stack: string, resources: readonly StackResource[]): void {
+  const blocks = importBlocks(resources);
+  const open = blocks.split(FILL_IN).length - 1;
+  process.stdout.write(blocks);
+  console.error(`Save the blocks as cdktf.out/stacks/${stack}/imports.tf, and delete that after the deploy.`);
+  if (open > 0) console.error(`Look up the ${open} ids that are marked ${FILL_IN} in the cloud's console.`);
+}

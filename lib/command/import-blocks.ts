@@ -1,0 +1,128 @@
+/** Writes the `import` blocks that take the resources of Alibaba Cloud into a new state. */
+import { StackResource } from './stack-resources';
+
+/** Begins an id that only a person can find. Terraform finds no resource by it, and stops. */
+export const FILL_IN = 'FILL IN';
+
+/** Ids that are made of arguments, as the provider's page of each resource states them. */
+const COMPOSED: Readonly<Record<string, string>> = {
+  cloud_monitor_service_metric_alarm_rule: '{metric_alarm_rule_id}',
+  cms_alarm_contact: '{alarm_contact_name}',
+  cms_alarm_contact_group: '{alarm_contact_group_name}',
+  ecs_auto_snapshot_policy_attachment: '{auto_snapshot_policy_id}:{disk_id}',
+  ecs_disk_attachment: '{disk_id}:{instance_id}',
+  ecs_ram_role_attachment: '{instance_id}:{ram_role_name}',
+  eip_association: '{allocation_id}:{instance_id}',
+  havip_attachment: '{ha_vip_id|havip_id}:{instance_id}',
+  nlb_server_group_server_attachment: '{server_group_id}:{server_id}:{server_type}:{port}',
+  oss_bucket: '{bucket}',
+  pvtz_zone_attachment: '{zone_id}',
+  ram_policy: '{policy_name}',
+  ram_role: '{role_name}',
+  ram_role_policy_attachment: 'role:{policy_name}:{policy_type}:{role_name}',
+  security_group_rule:
+    '{security_group_id}:{type}:{ip_protocol}:{port_range}:{nic_type}:{cidr_ip|source_security_group_id}:{policy}:{priority}',
+  slb_acl_entry_attachment: '{acl_id}:{entry}',
+  slb_listener: '{load_balancer_id}:{protocol}:{frontend_port}',
+  slb_server_group_server_attachment: '{server_group_id}:{server_id}:{port}',
+};
+/** The provider's defaults of arguments that are a part of an id. */
+const DEFAULTS: Readonly<Record<string, unknown>> = { priority: 1 };
+
+/** Has the data source that finds a resource, the argument with its name, and more filters. */
+const LOOKUPS: Readonly<Record<string, readonly [source: string, name: string, ...shared: string[]]>> = {
+  vpc: ['vpcs', 'vpc_name', 'cidr_block'],
+  vswitch: ['vswitches', 'vswitch_name', 'vpc_id', 'cidr_block'],
+  security_group: ['security_groups', 'security_group_name', 'vpc_id'],
+  instance: ['instances', 'instance_name', 'vswitch_id'],
+};
+const REFERENCE = /\balicloud_(\w+)\.([\w-]+)\.(?:id|policy_name|role_name|bucket)\b/g;
+
+/** Renders a file of HCL. Each id is a local value, so that none waits for the import of another. */
+export function importBlocks(resources: readonly StackResource[]): string {
+  const own = resources.filter(({ type }) => type.startsWith('alicloud_'));
+  const blocks = own.flatMap((resource) => {
+    const { type, name, values } = resource;
+    const provider: Record<string, string> =
+      typeof values['provider'] === 'string' ? { provider: values['provider'] } : {};
+    const [source, nameArgument = '', ...shared] = LOOKUPS[kindOf(resource)] ?? [];
+    const filters = {
+      ...Object.fromEntries(shared.map((argument) => [argument, quoted(templateOf(values[argument]))])),
+      ...(typeof values[nameArgument] === 'string'
+        ? { name_regex: quoted(`^${templateOf(values[nameArgument])}$`) }
+        : {}),
+      ...(source === 'instances' ? { enable_details: 'true' } : {}),
+    };
+    return [
+      ...(source === undefined
+        ? []
+        : [block(`data "alicloud_${source}" "${localOf(resource)}"`, { ...provider, ...filters })]),
+      block('import', { to: `${type}.${name}`, id: `local.${localOf(resource)}` }),
+    ];
+  });
+  const ids = own.map((resource): [string, string] => [localOf(resource), idOf(resource, own)]);
+  const isOpen = ([, id]: readonly [string, string]): boolean => id.includes(FILL_IN);
+  const openFirst = [...ids.filter(isOpen), ...ids.filter((each) => !isOpen(each))];
+  return [block('locals', Object.fromEntries(openFirst)), ...blocks].join('\n');
+}
+
+/** Returns an expression. */
+function idOf(resource: StackResource, all: readonly StackResource[]): string {
+  const { values } = resource;
+  const kind = kindOf(resource);
+  const [source] = LOOKUPS[kind] ?? [];
+  if (source !== undefined) return `one(data.alicloud_${source}.${localOf(resource)}.ids)`;
+  const form = COMPOSED[kind]?.replace(/\{([\w|]+)\}/g, (_, names: string) =>
+    templateOf(
+      names
+        .split('|')
+        .map((name) => values[name] ?? DEFAULTS[name])
+        .find((value) => value !== undefined),
+    ),
+  );
+  if (form !== undefined) return quoted(form);
+  const machine = kind === 'ecs_disk' ? machineOf(resource, all) : undefined;
+  if (machine !== undefined) {
+    const disks = `one(data.alicloud_instances.${localOf(machine)}.instances).disk_device_mappings`;
+    return `one([for disk in ${disks} : disk.disk_id if disk.type == "data"])`;
+  }
+  const title = Object.entries(values).find(([argument]) => /name$|^description$/.test(argument))?.[1];
+  const words = typeof title === 'string' && /^[\w .-]+$/.test(title) ? title : resource.name;
+  return `"${FILL_IN} the id of the ${kind.replaceAll('_', ' ')} ${words}"`;
+}
+
+/** Finds the instance that a disk is attached to. */
+function machineOf(disk: StackResource, all: readonly StackResource[]): StackResource | undefined {
+  const refers = (value: unknown, { type, name }: StackResource): boolean =>
+    value === `\${${type}.${name}.id}`;
+  const attachment = all.find(
+    (each) => kindOf(each) === 'ecs_disk_attachment' && refers(each.values['disk_id'], disk),
+  );
+  return all.find((each) => refers(attachment?.values['instance_id'], each));
+}
+
+function kindOf({ type }: StackResource): string {
+  return type.slice('alicloud_'.length);
+}
+
+function localOf(resource: StackResource): string {
+  return `adopted_${kindOf(resource)}_${resource.name}`;
+}
+
+function templateOf(value: unknown): string {
+  const text = typeof value === 'string' ? value : JSON.stringify(value ?? '');
+  return text.replace(REFERENCE, (whole, kind: string, name: string, at: number) =>
+    text.slice(0, at).endsWith('data.') ? whole : `local.adopted_${kind}_${name}`,
+  );
+}
+
+/** Ids and names have no quote and no backslash outside their expressions. */
+function quoted(template: string): string {
+  return `"${template}"`;
+}
+
+function block(head: string, body: Readonly<Record<string, string>>): string {
+  return [`${head} {`, ...Object.entries(body).map(([name, value]) => `  ${name} = ${value}`), '}\n'].join(
+    '\n',
+  );
+}

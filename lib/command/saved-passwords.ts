@@ -1,0 +1,35 @@
+import { USER_SEED } from '../core/model/backup';
+import { BackupRecord } from '../rollout/operator/backups';
+import { askAgent, GroupAgent } from '../rollout/status/stack-agents';
+import { generatedSecretsOf, valuesOf } from './generated-secrets';
+import { Terraform } from './terraform';
+import { TerraformState } from './terraform-state';
+
+/**
+ * Writes the generated passwords of a backup into the state, for the users that the code declares.
+ * @throws Error when Terraform cannot read or write the state
+ */
+export async function takePasswords(
+  agent: GroupAgent,
+  backup: { readonly group: string; readonly id: string },
+): Promise<void> {
+  const { name, stack, operator } = agent.request;
+  const ofUsers = new Set([USER_SEED, ...(operator?.users ?? []).map(({ secret }) => secret)]);
+  const values = await valuesOf(
+    generatedSecretsOf(agent).filter((each) => ofUsers.has(each.name)),
+    async (names) =>
+      ((await askAgent(agent, { command: 'backup-record', ...backup, names })) as BackupRecord).passwords,
+  );
+  if (values.size === 0) return;
+  const state = await TerraformState.pull(
+    await Terraform.forState({ name: stack, directory: agent.directory }),
+  );
+  const known = [...values].filter(([resource]) => state.has(`terraform_data.${resource}`));
+  if (known.length === 0)
+    throw new Error(`the state of ${stack} does not know ${name}: npx cdktf-brokers adopt ${stack}`);
+  if (!known.map(([resource, value]) => state.setSecret(resource, value)).includes(true)) return;
+  await state.push();
+  console.log(
+    `${name}: the users get their former passwords with the next deploy: npx cdktf deploy ${stack}`,
+  );
+}

@@ -1,0 +1,88 @@
+/** Reads and changes the resources of type `terraform_data` in a state. */
+import { randomUUID } from 'node:crypto';
+import { Terraform } from './terraform';
+
+const TYPE = 'terraform_data';
+
+interface Resource {
+  readonly mode: string;
+  readonly type: string;
+  readonly name: string;
+  readonly module?: string;
+  readonly instances: readonly {
+    readonly attributes: { readonly triggers_replace?: { value: unknown } | null };
+  }[];
+}
+
+interface StateFile {
+  readonly serial: number;
+  readonly resources: readonly Resource[];
+}
+
+/** A copy of a state. Holds secrets. */
+export class TerraformState {
+  /** Begins an empty state where there is none. */
+  public static async pull(terraform: Terraform): Promise<TerraformState> {
+    const stored = JSON.parse((await terraform.run(['state', 'pull'])).trim() || '{}') as {
+      lineage?: string;
+    };
+    const empty = { version: 4, serial: 0, outputs: {}, resources: [] };
+    // An empty backend may answer with an empty lineage.
+    return new TerraformState(terraform, {
+      ...empty,
+      ...stored,
+      ...(stored.lineage ? {} : { lineage: randomUUID() }),
+    });
+  }
+
+  private readonly resources: Map<string, Resource>;
+
+  private constructor(
+    private readonly terraform: Terraform,
+    private readonly file: StateFile,
+  ) {
+    this.resources = new Map(
+      file.resources.map((each) => [
+        [each.module ?? [], each.mode === 'data' ? 'data' : [], each.type, each.name].flat().join('.'),
+        each,
+      ]),
+    );
+  }
+
+  public has(address: string): boolean {
+    return (this.resources.get(address)?.instances.length ?? 0) > 0;
+  }
+
+  /** Gives the generated secret `name` a value. Returns whether it had another one, or none. */
+  public setSecret(name: string, value: string): boolean {
+    if (this.resources.get(`${TYPE}.${name}`)?.instances[0]?.attributes.triggers_replace?.value === value)
+      return false;
+    this.set(name, {
+      attributes: { id: randomUUID(), triggers_replace: { value, type: 'string' } },
+      sensitive_attributes: [[{ type: 'get_attr', value: 'triggers_replace' }]],
+    });
+    return true;
+  }
+
+  /** Enters the resource `name` as made, with this id. */
+  public setId(name: string, id: string): void {
+    this.set(name, { attributes: { id, triggers_replace: null } });
+  }
+
+  /** Terraform refuses if somebody has changed the state since it was read. */
+  public async push(): Promise<void> {
+    const changed = { ...this.file, serial: this.file.serial + 1, resources: [...this.resources.values()] };
+    await this.terraform.run(['state', 'push', '-'], JSON.stringify(changed));
+  }
+
+  private set(name: string, { attributes, ...marks }: Record<string, object> & { attributes: object }): void {
+    const instance = {
+      schema_version: 0,
+      attributes: { input: null, output: null, ...attributes },
+      ...marks,
+    };
+    const provider = 'provider["terraform.io/builtin/terraform"]';
+    const resource = { mode: 'managed', type: TYPE, name, provider, instances: [instance] };
+    this.resources.set(`${TYPE}.${name}`, resource as Resource);
+  }
+}

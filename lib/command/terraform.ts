@@ -1,0 +1,58 @@
+/** Runs Terraform on a synthesised stack, for the commands that need its state. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { Stack } from './project';
+
+/** Terraform in the folder of one stack. */
+export class Terraform {
+  /** Takes the folder that a deploy has prepared, since a new one needs a download of the providers. */
+  public static async forState({ name, directory }: Stack): Promise<Terraform> {
+    const { output = 'cdktf.out' } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as { output?: string };
+    const deployed = join(output, 'stacks', name);
+    const isPrepared =
+      existsSync(join(deployed, '.terraform')) && backendOf(deployed) === backendOf(directory);
+    return isPrepared ? new Terraform(deployed) : Terraform.initialised(directory);
+  }
+
+  /** @param variables more variables of its process */
+  public static async initialised(
+    directory: string,
+    variables: Readonly<Record<string, string>> = {},
+  ): Promise<Terraform> {
+    const terraform = new Terraform(directory, variables);
+    await terraform.run(['init']);
+    return terraform;
+  }
+
+  private constructor(
+    private readonly directory: string,
+    private readonly variables: Readonly<Record<string, string>> = {},
+  ) {}
+
+  /** Resolves to its output. @throws Error with its complaint */
+  public async run(words: readonly string[], input = ''): Promise<string> {
+    const program = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
+    const env = { ...process.env, ...this.variables, TF_INPUT: '0', TF_CLI_ARGS: '-no-color' };
+    const child = spawn(program, words, { cwd: this.directory, env });
+    child.stdin.on('error', () => undefined).end(input);
+    const [stdout, stderr] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      once(child, 'close'),
+    ]).catch(() => {
+      throw new Error(`${program} cannot be started: install Terraform`);
+    });
+    if (child.exitCode !== 0) throw new Error(`${program} ${words[0] ?? ''} has failed:\n${stderr.trim()}`);
+    return stdout;
+  }
+}
+
+function backendOf(directory: string): string {
+  const { terraform = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
+    terraform?: { backend?: object; cloud?: object };
+  };
+  return JSON.stringify([terraform.backend, terraform.cloud]);
+}

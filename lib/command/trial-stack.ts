@@ -1,0 +1,76 @@
+/** Describes the throw-away cluster of `backup verify`. Only that command loads the constructs. */
+import { App, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { join } from 'node:path';
+import { withKeepers } from '../backup/keepers';
+import { GroupBackup } from '../core/model/backup';
+import { ISavable } from '../core/savable';
+import * as brokers from '../index';
+import { TargetAccess } from '../rollout/operator/backups';
+
+/** Says what a throw-away cluster gets, and from where. */
+export interface Trial {
+  /** Names its stack, network and hosts. */
+  readonly name: string;
+  readonly backup: GroupBackup;
+  readonly access: TargetAccess;
+  /** Whether the saved cluster runs on a Docker engine too. */
+  readonly isLocal: boolean;
+  /** The folders of the machine that its keepers see. */
+  readonly folders: Readonly<Record<string, string>>;
+}
+
+type Cluster = new (scope: Construct, id: string, props: object) => ISavable;
+
+/**
+ * Writes the stack below `outdir`. Returns its folder, and the variables that give Terraform its secrets.
+ * @throws Error for a target that only the machines see
+ */
+export function synthesiseTrial(
+  outdir: string,
+  { name, backup, access, isLocal, folders }: Trial,
+): {
+  readonly directory: string;
+  readonly variables: Readonly<Record<string, string>>;
+} {
+  if (!isLocal && !access.repositories.startsWith('s3:'))
+    throw new Error("this machine does not see the machines' folder: verify needs Backup.oss or Backup.s3");
+  const app = new App({ outdir });
+  const stack = new TerraformStack(app, name);
+  stack.addOverride('terraform.backend.local.path', join(outdir, 'trial.tfstate'));
+  const variables: Record<string, string> = {};
+  const secretOf = (id: string, value: string): brokers.Secret => {
+    variables[`TF_VAR_${id}`] = value;
+    return brokers.Secret.fromVariable(stack, id);
+  };
+  const credentials = Object.fromEntries(
+    Object.entries(access.variables).map(([variable, value]) => [
+      variable,
+      { name: variable.toLowerCase().replaceAll('_', '-'), secret: secretOf(variable, value) },
+    ]),
+  );
+  // Only machines reach an internal endpoint.
+  const repositories = access.repositories.replace('-internal.aliyuncs.com', '.aliyuncs.com');
+  const target = {
+    repositories,
+    options: access.options,
+    credentials,
+    machineFolders: isLocal ? folders : {},
+  };
+  const secrets = { key: secretOf('key', access.key), link: brokers.Secret.generate(stack, 'link') };
+  const { classes, props } = backup.trial;
+  const exported: Readonly<Record<string, unknown>> = brokers;
+  const version = (exported[classes.version] as { of(series: string): unknown }).of(backup.series);
+  const platform = new brokers.DockerPlatform(stack, 'docker');
+  new (exported[classes.cluster] as Cluster)(stack, 'trial', {
+    ...props,
+    platform,
+    name,
+    version,
+  }).keepBackups({
+    withKeepers: (spec, cluster) =>
+      withKeepers(spec, cluster, { target, everySeconds: 0, keep: 1, ...secrets }),
+  });
+  app.synth();
+  return { directory: join(outdir, 'stacks', name), variables };
+}

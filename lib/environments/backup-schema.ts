@@ -1,0 +1,73 @@
+import * as v from 'valibot';
+import { about, flag, section, text, whole } from './values';
+
+const bucket = about('Name of a bucket that exists.', text);
+const prefix = v.optional(about('Folder in the bucket.', text));
+const secret = v.optional(v.never('is a secret: leave it out, and set the variable that a deploy asks for'));
+
+const TARGET = v.variant(
+  'kind',
+  [
+    section(
+      {
+        kind: v.literal('oss'),
+        bucket,
+        prefix,
+        region: v.optional(about("Region of the bucket; the machines' when absent.", text)),
+        endpoint: v.optional(about("Host of OSS; the region's when absent.", text)),
+      },
+      { bucket: 'name the bucket' },
+    ),
+    section(
+      {
+        kind: v.literal('s3'),
+        endpoint: about('Host of the service. Only http:// turns TLS off.', text),
+        bucket,
+        prefix,
+        region: v.optional(text),
+        bucketInHost: v.optional(about('Whether the bucket is a part of the host name.', flag)),
+        accessKeyId: secret,
+        secretAccessKey: secret,
+      },
+      { endpoint: 'name the host of the service', bucket: 'name the bucket' },
+    ),
+    section(
+      { kind: v.literal('folder'), path: about('A folder that all machines share.', text) },
+      { path: 'name the folder' },
+    ),
+  ],
+  'must name the kind oss, s3 or folder: write e.g. { kind: oss, bucket: acme-backups }',
+);
+
+/** Describes the setting `backup`. */
+export const BACKUP_SETTINGS = section(
+  {
+    to: about('Where backups are stored.', TARGET),
+    every: v.optional(
+      about(
+        'Time between two backups; 6h when absent.',
+        v.pipe(
+          v.string('must be e.g. 30m, 6h or 1d'),
+          v.regex(/^[1-9]\d{0,3}[mhd]$/, 'must be e.g. 30m, 6h or 1d'),
+        ),
+      ),
+    ),
+    keep: v.optional(about('How many backups of each cluster stay; 28 when absent.', whole(1, 1000))),
+    givenKey: v.optional(about('Whether a variable has the key, which is generated otherwise.', flag)),
+    key: secret,
+    snapshots: v.optional(
+      about(
+        "Has the cloud take snapshots of the clusters' data disks, which hold the messages.",
+        section({
+          hours: v.optional(
+            about('Hours of each day in UTC+8; 3 when absent.', v.array(whole(0, 23), 'must be a list')),
+          ),
+          keepDays: v.optional(about('How many days a snapshot stays; 7 when absent.', whole(1, 65_535))),
+        }),
+      ),
+    ),
+  },
+  { to: 'write e.g. { kind: oss, bucket: acme-backups }' },
+);
+
+export type TargetSettings = v.InferOutput<typeof TARGET>;

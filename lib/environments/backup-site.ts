@@ -1,0 +1,34 @@
+import { Construct, IConstruct } from 'constructs';
+import { Backup, BackupProps, BackupTarget } from '../backup/index';
+import { defined } from '../core/model/options';
+import { ServerGroup } from '../core/server-group';
+import { TargetSettings } from './backup-schema';
+import { EcsSite } from './ecs-site';
+
+/**
+ * Adds backups if the settings ask for them. Call it after the clusters, and before `addMonitoring`.
+ * @param built all constructs of the network, among which it saves the clusters
+ */
+export function addBackup(scope: Construct, site: EcsSite, built: readonly IConstruct[]): void {
+  const { backup: own } = site.settings;
+  if (own === undefined) return;
+  new Backup(scope, 'backup', {
+    of: built.filter((each) => each instanceof ServerGroup),
+    to: targetOf(site, own.to),
+    ...defined({ every: own.every as BackupProps['every'], keep: own.keep }),
+    ...(own.givenKey === true
+      ? { key: site.givenSecret('key', 'Key of the backups') }
+      : site.secret('key', 'key')),
+  });
+}
+
+function targetOf(site: EcsSite, to: TargetSettings): BackupTarget {
+  if (to.kind === 'folder') return Backup.folder(to.path);
+  const { bucket, prefix, region } = to;
+  if (to.kind === 'oss') return Backup.oss(bucket, defined({ prefix, region, endpoint: to.endpoint }));
+  return Backup.s3({
+    ...{ endpoint: to.endpoint, bucket, ...defined({ prefix, region, bucketInHost: to.bucketInHost }) },
+    accessKeyId: site.givenSecret('access-key-id', 'Access key of the backups'),
+    secretAccessKey: site.givenSecret('secret-access-key', 'Secret of that access key'),
+  });
+}

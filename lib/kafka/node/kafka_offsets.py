@@ -1,0 +1,72 @@
+"""Reads and writes the offsets of consumer groups, and reads where partitions begin and end."""
+
+import contextlib
+from collections.abc import Collection, Mapping
+
+import kafka_cluster as cluster
+from kafka_protocol import VERSIONS, Connection, NoAnswer
+
+Key = tuple[str, int]
+
+VERSIONS.update(FindCoordinator=4, ListGroups=4, ListOffsets=7, OffsetCommit=8, OffsetFetch=8)
+EARLIEST, LATEST, CONSUMER, NO_EPOCH = -2, -1, -1, -1
+# One group or partition in trouble must not hide the others.
+ANY_ERROR = tuple(range(-1, 256))
+
+
+def committed(broker: Connection, ignoring: tuple[int, ...]) -> dict[str, dict[Key, int]]:
+    """Returns the offsets of each group that the broker coordinates."""
+    groups = broker.ask("ListGroups", ignoring, StatesFilter=[])["Groups"]
+    if not groups:
+        return {}
+    return {
+        group["GroupId"]: {
+            (topic["Name"], each["PartitionIndex"]): each["CommittedOffset"]
+            for topic in group["Topics"]
+            for each in topic["Partitions"]
+            if each["CommittedOffset"] >= 0
+        }
+        for group in broker.ask("OffsetFetch", ignoring, Groups=groups)["Groups"]
+    }
+
+
+def offsets(leader: Connection, keys: Collection[Key], time: int) -> dict[Key, int]:
+    found = {}
+    asked = {"CurrentLeaderEpoch": NO_EPOCH, "Timestamp": time}
+    for topics in cluster.by_topic({key: {"PartitionIndex": key[1], **asked} for key in keys}):
+        request = [{"Name": name, "Partitions": each} for name, each in topics.items()]
+        for topic in leader.ask("ListOffsets", ANY_ERROR, ReplicaId=CONSUMER, Topics=request)["Topics"]:
+            for each in topic["Partitions"]:
+                if not each["ErrorCode"]:
+                    found[topic["Name"], each["PartitionIndex"]] = each["Offset"]
+    return found
+
+
+def bounds(broker: Connection, keys: Collection[Key]) -> dict[Key, tuple[int, int]]:
+    """Returns where partitions begin and end. Leaves out those whose leader does not answer."""
+    found: dict[Key, tuple[int, int]] = {}
+    partitions = [each for each in cluster.partitions(broker) if each.key in keys] if keys else []
+    for member in cluster.BROKERS:
+        if led := [each.key for each in partitions if each.leader == member.id]:
+            with contextlib.suppress(NoAnswer):
+                leader = member.connect()
+                first, end = offsets(leader, led, EARLIEST), offsets(leader, led, LATEST)
+                found |= {key: (first[key], end[key]) for key in first.keys() & end.keys()}
+    return found
+
+
+def coordinator(broker: Connection, group: str) -> Connection:
+    number = broker.ask("FindCoordinator", CoordinatorKeys=[group])["Coordinators"][0]["NodeId"]
+    return next(each for each in cluster.BROKERS if each.id == number).connect()
+
+
+def commit(broker: Connection, group: str, positions: Mapping[Key, int]) -> None:
+    """Sets offsets at the coordinator of a group. Kafka refuses that while the group has members."""
+    parts = {
+        key: {"PartitionIndex": key[1], "CommittedOffset": offset, "CommittedLeaderEpoch": NO_EPOCH}
+        for key, offset in positions.items()
+    }
+    for topics in cluster.by_topic(parts):
+        request = [{"Name": name, "Partitions": each} for name, each in topics.items()]
+        outsider = {"GenerationIdOrMemberEpoch": NO_EPOCH, "MemberId": ""}
+        broker.ask("OffsetCommit", (), GroupId=group, Topics=request, **outsider)

@@ -1,0 +1,23 @@
+#!/bin/bash
+# rabbitmq-backup take | count | check FILE | restore FILE MINUTE [trial]
+# Saves the definitions, with the hashes of users' passwords. Saves no message.
+set -euo pipefail
+bin=/opt/brokers/bin
+
+case $1 in
+  take | count)
+    $bin/rabbitmq-health || { echo 'the broker does not serve' >&2 && exit 75; }
+    [[ $1 == take ]] || exec $bin/rabbitmq-node import count
+    file=$(mktemp)
+    trap 'rm -f "$file"' EXIT
+    LIMIT=600 $bin/rabbitmq-cli rabbitmqctl --silent export_definitions - >"$file"
+    chown rabbitmq "$file"
+    $bin/rabbitmq-node import complete "$file" >&2
+    cat "$file"
+    ;;
+  check | restore)
+    chown rabbitmq "$2"
+    # A refusal may quote the URI of a link.
+    { $bin/rabbitmq-node import "$1" "$2" "${@:4}" 2>&1 >&3 | $bin/rabbitmq-redact >&2; } 3>&1
+    ;;
+esac

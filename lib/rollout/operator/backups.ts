@@ -1,0 +1,181 @@
+/** Asks the keepers of a group for its backups. */
+import { GroupBackup, KEEPER } from '../../core/model/backup';
+import { defined } from '../../core/model/options';
+import { Command } from '../../core/model/service';
+import { BackupStatus } from '../agent/drift';
+import { AgentError, CommandResult, lastLine } from '../agent/engine';
+import { PlacedService, ReachedGroup } from './reached-group';
+
+/** Hundreds of GB may go over a slow line. */
+const TRANSFER_SECONDS = 6 * 3600;
+/** Exit code of a keeper whose server leaves the backup to another host. */
+const ANOTHER = 75;
+
+/** One backup in a repository. */
+export interface StoredBackup {
+  readonly id: string;
+  /** In seconds since 1970. */
+  readonly time: number;
+  readonly bytes: number;
+  /** Whether this deployment has taken it, and not an earlier one. */
+  readonly isOwn: boolean;
+  readonly format: string;
+  readonly product: string;
+  /** `schedule`, `command`, or `restore` for the state before a restore. */
+  readonly reason: string;
+}
+
+/** Numbers by the plural of what is counted. */
+export type Counts = Readonly<Record<string, number>>;
+
+/** What was noted when a backup was taken. */
+export interface BackupRecord {
+  /** Is absent where the backup was interrupted at its end. */
+  readonly counts?: Counts;
+  /** Whether clients were writing meanwhile. */
+  readonly wasBusy?: boolean;
+  /** Generated passwords, by the name of their secret on the hosts. */
+  readonly passwords: Readonly<Record<string, string>>;
+}
+
+/** All that restic needs to open the backups. Holds secrets. */
+export interface TargetAccess {
+  readonly repositories: string;
+  readonly options: readonly string[];
+  readonly variables: Readonly<Record<string, string>>;
+  readonly key: string;
+}
+
+/** What one keeper has seen. Times are in seconds since 1970, and 0 for never. */
+export interface KeeperState {
+  readonly newest: number;
+  readonly overdue: number;
+  readonly failed: number;
+  readonly failure: string;
+}
+
+/** The backups of a running group. */
+export class Backups {
+  public readonly declared: GroupBackup;
+
+  /** @throws AgentError for a group that no `Backup` saves */
+  public constructor(private readonly group: ReachedGroup) {
+    const { name, backup } = group.declared;
+    if (backup === undefined) throw new AgentError(`${name} is in no Backup: add it to one, and deploy`);
+    this.declared = backup;
+  }
+
+  /** Lists the backups of the cluster `name`, the oldest first. */
+  public async list(name: string): Promise<readonly StoredBackup[]> {
+    const lines = (await answerOf(await this.anyKeeper(), [...this.declared.keeper, 'list', name])).split(
+      '\n',
+    );
+    // A platform may cut off the beginning of a long answer.
+    return lines.filter((line) => line.startsWith('{"id"')).map((line) => JSON.parse(line) as StoredBackup);
+  }
+
+  /**
+   * Has the first host that can take a backup. Resolves to its name.
+   * @throws AgentError when the target refuses, and with the reason of each host when none can
+   */
+  public async take(reason: 'command' | 'restore'): Promise<string> {
+    const keepers = await this.keepers();
+    await Promise.all(keepers.map((keeper) => answerOf(keeper, [...this.declared.keeper, 'yield'])));
+    const reasons: string[] = [];
+    for (const keeper of keepers) {
+      const { code, stderr } = await run(keeper, [...this.declared.keeper, 'take', reason]);
+      if (code === 0) return keeper.host;
+      if (code !== ANOTHER) throw new AgentError(`${keeper.host}: ${lastLine(stderr)}`);
+      reasons.push(`  ${keeper.host}: ${lastLine(stderr)}`);
+    }
+    throw new AgentError(
+      [`no host of ${this.group.declared.name} can take a backup:`, ...reasons].join('\n'),
+    );
+  }
+
+  /** Has the keeper of `host` hand backup `id` of the cluster `name` to its server. */
+  public async stage(host: string, name: string, id: string): Promise<void> {
+    const service = await this.group.running(KEEPER, (each) => each === host);
+    await answerOf({ host, service }, [...this.declared.keeper, 'stage', name, id]);
+  }
+
+  public async access(): Promise<TargetAccess> {
+    return JSON.parse(
+      await answerOf(await this.anyKeeper(), [...this.declared.keeper, 'access']),
+    ) as TargetAccess;
+  }
+
+  /** Reads the record of a backup, with the passwords that have these `names`. */
+  public async record(of: {
+    readonly group: string;
+    readonly id: string;
+    readonly names: readonly string[];
+  }): Promise<BackupRecord> {
+    const words = [...this.declared.keeper, 'record', of.group, of.id, ...of.names];
+    return JSON.parse(await answerOf(await this.anyKeeper(), words)) as BackupRecord;
+  }
+
+  /** Has a server count what a backup would save. */
+  public async count(): Promise<Counts> {
+    const service = await this.group.running(this.group.declared.commandService);
+    const lines = await answerOf({ host: service.container, service }, [...this.declared.program, 'count']);
+    return Object.fromEntries(
+      [...lines.matchAll(/^(\d+) (.+)/gm)].map(([, count, what = '']) => [what, Number(count)]),
+    );
+  }
+
+  /** Merges what the keepers have seen. Asks no target. */
+  public async status(): Promise<BackupStatus> {
+    const asked = await Promise.allSettled(
+      this.all().map(
+        async (keeper) =>
+          JSON.parse(await answerOf(keeper, [...this.declared.keeper, 'state'])) as KeeperState,
+      ),
+    );
+    const states = asked.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
+    return backupStatusOf(states, Date.now() / 1000);
+  }
+
+  private all(): readonly PlacedService[] {
+    return this.group.services.filter(({ service }) => service.name === KEEPER);
+  }
+
+  /** Lists the keepers that run. @throws AgentError when none does */
+  private async keepers(): Promise<readonly [PlacedService, ...PlacedService[]]> {
+    const all = this.all();
+    const reasons = await Promise.all(all.map(({ service }) => service.whyDown()));
+    const [first, ...others] = all.filter((_, index) => reasons[index] === undefined);
+    if (first !== undefined) return [first, ...others];
+    const { name, stack } = this.group.declared;
+    throw new AgentError(`no host of ${name} runs its service ${KEEPER}: npx cdktf deploy ${stack}`);
+  }
+
+  private async anyKeeper(): Promise<PlacedService> {
+    return (await this.keepers())[0];
+  }
+}
+
+/** Judges the backups of a group by all its keepers. A backup outdates the failures before it. */
+export function backupStatusOf(states: readonly KeeperState[], now: number): BackupStatus {
+  if (states.length === 0) return { problem: 'no host tells of them' };
+  const newest = Math.max(...states.map((state) => state.newest));
+  const [failure] = states
+    .filter(({ failed }) => failed > newest)
+    .sort((one, other) => other.failed - one.failed);
+  const isOverdue = states.every(({ overdue }) => overdue < now);
+  return defined({
+    newest: newest === 0 ? undefined : new Date(newest * 1000).toISOString(),
+    problem: failure?.failure ?? (isOverdue ? 'the next is overdue' : undefined),
+  });
+}
+
+function run({ service: { engine, container } }: PlacedService, command: Command): Promise<CommandResult> {
+  return engine.confide(container, command, TRANSFER_SECONDS);
+}
+
+/** Runs a command that may move much data, and returns its output. @throws AgentError with its last line */
+export async function answerOf(placed: PlacedService, command: Command): Promise<string> {
+  const { code, stdout, stderr } = await run(placed, command);
+  if (code !== 0) throw new AgentError(`${placed.host}: ${lastLine(stderr) || `exit code ${code}`}`);
+  return stdout.trim();
+}

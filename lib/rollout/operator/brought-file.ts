@@ -1,0 +1,32 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pack } from 'tar-stream';
+import { AgentError } from '../agent/engine';
+
+/** Windows puts these before a text. No dump and no archive begins with one. */
+const BYTE_ORDER_MARKS = { 'utf-8': 'efbbbf', 'utf-16le': 'fffe', 'utf-16be': 'feff' };
+
+/**
+ * Reads a file that somebody brings for a restore. Packs a folder into a `tar` archive.
+ * @throws AgentError when it cannot be read, or is over 2 GiB
+ */
+export async function broughtFile(path: string): Promise<Buffer> {
+  try {
+    if (!statSync(path).isDirectory()) return asUtf8(readFileSync(path));
+    const archive = pack();
+    for (const name of readdirSync(path, { recursive: true, encoding: 'utf8' }).sort())
+      if (statSync(join(path, name)).isFile())
+        archive.entry({ name: name.replaceAll('\\', '/') }, readFileSync(join(path, name)));
+    archive.finalize();
+    return await buffer(archive);
+  } catch (error) {
+    throw new AgentError(`${path} cannot be read: ${(error as Error).message}`);
+  }
+}
+
+function asUtf8(bytes: Buffer): Buffer {
+  const head = bytes.toString('hex', 0, 3);
+  const [encoding] = Object.entries(BYTE_ORDER_MARKS).find(([, mark]) => head.startsWith(mark)) ?? [];
+  return encoding === undefined ? bytes : Buffer.from(new TextDecoder(encoding).decode(bytes));
+}

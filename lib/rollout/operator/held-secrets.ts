@@ -1,0 +1,22 @@
+import { SECRETS_DIRECTORY } from '../../core/model/service';
+import { AgentError } from '../agent/engine';
+import { ReachedGroup } from './reached-group';
+
+/**
+ * Reads generated secrets from a running `service`. Leaves out those that it lacks.
+ * @throws AgentError when no host runs the service
+ */
+export async function heldSecrets(
+  group: ReachedGroup,
+  service: string,
+  names: readonly string[],
+): Promise<Readonly<Record<string, string>>> {
+  const { engine, container } = await group.running(service);
+  const paths = names.map((name) => `${SECRETS_DIRECTORY}/${name}`);
+  const { code, stdout } = await engine.confide(container, ['grep', '-sHxE', '[0-9a-f]{64}', ...paths]);
+  // grep ends with 1 for no match, and with 2 for a missing file.
+  if (code > 2) throw new AgentError(`${container} does not tell its secrets`);
+  return Object.fromEntries(
+    [...stdout.matchAll(/([^/\n]+):([0-9a-f]{64})$/gm)].map(([, name = '', value = '']) => [name, value]),
+  );
+}

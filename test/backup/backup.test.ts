@@ -1,0 +1,153 @@
+import { App, TerraformStack } from 'cdktf';
+import * as brokers from '../../lib';
+import { Backup, BackupProps, Secret } from '../../lib';
+import { EcsPlatform, EcsPlatformProps, MachineImage, Network } from '../../lib/alicloud';
+import { ofType, resourcesOf } from '../alicloud/synthesis';
+
+const FOLDER = Backup.folder('/mnt/backups');
+
+function onDocker(): {
+  stack: TerraformStack;
+  platform: brokers.DockerPlatform;
+  cache: brokers.ValkeyReplication;
+} {
+  const stack = new TerraformStack(new App(), 'local');
+  const platform = new brokers.DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24' });
+  return { stack, platform, cache: new brokers.ValkeyReplication(stack, 'cache', { platform }) };
+}
+
+function machines(
+  stack: TerraformStack,
+  props: Partial<EcsPlatformProps> = {},
+  snapshots?: object,
+): EcsPlatform {
+  const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
+  return new EcsPlatform(stack, 'ecs', {
+    network: new Network(stack, 'network', { cidr: '10.0.0.0/16', zones }),
+    machineImage: MachineImage.of('debian_13_x64_20G_alibase_20260815.vhd', 'debian-13'),
+    machines: { mq: { instanceType: 'ecs.g8i.2xlarge', ...(snapshots && { snapshots }) } },
+    ...props,
+  });
+}
+
+describe('a Backup', () => {
+  it.each<[Partial<Record<keyof BackupProps | 'evry', unknown>>, string]>([
+    [{ keep: 0 }, 'keep must be'],
+    [{ every: '90s' }, 'write e.g. 30m, 6h or 1d'],
+    [{ every: '0h' }, 'write e.g. 30m, 6h or 1d'],
+    [{ of: [] }, 'of must name a cluster'],
+    [{ of: ['cache'] }, 'of takes clusters'],
+    [{ to: {} }, 'to must be Backup.oss'],
+    [{ key: 'in plain text' }, 'key'],
+    [{ evry: '1h' }, 'every'],
+    [{ to: Backup.oss('acme-backups') }, 'Backup.oss needs the RAM role of an ECS machine'],
+  ])('refuses %j', (props, words) => {
+    const { stack, cache } = onDocker();
+    expect(() => new Backup(stack, 'backup', { of: [cache], to: FOLDER, ...props } as BackupProps)).toThrow(
+      words,
+    );
+  });
+
+  it('refuses a cluster that another one saves, and the monitoring host', () => {
+    const { stack, platform, cache } = onDocker();
+    new Backup(stack, 'first', { of: [cache], to: FOLDER });
+    expect(() => new Backup(stack, 'second', { of: [cache], to: FOLDER })).toThrow(
+      'a cluster has one Backup',
+    );
+    const monitoring = new brokers.Monitoring(stack, 'monitoring', { platform });
+    expect(() => new Backup(stack, 'third', { of: [monitoring], to: FOLDER })).toThrow('has no backups');
+  });
+});
+
+describe('a target', () => {
+  const secret = Secret.generate(new TerraformStack(new App(), 'keys'), 'key');
+  const s3 = {
+    endpoint: 'minio.example.com:9000',
+    bucket: 'acme',
+    accessKeyId: secret,
+    secretAccessKey: secret,
+  };
+
+  it('is named as restic wants it', () => {
+    expect(Backup.s3({ ...s3, prefix: 'a/b' })).toMatchObject({
+      repositories: 's3:minio.example.com:9000/acme/a/b',
+      options: [],
+    });
+    expect(Backup.oss('acme', { region: 'cn-beijing' })).toMatchObject({
+      repositories: 's3:oss-cn-beijing.aliyuncs.com/acme',
+      options: ['s3.region=oss-cn-beijing', 's3.bucket-lookup=dns'],
+    });
+  });
+
+  it.each<[string, () => unknown]>([
+    ['path must be absolute', () => Backup.folder('backups')],
+    ['path must be absolute', () => Backup.folder('/mnt/../etc')],
+    ['bucket must look like', () => Backup.oss('Acme Backups')],
+    ['prefix must look like', () => Backup.oss('acme', { prefix: '*' })],
+    ['got one with a login', () => Backup.s3({ ...s3, endpoint: 'https://me:secret@minio.example.com' })],
+    ['secretAccessKey', () => Backup.s3({ ...s3, secretAccessKey: 'plain' as never })],
+  ])('is refused: %s', (words, make) => {
+    expect(make).toThrow(words);
+  });
+});
+
+describe('machines', () => {
+  it.each([
+    'RabbitMqCluster',
+    'KafkaCluster',
+    'RocketMqCluster',
+    'ZooKeeperEnsemble',
+    'ValkeyReplication',
+  ] as const)('of a %s keep their resources when it is saved, and get one policy', (name) => {
+    const namesOf = (isSaved: boolean): readonly string[] => {
+      const resources = resourcesOf((stack) => {
+        const cluster = new brokers[name](stack, 'mq', { platform: machines(stack) });
+        if (isSaved) new Backup(stack, 'backup', { of: [cluster], to: Backup.oss('acme') });
+      });
+      const types = ['instance', 'ecs_disk', 'security_group_rule', 'ram_policy'];
+      return types.flatMap((type) => Object.keys(ofType(resources, `alicloud_${type}`)));
+    };
+    const [before, after] = [namesOf(false), namesOf(true)];
+    expect(after).toEqual(expect.arrayContaining([...before]));
+    expect(after.filter((each) => !before.includes(each))).toEqual([
+      expect.stringMatching(/backups.*policy/),
+    ]);
+  });
+
+  it('may write only below the prefix', () => {
+    const resources = resourcesOf((stack) => {
+      const cluster = new brokers.ValkeyReplication(stack, 'mq', { platform: machines(stack) });
+      new Backup(stack, 'backup', { of: [cluster], to: Backup.oss('acme', { prefix: 'prod' }) });
+    });
+    const documents = Object.values(ofType(resources, 'alicloud_ram_policy')).map((each) =>
+      String(each['policy_document']),
+    );
+    expect(documents.find((each) => each.includes('PutObject'))).toMatch(
+      /PutObject[^}]*"Resource":\["acs:oss:\*:\*:acme\/prod\/\*"\]/,
+    );
+  });
+
+  it('need a role for OSS', () => {
+    const stack = new TerraformStack(new App(), 'prod');
+    const platform = machines(stack, { registry: 'registry.example.com/brokers' });
+    const of = [new brokers.ValkeyReplication(stack, 'mq', { platform })];
+    expect(() => new Backup(stack, 'backup', { of, to: Backup.oss('acme') })).toThrow('set ramRole');
+  });
+
+  it('get one snapshot policy for their data disks', () => {
+    const resources = resourcesOf(
+      (stack) => new brokers.KafkaCluster(stack, 'mq', { platform: machines(stack, {}, { hours: [15, 3] }) }),
+    );
+    expect(Object.values(ofType(resources, 'alicloud_ecs_auto_snapshot_policy'))).toMatchObject([
+      { time_points: ['3', '15'], retention_days: 7 },
+    ]);
+    expect(Object.keys(ofType(resources, 'alicloud_ecs_auto_snapshot_policy_attachment'))).toHaveLength(3);
+  });
+
+  it.each([{ hours: [] }, { hours: [24] }, { keepDays: 0 }, { days: 3 }])(
+    'refuse the snapshots %j',
+    (snapshots) => {
+      expect(() => machines(new TerraformStack(new App(), 'prod'), {}, snapshots)).toThrow('snapshots');
+    },
+  );
+});

@@ -1,0 +1,92 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import { StoredBackup } from '../../../lib/rollout/operator/backups';
+import { must, run } from '../../../scripts/command';
+import { SavedOutputs, SavedSettings } from '../apps/saved';
+import { Deployment } from '../support/deployment';
+
+/** A deployment of the app `saved`, and the commands of the bad day. */
+export class Saved extends Deployment<SavedSettings> {
+  /** Makes a folder for `Backup.folder`. */
+  public static folder(): string {
+    return mkdtempSync(join(tmpdir(), 'brokers-backups-'));
+  }
+
+  public readonly group: string;
+
+  public constructor(private readonly first: SavedSettings) {
+    super(first, 'saved');
+    this.group = `${first.prefix}-${first.name}`;
+  }
+
+  public access(): Promise<SavedOutputs> {
+    return this.outputs<SavedOutputs>();
+  }
+
+  /** Types a command of `cdktf-brokers`, with `GROUP` for the cluster. Expects it to succeed. */
+  public async type(line: string, ...more: readonly string[]): Promise<string> {
+    const { code, output } = await this.brokers(...this.wordsOf(line), ...more);
+    expect(code, output).toBe(0);
+    return output;
+  }
+
+  /** Like `type`, but expects a failure. */
+  public async refusal(line: string, ...more: readonly string[]): Promise<string> {
+    const { code, output } = await this.brokers(...this.wordsOf(line), ...more);
+    expect(code, output).not.toBe(0);
+    return output;
+  }
+
+  public async backups(): Promise<readonly StoredBackup[]> {
+    return (JSON.parse(await this.type('backup list --json')) as { backups: StoredBackup[] }).backups;
+  }
+
+  /** Tells when each container has started. */
+  public async starts(): Promise<string> {
+    const names = await must('docker', 'ps', '--format={{.Names}}', `--filter=name=^${this.group}-`);
+    return must('docker', 'inspect', '--format={{.Name}} {{.State.StartedAt}}', ...names.split('\n').sort());
+  }
+
+  /**
+   * Destroys the cluster with its state, and deploys one of another name that knows only the key.
+   * @param changes how the new cluster differs
+   */
+  public async successor(changes: Partial<SavedSettings> = {}): Promise<Saved> {
+    const key = (await this.type('backup key')).trim();
+    await this.remove();
+    const next = new Saved({ ...this.first, name: 'new', hasKey: true, ...changes });
+    next.environment = { ...this.environment, TF_VAR_backup_key: key };
+    await next.mustApply();
+    return next;
+  }
+
+  /** Looks for `secrets` in what the commands have printed, the stack, and the logs and processes of the hosts. */
+  public async expectUntold(...secrets: readonly string[]): Promise<void> {
+    const names = (await must('docker', 'ps', '--format={{.Names}}', `--filter=name=^${this.group}-`)).split(
+      '\n',
+    );
+    const texts = [
+      this.transcript,
+      readFileSync(join(this.directory, 'cdktf.out/stacks/local/cdk.tf.json'), 'utf8'),
+    ];
+    for (const name of names)
+      for (const words of [
+        ['logs', name],
+        ['top', name, '-wweo', 'pid,args'],
+      ])
+        texts.push((await run('docker', words)).output);
+    expect(secrets.filter((secret) => texts.some((text) => text.includes(secret)))).toEqual([]);
+  }
+
+  private wordsOf(line: string): readonly string[] {
+    return line.split(' ').map((word) => (word === 'GROUP' ? this.group : word));
+  }
+}
+
+/** Deletes the state of a deployment, and all that Terraform keeps beside it. */
+export function loseState({ directory }: { readonly directory: string }): void {
+  for (const name of readdirSync(directory).filter((each) => /^terraform\.|^cdktf\.out$/.test(each)))
+    rmSync(join(directory, name), { recursive: true });
+}
