@@ -38,6 +38,8 @@ import {
 import { kafkaAlerts } from './metrics/alerts';
 import { endpointsOf } from './metrics/jmx-exporter';
 import { kafkaPanels } from './metrics/panels';
+import { KafkaMirror, MirrorEnd } from './mirror/mirror';
+import { assertMirror, KafkaMirrorOptions } from './mirror/options';
 import { OPTIONS } from './options.generated';
 import { KAFKA } from './product';
 import { assertNamed, brokerService, controllerService, KafkaServers } from './servers';
@@ -187,6 +189,32 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     this.#declared.addRules(name, aclRules(this, name, options));
     this.specChanged();
     this.addWarnings(ruleWarnings(name, options));
+  }
+
+  /**
+   * Copies topics of another cluster into this one, with the offsets of their consumer groups.
+   * Runs MirrorMaker 2 on one more host. Never mirror a topic both ways.
+   * @param name of the source, in lower-case letters and digits. Another name copies everything again
+   * @throws ValidationError for a bad name or option
+   */
+  public addMirror(name: string, options: KafkaMirrorOptions): KafkaMirror {
+    assertMirror(this, name, options);
+    const endOf = (cluster: KafkaCluster): MirrorEnd => {
+      const { tls } = cluster.#servers.settings;
+      return { cluster, tls: tls && defined({ authority: tls.authority }) };
+    };
+    const { platform, logFormat } = this.#props;
+    const source = options.from instanceof KafkaCluster ? endOf(options.from) : options.from;
+    const { replicas } = this.#declared;
+    return new KafkaMirror(this, name, {
+      platform,
+      clusterName: this.hostGroupName,
+      options,
+      source,
+      target: endOf(this),
+      replicas,
+      logFormat,
+    });
   }
 
   /**

@@ -1,0 +1,163 @@
+import { Construct } from 'constructs';
+import { Peer } from '../../core/connections/peer';
+import { Port } from '../../core/connections/port';
+import { HostGroup, HostGroupProps } from '../../core/host-group';
+import { ValidationError } from '../../core/model/errors';
+import { GroupSpec, HostAlias } from '../../core/model/host';
+import { programs } from '../../core/model/image-needs';
+import { LogFormat } from '../../core/model/log-format';
+import { defined } from '../../core/model/options';
+import { SecretForm } from '../../core/model/secret-form';
+import { privateFile, readableFile, SWITCHING_USER } from '../../core/model/server-service';
+import { SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/service';
+import { sidecarService } from '../../core/model/sidecar';
+import { javaFailures } from '../../core/node/java-failure';
+import { nodeScript } from '../../core/node/script';
+import type { KafkaCluster } from '../cluster';
+import { renderLog4j2Properties } from '../config/log4j2-properties';
+import { KAFKA } from '../product';
+import { heapMiBOf } from '../services';
+import { assertSource, KafkaMirrorOptions, KafkaSource, KafkaSourceTls } from './options';
+import { End, Flow, FOLDER, ownNamesOf, renderMirrorProperties, renderSourceProperties } from './properties';
+
+const SOFTWARE = {
+  kind: 'mirror',
+  version: '4.3',
+  label: 'MirrorMaker',
+  look: 'proxy',
+  versionIsChecked: false,
+} as const;
+const SCRIPT = `${SCRIPTS_DIRECTORY}/kafka-mirror`;
+/** A password is a quoted word of a login line inside Java properties. */
+const PASSWORD_FORM: SecretForm = {
+  pattern: String.raw`[ !#-\[\]-~]+`,
+  rule: 'must consist of printable ASCII characters, without a double quote or a backslash',
+};
+
+/** Holds what a mirror knows of a cluster of this library. */
+export interface MirrorEnd {
+  readonly cluster: KafkaCluster;
+  readonly tls: KafkaSourceTls | undefined;
+}
+
+/** Settings that a `KafkaMirror` gets from `addMirror`. */
+export interface KafkaMirrorProps extends Pick<HostGroupProps, 'platform'> {
+  readonly clusterName: string;
+  readonly options: KafkaMirrorOptions;
+  readonly source: MirrorEnd | KafkaSource;
+  readonly target: MirrorEnd;
+  readonly replicas: number;
+  readonly logFormat: LogFormat | undefined;
+}
+
+/** MirrorMaker 2 on a host of its own. It keeps its progress in the cluster that it fills. */
+export class KafkaMirror extends HostGroup {
+  /** Its one host. A source that something else runs must admit this address. */
+  public readonly nodes: readonly HostAlias[];
+  readonly #props: KafkaMirrorProps;
+  readonly #flow: () => Flow;
+
+  /** Call `KafkaCluster.addMirror` instead. @throws ValidationError for a bad name or option */
+  public constructor(scope: Construct, name: string, props: KafkaMirrorProps) {
+    const { options, source, target, platform, replicas } = props;
+    const user = `${props.clusterName}-mirror-${name}`;
+    super(scope, `mirror-${name}`, {
+      platform,
+      name: user,
+      ...defined({ addresses: options.address === undefined ? undefined : [options.address] }),
+    });
+    this.#props = props;
+    const { topics, groups = ['*'], tasks = 4 } = options;
+    const isOwn = 'cluster' in source;
+    if (!isOwn) assertSource(this, source);
+    else if (source.cluster === target.cluster)
+      throw new ValidationError(
+        this,
+        'from must be another cluster, got this one: name the one that has the messages',
+      );
+    const ends = { source: isOwn ? logIn(source, user) : () => source, target: logIn(target, user) };
+    this.#flow = () => ({
+      name,
+      topics,
+      groups,
+      tasks,
+      replicas,
+      source: ends.source(),
+      target: ends.target(),
+    });
+    const own = ownNamesOf(name);
+    target.cluster.addAcl(user, {
+      operations: ['All'],
+      topics: [...topics, ...own.topics],
+      groups: [...groups, ...own.groups],
+    });
+    if (isOwn) {
+      source.cluster.addAcl(user, { operations: ['Read', 'DescribeConfigs'], topics });
+      source.cluster.addAcl(user, { operations: ['Describe'], groups });
+    }
+    const clusters = [target.cluster, ...(isOwn ? [source.cluster] : [])];
+    this.nodes = this.reserveHosts({ count: 1, kinds: [SOFTWARE.kind, KAFKA.kind] });
+    this.place(clusters.map(({ ready }) => ready));
+    // A rule for a security group does not hold across networks.
+    for (const { connections, clientPort } of clusters)
+      for (const { address } of this.nodes)
+        connections.allowFrom(Peer.ipv4(address), Port.tcp(clientPort), user);
+  }
+
+  protected override specInputs(): unknown {
+    return this.#flow();
+  }
+
+  protected groupSpec(): GroupSpec {
+    return {
+      name: this.hostGroupName,
+      hosts: this.nodes.map((host) => ({ ...host, aliases: [], services: [this.#service()] })),
+      readyTimeoutSeconds: KAFKA.readyTimeoutSeconds,
+    };
+  }
+
+  #service(): ServiceSpec {
+    const [flow, { options, logFormat }] = [this.#flow(), this.#props];
+    const { memoryMiB = 1024 } = options;
+    const ends: readonly End[] = ['source', 'target'];
+    const service = sidecarService({
+      name: SOFTWARE.kind,
+      software: SOFTWARE,
+      imageNeeds: {
+        ...programs('bash', 'java', 'setpriv'),
+        MirrorMaker: 'ls /opt/kafka/lib/connect-mirror-*.jar',
+      },
+      command: [`${SCRIPTS_DIRECTORY}/run-as`, 'kafka', SCRIPT, 'run'],
+      capabilities: SWITCHING_USER,
+      reservedMemoryMiB: memoryMiB,
+      environment: { HEAP_MIB: String(heapMiBOf(memoryMiB)), OWN_FOLDER: '/run/mirror' },
+      scripts: ['install-files', 'run-as', 'kafka-mirror'].map(nodeScript),
+      files: [
+        privateFile(`${FOLDER}/mirror.properties`, renderMirrorProperties(flow), 'restart', 'kafka'),
+        privateFile(`${FOLDER}/source.properties`, renderSourceProperties(flow), 'restart', 'kafka'),
+        readableFile(`${FOLDER}/log4j2.properties`, renderLog4j2Properties(logFormat), 'restart'),
+        ...ends.flatMap((end) => {
+          const authority = flow[end].tls?.authority;
+          return authority === undefined ? [] : [readableFile(`${FOLDER}/${end}.pem`, authority, 'restart')];
+        }),
+      ],
+      secrets: ends.flatMap((end) => {
+        const secret = flow[end].login?.password;
+        return secret === undefined
+          ? []
+          : [{ name: `${end}-password`, secret, form: PASSWORD_FORM, onChange: 'restart' }];
+      }),
+      ready: [SCRIPT, 'ready'],
+    });
+    const refusal = { pattern: '^(?<reason>the source .* cannot be read: .*)$', fatal: true };
+    const operations = { ...service.operations, failures: [refusal, ...javaFailures(logFormat)] };
+    // It stores its progress when it stops.
+    return { ...service, operations, stopTimeoutSeconds: 30 };
+  }
+}
+
+/** Declares the mirror's user. Its servers are read at synth, since a front end may come later. */
+function logIn({ cluster, tls }: MirrorEnd, name: string): () => KafkaSource {
+  const { password } = cluster.addUser(name);
+  return () => ({ servers: cluster.bootstrapServers, login: { name, password }, ...defined({ tls }) });
+}

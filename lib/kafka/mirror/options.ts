@@ -1,0 +1,100 @@
+import { assertInteger, assertOneOf } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { assertOptions } from '../../core/model/options';
+import { assertSecret, ISecret } from '../../core/model/secret';
+import { describeValue, isUnresolved } from '../../core/model/unresolved';
+import type { KafkaCluster } from '../cluster';
+import { OPTIONS } from '../options.generated';
+
+const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
+const NAME = /^(?:[\w.-]+\*?|\*)$/;
+
+/** A user of a cluster that something else runs. */
+export interface KafkaSourceLogin {
+  readonly name: string;
+  /** May have all printable ASCII characters but `"` and `\`. */
+  readonly password: ISecret;
+  /** @default 'SCRAM-SHA-512' */
+  readonly mechanism?: 'SCRAM-SHA-512' | 'SCRAM-SHA-256' | 'PLAIN';
+}
+
+/** Turns TLS to a source on. */
+export interface KafkaSourceTls {
+  /** PEM certificates that verify its brokers. @default the public authorities */
+  readonly authority?: string;
+}
+
+/** A cluster of Kafka 2.1 or newer that something else runs. */
+export interface KafkaSource {
+  /** Brokers as `host:port`. The mirror must reach all brokers at the addresses that they advertise. */
+  readonly servers: readonly string[];
+  /** Needs `Read` and `DescribeConfigs` on the topics, and `Describe` on the groups. @default none */
+  readonly login?: KafkaSourceLogin;
+  /** @default none */
+  readonly tls?: KafkaSourceTls;
+}
+
+/** Says what a mirror copies. */
+export interface KafkaMirrorOptions {
+  /** A cluster of this library gets a user and a firewall rule for the mirror, which only reads. */
+  readonly from: KafkaCluster | KafkaSource;
+  /** Names of topics. One that ends with `*` is a prefix. They keep their names. */
+  readonly topics: readonly string[];
+  /** Consumer groups whose offsets are translated, named likewise. @default all */
+  readonly groups?: readonly string[];
+  /** How many tasks share the partitions, 1 to 64. @default 4 */
+  readonly tasks?: number;
+  /** Memory of MirrorMaker, from 512. Half of it is Java's heap. @default 1024 */
+  readonly memoryMiB?: number;
+  /** Address of its host. @default chosen by the platform */
+  readonly address?: string;
+}
+
+/** @throws ValidationError for an unknown option, and for a bad value outside `from` */
+export function assertMirror(subject: ErrorSubject, name: string, options: KafkaMirrorOptions): void {
+  assertForm(subject, 'the name of a mirror', name, /^(?!target$)[a-z][a-z0-9]*$/, 'old');
+  assertOptions(subject, options, OPTIONS.KafkaMirrorOptions);
+  const { topics, groups = ['*'], tasks = 1, memoryMiB = 512 } = options;
+  assertEach(subject, 'topics', topics, NAME, 'orders or orders-*');
+  assertEach(subject, 'groups', groups, NAME, 'billing or billing-*');
+  assertInteger(subject, 'tasks', tasks, 1, 64);
+  assertInteger(subject, 'memoryMiB', memoryMiB, 512, 65_536);
+}
+
+/** @throws ValidationError for an unknown option or a bad value */
+export function assertSource(subject: ErrorSubject, source: KafkaSource): void {
+  assertOptions(subject, source, OPTIONS.KafkaSource, 'from');
+  const { servers, login, tls } = source;
+  const known = servers.length === 0 ? [''] : servers.filter((each) => !isUnresolved(each));
+  for (const each of known)
+    assertForm(subject, 'from.servers', each, /^[\w.-]+:\d{1,5}$/, '192.168.0.11:9092');
+  assertOptions(subject, tls, OPTIONS.KafkaSourceTls, 'from.tls');
+  assertOptions(subject, login, OPTIONS.KafkaSourceLogin, 'from.login');
+  if (login === undefined) return;
+  assertForm(subject, 'from.login.name', login.name, /^[\w.@$+-]+$/, 'mirror');
+  assertSecret(subject, 'from.login.password', login.password);
+  assertOneOf(subject, 'from.login.mechanism', login.mechanism ?? MECHANISMS[0], MECHANISMS);
+}
+
+function assertEach(
+  subject: ErrorSubject,
+  option: string,
+  texts: readonly string[],
+  form: RegExp,
+  example: string,
+): void {
+  if (texts.length === 0)
+    throw new ValidationError(subject, `${option} must name one, got none: write e.g. ['*']`);
+  for (const text of texts) assertForm(subject, option, text, form, example);
+}
+
+function assertForm(
+  subject: ErrorSubject,
+  option: string,
+  text: string,
+  form: RegExp,
+  example: string,
+): void {
+  if (typeof text !== 'string' || !form.test(text))
+    throw new ValidationError(subject, `${option} must look like ${example}, got ${describeValue(text)}`);
+}
