@@ -343,13 +343,14 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       instanceTraits: traitsOf(machine, props.platform),
       userData,
       diskSerial,
+      hasSnapshots: disk !== undefined && machine.snapshots !== undefined,
       ...defined({ diskAttachment }),
     });
     return [instance, role, diskAttachment].filter((made) => made !== undefined);
   }
 
   /** Shows a machine in the plan, which ignores the machine's user data. */
-  private shown({ host, userData, instanceTraits }: RolledMachine): Sections {
+  private shown({ host, userData, instanceTraits, hasSnapshots }: RolledMachine): Sections {
     const { imageId, systemDisk, dataDisk } = this.machineOf(host);
     const { os, docker } = userData;
     const scripts = userData.machineScripts.map(({ path: name, text }) => ({ name, text }));
@@ -359,6 +360,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       docker,
       systemDisk: encryptionOf(systemDisk),
       dataDisk: encryptionOf(dataDisk),
+      ...(hasSnapshots && { hasSnapshots }),
       // A change of these traits starts a roll-out, which applies it to existing machines.
       ...(this.props.rollOut === undefined ? {} : { instance: instanceTraits }),
     };

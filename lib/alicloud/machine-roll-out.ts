@@ -27,6 +27,8 @@ export interface RolledMachine extends MemberMachine {
   readonly instanceId: string;
   /** Serial number of the data disk, a token. Empty for a host without volumes. */
   readonly diskSerial: string;
+  /** Whether its data disk is under a snapshot policy. */
+  readonly hasSnapshots: boolean;
   readonly userData: UserData;
   /** Declared traits of the instance. */
   readonly instanceTraits: DeclaredInstance;
@@ -160,7 +162,13 @@ export class MachineRollOut extends Construct {
       region,
       ...defined({ identity: withTokens(this.role()) }),
       tags: Object.entries(tags),
-      scripts: { firstBoot: nodeScript('host-first-boot').text, update: nodeScript('host-update').text },
+      scripts: {
+        firstBoot: nodeScript('host-first-boot').text,
+        update: nodeScript('host-update').text,
+        ...(this.props.machines.some(({ hasSnapshots }) => hasSnapshots) && {
+          diskAge: nodeScript('host-disk-age').text,
+        }),
+      },
     };
   }
 

@@ -2,6 +2,7 @@
 /** The program `cdktf-brokers`. Its first word chooses the command. */
 import { Command, CommanderError } from 'commander';
 import { ValidationError } from '../core/model/errors';
+import { admitCommand } from './admit';
 import { adoptCommand } from './adopt';
 import { alertsCommand } from './alerts';
 import { backupCommand } from './backup';
@@ -45,6 +46,7 @@ for (const each of [
   backupCommand(),
   restoreCommand(),
   adoptCommand(),
+  admitCommand(),
   supportCommand(),
   imagesCommand(),
   certificatesCommand(),

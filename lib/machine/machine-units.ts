@@ -6,7 +6,7 @@ import { HostSpec } from '../core/model/host';
  * A unit of the same name in `/etc/systemd/system` would override them.
  */
 const MACHINE_UNITS: ReadonlySet<string> = new Set([
-  ...['docker', 'containerd', 'brokers-data-grow'],
+  ...['docker', 'containerd', 'brokers-data-grow', 'brokers-disk-age'],
   // Boot, network and users.
   ...[
     'cloud-init',

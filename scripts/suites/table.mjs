@@ -165,7 +165,7 @@ export const TABLE = [
     affectedBy: [...RABBITMQ, ...ECS],
     files: [
       ...e2e('alicloud-changes', 'alicloud-existing', 'alicloud-front-ends', 'alicloud-peering'),
-      ...e2e('alicloud-protection', 'alicloud-refusals', 'first-boot', 'scan'),
+      ...e2e('alicloud-imports', 'alicloud-protection', 'alicloud-refusals', 'first-boot', 'scan'),
       ...parsers('machine-files'),
     ],
   },
@@ -237,6 +237,13 @@ export const TABLE = [
     runs: 'alone',
     affectedBy: [...BACKUP, ...VALKEY, ...ECS],
     files: e2e('backup/machines'),
+  },
+  { suite: 'scenario', runs: 'alone', affectedBy: [...RABBITMQ, ...ECS], files: e2e('backup/snapshots') },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    affectedBy: [...BACKUP, ...VALKEY, ...DOCKER, 'docs/backup.md'],
+    files: e2e('backup/page'),
   },
   { suite: 'scenario', runs: 'alone', affectedBy: DOCKER, files: e2e('services-docker') },
   {

@@ -11,6 +11,7 @@ import { groupControlOf } from '../../rollout/agent/group-control';
 import { operate } from '../../rollout/operator/operate';
 import { StackTurn } from '../../rollout/operator/turn';
 import { RollOutError } from '../../rollout/rules/control';
+import { admitOneOlderDisk } from '../../rollout/rules/older-disks';
 import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, sideBySide } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
@@ -134,7 +135,15 @@ async function rollOutMachines(
       }
     });
     const reached = controls.filter((host) => !('unreachable' in host));
-    await whileAtWork(reached, () => rollOut({ ...groupControlOf(group, controls), resumed }, IO));
+    const control = { ...groupControlOf(group, controls), resumed };
+    const { diskAge } = group.scripts;
+    await whileAtWork(reached, async () => {
+      if (diskAge === undefined) return rollOut(control, IO);
+      await admitOneOlderDisk({ group: control, io: IO }, group.stack);
+      await rollOut(control, IO);
+      // Comes last, since a roll-out may bring services or a new system disk.
+      await sideBySide(reached, ({ name, disk }) => labelled(name, () => disk.install(diskAge)));
+    });
   });
 }
 

@@ -3,6 +3,7 @@ import { IEcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { Instance } from './instance';
 import { Machine } from './machine';
+import { DiskAge } from '../../machine/agent/disk-age';
 import { MachineHost } from '../../machine/agent/machine-host';
 import { MachineService } from '../../machine/agent/machine-service';
 import { MachineAgentGroup, MachineAgentHost } from './request';
@@ -14,7 +15,7 @@ export function placedHost(
   { scripts }: MachineAgentGroup,
   host: MachineAgentHost,
   machine: Machine,
-): ContainerHost {
+): ContainerHost & { readonly disk: DiskAge } {
   const instance = new Instance(api, machine.instanceId);
   const hardware = {
     differing: () => instance.differing(host.instance),
@@ -26,6 +27,7 @@ export function placedHost(
   const placed = new MachineHost(machine, hardware, host, scripts.update);
   return {
     name: host.name,
+    disk: new DiskAge(machine),
     services: host.services.map((service) => new MachineService(placed, service)),
   };
 }

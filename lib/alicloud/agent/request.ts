@@ -27,5 +27,10 @@ export interface MachineAgentGroup extends DeclaredGroup<MachineAgentHost> {
   /** Tags by which `status` finds the machines without Terraform's state. */
   readonly tags: readonly (readonly [key: string, value: string])[];
   /** Texts of the scripts that the agent runs on machines. */
-  readonly scripts: { readonly firstBoot: string; readonly update: string };
+  readonly scripts: {
+    readonly firstBoot: string;
+    readonly update: string;
+    /** Is there for a group whose data disks have snapshots. */
+    readonly diskAge?: string;
+  };
 }

@@ -3,6 +3,7 @@ import { IO } from '../agent/console';
 import { repair } from '../agent/drift';
 import { AgentError } from '../agent/engine';
 import { DeclaredGroup, variable } from '../agent/request';
+import { admitOlderDisks } from '../rules/older-disks';
 import { Backups } from './backups';
 import { printLogin } from './connect';
 import { drill } from './drill';
@@ -44,6 +45,9 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
       return alone(() => switchOver(group, IO));
     case 'drill':
       return alone(() => drill(group, IO));
+    case 'admit':
+      group.assertReached();
+      return alone(() => admitOlderDisks({ group: group.control, io: IO }));
     case 'backups':
       return answer(new Backups(group).list(operation.group));
     case 'backup':

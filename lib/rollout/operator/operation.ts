@@ -12,6 +12,7 @@ export type Operation =
         | 'support'
         | 'switch-over'
         | 'drill'
+        | 'admit'
         | 'backup'
         | 'backup-access'
         | 'count';

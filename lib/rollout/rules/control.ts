@@ -137,12 +137,22 @@ export interface IServiceControl {
   whyDown(): Promise<string | undefined>;
 }
 
+/** A data disk that people can roll back to a snapshot. Its host starts no service then, until `accept`. */
+export interface IDiskControl {
+  /** Returns the moment of its data in seconds since 1970, 0 if unknown, or undefined for a present disk. */
+  rolledBackTo(): Promise<number | undefined>;
+  /** Lets the services start on the disk as it is. Does not wait for them. */
+  accept(): Promise<void>;
+}
+
 /** One host and the services on it, in declared order. */
 export interface IHostControl {
   readonly name: string;
   readonly services: readonly IServiceControl[];
   /** Why the host takes no commands, e.g. a failed boot. Names the host. @default it is reachable */
   readonly unreachable?: string;
+  /** @default nothing rolls its data back */
+  readonly disk?: IDiskControl;
 }
 
 /** A group of hosts that is rolled out as one. */

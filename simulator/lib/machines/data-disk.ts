@@ -8,6 +8,8 @@ interface MachineDisks {
   readonly createDisk: (volume: string, sizeMiB: number) => Promise<LoopDevice>;
   readonly findDisk: (volume: string) => Promise<LoopDevice>;
   readonly growDisk: (volume: string, sizeMiB: number) => Promise<void>;
+  readonly snapshotDisk: (volume: string) => Promise<void>;
+  readonly revertDisk: (volume: string) => Promise<void>;
   readonly releaseDisk: (volume: string) => Promise<void>;
 }
 
@@ -48,6 +50,16 @@ export class DataDisk {
   /** Makes the disk larger while machines run, as `ResizeDisk` of type `online` does. */
   public async grow(sizeMiB: number): Promise<void> {
     await (await load<MachineDisks>('machine-disks')).growDisk(this.volume, sizeMiB);
+  }
+
+  /** Keeps what has reached the disk, in the place of its last snapshot. */
+  public async snapshot(): Promise<void> {
+    await (await load<MachineDisks>('machine-disks')).snapshotDisk(this.volume);
+  }
+
+  /** Puts the disk back to its snapshot, as `ResetDisk` does. Its machine must be off. */
+  public async rollBack(): Promise<void> {
+    await (await load<MachineDisks>('machine-disks')).revertDisk(this.volume);
   }
 
   /** Removes the disk with its data. A machine that still has it keeps it until it ends. */

@@ -66,6 +66,13 @@ export class InstanceMachines {
     return found;
   }
 
+  /** The data disk of the instance of that name. @throws Error when it has none */
+  public dataDisk(name: string): Promise<DataDisk> {
+    const [disk] = this.disksOf(this.instance(name).id);
+    if (disk === undefined) throw new Error(`instance ${name} has no data disk`);
+    return disk;
+  }
+
   /** Name of the container that the machine of that name is, or will be. */
   public containerOf(name: string): string {
     return this.network.nameFor(name);
@@ -88,19 +95,22 @@ export class InstanceMachines {
     for (const id of [...this.disks.keys()]) await this.removeDisk(id);
   }
 
+  private disksOf(instanceId: string): readonly Promise<DataDisk>[] {
+    return this.provider
+      .resources('alicloud_ecs_disk_attachment')
+      .filter(({ values }) => values['instance_id'] === instanceId)
+      .map(({ values }) => this.disk(spelled(values['disk_id'])));
+  }
+
   private async propsOf(name: string, props: InstanceMachineProps): Promise<MachineProps> {
     const { id, address, userData } = this.instance(name);
-    const attached = this.provider
-      .resources('alicloud_ecs_disk_attachment')
-      .filter(({ values }) => values['instance_id'] === id)
-      .map(({ values }) => this.disk(spelled(values['disk_id'])));
     return {
       name,
       address,
       userData,
       ramDisk: true,
       atBoot: () => this.scriptOf(address),
-      disks: await Promise.all(attached),
+      disks: await Promise.all(this.disksOf(id)),
       ...props,
     };
   }

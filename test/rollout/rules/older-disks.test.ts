@@ -1,0 +1,76 @@
+import { IServiceControl } from '../../../lib/rollout/rules/control';
+import { admitOlderDisks, admitOneOlderDisk } from '../../../lib/rollout/rules/older-disks';
+import { Run } from '../../../lib/rollout/rules/targets';
+import { FakeClock } from './fake-clock';
+
+const BOOT_MILLISECONDS = 5000;
+
+/** Hosts that serve in a majority. `times` has the moment of each older disk, and `present` for the others. */
+function groupWith(times: readonly (number | 'present' | 'broken' | 'away')[]) {
+  const clock = new FakeClock();
+  const upSince: number[] = times.map((time) => (time === 'present' ? 0 : Infinity));
+  const isUp = (since = Infinity): boolean => since <= clock.now();
+  const hasMajority = (): boolean => 2 * upSince.filter(isUp).length > times.length;
+  /** Has the number of each admitted host, and whether a majority served before it. */
+  const admitted: [number, boolean][] = [];
+  const hosts = times.map((time, index) => ({
+    name: `mq-${index + 1}`,
+    ...(time === 'away' && { unreachable: `mq-${index + 1} does not boot` }),
+    services: [
+      {
+        name: 'broker',
+        ready: () => Promise.resolve(isUp(upSince[index]) && hasMajority() ? undefined : 'it is not up'),
+        whyDown: () => Promise.resolve(undefined),
+      } as unknown as IServiceControl,
+    ],
+    disk: {
+      rolledBackTo: () => Promise.resolve(typeof time === 'number' ? time : undefined),
+      accept: () => {
+        admitted.push([index + 1, hasMajority()]);
+        upSince[index] = clock.now() + BOOT_MILLISECONDS;
+        return Promise.resolve();
+      },
+    },
+  }));
+  const run: Run = {
+    group: { name: 'mq', hosts, readyTimeoutSeconds: 60 },
+    io: { print: () => undefined, now: () => clock.now(), pause: (time) => clock.pause(time) },
+  };
+  return { run, admitted };
+}
+
+describe('a deploy', () => {
+  it('lets one older disk catch up', async () => {
+    const { run, admitted } = groupWith(['present', 100, 'present']);
+    await admitOneOlderDisk(run, 'prod');
+    expect(admitted).toEqual([[2, true]]);
+  });
+
+  it.each([
+    [[100, 0, 'present'], /mq-1: has the data of 1970-01-01T00:01:40Z\n.*mq-2: .* unknown[^]*admit prod mq/],
+    [[100, 'broken', 'present'], /does not serve, so the older disks of mq-1 wait/],
+    [[100, 'away', 'present'], /may have younger data:\n {2}mq-2 does not boot/],
+  ] as const)('starts none of the disks %j', async (times, message) => {
+    const { run, admitted } = groupWith(times);
+    await expect(admitOneOlderDisk(run, 'prod')).rejects.toThrow(message);
+    expect(admitted).toEqual([]);
+  });
+});
+
+describe('admit', () => {
+  it.each([
+    [[100, 200, 'present'], '2 | 1'],
+    [[100, 300, 200], '2 3 | 1'],
+    [[400, 'present', 100, 300, 200], '1 4 | 5 3'],
+    [[100], '1 | '],
+  ] as const)(
+    'makes a majority of the youngest of %j, and adds the others once it serves',
+    async (times, order) => {
+      const { run, admitted } = groupWith(times);
+      await admitOlderDisks(run);
+      const named = (served: boolean): string =>
+        admitted.flatMap(([number, before]) => (before === served ? number : [])).join(' ');
+      expect(`${named(false)} | ${named(true)}`).toBe(order);
+    },
+  );
+});
