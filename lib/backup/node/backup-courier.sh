@@ -4,7 +4,7 @@
 #   start PROGRAM COMMAND...   serves the keeper in the background unless PROGRAM is -, and becomes COMMAND
 #   run PROGRAM...             does what the keeper orders
 #   ready COMMAND...           fails during a restore, and becomes COMMAND otherwise
-#   store [BYTES]              stages standard input for a restore, and prints its digest
+#   store                      stages standard input for a restore, and prints its digest
 #   hold                       keeps the software from its next start
 #   is-held                    exits 0 while the software is kept from starting
 #   release                    lets it start, and deletes what is staged
@@ -25,8 +25,7 @@ store() (
   install -d -m 711 "$folder"
   rm -f "$folder/staged"
   trap 'rm -f "$folder/part"' EXIT
-  # A negative count means all but so many bytes.
-  head -c "${1:--0}" >"$folder/part" && sync "$folder/part" && mv "$folder/part" "$folder/staged" || exit
+  cat >"$folder/part" && sync "$folder/part" && mv "$folder/part" "$folder/staged" || exit
   sha256sum <"$folder/staged" | cut -c 1-64
 )
 
@@ -77,7 +76,8 @@ start() {
 }
 
 case $action in
-  start | run | store) "$action" "$@" ;;
+  start | run) "$action" "$@" ;;
+  store) store ;;
   ready)
     [[ -e $folder/hold ]] || exec "$@"
     echo 'a restore has not ended: wait for it, or repeat cdktf-brokers restore' >&2
