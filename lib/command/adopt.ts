@@ -3,12 +3,12 @@ import { randomUUID } from 'node:crypto';
 import { STATE_LABEL } from '../docker/agent/labels';
 import { AgentGroup } from '../docker/agent/request';
 import { DockerCommand } from '../rollout/agent/docker-command';
-import { askAgent, GroupAgent } from '../rollout/status/stack-agents';
+import { askAgent, GroupAgent, isRollOut, provisionersOf } from '../rollout/status/stack-agents';
+import { resourcesIn, StackResource } from '../rollout/status/stack-resources';
 import { confirm } from './confirm';
 import { generatedSecretsOf, valuesOf } from './generated-secrets';
 import { FILL_IN, importBlocks } from './import-blocks';
 import { Project } from './project';
-import { resourcesIn, StackResource } from './stack-resources';
 import { Terraform } from './terraform';
 import { TerraformState } from './terraform-state';
 import { command } from './usage';
@@ -29,7 +29,8 @@ export function adoptCommand(): Command {
       const [agents, resources] = [project.groups(stack), resourcesIn(stack.directory)];
       const terraform = await Terraform.forState(stack);
       const state = await TerraformState.pull(terraform);
-      if (resources.some((each) => rollsOut(each) && state.has(`${each.type}.${each.name}`)))
+      const rollOuts = resources.filter((each) => provisionersOf(each).some(isRollOut));
+      if (rollOuts.some((each) => state.has(`${each.type}.${each.name}`)))
         throw new Error(
           `the state of ${stack.name} has its clusters already: npx cdktf deploy ${stack.name}`,
         );
@@ -56,10 +57,6 @@ export function adoptCommand(): Command {
       if (resources.some(({ type }) => type.startsWith('alicloud_'))) printImports(stack.name, resources);
       console.error(`Read the plan, which must replace nothing: npx cdktf deploy ${stack.name}`);
     });
-}
-
-function rollsOut({ values }: StackResource): boolean {
-  return JSON.stringify(values['provisioner'] ?? '').includes('.js roll-out"');
 }
 
 function generates({ values }: StackResource): boolean {

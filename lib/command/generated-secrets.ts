@@ -1,6 +1,6 @@
 /** Finds out which resources of a stack generate the secrets that its hosts have. */
 import { Marker, REQUEST_VARIABLE, VALUE_VARIABLE } from '../rollout/agent/request';
-import { GroupAgent, provisionersIn } from '../rollout/status/stack-agents';
+import { GroupAgent, isRollOut, provisionersIn } from '../rollout/status/stack-agents';
 
 /** Matches a value that is a generated secret itself, and not derived from one. */
 const GENERATED = /^\$\{[\w(]+\(terraform_data\.([\w-]+)\.triggers_replace\)+\}$/;
@@ -23,9 +23,7 @@ export function generatedSecretsOf({
   environment,
 }: GroupAgent): readonly GeneratedSecret[] {
   const values = provisionersIn(directory).find(
-    (each) =>
-      each.command.endsWith(' roll-out') &&
-      each.environment?.[REQUEST_VARIABLE] === environment?.[REQUEST_VARIABLE],
+    (each) => isRollOut(each) && each.environment?.[REQUEST_VARIABLE] === environment?.[REQUEST_VARIABLE],
   )?.environment;
   const found = new Map<string, GeneratedSecret>();
   for (const { name: service, secrets } of request.hosts.flatMap(({ services }) => services)) {

@@ -1,5 +1,5 @@
 /** Writes the `import` blocks that take the resources of Alibaba Cloud into a new state. */
-import { StackResource } from './stack-resources';
+import { StackResource } from '../rollout/status/stack-resources';
 
 /** Begins an id that only a person can find. Terraform finds no resource by it, and stops. */
 export const FILL_IN = 'FILL IN';

@@ -3,7 +3,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { importBlocks } from '../../lib/command/import-blocks';
-import { resourcesIn } from '../../lib/command/stack-resources';
+import { resourcesIn } from '../../lib/rollout/status/stack-resources';
 import { parseSettings } from '../../lib/environments/settings';
 import { ROOT } from '../../scripts/load';
 import { startAlicloudProvider } from '../../simulator/lib';

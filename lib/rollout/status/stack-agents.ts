@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { DeclaredGroup, REQUEST_VARIABLE } from '../agent/request';
 import { Operation, OPERATION_VARIABLE } from '../operator/operation';
+import { resourcesIn, StackResource } from './stack-resources';
 
 const INTERRUPTED = 130;
 
@@ -14,15 +15,6 @@ const INTERRUPTED = 130;
 export interface LocalExec {
   readonly command: string;
   readonly environment?: Readonly<Record<string, string>>;
-}
-
-/** The part of `cdk.tf.json` that names the agents and their requests. */
-interface SynthesisedStack {
-  readonly resource?: {
-    readonly terraform_data?: Readonly<
-      Record<string, { readonly provisioner?: readonly { readonly 'local-exec'?: LocalExec }[] }>
-    >;
-  };
 }
 
 /** An agent with its action, and the folder of its stack. */
@@ -38,9 +30,10 @@ export interface GroupAgent extends AgentCall {
 
 /** @param directory of the synthesised stack, e.g. `cdktf.out/stacks/prod` */
 export function groupAgents(directory: string): readonly GroupAgent[] {
-  return provisionersIn(directory).flatMap(({ command, environment = {} }) => {
+  const rollOuts = provisionersIn(directory).filter(isRollOut);
+  return rollOuts.flatMap(({ command, environment = {} }) => {
     const path = environment[REQUEST_VARIABLE];
-    if (path === undefined || !command.endsWith(' roll-out')) return [];
+    if (path === undefined) return [];
     const request = JSON.parse(readFileSync(join(directory, path), 'utf8')) as DeclaredGroup;
     const call = {
       command: command.replace(/roll-out$/, 'operate'),
@@ -59,10 +52,19 @@ export function portAgents(directory: string): readonly AgentCall[] {
 
 /** Lists all commands that Terraform would run for the stack in `directory`. */
 export function provisionersIn(directory: string): readonly LocalExec[] {
-  const { resource } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as SynthesisedStack;
-  return Object.values(resource?.terraform_data ?? {}).flatMap(({ provisioner = [] }) =>
-    provisioner.flatMap((each) => each['local-exec'] ?? []),
-  );
+  return resourcesIn(directory).flatMap(provisionersOf);
+}
+
+/** Lists the commands of one of the library's resources. */
+export function provisionersOf({ type, values }: StackResource): readonly LocalExec[] {
+  if (type !== 'terraform_data') return [];
+  const provisioners = (values['provisioner'] ?? []) as readonly { readonly 'local-exec'?: LocalExec }[];
+  return provisioners.flatMap((each) => each['local-exec'] ?? []);
+}
+
+/** Tells whether a command rolls out a group. */
+export function isRollOut({ command }: LocalExec): boolean {
+  return command.endsWith(' roll-out');
 }
 
 /** Runs an agent at this terminal, and resolves to its exit code. */
