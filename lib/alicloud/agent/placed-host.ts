@@ -27,7 +27,7 @@ export function placedHost(
   const placed = new MachineHost(machine, hardware, host, scripts.update);
   return {
     name: host.name,
-    disk: new DiskAge(machine),
+    disk: new DiskAge(placed),
     services: host.services.map((service) => new MachineService(placed, service)),
   };
 }

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { otherMainService } from '../../rollout/agent/main-service';
 import { archiveOf, Copy } from '../../rollout/agent/copies';
 import { NeededImage } from '../../core/model/image-needs';
+import { defined } from '../../core/model/options';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
 import { assertUsable } from '../../rollout/agent/image-check';
 import { Turns } from '../../rollout/agent/turns';
@@ -119,9 +120,13 @@ export class MachineHost {
   }
 
   /** Runs a shell command. @throws AgentError with `failure` and its last line when it exits non-zero */
-  public async require(command: string, failure: string, limitSeconds?: number): Promise<string> {
-    const options = limitSeconds === undefined ? {} : { limitSeconds };
-    const { code, stdout, stderr } = await this.machine.exec(command, options);
+  public async require(
+    command: string,
+    failure: string,
+    limitSeconds?: number,
+    input?: string,
+  ): Promise<string> {
+    const { code, stdout, stderr } = await this.machine.exec(command, defined({ limitSeconds, input }));
     if (code !== 0) throw new AgentError(`${failure}: ${lastLine(stderr) || lastLine(stdout)}`);
     return stdout;
   }
