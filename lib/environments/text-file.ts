@@ -1,15 +1,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import { TextDecoder } from 'node:util';
+import { markedEncoding } from '../core/model/byte-order-mark';
 import { ValidationError } from '../core/model/errors';
 
 /** Some 50,000 names of queues, of which no deploy takes more. */
 const MOST_BYTES = 2_000_000;
-
-/** Encodings by the first bytes of a file: what Windows writes where it is not told otherwise. */
-const MARKED = [
-  { encoding: 'utf-16le', mark: [0xff, 0xfe] },
-  { encoding: 'utf-16be', mark: [0xfe, 0xff] },
-] as const;
 
 /**
  * Reads a file that people edit.
@@ -21,9 +16,8 @@ export function readText(path: string, name: string): string {
   if (size > MOST_BYTES)
     throw new ValidationError(name, `must have at most ${MOST_BYTES} bytes, got ${size}: name fewer queues`);
   const bytes = readFileSync(path);
-  const marked = MARKED.find(({ mark }) => mark.every((byte, index) => bytes[index] === byte));
   try {
-    return new TextDecoder(marked?.encoding ?? 'utf-8', { fatal: true }).decode(bytes);
+    return new TextDecoder(markedEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
   } catch {
     throw new ValidationError(name, 'is no text in UTF-8: save it with that encoding');
   }

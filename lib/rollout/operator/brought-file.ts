@@ -2,10 +2,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { pack } from 'tar-stream';
+import { markedEncoding } from '../../core/model/byte-order-mark';
 import { AgentError } from '../agent/engine';
-
-/** Windows puts these before a text. No dump and no archive begins with one. */
-const BYTE_ORDER_MARKS = { 'utf-8': 'efbbbf', 'utf-16le': 'fffe', 'utf-16be': 'feff' };
 
 /**
  * Reads a file that somebody brings for a restore. Packs a folder into a `tar` archive.
@@ -25,8 +23,8 @@ export async function broughtFile(path: string): Promise<Buffer> {
   }
 }
 
+/** Leaves dumps and archives as they are, since none begins with a byte order mark. */
 function asUtf8(bytes: Buffer): Buffer {
-  const head = bytes.toString('hex', 0, 3);
-  const [encoding] = Object.entries(BYTE_ORDER_MARKS).find(([, mark]) => head.startsWith(mark)) ?? [];
+  const encoding = markedEncoding(bytes);
   return encoding === undefined ? bytes : Buffer.from(new TextDecoder(encoding).decode(bytes));
 }
