@@ -8,7 +8,7 @@ function beginningOf(product: string): string | undefined {
   return /^[\s\S]*?download-file.*$/m.exec(text)?.[0];
 }
 
-it.each(['rocketmq', 'zookeeper'])(
+it.each(['mirror', 'rocketmq', 'zookeeper'])(
   'the image %s begins as that of Kafka, so Java is installed once',
   (product) => {
     expect(beginningOf('kafka')).toContain('jre-headless');

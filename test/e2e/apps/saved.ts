@@ -12,7 +12,6 @@ export interface SavedSettings extends Place {
   readonly hosts: number;
   /** A folder, or the URL of an S3 service with the bucket `backups`. @default there is no `Backup` */
   readonly target?: string;
-  readonly every?: '1m' | '1d';
   readonly keep?: number;
   /** Whether the variable `backup_key` has the key. @default it is generated */
   readonly hasKey?: boolean;
@@ -71,7 +70,7 @@ const CLUSTERS = {
 };
 
 export function declare(app: App, settings: SavedSettings): void {
-  const { prefix, subnet, product, name, hosts, target, every = '1d', keep = 28 } = settings;
+  const { prefix, subnet, product, name, hosts, target, keep = 28 } = settings;
   const stack = new TerraformStack(app, 'local');
   const platform = new brokers.DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
   const { cluster, user } = CLUSTERS[product](stack, { platform, name: `${prefix}-${name}`, hosts });
@@ -84,7 +83,7 @@ export function declare(app: App, settings: SavedSettings): void {
           ...{ accessKeyId: variable('access_key_id'), secretAccessKey: variable('secret_access_key') },
         });
     const key = settings.hasKey === true ? { key: variable('backup_key') } : {};
-    new brokers.Backup(stack, 'backup', { of: [cluster], to, every, keep, ...key });
+    new brokers.Backup(stack, 'backup', { of: [cluster], to, every: '1d', keep, ...key });
   }
   addOutputs(stack, {
     addresses: cluster.nodes.map(({ address }) => address),
