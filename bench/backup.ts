@@ -20,7 +20,7 @@ print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)`;
 
 type Tell = (...command: (string | Buffer)[]) => Promise<unknown>;
 
-/** What one backup has cost. */
+/** Holds the costs of one backup. */
 interface Cost {
   readonly seconds: number;
   readonly pauseSeconds: number;

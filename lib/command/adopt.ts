@@ -15,7 +15,8 @@ import { command } from './usage';
 
 const MORE = `Reads the generated passwords, cookies and keys from the hosts, and writes them into the state.
 Changes no host. The next deploy restarts nothing. For ECS, it prints the import blocks of that deploy:
-  npx cdktf-brokers adopt prod > imports.tf
+  npx cdktf synth
+  npx cdktf-brokers adopt prod > cdktf.out/stacks/prod/imports.tf
 
 Exit code: 0 done, 1 failed or refused, 2 wrong usage.`;
 

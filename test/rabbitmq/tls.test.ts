@@ -81,7 +81,7 @@ describe('the option tls', () => {
     ]);
   });
 
-  it('renders a certificate that was saved on Windows as any other', () => {
+  it('renders a certificate that was saved on Windows like one from Linux', () => {
     const saved = `\uFEFF${tls.certificate.replaceAll('\n', '\r\n')}`;
     const [plain, windows] = [tls.certificate, saved].map((certificate) =>
       placeCluster({ tls: { ...tls, certificate } }).platform.file(0, '/etc/rabbitmq/tls/server.pem'),

@@ -8,7 +8,7 @@ import { ServerTlsOptions } from './tls';
 
 /**
  * Says which server a connection must reach:
- * - `any`: any one.
+ * - `any`: whichever server answers.
  * - `first`: the first that lives, so that all clients meet at one.
  * - `leader`: the one that takes writes at the moment.
  * - `each`: the one that the client names. Host N has the port N above `port`.

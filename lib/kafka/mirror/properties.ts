@@ -16,7 +16,7 @@ export interface Flow extends Readonly<Record<End, KafkaSource>> {
   readonly topics: readonly string[];
   readonly groups: readonly string[];
   readonly tasks: number;
-  /** Of each topic that MirrorMaker makes. */
+  /** Counts the copies of each topic that MirrorMaker makes. */
   readonly replicas: number;
 }
 

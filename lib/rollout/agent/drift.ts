@@ -26,7 +26,7 @@ export interface GroupStatus {
 export interface BackupStatus {
   /** Time of the newest, as ISO 8601. @default there is none */
   readonly newest?: string;
-  /** Why the last has failed, or that one is overdue. @default all is well */
+  /** Tells of a failed or overdue backup, with the reason. @default all is well */
   readonly problem?: string;
 }
 

@@ -28,7 +28,7 @@ export interface StoredBackup {
 /** Numbers by the plural of what is counted. */
 export type Counts = Readonly<Record<string, number>>;
 
-/** What was noted when a backup was taken. */
+/** Holds the counts and passwords that a keeper stores beside a backup. */
 export interface BackupRecord {
   /** Is absent where the backup was interrupted at its end. */
   readonly counts?: Counts;
@@ -46,7 +46,7 @@ export interface TargetAccess {
   readonly key: string;
 }
 
-/** What one keeper has seen. Times are in seconds since 1970, and 0 for never. */
+/** Holds one keeper's view of the backups. Times are in seconds since 1970, and 0 for never. */
 export interface KeeperState {
   readonly newest: number;
   readonly overdue: number;

@@ -21,7 +21,7 @@ export interface SavedSettings extends Place {
 export interface SavedOutputs {
   readonly addresses: readonly string[];
   readonly administrator: string;
-  /** Of the user `app`. */
+  /** Is the password of the user `app`. */
   readonly password: string;
 }
 

@@ -183,7 +183,7 @@ describe('the backups of Valkey', () => {
 });
 
 describe('a lost state', () => {
-  it('is made anew from the hosts, without a restart', async () => {
+  it('gets its secrets back from the hosts, and no host restarts', async () => {
     const [starts, before] = [await saved.starts(), await saved.access()];
     expect(await saved.refusal('adopt')).toContain('has its clusters already');
     loseState(saved);

@@ -156,7 +156,7 @@ export class Deployment<S extends CommonSettings = Settings> {
     return this.applyBesideLeftovers();
   }
 
-  /** As `apply`, but leaves what the engine has of a state that is gone. */
+  /** Deploys as `apply` does. Keeps the containers of a lost state. */
   public applyBesideLeftovers(): Promise<CommandResult> {
     return this.terraform('apply', '-auto-approve');
   }
