@@ -49,6 +49,16 @@ export interface IPlacedGroup extends IConnectable {
 export interface IPlatform {
   /** Where clients reach the hosts. @default each group keeps its own records */
   readonly advertisedAddresses?: AdvertisedAddresses;
+  /** Whether hosts of several groups may have one address, and so share its ports. @default false */
+  readonly sharesMachines?: boolean;
+  /** Whether it finds a floating address for a group that names none. @default true */
+  readonly choosesFloatingAddress?: boolean;
+
+  /**
+   * Returns the first of four ports for the exporters and the backups of `group`, which no other group gets.
+   * @default each host has all ports to itself
+   */
+  sidecarPortOf?(group: string): number;
 
   /**
    * Reserves fixed addresses for `request.count` hosts, in order.

@@ -228,6 +228,8 @@ export interface ServiceSpec {
   readonly scripts: readonly ScriptSpec[];
   readonly secrets: readonly ServiceSecret[];
   readonly ports: readonly PortSpec[];
+  /** TCP ports that it listens on for its own host only. @default none */
+  readonly localPorts?: readonly number[];
   readonly operations: ServiceOperations;
   /** Run while the group is watched. @default none */
   readonly reports?: readonly Report[];
