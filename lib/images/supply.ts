@@ -8,7 +8,7 @@ import { provisionersIn } from '../rollout/status/stack-agents';
 import { Mirrors } from './mirrors';
 import { ImageOrder } from './order';
 import { orderFor, RECIPES_FOLDER } from './recipes';
-import { IMAGES_FILE, WantedImage } from './wanted-image';
+import { CARRIED_FILE, CarriedImage, IMAGES_FILE, WantedImage } from './wanted-image';
 import { ImageWorkshop } from './workshop';
 
 const TRANSFER_SECONDS = 7200;
@@ -41,13 +41,29 @@ export async function supplyImages(
   registry: string | undefined,
   print: Print,
 ): Promise<void> {
-  const jobs = [...ofEngines(stack.directory), ...ofMachines(stack.directory, print)];
+  const jobs = [
+    ...ofEngines(stack.directory),
+    ...ofMachines(stack.directory, print),
+    ...ofServers(stack.directory),
+  ];
   if (jobs.length === 0) throw new AgentError(`stack ${stack.name} runs no image that this package builds`);
   if (registry !== undefined) assertOneArchitecture(jobs);
   for (const job of jobs) {
     if (registry === undefined) print(await provide(job, print));
     else await push(job, `${registry}/${posix.basename(job.name)}`, print);
   }
+}
+
+/** Lists the images that a deploy of the stack in `directory` carries to its machines. */
+export function carriedImages(directory: string): readonly CarriedImage[] {
+  const file = join(directory, CARRIED_FILE);
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly CarriedImage[]) : [];
+}
+
+function ofServers(directory: string): readonly Job[] {
+  return carriedImages(directory).flatMap(({ name, order, mirrors }) =>
+    order === undefined ? [] : { name, order, mirrors, engine: new DockerCommand() },
+  );
 }
 
 function ofEngines(directory: string): readonly Job[] {

@@ -1,0 +1,60 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DockerCommand } from '../rollout/agent/docker-command';
+import { Engine } from '../rollout/agent/engine';
+import { Turns } from '../rollout/agent/turns';
+import { EngineStore } from './engine-store';
+import { CarriedImage, IImageStore } from './wanted-image';
+
+/** A file for `docker load`. */
+export interface ImageArchive {
+  readonly path: string;
+  /** The name in the file, by the name that the machines know an image by. */
+  readonly names: Record<string, string>;
+}
+
+/** Settings of `ImageArchives`. */
+export interface ImageArchivesProps {
+  /** Has a folder for each kind of software. */
+  readonly recipes: string;
+  readonly print: (line: string) => void;
+  /** @default the engine of this machine's `docker` command */
+  readonly engine?: Engine;
+}
+
+/** Writes temporary archives of images for machines that reach no registry. */
+export class ImageArchives {
+  /** A pull for another processor takes the name from the image that is being saved. */
+  private readonly turns = new Turns();
+  private readonly archives = new Map<string, Promise<ImageArchive>>();
+  private readonly store: IImageStore;
+  private folder: string | undefined;
+
+  public constructor({ engine = new DockerCommand(), ...props }: ImageArchivesProps) {
+    this.store = new EngineStore(engine, props);
+  }
+
+  /**
+   * Resolves to one uncompressed archive of `images`. Equal calls share it.
+   * @param architecture the machine's processor as Docker names it, e.g. `arm64`
+   * @throws AgentError for an image that cannot be had for that processor
+   */
+  public of(images: readonly CarriedImage[], architecture: string): Promise<ImageArchive> {
+    const key = [architecture, ...images.map(({ name }) => name).sort()].join(' ');
+    this.folder ??= mkdtempSync(join(tmpdir(), 'brokers-archives-'));
+    const path = join(this.folder, `${this.archives.size}.tar`);
+    const archive =
+      this.archives.get(key) ??
+      this.turns.take(async () => ({ path, names: await this.store.save(images, architecture, path) }));
+    this.archives.set(key, archive);
+    return archive;
+  }
+
+  /** Removes the files of all archives. */
+  public remove(): void {
+    if (this.folder !== undefined) rmSync(this.folder, { recursive: true, force: true });
+    this.folder = undefined;
+    this.archives.clear();
+  }
+}
