@@ -16,6 +16,7 @@ import { assertSecret, ISecret } from './model/secret';
 import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { RoleAccess } from './savable';
 import { Secret } from './secret';
+import { noteMachines } from './shared-machines';
 import { shortenSynthErrors } from './terraform/synth-errors';
 import { AdvertisedAddresses } from './model/advertised-addresses';
 import { IWatchable, WatchedGroup } from './watching/watchable';
@@ -189,6 +190,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
         `the platform must reserve ${request.count} addresses, got ${reserved.length}: use another platform`,
       );
     }
+    noteMachines(platform, reserved);
     return reserved.map((address, index) => ({ name: `${group}-${index + 1}`, address }));
   }
 

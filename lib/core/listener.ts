@@ -15,13 +15,16 @@ export interface ListenerTarget {
   readonly comeAfter?: (frontEnd: ITerraformDependable) => void;
 }
 
-/** A port of a cluster as every front end takes it. The front end listens on the same number. */
+/** A port of a cluster as every front end takes it. By default the front end listens on the same number. */
 export interface Listener extends Pick<ClientPort, 'name' | 'port' | 'reach' | 'protocol'> {
   readonly target: ListenerTarget;
   /** Whether this is the servers' own port for TLS. */
   readonly isTlsPort: boolean;
-  /** Tells the servers the front end's address, if they pass it on. An address in the code wins. */
-  advertise(address: string): void;
+  /**
+   * Tells the servers the front end's address, if they pass it on. An address in the code wins.
+   * @param port port of the front end; by default that of the servers
+   */
+  advertise(address: string, port?: number): void;
 }
 
 /** Takes the connections of clients in the place of servers, e.g. a `HaproxyPair` or a load balancer. */

@@ -82,8 +82,10 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   readonly #product: Product<Version>;
   readonly #hasTls: boolean;
   readonly #logins = new Map<string, Login>();
-  /** Names of the client ports whose address the code has named. */
-  readonly #named = new Set<string>();
+  /** The addresses that the code has named, by the name of the client port. */
+  readonly #named = new Map<string, string>();
+  /** The port of the front end for each port that leads to one host. */
+  readonly #frontPorts = new Map<number, number>();
   #userSeed: Secret | undefined;
 
   /**
@@ -153,15 +155,22 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
         reach: client.reach,
         isTlsPort: port === client.tlsPort,
         ...defined({ protocol: client.protocol }),
-        advertise: (address: string) => {
-          if (!this.#named.has(client.name)) this.#advertise(client, address);
-        },
       };
-      if (client.reach !== 'each') return [{ ...common, name: client.name, port, target: this }];
+      const at = (own: number): Pick<Listener, 'port' | 'advertise'> => ({
+        port: own,
+        advertise: (address, front = own) => {
+          // Servers with a common port tell only an address. Behind another port they keep telling their own.
+          if (front !== own && client.reach !== 'each') return;
+          this.#frontPorts.set(own, front);
+          const named = this.#named.get(client.name);
+          if (named === undefined || front !== own) this.#advertise(client, named ?? address);
+        },
+      });
+      if (client.reach !== 'each') return [{ ...common, ...at(port), name: client.name, target: this }];
       return this.nodes.map((host, index) => ({
         ...common,
         name: `${client.name}-${index + 1}`,
-        port: port + index + 1,
+        ...at(port + index + 1),
         target: this.targetOf(host),
       }));
     });
@@ -231,7 +240,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
 
   /** Tells clients of the client port `name` to connect to `address`, whichever front end they have. */
   protected advertiseAs(name: string, address: string): void {
-    this.#named.add(name);
+    this.#named.set(name, address);
     for (const client of this.clientPorts()) if (client.name === name) this.#advertise(client, address);
   }
 
@@ -277,7 +286,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     if (!advertised) return;
     for (const [index, { name }] of this.nodes.entries()) {
       const port = this.#portOf(client) + (reach === 'each' ? index + 1 : 0);
-      this.advertisedAddresses.advertise(name, port, { address, port });
+      this.advertisedAddresses.advertise(name, port, { address, port: this.#frontPorts.get(port) ?? port });
     }
   }
 

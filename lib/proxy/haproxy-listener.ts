@@ -49,7 +49,7 @@ export class HaproxyListener {
     const serverTls = serverTlsOf(name, targetPort === target.tls?.amqpPort ? target.tls : undefined, common);
     return new HaproxyListener(
       name,
-      common.port ?? (isAmqp && common.tls !== undefined ? TLS_PORTS.amqp : targetPort),
+      { named: common.port, byDefault: isAmqp && common.tls !== undefined ? TLS_PORTS.amqp : targetPort },
       'clients',
       target.ready,
       servers(target, [targetPort, ...probed]),
@@ -107,7 +107,7 @@ export class HaproxyListener {
     const settings = { ...(passes ? likeHttp(options) : options), ...defined({ serverTls }) };
     return new HaproxyListener(
       name,
-      options.port ?? (options.tls === undefined ? targetPort : TLS_PORTS.management),
+      { named: options.port, byDefault: options.tls === undefined ? targetPort : TLS_PORTS.management },
       'operators',
       target.ready,
       servers(target, [targetPort]),
@@ -136,7 +136,7 @@ export class HaproxyListener {
     const comeAfter = options.essential === true ? undefined : target.comeAfter;
     return new HaproxyListener(
       name,
-      options.port ?? targetPort,
+      { named: options.port, byDefault: targetPort },
       'clients',
       comeAfter === undefined ? target.ready : undefined,
       servers(target, [targetPort]),
@@ -187,15 +187,17 @@ export class HaproxyListener {
 
   /** Makes a listener from a full configuration, with fixed servers. */
   public static of(config: HaproxyListenerConfig): HaproxyListener {
-    return new HaproxyListener(config.name, config.port, 'clients', undefined, undefined, () => config);
+    const ports = { named: config.port, byDefault: config.port };
+    return new HaproxyListener(config.name, ports, 'clients', undefined, undefined, () => config);
   }
 
+  /** Port of the proxy. A pair on shared machines may take another; see `HaproxyPair.endpoint`. */
+  public readonly port: number;
   #source: Listener | undefined;
 
   private constructor(
     public readonly name: string,
-    /** Port of the proxy. */
-    public readonly port: number,
+    private readonly ports: { readonly named: number | undefined; readonly byDefault: number },
     /** Who needs to reach that port. */
     public readonly audience: PortSpec['audience'],
     /** Resource that must serve before the proxy is placed. */
@@ -206,7 +208,18 @@ export class HaproxyListener {
     private readonly prepare: () => void = () => undefined,
     /** Makes the servers wait for the proxies, if they advertise this listener. */
     public readonly precede?: IListenerTarget['comeAfter'],
-  ) {}
+  ) {
+    this.port = ports.named ?? ports.byDefault;
+  }
+
+  /** Returns a copy that listens on `port`, unless the options have named a port. */
+  public withDefaultPort(port: number): HaproxyListener {
+    const { name, audience, after, produce, prepare, precede } = this;
+    const ports = { ...this.ports, byDefault: port };
+    const copy = new HaproxyListener(name, ports, audience, after, this.servers, produce, prepare, precede);
+    copy.#source = this.#source;
+    return copy;
+  }
 
   /**
    * Tells the brokers which protocol the proxy will send. Call it when placing a proxy.
@@ -218,7 +231,7 @@ export class HaproxyListener {
 
   /** Tells servers that advertise this listener the `address` of the proxies. */
   public advertise(address: string): void {
-    this.#source?.advertise(address);
+    this.#source?.advertise(address, this.port);
   }
 
   /**

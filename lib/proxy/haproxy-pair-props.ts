@@ -70,7 +70,7 @@ export interface HaproxyPairProps<Given = HaproxyListener> extends HostGroupProp
   readonly statistics?: StatisticsOptions;
   /**
    * The address that clients use. With `false`, Keepalived does not run and clients use the hosts' own.
-   * @default chosen by the platform
+   * @default chosen by the platform; none on a platform that chooses none, e.g. `SshPlatform`
    */
   readonly floatingAddress?: string | false;
   /** @default the address moves in 0.56 s at most when its holder dies */

@@ -31,6 +31,7 @@ import { dateWarnings } from './listener-certificates';
 import { pairMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
+import { besideServers } from './shared-ports';
 
 /** Default ports of the pair, besides those of its listeners. */
 const PORTS = { statistics: 1080, metrics: 8404, health: 8405 } as const;
@@ -69,6 +70,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   private readonly props: HaproxyPairProps;
   private readonly floating: FloatingAddress | undefined;
   private readonly statistics: HaproxyStatistics;
+  readonly #listeners: readonly HaproxyListener[];
   readonly #hosts: readonly ProxyHost[];
   /** The hosts, and the place of a second one where a single host has a floating address. */
   readonly #members: readonly ProxyHost[];
@@ -89,12 +91,13 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const defaults = { port: PORTS.statistics, uri: '/haproxy_stats', refreshSeconds: 30, user: 'admin' };
     this.statistics = withDefaults(defaults, statistics);
     this.statisticsPassword = this.secretOrGenerated('statistics.password', STATISTICS_PASSWORD, password);
-    const { hosts = PAIR, floatingAddress } = props;
+    const { hosts = PAIR, platform } = props;
+    const { floatingAddress = platform.choosesFloatingAddress === false ? false : undefined } = props;
     assertInteger(this, 'hosts', hosts, 1, MOST_HOSTS);
     if (floatingAddress === false && props.vrrp !== undefined) {
       throw new ValidationError(
         this,
-        'vrrp needs a floating address, got floatingAddress: false: leave one out',
+        `vrrp needs a floating address, ${this.#withoutAddress(props.floatingAddress === false ? 'leave one out' : 'leave vrrp out')}`,
       );
     }
     this.#members = this.reserveMembers(hosts, floatingAddress !== false);
@@ -102,15 +105,16 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     this.floating =
       floatingAddress === false
         ? undefined
-        : props.platform.reserveFloatingAddress(this.hostGroupName, floatingAddress);
-    for (const listener of props.listeners) {
+        : platform.reserveFloatingAddress(this.hostGroupName, floatingAddress);
+    this.#listeners = besideServers(this, platform, props.listeners);
+    for (const listener of this.#listeners) {
       listener.prepareTarget();
       listener.advertise(this.#clientAddresses[0] ?? '');
     }
     const targets = props.listeners.flatMap(({ after }) => (after === undefined ? [] : [after]));
     this.place([...new Set([...targets, ...(props.after ?? [])])]);
     for (const { precede } of props.listeners) precede?.(this.ready);
-    const listeners = props.listeners.map((listener) => listener.config());
+    const listeners = this.#listeners.map((listener) => listener.config());
     const address = this.#clientAddresses[0] ?? '';
     // A client of a listener that ends or begins TLS needs other settings than one of the servers.
     for (const { port, servers } of listeners.filter(({ tls, serverTls }) => !tls && !serverTls))
@@ -128,14 +132,21 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
 
   /**
    * The address that clients use.
-   * @throws ValidationError with `floatingAddress: false`
+   * @throws ValidationError for a pair without one
    */
   public get floatingAddress(): string {
     if (this.floating !== undefined) return this.floating.address;
     throw new ValidationError(
       this,
-      'there is no floating address, got floatingAddress: false: use endpoints or hosts',
+      `there is no floating address, ${this.#withoutAddress('use endpoints or hosts')}`,
     );
+  }
+
+  /** Ends an error with the reason why no address floats, and the ways out. */
+  #withoutAddress(way: string): string {
+    return this.props.floatingAddress === false
+      ? `got floatingAddress: false: ${way}`
+      : `got a platform that chooses none: set floatingAddress to a free address of the network, or ${way}`;
   }
 
   /** Address of the statistics page on the host that holds the floating address, or on the first host. */
@@ -200,9 +211,9 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   }
 
   #listener(listenerName: string): HaproxyListener {
-    const listener = this.props.listeners.find(({ name }) => name === listenerName);
+    const listener = this.#listeners.find(({ name }) => name === listenerName);
     if (listener === undefined) {
-      const names = this.props.listeners.map(({ name }) => name).join(', ');
+      const names = this.#listeners.map(({ name }) => name).join(', ');
       throw new ValidationError(this, `there is no listener "${listenerName}": use one of ${names}`);
     }
     return listener;
@@ -210,7 +221,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
 
   public describeTopology(): Partial<Topology> {
     const { hostGroupName: name, hosts } = this;
-    const serving = this.props.listeners.flatMap((listener) => listener.links(hosts));
+    const serving = this.#listeners.flatMap((listener) => listener.links(hosts));
     if (this.floating === undefined) return { links: serving };
     const { address } = this.floating;
     const ports = this.ports.filter(({ audience }) => audience !== 'group');
@@ -298,7 +309,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     const extraGlobalLines = renamedOption(this, given, 'extraLines.global', 'extraGlobalLines');
     const extraDefaultsLines = renamedOption(this, given, 'extraLines.defaults', 'extraDefaultsLines');
     return {
-      listeners: this.props.listeners.map((listener) => listener.config()),
+      listeners: this.#listeners.map((listener) => listener.config()),
       health: {
         port: this.healthPort,
         allowFrom: [...this.#members, ...(this.floating === undefined ? [] : [this.floating])].map(
@@ -334,7 +345,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   /** Ports that the hosts listen on, and who needs to reach them. */
   public get ports(): readonly PortSpec[] {
     return [
-      ...this.props.listeners.map(({ name, port, audience }) => tcpPort(name, port, audience)),
+      ...this.#listeners.map(({ name, port, audience }) => tcpPort(name, port, audience)),
       tcpPort('statistics', this.statistics.port, 'operators'),
       ...(this.hasWatcher ? [tcpPort('metrics', this.#metricsPort, 'operators')] : []),
       tcpPort('health', this.healthPort, 'group'),

@@ -7,7 +7,8 @@ export interface ListenerOptions {
   readonly name?: string;
   /**
    * Port of the proxy.
-   * @default the port of the brokers; with `tls`, 5671 for their AMQP and 15671 for their management pages
+   * @default the port of the brokers; with `tls`, 5671 for their AMQP and 15671 for their management pages.
+   *   Where groups share machines, 1000 above the port of the brokers.
    */
   readonly port?: number;
   /** Port of the brokers. @default the target's port for this protocol */

@@ -1,0 +1,32 @@
+import { Annotations } from 'cdktf';
+import { Construct } from 'constructs';
+import { IPlatform } from '../core/platform';
+import { isSharedMachine } from '../core/shared-machines';
+import { HaproxyListener } from './haproxy-listener';
+
+/** A listener that gives way to its servers listens this far above their port. */
+const PORTS_ABOVE = 1000;
+
+/**
+ * Moves each listener off the port of its servers where the two may share a machine.
+ * It also moves while they share none, so that no port changes when either group grows.
+ */
+export function besideServers(
+  pair: Construct,
+  platform: IPlatform,
+  listeners: readonly HaproxyListener[],
+): readonly HaproxyListener[] {
+  if (platform.sharesMachines !== true) return listeners;
+  return listeners.map((listener) => {
+    const { name, port, servers } = listener.config();
+    if (!servers.some((each) => each.port === port && isSharedMachine(platform, each.address)))
+      return listener;
+    const moved = listener.withDefaultPort(port + PORTS_ABOVE);
+    if (moved.port !== port) {
+      Annotations.of(pair).addInfo(
+        `Listener ${name} has port ${moved.port}, since its servers have ${port} on the shared machines.`,
+      );
+    }
+    return moved;
+  });
+}
