@@ -6,6 +6,7 @@ import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
 import { provideProductImage } from './product-images.mjs';
 import { provideCurrentEngine, provideSimulatorImages } from './simulator-images.mjs';
+import { provideSshClient } from './ssh-client.mjs';
 import { together } from './together.mjs';
 
 const OWN = [
@@ -55,6 +56,7 @@ export async function provideFrugalBroker(image) {
 /** Builds those that the engine does not have as they are described now. `registry`: whether one may have their base. */
 export async function provideTestImages({ registry }) {
   const provide = (image) => provideOwnImage('test images', image, { registry });
+  await provideSshClient();
   await together(
     // The longest builds come first, so that none runs alone in the end.
     () => provideSimulatorImages({ registry }),

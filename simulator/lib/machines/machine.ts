@@ -15,16 +15,23 @@ const IMAGES = {
 /** What the machine of the Docker engine must not get from here: modules, clock, hardware, limits. */
 const KEPT_BACK = ['SYS_MODULE', 'SYS_TIME', 'SYS_RAWIO', 'SYS_RESOURCE'];
 
+/** `docker` has the Docker of Debian's stable release, and `current-docker` that of testing. */
+export type MachineImage = keyof typeof IMAGES;
+
 /** A machine to start. */
 export interface MachineProps {
   /** Host name. */
   readonly name: string;
   /** Private address in the network's subnet. */
   readonly address: string;
-  /** What the cloud would hand to the instance, to the byte. */
-  readonly userData: string | Buffer;
-  /** `docker` has the Docker of Debian's stable release, and `current-docker` that of testing. @default 'plain' */
-  readonly image?: keyof typeof IMAGES;
+  /** What the cloud would hand to the instance, to the byte. @default cloud-init does not run */
+  readonly userData?: string | Buffer;
+  /** @default 'plain' */
+  readonly image?: MachineImage;
+  /** Written before the first boot, as by `put`. @default none */
+  readonly files?: Readonly<Record<string, string | Buffer>>;
+  /** Boots again when its own system ends it, as `systemctl reboot` does. @default false */
+  readonly reboots?: boolean;
   /** Keeps the images in memory: several machines then pull at once in a third of the time. @default false */
   readonly ramDisk?: boolean;
   /** A machine with another id is a new one to cloud-init. @default 'i-<name>' */
@@ -238,6 +245,8 @@ export class Machine {
       `--network=${network.name}`,
       `--ip=${address}`,
       ...Object.entries(hosts).map(([host, its]) => `--add-host=${host}:${its}`),
+      // In a container, a reboot only ends the first process by a signal.
+      `--restart=${this.props.reboots === true ? 'on-failure' : 'no'}`,
       '--cgroupns=private',
       '--cap-add=ALL',
       ...KEPT_BACK.map((capability) => `--cap-drop=${capability}`),
@@ -250,11 +259,7 @@ export class Machine {
       `--volume=${volume}:/var/lib/docker`, // overlays do not stack
       image,
     );
-    await this.put({
-      ...trusted(this.props.authority),
-      [`${SEED}/meta-data`]: `instance-id: ${this.props.instanceId ?? `i-${name}`}\nlocal-hostname: ${name}\n`,
-      [`${SEED}/user-data`]: userData,
-    });
+    await this.put({ ...trusted(this.props.authority), ...seed(this.props, userData), ...this.props.files });
   }
 
   // The engine drops a volume in memory with its last container, and this machine's power will be cut.
@@ -275,6 +280,18 @@ export class Machine {
   private async startedAt(): Promise<number> {
     return Date.parse(await must('docker', 'inspect', '--format={{.State.StartedAt}}', this.container));
   }
+}
+
+/** Returns the files that tell cloud-init what to do. */
+function seed(
+  { name, instanceId = `i-${name}` }: MachineProps,
+  userData: MachineProps['userData'],
+): Record<string, string | Buffer> {
+  if (userData === undefined) return { '/etc/cloud/cloud-init.disabled': '' };
+  return {
+    [`${SEED}/meta-data`]: `instance-id: ${instanceId}\nlocal-hostname: ${name}\n`,
+    [`${SEED}/user-data`]: userData,
+  };
 }
 
 /** The file by whose name OpenSSL finds an authority. */

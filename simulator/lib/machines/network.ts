@@ -28,8 +28,13 @@ export class MachineNetwork {
 
   /** The network that an earlier process has made, with all that is on it; a new one where there is none. */
   public static async resume(name: string, subnet: string): Promise<MachineNetwork> {
+    return (await MachineNetwork.find(name, subnet)) ?? MachineNetwork.create(name, subnet);
+  }
+
+  /** Returns the network that an earlier process has made, if the engine still has it. */
+  public static async find(name: string, subnet: string): Promise<MachineNetwork | undefined> {
     const { code } = await run('docker', ['network', 'inspect', name]);
-    return code === 0 ? new MachineNetwork(name, subnet) : MachineNetwork.create(name, subnet);
+    return code === 0 ? new MachineNetwork(name, subnet) : undefined;
   }
 
   /** Takes away a network with all that is on it, where there is one. */
@@ -42,21 +47,27 @@ export class MachineNetwork {
 
   private constructor(
     public readonly name: string,
-    private readonly subnet: string,
+    public readonly subnet: string,
   ) {
     this.labels = ['--label', 'cdktf-brokers.stack=machines', '--label', `cdktf-brokers.network=${name}`];
   }
 
   /** Address of the engine's own machine on this network. */
   public get gateway(): string {
-    const [address = ''] = this.subnet.split('/');
-    return address.replace(/\d+$/, (last) => String(Number(last) + 1));
+    return this.addressAt(1);
   }
 
   /** The last address that a container can have. */
   public get lastAddress(): string {
     const last = new Address4(this.subnet).endAddress().bigInt() - 1n;
     return Address4.fromBigInt(last).correctForm();
+  }
+
+  /** Returns the address that is `offset` after the subnet's own. */
+  public addressAt(offset: number): string {
+    return Address4.fromBigInt(
+      new Address4(this.subnet).startAddress().bigInt() + BigInt(offset),
+    ).correctForm();
   }
 
   /** Whether an address is one of this network's. */
