@@ -6,6 +6,7 @@ import { ISecret } from '../core/model/secret';
 import { readableFile } from '../core/model/server-service';
 import { Command, SCRIPTS_DIRECTORY, ScriptSpec, ServiceSecret, ServiceSpec } from '../core/model/service';
 import { isAdded, sidecarService } from '../core/model/sidecar';
+import { portVariables, SidecarPorts, sidecarPorts } from '../core/model/sidecar-ports';
 import { pythonModule } from '../core/node/python-module';
 import { nodeScript, pythonScript } from '../core/node/script';
 import { SavedCluster } from '../core/savable';
@@ -32,13 +33,15 @@ export interface KeeperSettings {
 
 /** Gives each host of `group` a keeper, which runs restic, and its servers a courier, which talks to that. */
 export function withKeepers(group: GroupSpec, cluster: SavedCluster, settings: KeeperSettings): GroupSpec {
-  const { scripts: _, userSeed: __, ...declared } = cluster;
+  const { scripts: _, userSeed: __, sidecarPort, ...declared } = cluster;
+  const ports = sidecarPorts(sidecarPort);
   const home = `/var/lib/${cluster.product}/restore`;
   const link = { name: 'backup-link', secret: settings.link };
   const giver = group.commandService ?? group.hosts[0]?.services[0]?.name;
   const keeping = group.hosts.filter(({ services }) => services.some(({ name }) => name === giver));
   const serviceOf = (service: ServiceSpec): ServiceSpec => {
-    if (service.name === giver) return withCourier(giving(service, cluster, link), home, cluster.program);
+    if (service.name === giver)
+      return withCourier(giving(service, cluster, link, ports), home, cluster.program);
     return isAdded(service.name) || cluster.restoresOn === 'live'
       ? service
       : withCourier(withScripts(service, cluster.scripts), home);
@@ -53,7 +56,7 @@ export function withKeepers(group: GroupSpec, cluster: SavedCluster, settings: K
     }));
     const { product, file } = cluster;
     const facts = { group: group.name, product, file, rank: keeping.indexOf(host), hosts: keeping.length };
-    return { ...host, services: [...services, keeper(facts, settings, link)] };
+    return { ...host, services: [...services, keeper(facts, settings, link, ports)] };
   };
   return {
     ...group,
@@ -63,10 +66,19 @@ export function withKeepers(group: GroupSpec, cluster: SavedCluster, settings: K
 }
 
 /** Gives the service that hands files to its keeper all that it needs. */
-function giving(service: ServiceSpec, { scripts, userSeed }: SavedCluster, link: ServiceSecret): ServiceSpec {
+function giving(
+  service: ServiceSpec,
+  { scripts, userSeed }: SavedCluster,
+  link: ServiceSecret,
+  ports: SidecarPorts,
+): ServiceSpec {
   const seed =
     userSeed === undefined ? [] : [{ name: USER_SEED, secret: userSeed, onChange: 'none' } as const];
-  return { ...withScripts(service, scripts), secrets: [...service.secrets, link, ...seed] };
+  return {
+    ...withScripts(service, scripts),
+    environment: { ...service.environment, ...portVariables(ports, 'keeper') },
+    secrets: [...service.secrets, link, ...seed],
+  };
 }
 
 function withScripts(service: ServiceSpec, scripts: readonly ScriptSpec[]): ServiceSpec {
@@ -84,7 +96,12 @@ function withCourier(service: ServiceSpec, home: string, program: Command = ['-'
   };
 }
 
-function keeper(facts: object, settings: KeeperSettings, link: ServiceSecret): ServiceSpec {
+function keeper(
+  facts: object,
+  settings: KeeperSettings,
+  link: ServiceSecret,
+  ports: SidecarPorts,
+): ServiceSpec {
   const { target, everySeconds, keep, key } = settings;
   const { repositories, options, credentials, machineFolders } = target;
   const variables = Object.fromEntries(Object.entries(credentials).map(([name, each]) => [name, each.name]));
@@ -95,6 +112,8 @@ function keeper(facts: object, settings: KeeperSettings, link: ServiceSecret): S
     software: { ...KEEPER_SOFTWARE, label: 'restic', look: 'proxy', versionIsChecked: false },
     imageNeeds: programs('bash', 'python3', 'restic', 'setpriv'),
     command: [`${SCRIPTS_DIRECTORY}/run-as`, 'root', NODE, 'serve'],
+    environment: portVariables(ports, 'keeper'),
+    localPorts: [ports.keeper],
     // A folder of the machine may belong to anybody.
     capabilities: ['DAC_OVERRIDE', 'SETGID'],
     machineFolders,

@@ -7,12 +7,13 @@ import { Port } from './connections/port';
 import { ValidationError } from './model/errors';
 import { GroupSpec, HostAlias } from './model/host';
 import { keepingLast } from './model/last-answer';
-import { GroupMetrics, NODE_EXPORTER_PORT, ProductMetrics } from './model/metrics';
+import { GroupMetrics, ProductMetrics } from './model/metrics';
 import { assertHostName } from './model/names';
 import { PLATFORM, REQUIRED_OBJECT } from './model/option-kinds';
 import { assertKind, assertOptions, defined, OptionNames } from './model/options';
 import { problemsIn } from './model/problems';
 import { assertSecret, ISecret } from './model/secret';
+import { SidecarPorts, sidecarPorts } from './model/sidecar-ports';
 import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { RoleAccess } from './savable';
 import { Secret } from './secret';
@@ -63,7 +64,7 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   readonly #specOf = keepingLast(() => {
     const own = this.groupSpec();
     const spec = this.#withKeepers?.(own) ?? own;
-    return this.forPlatform(this.#isWatched ? watchedHosts(spec) : spec);
+    return this.forPlatform(this.#isWatched ? watchedHosts(spec, this.#sidecarPorts) : spec);
   }, isDeepStrictEqual);
   readonly #ownAddresses = new AdvertisedAddresses();
   #changes = 0;
@@ -114,12 +115,13 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
    */
   public exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
     if (!this.#isWatched) this.#addServices('exporters', () => (this.#isWatched = true));
+    const nodeExporterPort = this.#sidecarPorts.nodeExporter;
     const metrics = (): GroupMetrics => {
       const { name, hosts } = this.#spec();
       const aliases = hosts.map((host) => ({ name: host.name, address: host.address }));
-      return { cluster: name, ...this.productMetrics(), hosts: aliases };
+      return { cluster: name, ...this.productMetrics(), hosts: aliases, nodeExporterPort };
     };
-    for (const port of new Set([NODE_EXPORTER_PORT, ...metrics().endpoints.map((each) => each.port)]))
+    for (const port of new Set([nodeExporterPort, ...metrics().endpoints.map((each) => each.port)]))
       this.connections.allowFrom(scraper, Port.tcp(port), 'metrics');
     return [{ platform: this.#props.platform, ready: this.ready, metrics }];
   }
@@ -218,6 +220,10 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
     if (given === undefined) return Secret.generate(this, id);
     assertSecret(this, prop, given);
     return given;
+  }
+
+  get #sidecarPorts(): SidecarPorts {
+    return sidecarPorts(this.#props.platform.sidecarPortOf?.(this.hostGroupName));
   }
 
   #addServices(what: string, add: () => unknown): void {

@@ -6,6 +6,8 @@ import { ISecret } from './model/secret';
 export interface SavedCluster extends ProductBackup, Pick<GroupBackup, 'product' | 'series'> {
   /** Derives the passwords of users. @default none is derived */
   readonly userSeed?: ISecret;
+  /** The answer of `IPlatform.sidecarPortOf`. @default each host has all ports to itself */
+  readonly sidecarPort?: number;
 }
 
 /** Holds what a `Backup` asks of a cluster. */

@@ -18,6 +18,7 @@ import { ServerTlsOptions } from './model/tls';
 import { bashProgram } from './node/program';
 import { ClientAccess, usersOn, wayInTo } from './operator-spec';
 import { OPTIONS } from './options.generated';
+import { IPlatform } from './platform';
 import { ISavable, Keeping, SavedCluster } from './savable';
 import { Secret } from './secret';
 import { addressWarnings, checkTls } from './tls/tls-check';
@@ -80,6 +81,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   public readonly administratorPassword: ISecret;
   protected readonly commonSettings: CommonSettings<Version>;
   readonly #product: Product<Version>;
+  readonly #platform: IPlatform;
   readonly #hasTls: boolean;
   readonly #logins = new Map<string, Login>();
   /** The addresses that the code has named, by the name of the client port. */
@@ -101,6 +103,7 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
   ) {
     super(scope, id, props, options);
     this.#product = product;
+    this.#platform = props.platform;
     const { administrator, tls, openFiles, readyTimeoutSeconds = product.readyTimeoutSeconds } = props;
     assertLimits(this, { openFiles, readyTimeoutSeconds });
     const { logFormat } = props;
@@ -188,7 +191,10 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     const cluster = (): SavedCluster => ({
       ...{ ...declared, product: kind, series: this.version.line },
       trial: { ...trial, props: { ...trial.props, ...this.trialProps() } },
-      ...defined({ userSeed: this.#userSeed }),
+      ...defined({
+        userSeed: this.#userSeed,
+        sidecarPort: this.#platform.sidecarPortOf?.(this.hostGroupName),
+      }),
     });
     this.addKeepers((spec) => withKeepers(spec, cluster()), roleAccess);
   }

@@ -6,12 +6,14 @@ import { GroupSpec, HostAlias } from '../core/model/host';
 import { defined } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ServiceSpec } from '../core/model/service';
+import { sidecarPorts } from '../core/model/sidecar-ports';
 import { ClientAccess } from '../core/operator-spec';
 import { IPlatform } from '../core/platform';
 import { ServerGroup, ServerGroupProps } from '../core/server-group';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { IWatchable } from '../core/watching/watchable';
 import { Notify } from './alerting/notify';
+import { AlertingPorts, SHARED_ALERTING_PORTS, USUAL_ALERTING_PORTS } from './alerting/ports';
 import { alertingServices, alertingTools } from './alerting/services';
 import { ClusterView, clusterViews } from './config/cluster-view';
 import { retentionDays } from './config/retention';
@@ -57,19 +59,18 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(scope: Construct, id: string, props: MonitoringProps) {
-    const product = { ...MONITORING, commands: () => ({ tools: alertingTools() }) };
+    const product = {
+      ...MONITORING,
+      commands: () => ({ tools: alertingTools(alertingPortsOn(props.platform)) }),
+    };
     super(scope, id, props, product, new.target === Monitoring ? OPTIONS.MonitoringProps : undefined);
     this.#platform = props.platform;
     this.#wording = wordingOf(this, props);
     this.#retentionDays = props.retentionDays;
     const { notify = [], heartbeat } = props;
     const { stack, language } = this.#wording;
-    this.#alerting = alertingServices(this, this.commonSettings, {
-      notify,
-      language,
-      stack,
-      ...defined({ heartbeat }),
-    });
+    const alerting = { notify, language, stack, ...defined({ heartbeat }) };
+    this.#alerting = alertingServices(this, this.commonSettings, alerting, alertingPortsOn(props.platform));
     this.nodes = this.reserveHosts({ count: 1, kinds: [MONITORING.kind] });
     [this.#host] = this.nodes as [HostAlias];
     const scraper = Peer.ipv4(this.#host.address);
@@ -104,7 +105,9 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
   }
 
   protected override specInputs(): readonly ClusterView[] {
-    return [...this.#watched.views(), ...clusterViews([ownMetrics(this.hostGroupName, this.#host)])];
+    const own = ownMetrics(this.hostGroupName, this.#host, alertingPortsOn(this.#platform));
+    const { nodeExporter } = sidecarPorts(this.#platform.sidecarPortOf?.(this.hostGroupName));
+    return [...this.#watched.views(), ...clusterViews([{ ...own, nodeExporterPort: nodeExporter }])];
   }
 
   /** Describes the host with its programs. */
@@ -116,6 +119,7 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
       views: this.specInputs(),
       wording: this.#wording,
       retentionDays: retentionDays(this, this.#retentionDays, diskGiB),
+      alertmanagerPort: alertingPortsOn(this.#platform).alertmanager,
     };
     const services = [victoriaMetrics(store), ...this.#alerting, ruleEvaluator(store)];
     return {
@@ -149,4 +153,8 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
           ).message,
       );
   }
+}
+
+function alertingPortsOn({ sharesMachines = false }: IPlatform): AlertingPorts {
+  return sharesMachines ? SHARED_ALERTING_PORTS : USUAL_ALERTING_PORTS;
 }

@@ -1,10 +1,10 @@
 import { HostAlias } from '../core/model/host';
 import { GroupMetrics } from '../core/model/metrics';
-import { RELAY_PORT } from './alerting/alertmanager-config';
-import { MONITORING, MONITORING_PORTS } from './product';
+import { AlertingPorts } from './alerting/ports';
+import { MONITORING } from './product';
 
 /** Declares what the monitoring host checks of itself. */
-export function ownMetrics(cluster: string, host: HostAlias): GroupMetrics {
+export function ownMetrics(cluster: string, host: HostAlias, ports: AlertingPorts): GroupMetrics {
   const local = { ...host, address: '127.0.0.1' };
   return {
     cluster,
@@ -15,10 +15,10 @@ export function ownMetrics(cluster: string, host: HostAlias): GroupMetrics {
         name: 'alertmanager',
         host: local,
         service: 'alertmanager',
-        port: MONITORING_PORTS.alertmanager,
+        port: ports.alertmanager,
         keep: ['alertmanager_alerts'],
       },
-      { name: 'relay', host: local, service: 'relay', port: RELAY_PORT },
+      { name: 'relay', host: local, service: 'relay', port: ports.relay },
     ],
     alerts: (series) => [
       {

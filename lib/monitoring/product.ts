@@ -3,7 +3,7 @@ import { Product } from '../core/model/product';
 import { MonitoringVersion } from './version';
 
 /** Only VictoriaMetrics listens beyond the loopback interface. It passes requests on to vmalert. */
-export const MONITORING_PORTS = { pages: 8428, vmalert: 8880, alertmanager: 9093 } as const;
+export const MONITORING_PORTS = { pages: 8428, vmalert: 8880 } as const;
 
 export const MONITORING: Product<MonitoringVersion> = {
   kind: 'monitoring',

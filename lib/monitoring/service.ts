@@ -11,7 +11,7 @@ export const DATA_FOLDER = `/var/lib/${MONITORING.kind}`;
 
 /** The parts in which the services of the monitoring host differ. */
 export interface MonitoringService extends Partial<
-  Pick<ServiceSpec, 'files' | 'scripts' | 'secrets' | 'ports'>
+  Pick<ServiceSpec, 'environment' | 'files' | 'scripts' | 'secrets' | 'ports' | 'localPorts'>
 > {
   readonly name: string;
   readonly label: string;
@@ -30,17 +30,17 @@ export interface MonitoringService extends Partial<
 
 /** Describes a service of the monitoring host. */
 export function monitoringService(settings: CommonSettings, given: MonitoringService): ServiceSpec {
-  const { name, label, hasData, files = [], scripts = [], secrets = [], ports = [] } = given;
+  const { name, label, hasData, files = [], scripts = [], secrets = [], ports = [], localPorts = [] } = given;
   const ready = [`${SCRIPTS_DIRECTORY}/port-ready`, given.readyAt];
   const service = serverService(MONITORING, settings, {
     name,
     software: { label },
     imageNeeds: { ...serverOf(MONITORING_USER), ...programs(...given.programs) },
-    environment: hasData ? { OWN_FOLDER: DATA_FOLDER } : {},
+    environment: { ...(hasData ? { OWN_FOLDER: DATA_FOLDER } : {}), ...given.environment },
     healthCheck: { command: ready, intervalSeconds: 120 },
     stopTimeoutSeconds: 30,
     reservedMemoryMiB: given.reservedMemoryMiB,
-    ...{ files, secrets, ports },
+    ...{ files, secrets, ports, localPorts },
     scripts: [...['install-files', 'run-as', 'port-ready'].map(nodeScript), ...scripts],
     operations: { ready, ...given.operations },
   });

@@ -15,7 +15,7 @@ import { DATA_FOLDER, MONITORING_USER, MonitoringService, monitoringService } fr
 const FOLDER = '/etc/monitoring';
 const PASSWORDS = `${FOLDER}/passwords`;
 const ADMINISTRATOR = 'administrator';
-const { pages, vmalert, alertmanager } = MONITORING_PORTS;
+const { pages, vmalert } = MONITORING_PORTS;
 /** Share of a machine with 2 GiB that VictoriaMetrics may fill with caches. */
 const CACHE_MIB = 512;
 
@@ -26,6 +26,7 @@ export interface Store {
   readonly views: readonly ClusterView[];
   readonly wording: AlertWording;
   readonly retentionDays: number;
+  readonly alertmanagerPort: number;
 }
 
 /** Describes VictoriaMetrics, which scrapes, stores and draws. */
@@ -76,7 +77,13 @@ export function victoriaMetrics({ settings, administrator, views, retentionDays 
 }
 
 /** Describes vmalert, which asks VictoriaMetrics by the rules, and tells Alertmanager. */
-export function ruleEvaluator({ settings, administrator, views, wording }: Store): ServiceSpec {
+export function ruleEvaluator({
+  settings,
+  administrator,
+  views,
+  wording,
+  alertmanagerPort,
+}: Store): ServiceSpec {
   const secret = { name: ADMINISTRATOR, secret: administrator.password };
   return monitoringService(settings, {
     name: 'vmalert',
@@ -92,7 +99,7 @@ export function ruleEvaluator({ settings, administrator, views, wording }: Store
         `-${use}.basicAuth.username=${administrator.name}`,
         `-${use}.basicAuth.passwordFile=${PASSWORDS}/${ADMINISTRATOR}`,
       ]),
-      `-notifier.url=http://127.0.0.1:${alertmanager}`,
+      `-notifier.url=http://127.0.0.1:${alertmanagerPort}`,
       `-rule=${FOLDER}/rules.json`,
       '-configCheckInterval=5s',
       '-rule.evalDelay=2s',
@@ -100,6 +107,7 @@ export function ruleEvaluator({ settings, administrator, views, wording }: Store
       '-rule.resendDelay=30s',
     ],
     readyAt: `${vmalert}/health`,
+    localPorts: [vmalert],
     hasData: false,
     reservedMemoryMiB: 128,
     files: [

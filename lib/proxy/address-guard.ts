@@ -5,7 +5,7 @@ import { nodeScript } from '../core/node/script';
 
 /**
  * Describes the service that takes the floating address off a host whose proxy was killed.
- * The network of a host with several services outlives each of them, and would keep the address.
+ * A network that several services share outlives each of them, and would keep the address.
  */
 export function addressGuard({ software, environment }: ServiceSpec): ServiceSpec {
   return sidecarService({

@@ -283,7 +283,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
         ],
         ports: this.ports,
       });
-      const needsGuard = this.hasWatcher && this.floating !== undefined;
+      const sharesNetwork = this.hasWatcher || this.props.platform.sharesMachines === true;
+      const needsGuard = sharesNetwork && this.floating !== undefined;
       const services = needsGuard ? [{ ...service, isMain: true }, addressGuard(service)] : [service];
       return { ...host, services, aliases: this.hosts };
     };

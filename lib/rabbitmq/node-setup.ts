@@ -16,7 +16,7 @@ import { SettingLines } from './config/settings';
 import { assertManagementPath } from './management-path';
 import { settingsFile } from './node-configuration';
 import { RabbitMqPlugin } from './plugins';
-import { amqpPortAmong, portNamed, rabbitMqPorts } from './ports';
+import { amqpPortAmong, portNamed, rabbitMqPorts, SHARED_STREAM_PORTS } from './ports';
 import { AMQP, MANAGEMENT } from './protocols';
 import { distributionFiles, pairsOf } from './tls-files';
 import { RabbitMqTls } from './tls-options';
@@ -26,6 +26,12 @@ import { REQUIRED_TEXT } from '../core/model/option-kinds';
 import { parseSettings, settingsOf, tidiedLines } from './config/extra-conf';
 
 const AUTHORITY_KEY = 'ssl_options.cacertfile';
+/** Is a term, so that it needs no key in the `rabbitmq.conf` of any series. */
+const SHARED_STREAMS: AdvancedEntry = {
+  application: 'osiris',
+  key: 'port_range',
+  text: `{port_range, {${SHARED_STREAM_PORTS.streamsFrom}, ${SHARED_STREAM_PORTS.streamsTo}}}`,
+};
 
 /** The user's configuration of a group's nodes: extra lines, settings, terms, certificates and files. */
 export class NodeSetup {
@@ -40,6 +46,7 @@ export class NodeSetup {
   private readonly settings: SettingLines;
   private readonly parts: NodeFiles[];
   private readonly tls: RabbitMqTls | undefined;
+  private readonly streams: typeof SHARED_STREAM_PORTS | undefined;
 
   /** @throws ValidationError for a bad option, naming the rule */
   public constructor(
@@ -55,7 +62,10 @@ export class NodeSetup {
     this.settings = new SettingLines(subject, version, settings, this.extraLines);
     this.settingLines = nodes.slice(0, 1).flatMap((node) => this.settings.linesOf(node));
     const terms = parseAdvancedTerms(subject, advanced);
-    this.advanced = terms.entries;
+    const movesStreams =
+      options.platform.sharesMachines === true && !hasStreamPorts(this.lines, terms.entries);
+    this.streams = movesStreams ? SHARED_STREAM_PORTS : undefined;
+    this.advanced = [...terms.entries, ...(movesStreams ? [SHARED_STREAMS] : [])];
     this.parts = [{ files: [], secrets: [...this.settings.secrets, ...terms.secrets] }];
     this.tls = tls;
     if (tls !== undefined) {
@@ -98,7 +108,7 @@ export class NodeSetup {
 
   /** Lists the ports of every node. @param plugins the enabled plugins with their dependencies */
   public ports(plugins: readonly RabbitMqPlugin[]): readonly PortSpec[] {
-    return rabbitMqPorts(plugins, this.lines, this.tlsConf);
+    return rabbitMqPorts(plugins, this.lines, this.tlsConf, this.streams);
   }
 
   /** @throws ValidationError for a bad path or option, and for a path that is taken */
@@ -135,7 +145,7 @@ export class NodeSetup {
     plugins: readonly RabbitMqPlugin[],
   ): NodeFiles {
     const lines = this.linesOf(node);
-    if (!isDeepStrictEqual(rabbitMqPorts(plugins, lines, this.tlsConf), this.ports(plugins))) {
+    if (!isDeepStrictEqual(rabbitMqPorts(plugins, lines, this.tlsConf, this.streams), this.ports(plugins))) {
       throw new ValidationError(
         this.subject,
         `settings must give all nodes the same ports, got others on ${node.name} than on ${this.nodes[0]?.name}: ` +
@@ -167,6 +177,16 @@ export class NodeSetup {
   private linesOf(node: HostAlias): readonly string[] {
     return [...this.extraLines, ...this.settings.linesOf(node)];
   }
+}
+
+/** Tells whether the user has chosen the ports for the replication of streams. */
+function hasStreamPorts(lines: readonly string[], entries: readonly AdvancedEntry[]): boolean {
+  return (
+    parseSettings(lines).some(({ key }) => key.startsWith('stream.replication.port_range.')) ||
+    entries.some(
+      ({ application, key }) => application === SHARED_STREAMS.application && key === SHARED_STREAMS.key,
+    )
+  );
 }
 
 function pathsOf(files: readonly FileSpec[]): readonly string[] {

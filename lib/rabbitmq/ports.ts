@@ -21,17 +21,22 @@ export const RABBITMQ_PORTS = {
   streamsTo: 6500,
 } as const;
 
+/** Ports for the replication of streams on shared machines. RabbitMQ's own range includes Valkey's 6379. */
+export const SHARED_STREAM_PORTS = { streamsFrom: 14_000, streamsTo: 14_500 } as const;
+
 /**
  * Lists the ports of a node, and who needs them. Only other nodes need epmd, clustering, the tools and the
  * replication of streams. Every broker replicates streams, even without the plugin of the stream protocol.
  * Nodes also probe each other's AMQP port, which opens last in a boot; see `rabbitmq-node ready`.
  * @param plugins the enabled plugins with their dependencies
  * @param extraLines lines of `rabbitmq.conf`, which may move and add ports
+ * @param streams the range for the replication of streams, unless the lines have one
  */
 export function rabbitMqPorts(
   plugins: readonly RabbitMqPlugin[],
   extraLines: readonly string[] = [],
   tls?: TlsConf,
+  streams: Readonly<Record<'streamsFrom' | 'streamsTo', number>> = RABBITMQ_PORTS,
 ): PortSpec[] {
   const settings = parseSettings([...listenerLines(plugins, extraLines, tls), ...extraLines]);
   const open = protocolsOf(plugins).flatMap((protocol) => portsOf(protocol, settings));
@@ -47,8 +52,8 @@ export function rabbitMqPorts(
     tcpRange('tools', NODE_PORTS.tools.from, NODE_PORTS.tools.to),
     tcpRange(
       'streams',
-      valueOf(settings, 'stream.replication.port_range.min') ?? RABBITMQ_PORTS.streamsFrom,
-      valueOf(settings, 'stream.replication.port_range.max') ?? RABBITMQ_PORTS.streamsTo,
+      valueOf(settings, 'stream.replication.port_range.min') ?? streams.streamsFrom,
+      valueOf(settings, 'stream.replication.port_range.max') ?? streams.streamsTo,
     ),
   ];
 }

@@ -1,5 +1,6 @@
 import { Annotations, Aspects } from 'cdktf';
 import { Construct } from 'constructs';
+import { frontEndOf } from '../core/front-ends';
 import { Returned } from '../compatibility/returned';
 import { assertInteger } from '../core/config/values';
 import { IConnectable } from '../core/connections/connections';
@@ -282,7 +283,13 @@ export class RocketMqCluster
   /** Warns of transactions when remoting clients are sent to the proxies (apache/rocketmq issue 8313). */
   private warnOfLostCommits(): void {
     const topic = this.declared.transactionTopic();
-    const isLed = this.nodes.some((host) => this.hosts.remotingAddress(host) !== host.address);
+    const isLed = this.nodes.some((host) => {
+      const own = { address: host.address, port: this.remotingPort };
+      // A front end on another port leads clients to the proxies without being advertised.
+      return (
+        this.hosts.remotingAddress(host) !== host.address || (frontEndOf(this, own) ?? own).port !== own.port
+      );
+    });
     if (topic === undefined || !isLed || this.hasDirectClients) return;
     Annotations.of(this).addWarning(
       `topic ${topic} takes transactions, and the proxies drop commits of the remoting protocol (RocketMQ 4), so that such messages come ` +

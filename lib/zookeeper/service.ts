@@ -84,6 +84,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
       tcpPort('election', ZOOKEEPER_PORTS.election, 'group'),
       tcpPort('founding', ZOOKEEPER_PORTS.founding, 'group'),
     ],
+    ...(port === ZOOKEEPER_PORTS.clients ? {} : { localPorts: [port] }),
     operations: {
       ready: [NODE, 'ready'],
       mayStop: [NODE, 'may-stop'],

@@ -7,7 +7,6 @@ import { USER_DATA_LIMIT_BYTES } from '../../lib/machine/boot/cloud-init';
 import { Peer } from '../../lib/core/connections/peer';
 import { HostGroup } from '../../lib/core/host-group';
 import { Images } from '../../lib/core/images';
-import { NODE_EXPORTER_PORT } from '../../lib/core/model/metrics';
 import { WatchedGroup } from '../../lib/core/watching/watchable';
 import { KafkaCluster } from '../../lib/kafka';
 import { RabbitMqCluster } from '../../lib/rabbitmq';
@@ -54,7 +53,7 @@ describe('brokers and a pair that become watched', () => {
     stackOf((stack) => {
       for (const [name, group] of Object.entries(topology(stack, platformOf(stack)))) {
         const { endpoints } = group.exposeMetrics(SCRAPER)[0]?.metrics() ?? { endpoints: [] };
-        for (const port of new Set([NODE_EXPORTER_PORT, ...endpoints.map((each) => each.port)]))
+        for (const port of new Set([9100, ...endpoints.map((each) => each.port)]))
           expected.push(`${name === 'pair' ? 'proxy' : 'rabbitmq'} tcp ${port}/${port} from 10.0.0.5/32`);
       }
     });

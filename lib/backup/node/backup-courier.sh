@@ -12,7 +12,7 @@ set -uo pipefail
 folder=$1 action=$2
 shift 2
 # Names in capitals would overwrite variables that the software gets, such as its PORT.
-readonly keeper_port=9102 held=/run/brokers/held
+readonly keeper_port=${BROKERS_KEEPER_PORT:-9102} held=/run/brokers/held
 
 # Shows that this side knows the secret of the link, without telling it.
 proof() {

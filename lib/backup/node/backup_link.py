@@ -4,6 +4,7 @@ import contextlib
 import hashlib
 import hmac
 import io
+import os
 import secrets
 import shutil
 import socket
@@ -14,7 +15,7 @@ from typing import IO
 from backup_settings import signature
 from node_command import NOT_YET, Trouble
 
-PORT = 9102
+PORT = int(os.environ.get("BROKERS_KEEPER_PORT", "9102"))
 CALL_SECONDS = 10
 # A server may have to write all of its data before it sends the first byte.
 SILENT_SECONDS = 900

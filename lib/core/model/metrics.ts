@@ -87,10 +87,9 @@ export interface ProductMetrics {
 /** All that monitoring knows of one group. */
 export interface GroupMetrics extends Required<ProductMetrics> {
   readonly hosts: readonly HostAlias[];
+  /** Port of the hosts' node exporters, which also have the reports of the services. @default 9100 */
+  readonly nodeExporterPort?: number;
 }
-
-/** Port of the node exporter of a watched host. It also has the reports of the host's services. */
-export const NODE_EXPORTER_PORT = 9100;
 
 /**
  * Tells whether a service only measures others. It has no data, and no cluster needs it.

@@ -10,7 +10,7 @@ type Given =
   | 'capabilities'
   | 'reservedMemoryMiB'
   | 'scripts';
-type Optional = 'environment' | 'files' | 'secrets' | 'ports' | 'machineFolders' | 'reports';
+type Optional = 'environment' | 'files' | 'secrets' | 'ports' | 'localPorts' | 'machineFolders' | 'reports';
 
 /** The parts in which sidecars differ. */
 export interface Sidecar extends Pick<ServiceSpec, Given>, Partial<Pick<ServiceSpec, Optional>> {

@@ -61,10 +61,10 @@ serve() {
   mkdir -p "$folder"
   for service; do : >"$folder/$service.seen"; done
   expire "$@" &
-  socat -u -T 10 TCP4-LISTEN:9101,bind=127.0.0.1,reuseaddr,fork "EXEC:$0 store" &
+  socat -u -T 10 "TCP4-LISTEN:${BROKERS_REPORTS_PORT:-9101},bind=127.0.0.1,reuseaddr,fork" "EXEC:$0 store" &
   prometheus-node-exporter --log.level=error --web.disable-exporter-metrics --collector.disable-defaults \
     --collector.{cpu,diskstats,loadavg,meminfo,netdev,netdev.address-info,pressure,textfile,time} \
-    --collector.textfile.directory="$folder" &
+    --collector.textfile.directory="$folder" --web.listen-address=":${BROKERS_EXPORTER_PORT:-9100}" &
   trap 'exit 0' TERM
   # The container ends with any of the three, and is started again.
   wait -n

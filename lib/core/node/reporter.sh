@@ -27,7 +27,8 @@ every() {
 }
 
 send() {
-  { echo "$1 $started" && usage "$2" "$3" && awk 1 /dev/null "$folder"/*.prom; } >/dev/tcp/127.0.0.1/9101
+  { echo "$1 $started" && usage "$2" "$3" && awk 1 /dev/null "$folder"/*.prom; } \
+    >"/dev/tcp/127.0.0.1/${BROKERS_REPORTS_PORT:-9101}"
 }
 
 run() {

@@ -1,10 +1,10 @@
 /** Describes the services that measure a watched host. */
 import { programs } from '../model/image-needs';
-import { NODE_EXPORTER_PORT } from '../model/metrics';
 import { tcpPort } from '../model/ports';
 import { SWITCHING_USER } from '../model/server-service';
 import { Command, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
 import { sidecarService } from '../model/sidecar';
+import { portVariables, SidecarPorts } from '../model/sidecar-ports';
 import { nodeScript } from '../node/script';
 
 /** The software of the image that has all exporters. Its version is that of the node exporter. */
@@ -44,15 +44,20 @@ export function exporterService(exporter: Exporter): ServiceSpec {
 }
 
 /** Describes the exporter of the machine's metrics, which also offers the reports of `services`. */
-export function nodeExporter(services: readonly string[]): ServiceSpec {
+export function nodeExporter(services: readonly string[], ports: SidecarPorts): ServiceSpec {
   const program = `${SCRIPTS_DIRECTORY}/node-exporter`;
   const service = exporterService({
     name: NODE_EXPORTER,
     label: 'Node exporter',
-    ports: { [NODE_EXPORTER]: NODE_EXPORTER_PORT },
+    ports: { [NODE_EXPORTER]: ports.nodeExporter },
+    environment: portVariables(ports, 'nodeExporter', 'reports'),
     command: [program, 'serve', ...services],
     programs: ['prometheus-node-exporter', 'socat'],
     scripts: [nodeScript('node-exporter')],
   });
-  return { ...service, operations: { ...service.operations, atWork: [program, 'at-work'] } };
+  return {
+    ...service,
+    localPorts: [ports.reports],
+    operations: { ...service.operations, atWork: [program, 'at-work'] },
+  };
 }

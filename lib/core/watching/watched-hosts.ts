@@ -2,6 +2,7 @@ import { GroupSpec, HostSpec, mainServiceOf } from '../model/host';
 import { programs } from '../model/image-needs';
 import { isExporter } from '../model/metrics';
 import { Report, SCRIPTS_DIRECTORY, ServiceSpec } from '../model/service';
+import { portVariables, SidecarPorts } from '../model/sidecar-ports';
 import { shellWord } from '../node/container-options';
 import { nodeScript } from '../node/script';
 import { nodeExporter } from './exporters';
@@ -11,22 +12,23 @@ const REPORTER = `${SCRIPTS_DIRECTORY}/reporter`;
 const MAY_STOP_SECONDS = 120;
 
 /** Gives each host of `group` a node exporter, and has each service report to it. */
-export function watchedHosts(group: GroupSpec): GroupSpec {
-  return { ...group, hosts: group.hosts.map(watchedHost) };
+export function watchedHosts(group: GroupSpec, ports: SidecarPorts): GroupSpec {
+  return { ...group, hosts: group.hosts.map((host) => watchedHost(host, ports)) };
 }
 
-function watchedHost(host: HostSpec): HostSpec {
+function watchedHost(host: HostSpec, ports: SidecarPorts): HostSpec {
   const main = mainServiceOf(host);
   const measured = host.services.filter(({ name }) => !isExporter(name));
   const services = host.services.map((service) => ({
-    ...(measured.includes(service) ? reporting(service) : service),
+    ...(measured.includes(service) ? reporting(service, ports) : service),
     // Its container and its data keep their names beside a second service.
     ...(service.name === main ? { isMain: true } : {}),
   }));
-  return { ...host, services: [...services, nodeExporter(measured.map(({ name }) => name))] };
+  const names = measured.map(({ name }) => name);
+  return { ...host, services: [...services, nodeExporter(names, ports)] };
 }
 
-function reporting(service: ServiceSpec): ServiceSpec {
+function reporting(service: ServiceSpec, ports: SidecarPorts): ServiceSpec {
   const { name, command, memoryMiB = 0, volumes, operations, reports = [] } = service;
   const { mayStop, certificates } = operations;
   const all: readonly Report[] = [
@@ -41,6 +43,7 @@ function reporting(service: ServiceSpec): ServiceSpec {
   return {
     ...service,
     command: [REPORTER, 'start', name, folder, String(memoryMiB), ...command],
+    environment: { ...service.environment, ...portVariables(ports, 'reports') },
     imageNeeds: { ...service.imageNeeds, ...programs('bash', 'df', 'nice', 'timeout') },
     scripts: [
       ...service.scripts,

@@ -1,12 +1,6 @@
 import { INHIBIT_RULES } from './inhibit-rules';
 
 /**
- * Port of the relay on the loopback interface. Its page `/metrics` has `brokers_receiver_failing`, which is 1
- * while the last message to a `receiver` was not taken, and `brokers_receiver_messages_total` by `result`.
- */
-export const RELAY_PORT = 9095;
-
-/**
  * The scrapes of one fault lie up to 10 s apart. So `HostDown` is known before the `ServiceDown` of its host
  * is sent, and hosts that die together share a message.
  */
@@ -17,10 +11,10 @@ const CAUSE_TIMES = { group_wait: '12s', group_interval: '15s', repeat_interval:
  * Alertmanager repeats each alert all the time, and the relay passes on only what is new to a receiver.
  * Alertmanager's own memory misses the end of a muted alert, and would keep quiet when that fires again.
  */
-export function renderAlertmanagerConfig(): string {
+export function renderAlertmanagerConfig(relayPort: number): string {
   const toRelay = (name: string): object => ({
     name,
-    webhook_configs: [{ url: `http://127.0.0.1:${RELAY_PORT}/${name}`, send_resolved: false }],
+    webhook_configs: [{ url: `http://127.0.0.1:${relayPort}/${name}`, send_resolved: false }],
   });
   const route = {
     receiver: 'alerts',

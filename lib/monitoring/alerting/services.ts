@@ -5,14 +5,13 @@ import { Command, SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/servic
 import { pythonModule } from '../../core/node/python-module';
 import { pythonScript } from '../../core/node/script';
 import { CommonSettings } from '../../core/server-group';
-import { MONITORING_PORTS } from '../product';
 import { DATA_FOLDER, MONITORING_USER, monitoringService } from '../service';
-import { RELAY_PORT, renderAlertmanagerConfig } from './alertmanager-config';
+import { renderAlertmanagerConfig } from './alertmanager-config';
+import { AlertingPorts, alertingVariables, USUAL_ALERTING_PORTS } from './ports';
 import { Alerting, assertAlerting, relayConfig } from './relay-config';
 
 const ALERTMANAGER_FILE = '/etc/monitoring/alertmanager.json';
 const RELAY_FILE = '/etc/monitoring/relay.json';
-const ALERTMANAGER_ADDRESS = `127.0.0.1:${MONITORING_PORTS.alertmanager}`;
 const SHARED_MODULES = ['alerts_api', 'relay_message'];
 
 /**
@@ -23,21 +22,27 @@ export function alertingServices(
   subject: ErrorSubject,
   settings: CommonSettings,
   alerting: Alerting,
+  ports = USUAL_ALERTING_PORTS,
 ): readonly ServiceSpec[] {
   assertAlerting(subject, alerting);
-  return [relay(settings, alerting), alertmanager(settings)];
+  return [relay(settings, alerting, ports), alertmanager(settings, ports)];
 }
 
 /** Lists the tools of `cdktf-brokers cli`. They run in the service `alertmanager`. */
-export function alertingTools(): Record<string, Command> {
+export function alertingTools(ports = USUAL_ALERTING_PORTS): Record<string, Command> {
   return {
     alerts: ['python3', '-B', `${SCRIPTS_DIRECTORY}/alerts`],
     // A silence needs an author, and containers have no login name.
-    amtool: ['env', 'USER=cdktf-brokers', 'amtool', `--alertmanager.url=http://${ALERTMANAGER_ADDRESS}`],
+    amtool: [
+      'env',
+      'USER=cdktf-brokers',
+      'amtool',
+      `--alertmanager.url=http://127.0.0.1:${ports.alertmanager}`,
+    ],
   };
 }
 
-function alertmanager(settings: CommonSettings): ServiceSpec {
+function alertmanager(settings: CommonSettings, ports: AlertingPorts): ServiceSpec {
   return monitoringService(settings, {
     name: 'alertmanager',
     label: 'Alertmanager',
@@ -46,7 +51,7 @@ function alertmanager(settings: CommonSettings): ServiceSpec {
       'alertmanager',
       `--config.file=${ALERTMANAGER_FILE}`,
       `--storage.path=${DATA_FOLDER}`,
-      `--web.listen-address=${ALERTMANAGER_ADDRESS}`,
+      `--web.listen-address=127.0.0.1:${ports.alertmanager}`,
       '--cluster.listen-address=',
       // Silences reach the disk this often, and at an orderly stop.
       '--data.maintenance-interval=1m',
@@ -54,22 +59,26 @@ function alertmanager(settings: CommonSettings): ServiceSpec {
       '--dispatch.start-delay=40s',
       ...(settings.logFormat === 'json' ? ['--log.format=json'] : []),
     ],
-    readyAt: `${MONITORING_PORTS.alertmanager}/-/ready`,
+    environment: alertingVariables(ports),
+    localPorts: [ports.alertmanager],
+    readyAt: `${ports.alertmanager}/-/ready`,
     hasData: true,
     reservedMemoryMiB: 64,
-    files: [readableFile(ALERTMANAGER_FILE, renderAlertmanagerConfig(), 'restart')],
+    files: [readableFile(ALERTMANAGER_FILE, renderAlertmanagerConfig(ports.relay), 'restart')],
     scripts: [pythonScript('alerts'), ...SHARED_MODULES.map(pythonModule)],
   });
 }
 
-function relay(settings: CommonSettings, alerting: Alerting): ServiceSpec {
+function relay(settings: CommonSettings, alerting: Alerting, ports: AlertingPorts): ServiceSpec {
   const { text, secrets } = relayConfig(alerting, settings.logFormat ?? 'text');
   return monitoringService(settings, {
     name: 'relay',
     label: 'Relay',
     programs: ['python3'],
     command: ['python3', '-B', `${SCRIPTS_DIRECTORY}/relay`, RELAY_FILE, DATA_FOLDER],
-    readyAt: `${RELAY_PORT}/metrics`,
+    environment: alertingVariables(ports),
+    localPorts: [ports.relay],
+    readyAt: `${ports.relay}/metrics`,
     hasData: true,
     reservedMemoryMiB: 64,
     // The relay notices a changed file by itself.

@@ -1,6 +1,7 @@
 import { HostAlias } from '../../core/model/host';
 import { AlertRule, GroupMetrics, MetricsEndpoint, Panel } from '../../core/model/metrics';
 import { seriesOf } from '../../core/model/promql';
+import { USUAL_SIDECAR_PORTS } from '../../core/model/sidecar-ports';
 import { commonAlerts } from './common-alerts';
 import { commonPanels } from './common-panels';
 
@@ -14,7 +15,7 @@ export interface PanelRow {
 export interface ClusterView {
   readonly cluster: string;
   readonly product: string;
-  readonly hosts: readonly HostAlias[];
+  readonly hosts: readonly (HostAlias & { readonly nodeExporterPort: number })[];
   readonly endpoints: readonly MetricsEndpoint[];
   /** Each name occurs once. */
   readonly alerts: readonly AlertRule[];
@@ -33,7 +34,9 @@ export function clusterViews(groups: readonly GroupMetrics[]): readonly ClusterV
     return {
       cluster,
       product: own[0]?.product ?? cluster,
-      hosts: own.flatMap(({ hosts }) => hosts),
+      hosts: own.flatMap(({ hosts, nodeExporterPort = USUAL_SIDECAR_PORTS.nodeExporter }) =>
+        hosts.map((host) => ({ ...host, nodeExporterPort })),
+      ),
       endpoints: own.flatMap(({ endpoints }) => endpoints),
       alerts: joined([...commonAlerts(series), ...own.flatMap(({ alerts }) => alerts(series))]),
       rows: rows.filter(({ panels }) => panels.length > 0),

@@ -1,4 +1,4 @@
-import { MetricsEndpoint, NODE_EXPORTER_PORT } from '../../core/model/metrics';
+import { MetricsEndpoint } from '../../core/model/metrics';
 import { defined } from '../../core/model/options';
 import { ClusterView } from './cluster-view';
 
@@ -15,8 +15,8 @@ export function passwordName({ cluster }: ClusterView, { name }: MetricsEndpoint
 /** Lists one job for the node exporters of a cluster, and one for each kind of its pages. */
 export function scrapeJobs(view: ClusterView, passwordFolder: string): readonly ScrapeJob[] {
   const { cluster, product, hosts, endpoints } = view;
-  const nodes = hosts.map(({ name, address }) => ({
-    targets: [`${address}:${NODE_EXPORTER_PORT}`],
+  const nodes = hosts.map(({ name, address, nodeExporterPort }) => ({
+    targets: [`${address}:${nodeExporterPort}`],
     labels: { cluster, product, host: name },
   }));
   const jobs = endpoints

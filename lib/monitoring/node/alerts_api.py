@@ -1,11 +1,13 @@
 """Asks Alertmanager and the relay on this host."""
 
 import json
+import os
 from datetime import UTC, datetime
 from typing import Any, TypedDict
 from urllib.request import ProxyHandler, build_opener
 
-ALERTMANAGER_PORT, RELAY_PORT = 9093, 9095
+ALERTMANAGER_PORT = int(os.environ.get("ALERTMANAGER_PORT", "9093"))
+RELAY_PORT = int(os.environ.get("RELAY_PORT", "9095"))
 # Fires for as long as vmalert evaluates rules.
 HEARTBEAT = "Heartbeat"
 # vmalert sends each alert twice within this time. Alertmanager keeps it for twice as long.

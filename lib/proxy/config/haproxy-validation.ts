@@ -1,5 +1,5 @@
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { NODE_EXPORTER_PORT } from '../../core/model/metrics';
+import { USUAL_SIDECAR_PORTS } from '../../core/model/sidecar-ports';
 import { assertHostName, assertNumberedHostName } from '../../core/model/names';
 import { assertOptions } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
@@ -171,8 +171,8 @@ function assertDistinctPorts({ listeners, health, statistics, metricsPort }: Hap
       ? []
       : ([
           [metricsPort, 'metricsPort'],
-          [NODE_EXPORTER_PORT, 'the node exporter'],
-          [NODE_EXPORTER_PORT + 1, 'the reports to the node exporter'],
+          [USUAL_SIDECAR_PORTS.nodeExporter, 'the node exporter'],
+          [USUAL_SIDECAR_PORTS.reports, 'the reports to the node exporter'],
         ] as const)),
   ]) {
     const other = owners.get(port);
