@@ -6,6 +6,7 @@ import { admitCommand } from './admit';
 import { adoptCommand } from './adopt';
 import { alertsCommand } from './alerts';
 import { backupCommand } from './backup';
+import { bundleCommand } from './bundle';
 import { certificatesCommand } from './certificates';
 import { cliCommand } from './cli';
 import { connectCommand } from './connect';
@@ -49,6 +50,7 @@ for (const each of [
   admitCommand(),
   supportCommand(),
   imagesCommand(),
+  bundleCommand(),
   certificatesCommand(),
   exportMonitoringCommand(),
 ])

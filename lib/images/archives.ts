@@ -4,15 +4,9 @@ import { join } from 'node:path';
 import { DockerCommand } from '../rollout/agent/docker-command';
 import { Engine } from '../rollout/agent/engine';
 import { Turns } from '../rollout/agent/turns';
+import { BUNDLE_VARIABLE, BundleStore } from './bundle-store';
 import { EngineStore } from './engine-store';
-import { CarriedImage, IImageStore } from './wanted-image';
-
-/** A file for `docker load`. */
-export interface ImageArchive {
-  readonly path: string;
-  /** The name in the file, by the name that the machines know an image by. */
-  readonly names: Record<string, string>;
-}
+import { CarriedImage, IImageStore, ImageArchive } from './wanted-image';
 
 /** Settings of `ImageArchives`. */
 export interface ImageArchivesProps {
@@ -23,7 +17,7 @@ export interface ImageArchivesProps {
   readonly engine?: Engine;
 }
 
-/** Writes temporary archives of images for machines that reach no registry. */
+/** Writes temporary archives of images for machines that reach no registry, from the engine or a bundle. */
 export class ImageArchives {
   /** A pull for another processor takes the name from the image that is being saved. */
   private readonly turns = new Turns();
@@ -32,7 +26,8 @@ export class ImageArchives {
   private folder: string | undefined;
 
   public constructor({ engine = new DockerCommand(), ...props }: ImageArchivesProps) {
-    this.store = new EngineStore(engine, props);
+    const bundle = process.env[BUNDLE_VARIABLE];
+    this.store = bundle ? new BundleStore(bundle) : new EngineStore(engine, props);
   }
 
   /**

@@ -32,6 +32,13 @@ export interface CarriedImage {
   readonly mirrors: Mirrors;
 }
 
+/** A file for `docker load`. */
+export interface ImageArchive {
+  readonly path: string;
+  /** The name in the file, by the name that the machines know an image by. */
+  readonly names: Record<string, string>;
+}
+
 /** Where the deployer has the images that it carries. */
 export interface IImageStore {
   /** Writes an archive for `docker load` to `path`. Resolves to the name in it of each image. */

@@ -1,0 +1,88 @@
+/** The programs in a bundle, and the script that runs them. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, delimiter, resolve } from 'node:path';
+import { BUNDLE_VARIABLE } from '../images/bundle-store';
+
+/** Runs a command with the programs and images of the bundle. */
+export const LAUNCHER = 'offline';
+/** Holds all that a bundle adds to the project. */
+export const OWN_FOLDER = '.offline';
+
+/** Libraries that the builds of nodejs.org need. */
+const USUAL_LIBRARY =
+  /^(linux-vdso|ld-|ld64|libnss_|lib(c|m|dl|rt|pthread|resolv|atomic|gcc_s|stdc\+\+)[.-])/;
+
+/** Stands in for npm's own, by which many apps start. */
+export const NPX = `#!/bin/sh
+while [ "\${1#-}" != "$1" ]; do shift; done
+exec "$@"
+`;
+
+/** Writes the launcher of the bundle whose list of files is called `id`. */
+export function launcherOf(id: string): string {
+  return `#!/bin/sh
+# Runs a command with the Node.js, the Terraform and the images of this folder.
+set -eu
+if [ $# = 0 ]; then
+  echo "Usage: $0 cdktf deploy, or $0 cdktf-brokers COMMAND" >&2
+  exit 2
+fi
+CDPATH='' cd -- "$(dirname -- "$0")"
+own=$PWD/${OWN_FOLDER}
+
+# Removes the files that only an earlier bundle had. No list has a state.
+for list in "$own"/lists/*; do
+  [ "$list" != "$own/lists/${id}" ] || continue
+  LC_ALL=C grep -Fxvf "$own/lists/${id}" "$list" | while IFS= read -r file; do
+    if rm -f "./$file" 2>/dev/null; then rmdir -p "$(dirname "./$file")" 2>/dev/null || true; fi
+  done
+  rm -f "$list"
+done
+
+if ! "$own/bin/node" --version >/dev/null; then
+  echo "The bundle's Node.js for ${process.arch} does not run here: write the bundle on a system like this one." >&2
+  exit 1
+fi
+export PATH="$own/bin:$PWD/node_modules/.bin:$PATH" ${BUNDLE_VARIABLE}="$own/images"
+export TERRAFORM_BINARY_NAME=terraform CHECKPOINT_DISABLE=1 DISABLE_VERSION_CHECK=1
+exec "$@"
+`;
+}
+
+/**
+ * Finds this machine's executables, by their names in a bundle.
+ * @throws Error where they would not run on another Linux machine
+ */
+export function executables(): Readonly<Record<string, string>> {
+  if (process.platform !== 'linux') {
+    throw new Error(
+      `a bundle takes this machine's programs, so it must be written on Linux, got ${process.platform}: use WSL or a virtual machine`,
+    );
+  }
+  return { node: portableNode(), terraform: portableTerraform() };
+}
+
+function portableNode(): string {
+  // Lists what the loader links, as `ldd` does.
+  const env = { LD_TRACE_LOADED_OBJECTS: '1' };
+  const { stdout } = spawnSync(process.execPath, ['--version'], { env, encoding: 'utf8' });
+  const unusual = stdout.match(/\S+(?= => )/g)?.find((library) => !USUAL_LIBRARY.test(basename(library)));
+  if (unusual === undefined) return process.execPath;
+  throw new Error(
+    `${process.execPath} needs ${unusual}, which another machine may lack: run this with a Node.js from nodejs.org`,
+  );
+}
+
+function portableTerraform(): string {
+  const name = process.env['TERRAFORM_BINARY_NAME'] ?? 'terraform';
+  const folders = name.includes('/') ? ['.'] : (process.env['PATH'] ?? '').split(delimiter);
+  const found = folders
+    .map((folder) => resolve(folder, name))
+    .find((path) => existsSync(path) && statSync(path).isFile());
+  if (found === undefined) throw new Error(`there is no ${name} on the PATH: install Terraform`);
+  const path = realpathSync(found);
+  // Version managers put a starter there, which lacks the built-in provider.
+  if (readFileSync(path).includes('terraform_remote_state')) return path;
+  throw new Error(`${found} only starts Terraform: name the executable itself in TERRAFORM_BINARY_NAME`);
+}

@@ -1,0 +1,173 @@
+import { Command, InvalidArgumentError } from 'commander';
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { constants } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { createGzip } from 'node:zlib';
+import { storeEntries } from '../images/bundle-store';
+import { EngineStore } from '../images/engine-store';
+import { RECIPES_FOLDER } from '../images/recipes';
+import { carriedImages } from '../images/supply';
+import { fileEntry, TarEntry, writeTar } from '../images/tar-file';
+import { DockerCommand } from '../rollout/agent/docker-command';
+import { ProjectFiles } from './bundle-files';
+import { executables, LAUNCHER, launcherOf, NPX, OWN_FOLDER } from './bundle-tools';
+import { Project, Stack } from './project';
+import { command, UsageError } from './usage';
+
+const MORE = `Packs this folder with its node_modules, the stack's images, and this machine's Node.js and Terraform.
+The machine that unpacks it needs Linux on the same kind of processor, and OpenSSH's client:
+
+  tar -xzf STACK-bundle.tar.gz && cd STACK-bundle
+  ./${LAUNCHER} cdktf deploy
+
+Leaves out states, .git, cdktf.out, .env, tfvars and private keys, and lists them. Unpack a newer bundle over the
+old folder: the state stays. Takes only stacks without a provider, such as those of SshPlatform.`;
+const ARCHITECTURES = ['amd64', 'arm64'];
+const UNFINISHED = '.unfinished-bundle-';
+/** Higher levels take several times as long, and save little. */
+const GZIP = { level: 2, chunkSize: 1024 * 1024 };
+
+interface Options {
+  readonly architecture?: readonly string[];
+  readonly output?: string;
+}
+
+export function bundleCommand(): Command {
+  return command('bundle', 'Write one archive for a deploy from a machine without internet or Docker', MORE)
+    .argument('[STACK]', 'may be left out where there is one')
+    .option(
+      '--architecture <LIST>',
+      "of the servers: amd64, arm64 or amd64,arm64 (default: this machine's)",
+      architecturesIn,
+    )
+    .option('--output <FILE>', 'default: STACK-bundle.tar.gz')
+    .action(bundle);
+}
+
+async function bundle(name: string | undefined, options: Options): Promise<void> {
+  const stack = Project.synthesise().stack(name);
+  const folder = `${stack.name}-bundle`;
+  const { architecture = [process.arch.replace('x64', 'amd64')], output = `${folder}.tar.gz` } = options;
+  assertOutput(output);
+  assertNoDownloads(stack);
+  const programs = executables();
+  const files = filesOf(stack);
+  const work = workFolder(dirname(output));
+  const entries = async function* (): AsyncGenerator<TarEntry> {
+    for (const each of architecture) yield* imageEntries(stack, each, work);
+    console.log(`Packing ${files.taken.length} files, Node.js and Terraform ...`);
+    for (const { path, link } of files.taken)
+      yield link === undefined ? fileEntry(path, path) : { name: path, type: 'symlink', linkname: link };
+    for (const [program, path] of Object.entries(programs))
+      yield fileEntry(`${OWN_FOLDER}/bin/${program}`, path);
+    yield { name: `${OWN_FOLDER}/bin/npx`, content: NPX, mode: 0o755 };
+  };
+  await writeTar(join(work, 'bundle'), withLauncher(folder, entries()), createGzip(GZIP));
+  renameSync(join(work, 'bundle'), output);
+  for (const [reason, paths] of files.leftOut) console.log(`Left out ${reason}: ${paths.join(', ')}`);
+  if (files.leftOut.has('states'))
+    console.log('If the stack is deployed already, move its state into the unpacked folder.');
+  const words = name === undefined ? '' : ` ${name}`;
+  console.log(`Wrote ${output}, ${Math.ceil(statSync(output).size / 1e6)} MB. Next, on the other machine:
+
+  tar -xzf ${basename(output)} && cd ${folder}
+  ./${LAUNCHER} cdktf-brokers check${words}
+  ./${LAUNCHER} cdktf deploy${words}`);
+}
+
+function architecturesIn(text: string): readonly string[] {
+  const names = [...new Set(text.split(','))];
+  if (names.every((name) => ARCHITECTURES.includes(name))) return names;
+  throw new InvalidArgumentError('Write amd64, arm64 or amd64,arm64.');
+}
+
+function assertOutput(output: string): void {
+  const isFolder = (path: string): boolean => existsSync(path) && statSync(path).isDirectory();
+  if (!/\.(tar\.gz|tgz)$/.test(output) || isFolder(output))
+    throw new UsageError(`--output must be a file that ends with .tar.gz or .tgz, got ${output}`);
+  if (!isFolder(dirname(output)))
+    throw new UsageError(`--output must lie in a folder that exists, got ${output}: make ${dirname(output)}`);
+}
+
+/** Refuses a stack for which `terraform init` would ask a registry. */
+function assertNoDownloads({ name, directory }: Stack): void {
+  const { terraform, module = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
+    readonly terraform?: { readonly required_providers?: object };
+    readonly module?: Readonly<Record<string, { readonly source: string }>>;
+  };
+  const needed = [
+    ...Object.keys(terraform?.required_providers ?? {}).map((provider) => `the provider ${provider}`),
+    ...Object.entries(module).flatMap(([id, { source }]) =>
+      source.startsWith('.') ? [] : `the module ${id}`,
+    ),
+  ];
+  if (needed.length === 0) return;
+  throw new Error(
+    `stack ${name} needs ${needed.join(' and ')}, which a bundle does not carry: put what runs on SshPlatform into a stack of its own`,
+  );
+}
+
+/** @throws Error for a project that would not run from its own folder alone */
+function filesOf({ directory }: Stack): ProjectFiles {
+  const { app, output = 'cdktf.out' } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as {
+    readonly app: string;
+    readonly output?: string;
+  };
+  const [manager] = /(?<=(?:^|[;&|(])\s*)(?:npm|pnpm|yarn|bunx?)(?= )/.exec(app) ?? [];
+  if (manager !== undefined)
+    throw new Error(`app in cdktf.json must run without ${manager}, got "${app}": start it by node or npx`);
+  const taken = [LAUNCHER, OWN_FOLDER].find((name) => existsSync(name));
+  if (taken !== undefined)
+    throw new Error(
+      `a bundle needs the name ${taken}, which this folder has: rename it, or go to the original project`,
+    );
+  for (const [program, name] of Object.entries({ cdktf: 'cdktf-cli', 'cdktf-brokers': 'cdktf-brokers' })) {
+    if (!existsSync(join('node_modules/.bin', program)))
+      throw new Error(`node_modules of this folder lacks ${name}: install it here, beside cdktf.json`);
+  }
+  const stacks = readdirSync(dirname(directory)).map((each) =>
+    readFileSync(join(directory, '..', each, 'cdk.tf.json'), 'utf8'),
+  );
+  return new ProjectFiles(process.cwd(), resolve(output), stacks.join('\n'));
+}
+
+/** Makes a folder in `parent` that goes with this process. Removes those of killed runs. */
+function workFolder(parent: string): string {
+  const remove = (name: string): void => {
+    rmSync(join(parent, name), { recursive: true, force: true });
+  };
+  for (const name of readdirSync(parent))
+    if (name.startsWith(UNFINISHED) && !existsSync(`/proc/${name.slice(UNFINISHED.length)}`)) remove(name);
+  const own = `${UNFINISHED}${process.pid}`;
+  process.once('exit', () => {
+    remove(own);
+  });
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.once(signal, () => process.exit(128 + constants.signals[signal]));
+  mkdirSync(join(parent, own), { recursive: true, mode: 0o700 });
+  return join(parent, own);
+}
+
+async function* imageEntries(stack: Stack, architecture: string, work: string): AsyncGenerator<TarEntry> {
+  const images = carriedImages(stack.directory);
+  if (images.length === 0) return;
+  console.log(`Packing ${images.map(({ name }) => name).join(', ')} for ${architecture} ...`);
+  const path = join(work, 'images.tar');
+  const store = new EngineStore(new DockerCommand(), { recipes: RECIPES_FOLDER, print: console.log });
+  const names = await store.save(images, architecture, path);
+  yield* storeEntries(`${OWN_FOLDER}/images/${architecture}`, { path, names });
+  rmSync(path);
+}
+
+/** Puts `entries` into `folder`, followed by their list and the launcher. */
+async function* withLauncher(folder: string, entries: AsyncIterable<TarEntry>): AsyncGenerator<TarEntry> {
+  let list = '';
+  for await (const entry of entries) {
+    if (!entry.name.includes('\n')) list += `${entry.name}\n`;
+    yield { ...entry, name: `${folder}/${entry.name}` };
+  }
+  const id = randomUUID();
+  yield { name: `${folder}/${OWN_FOLDER}/lists/${id}`, content: list };
+  yield { name: `${folder}/${LAUNCHER}`, content: launcherOf(id), mode: 0o755 };
+}

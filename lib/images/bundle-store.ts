@@ -1,0 +1,87 @@
+import { createReadStream, existsSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { pipeline } from 'node:stream';
+import { extract } from 'tar-stream';
+import { AgentError } from '../rollout/agent/engine';
+import { fileEntry, TarEntry, writeTar } from './tar-file';
+import { CarriedImage, IImageStore, ImageArchive } from './wanted-image';
+
+/** Names the folder with the images of an unpacked bundle. Each processor has a folder in it. */
+export const BUNDLE_VARIABLE = 'BROKERS_BUNDLE';
+
+const NAMES = 'names.json';
+const MANIFEST = 'manifest.json';
+
+/** An entry of the manifest that `docker save` writes. */
+interface SavedImage {
+  readonly Config: string;
+  readonly RepoTags: readonly string[] | null;
+  readonly Layers: readonly string[];
+}
+
+/** Lists the files that a `BundleStore` needs in `folder` for the images of one processor. */
+export async function* storeEntries(folder: string, { path, names }: ImageArchive): AsyncGenerator<TarEntry> {
+  const members = extract();
+  // The loop below gets the error.
+  pipeline(createReadStream(path), members as unknown as NodeJS.WritableStream, () => undefined);
+  for await (const member of members) {
+    const { type, size, linkname } = member.header;
+    const name = posix.join(folder, member.header.name);
+    if (type === 'file') yield { name, size, content: member };
+    else member.resume();
+    if (type === 'symlink') yield { name, type, linkname };
+  }
+  yield { name: posix.join(folder, NAMES), content: JSON.stringify(names) };
+}
+
+/** Takes images from an unpacked bundle, without Docker. An archive gets only the layers of its images. */
+export class BundleStore implements IImageStore {
+  public constructor(private readonly folder: string) {}
+
+  public async save(
+    images: readonly CarriedImage[],
+    architecture: string,
+    path: string,
+  ): Promise<Record<string, string>> {
+    const folder = join(this.folder, architecture);
+    const read = (file: string): unknown => JSON.parse(readFileSync(present(folder, file), 'utf8'));
+    if (!existsSync(folder)) {
+      throw new AgentError(
+        `the bundle has no images for ${architecture}: write a new one with \`cdktf-brokers bundle --architecture ${architecture}\``,
+      );
+    }
+    const known = read(NAMES) as Partial<Record<string, string>>;
+    const saved = read(MANIFEST) as readonly SavedImage[];
+    const names: Record<string, string> = {};
+    const manifest = images.map(({ name }): SavedImage => {
+      const tag = shortName(known[name] ?? '');
+      const image = saved.find(({ RepoTags }) => RepoTags?.map(shortName).includes(tag));
+      if (image === undefined) {
+        throw new AgentError(
+          `the bundle lacks image ${name} for ${architecture}: run \`cdktf-brokers bundle\` on the changed program, and unpack it over this folder`,
+        );
+      }
+      names[name] = tag;
+      return { Config: image.Config, RepoTags: [tag], Layers: image.Layers };
+    });
+    await writeTar(path, entriesOf(folder, manifest));
+    return names;
+  }
+}
+
+function* entriesOf(folder: string, manifest: readonly SavedImage[]): Generator<TarEntry> {
+  for (const file of new Set(manifest.flatMap(({ Config, Layers }) => [Config, ...Layers])))
+    yield fileEntry(file, present(folder, file));
+  yield { name: MANIFEST, content: JSON.stringify(manifest) };
+}
+
+function present(folder: string, file: string): string {
+  const path = join(folder, file);
+  if (existsSync(path)) return path;
+  throw new AgentError(`the bundle has lost ${path}: unpack it again`);
+}
+
+/** Docker leaves its own registry out of the names in an archive. */
+function shortName(name: string): string {
+  return name.replace(/^((index\.)?docker\.io\/)?(library\/)?/, '');
+}

@@ -1,0 +1,174 @@
+import { App, TerraformOutput, TerraformStack } from 'cdktf';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { Secret } from '../../lib/core/secret';
+import { DockerPlatform } from '../../lib/docker/docker-platform';
+import { BundleStore } from '../../lib/images/bundle-store';
+import { CARRIED_FILE, CarriedImage } from '../../lib/images/wanted-image';
+import { CommandResult, eventually, must, run } from '../../scripts/command';
+import { ROOT } from '../docs/repository';
+
+const root = mkdtempSync(join(tmpdir(), 'bundle-'));
+const [cwd, unpacked] = [join(root, 'project'), join(root, 'there too/mq-bundle')];
+const COMMAND = [join(ROOT, 'dist/lib/command/main.js'), 'bundle'];
+const env = { PATH: `${root}/tools:${process.env['PATH'] ?? ''}` };
+const SECRETS = {
+  'terraform.mq.tfstate': '',
+  'terraform.mq.tfstate.backup': '',
+  'state/own.json': '{ "version": 4, "terraform_version": "1.11.0", "lineage": "a" }',
+  '.git': '',
+  'cdktf.out': '',
+  '.env.local': '',
+  'prod.auto.tfvars.json': '',
+  'ssh/deployer': '-----BEGIN OPENSSH PRIVATE KEY-----\n',
+  'node_modules/a/test.pem': '-----BEGIN PRIVATE KEY-----\n',
+  'client.p12': '',
+  'password.txt': '',
+  'other password.txt': '',
+};
+const imageOf = (name: string): CarriedImage => ({ name, pulls: false, mirrors: {} });
+
+function write(folder: string, files: Readonly<Record<string, string>>): void {
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text, { mode: 0o755 });
+  }
+}
+
+function bundle(words: string, variables = {}): Promise<CommandResult> {
+  return run(process.execPath, [...COMMAND, ...words.split(' ')], { cwd, env: { ...env, ...variables } });
+}
+
+async function bundleAndUnpack(): Promise<string> {
+  const { code, output } = await bundle('mq --architecture amd64');
+  expect(code, output).toBe(0);
+  mkdirSync(dirname(unpacked), { recursive: true });
+  await must('tar', '-xzf', join(cwd, 'mq-bundle.tar.gz'), '-C', dirname(unpacked));
+  return output;
+}
+
+const unfinished = (): string[] => readdirSync(cwd).filter((name) => name.startsWith('.unfinished'));
+let printed = '';
+
+beforeAll(async () => {
+  write(cwd, {
+    ...SECRETS,
+    'cdktf.json': JSON.stringify({ app: `ln -s '${root}/made/stacks' "$CDKTF_OUTDIR"` }),
+    'node_modules/a/cli.js': '#!/usr/bin/env node\nconsole.log(process.execPath, process.env.BROKERS_BUNDLE)',
+    'node_modules/former/index.js': '',
+    'node_modules/.bin/cdktf-brokers': '',
+  });
+  symlinkSync('../a/cli.js', join(cwd, 'node_modules/.bin/cdktf'));
+  const app = new App({ outdir: join(root, 'made') });
+  const value = ['password.txt', 'other password.txt'].map((file) => Secret.fromFile(join(cwd, file)).value);
+  new TerraformOutput(new TerraformStack(app, 'mq'), 'passwords', { value });
+  new DockerPlatform(new TerraformStack(app, 'local'), 'docker', { subnet: '10.1.0.0/24' });
+  app.synth();
+  const manifest = ['a', 'b'].map((name) => ({
+    Config: `${name}.json`,
+    RepoTags: [`${name}:1`],
+    Layers: ['base', name],
+  }));
+  write(join(root, 'saved'), {
+    'manifest.json': JSON.stringify(manifest),
+    'a.json': '',
+    'b.json': '',
+    base: '',
+    a: 'layer',
+  });
+  symlinkSync('a', join(root, 'saved/b'));
+  write(root, {
+    [`made/stacks/mq/${CARRIED_FILE}`]: JSON.stringify(['a:1', 'docker.io/library/b:1'].map(imageOf)),
+    'tools/docker': `#!/bin/sh\n[ "$1" != save ] || tar -cf "\${2#*=}" -C '${root}/saved' .\necho amd64`,
+    'tools/terraform': 'terraform_remote_state',
+  });
+  printed = await bundleAndUnpack();
+}, 120_000);
+
+afterAll(() => {
+  rmSync(root, { recursive: true });
+});
+
+describe('cdktf-brokers bundle', { timeout: 120_000 }, () => {
+  const store = new BundleStore(join(unpacked, '.offline/images'));
+  const archive = join(root, 'images.tar');
+
+  it.each(Object.keys(SECRETS))('leaves out %s, and says so', (path) => {
+    expect(existsSync(join(unpacked, path))).toBe(false);
+    expect(printed).toContain(path);
+  });
+
+  it('runs commands with its own Node.js and images', async () => {
+    expect(await must(join(unpacked, 'offline'), 'npx', '--yes', 'cdktf')).toBe(
+      `${unpacked}/.offline/bin/node ${unpacked}/.offline/images`,
+    );
+  });
+
+  it('gives only the layers of the images that are asked for', async () => {
+    const name = 'docker.io/library/b:1';
+    expect(await store.save([imageOf(name)], 'amd64', archive)).toEqual({ [name]: 'b:1' });
+    expect(await must('tar', '-tf', archive)).toBe('b.json\nbase\nb\nmanifest.json');
+    expect(String(execFileSync('tar', ['-xOf', archive, 'b']))).toBe('layer');
+  });
+
+  it('names an image, a processor or a file that it lacks', async () => {
+    await expect(store.save([imageOf('c:1')], 'amd64', archive)).rejects.toThrow('lacks image c:1');
+    await expect(store.save([imageOf('a:1')], 'arm64', archive)).rejects.toThrow('--architecture arm64');
+    rmSync(join(unpacked, '.offline/images/amd64/a'));
+    await expect(store.save([imageOf('a:1')], 'amd64', archive)).rejects.toThrow('unpack it again');
+  });
+
+  it.each([
+    ['local', {}, 1, 'needs the provider docker'],
+    ['mq --architecture x86', {}, 2, 'Write amd64, arm64'],
+    ['mq --architecture arm64', {}, 1, 'image a:1 is for amd64'],
+    ['mq --output cdktf.json', {}, 2, 'ends with .tar.gz'],
+    ['mq --output none/a.tgz', {}, 2, 'a folder that exists'],
+    ['mq', { TERRAFORM_BINARY_NAME: 'docker' }, 1, 'only starts Terraform'],
+  ])('refuses %s %j', async (words, variables, code, message) => {
+    const result = await bundle(words, variables);
+    expect(result.output).toContain(message);
+    expect([result.code, unfinished()]).toEqual([code, []]);
+  });
+
+  it.each([
+    ['SIGINT', 0],
+    ['SIGKILL', 1],
+  ] as const)('leaves no half archive after %s', async (signal, folders) => {
+    const child = spawn(process.execPath, [...COMMAND, 'mq', '--architecture=amd64', '--output=half.tgz'], {
+      cwd,
+      env,
+    });
+    await eventually(
+      'it writes',
+      30,
+      () => Promise.resolve(unfinished().find((name) => existsSync(join(cwd, name, 'bundle')))),
+      10,
+    );
+    child.kill(signal);
+    await once(child, 'close');
+    expect([existsSync(join(cwd, 'half.tgz')), unfinished().length]).toEqual([false, folders]);
+  });
+
+  it('replaces the files of an earlier one, and keeps the state', async () => {
+    write(unpacked, { 'terraform.mq.tfstate': 'deployed' });
+    rmSync(join(cwd, 'node_modules/former'), { recursive: true });
+    expect(await bundleAndUnpack()).toContain('Left out archives: mq-bundle.tar.gz');
+    await must(join(unpacked, 'offline'), 'cdktf');
+    expect(readFileSync(join(unpacked, 'terraform.mq.tfstate'), 'utf8')).toBe('deployed');
+    expect(readdirSync(join(unpacked, 'node_modules'))).toEqual(['.bin', 'a']);
+    expect(unfinished()).toEqual([]);
+  });
+});
