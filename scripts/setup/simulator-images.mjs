@@ -20,6 +20,11 @@ const REGISTRY = {
   directory: join(IMAGES, 'registry'),
   expected: '5 s',
 };
+const UBUNTU = {
+  name: 'cdktf-brokers-simulator/ubuntu:noble',
+  directory: join(IMAGES, 'ubuntu'),
+  expected: '40 s',
+};
 
 /** Builds those that the engine does not have. `registry`: whether one may have their base. */
 export async function provideSimulatorImages({ registry }) {
@@ -34,13 +39,27 @@ export async function provideSimulatorImages({ registry }) {
 }
 
 /** Builds the machine with a current Docker, which Debian's testing release has. */
-export function provideCurrentEngine({ registry }) {
+export function provideCurrentEngine(options) {
+  return provideMachine({ suite: 'forky' }, options);
+}
+
+/** Builds the machine of a `MachineImage` that `provideSimulatorImages` leaves out. */
+export async function provideOtherSystem(image, options) {
+  if (image === 'current-docker') await provideCurrentEngine(options);
+  if (image === 'old-docker') await provideMachine({ suite: 'bookworm' }, options);
+  if (image === 'ubuntu') {
+    await provideOwnImage('simulator images', UBUNTU, options);
+    await provideMachine({ suite: 'noble', on: UBUNTU.name }, options);
+  }
+}
+
+function provideMachine(base, options) {
   const image = {
-    name: 'cdktf-brokers-simulator/machine:forky-docker',
+    ...base,
+    name: `cdktf-brokers-simulator/machine:${base.suite}-docker`,
     directory: join(IMAGES, 'machine'),
     target: 'machine-docker',
-    suite: 'forky',
     expected: '40 s',
   };
-  return provideOwnImage('simulator images', image, { registry });
+  return provideOwnImage('simulator images', image, options);
 }

@@ -1,4 +1,4 @@
-# A machine as a cloud hands it out: Debian with systemd and cloud-init, no Docker. `init.sh` does before systemd what a
+# A machine as a cloud hands it out: Debian or Ubuntu with systemd and cloud-init, no Docker. `init.sh` does before systemd what a
 # hypervisor does.
 ARG BASE=debian:trixie-slim
 FROM ${BASE} AS machine
@@ -23,8 +23,8 @@ RUN systemctl enable simulator-labels.path simulator-fstab.service
 STOPSIGNAL SIGRTMIN+3
 ENTRYPOINT ["/bin/sh", "/usr/lib/simulator/init.sh"]
 
-# The same with Docker in it already.
+# The same with Docker in it already. Only some systems have its client in a package of its own.
 FROM machine AS machine-docker
 RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker.io docker-cli \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends docker.io '?exact-name(docker-cli)?not(?virtual)' \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin /var/log/apt /var/log/dpkg.log

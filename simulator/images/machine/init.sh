@@ -27,6 +27,8 @@ for name in fs kernel vm; do
 done
 cd /
 mount --bind /proc/sys/kernel/random "$settings/kernel/random"
+# The host name is the container's own. The journal of systemd 262 ends if it cannot poll that file.
+mount --bind /proc/sys/kernel/hostname "$settings/kernel/hostname"
 find "$settings" -xdev -type d -exec chattr +i {} + 2> /dev/null || : # older kernels can't
 for name in fs kernel vm; do
   mount --rbind "$settings/$name" "/proc/sys/$name"

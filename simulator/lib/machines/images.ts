@@ -9,3 +9,19 @@ export async function provideSimulatorImages(): Promise<void> {
   }>('simulator-images');
   await images.provideSimulatorImages({ registry: source === 'registry' });
 }
+
+const systems = new Map<string, Promise<void>>();
+
+/** Builds the machine of a `MachineImage` at its first use. Machines that start together share the build. */
+export function provideSystem(image: string): Promise<void> {
+  const provided = systems.get(image) ?? buildSystem(image);
+  systems.set(image, provided);
+  return provided;
+}
+
+async function buildSystem(image: string): Promise<void> {
+  const { provideOtherSystem } = await load<{
+    provideOtherSystem: (image: string, options: { registry: boolean }) => Promise<void>;
+  }>('simulator-images');
+  await provideOtherSystem(image, { registry: engineImages().source === 'registry' });
+}

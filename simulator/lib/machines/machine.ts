@@ -11,11 +11,16 @@ const IMAGES = {
   plain: 'cdktf-brokers-simulator/machine:trixie',
   docker: 'cdktf-brokers-simulator/machine:trixie-docker',
   'current-docker': 'cdktf-brokers-simulator/machine:forky-docker',
+  'old-docker': 'cdktf-brokers-simulator/machine:bookworm-docker',
+  ubuntu: 'cdktf-brokers-simulator/machine:noble-docker',
 } as const;
 /** What the machine of the Docker engine must not get from here: modules, clock, hardware, limits. */
 const KEPT_BACK = ['SYS_MODULE', 'SYS_TIME', 'SYS_RAWIO', 'SYS_RESOURCE'];
 
-/** `docker` has the Docker of Debian's stable release, and `current-docker` that of testing. */
+/**
+ * Names a machine's system. `plain` is Debian's stable release. The others have their own package of Docker:
+ * `docker` on that release, `current-docker` on testing, `old-docker` on Debian 12, and `ubuntu` on Ubuntu 24.04.
+ */
 export type MachineImage = keyof typeof IMAGES;
 
 /** A machine to start. */
@@ -257,6 +262,7 @@ export class Machine {
       '--tmpfs=/run',
       '--tmpfs=/tmp',
       `--volume=${volume}:/var/lib/docker`, // overlays do not stack
+      '--volume=/var/lib/containerd', // Docker 29 keeps its images there
       image,
     );
     await this.put({ ...trusted(this.props.authority), ...seed(this.props, userData), ...this.props.files });
