@@ -164,7 +164,7 @@ export class Users {
         .filter(({ audience }) => audience !== 'group')
         .map((port) => ({
           user: port.audience,
-          ...defined({ near: target.area }),
+          ...defined({ near: this.ends.pathOf(target.area).at(-1) }),
           target: this.floatingAddressOf(target, port) ?? target,
           port,
         }));

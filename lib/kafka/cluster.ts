@@ -220,6 +220,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   /**
    * Tells clients that come through a broker's `forwardedPort` to reach all brokers at `address`.
    * That address must forward each of these ports to its broker, under the same number.
+   * Where a `HaproxyPair` listens on other numbers, clients are told those.
    * @param address address or DNS name, e.g. of a load balancer
    * @throws ValidationError for anything else
    */

@@ -41,7 +41,7 @@ export interface StatisticsOptions extends Partial<HaproxyStatistics> {
 /** How the hosts agree on who holds the floating address. */
 export interface VrrpOptions extends VrrpTimers {
   /**
-   * 1 to 255. Hosts talk to each other only, so two pairs may share a number.
+   * 1 to 255. Two pairs may share a number, unless they share a machine.
    * @default derived from the name of the pair
    */
   readonly virtualRouterId?: number;

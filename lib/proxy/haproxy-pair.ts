@@ -31,6 +31,7 @@ import { dateWarnings } from './listener-certificates';
 import { pairMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
 import { PROXY_KIND, proxyService, STATISTICS_PASSWORD } from './proxy-service';
+import { claimRouterId, routerId } from './router-id';
 import { besideServers } from './shared-ports';
 
 /** Default ports of the pair, besides those of its listeners. */
@@ -43,6 +44,9 @@ const PAIR = 2;
 const MOST_HOSTS = 4;
 /** Name that an earlier release gave to every pair without `name`. */
 const FORMER_NAME = 'proxy';
+const NO_ADDRESS =
+  'The pair has no floating address, so endpoint() and what brokers advertise lead to its first host alone. ' +
+  'Set floatingAddress to a free address of the network, or to false and give clients all endpoints().';
 
 /** Describes a listener that speaks TLS, for a client. */
 export interface TlsForClients extends Pick<
@@ -106,6 +110,8 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
       floatingAddress === false
         ? undefined
         : platform.reserveFloatingAddress(this.hostGroupName, floatingAddress);
+    if (this.floating !== undefined) claimRouterId(this, platform, this.#members, this.#routerId);
+    else if (props.floatingAddress === undefined && hosts > 1) Annotations.of(this).addWarning(NO_ADDRESS);
     this.#listeners = besideServers(this, platform, props.listeners);
     for (const listener of this.#listeners) {
       listener.prepareTarget();
@@ -326,16 +332,15 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
 
   private keepalivedFiles(host: ProxyHost, index: number): readonly FileSpec[] {
     if (this.floating === undefined) return [];
-    const { virtualRouterId, ...options } = this.props.vrrp ?? {};
     const text = renderKeepalived({
-      ...options,
+      ...this.props.vrrp,
       host: host.name,
       group: this.hostGroupName,
       address: host.address,
       peers: this.#members.filter((other) => other !== host).map(({ address }) => address),
       floatingAddress: this.floating.address,
       prefixLength: this.floating.prefixLength,
-      virtualRouterId: virtualRouterId ?? routerId(this.hostGroupName),
+      virtualRouterId: this.#routerId,
       priority: PRIORITY.first - PRIORITY.step * index,
       joins: index >= PAIR,
       healthPort: this.healthPort,
@@ -354,6 +359,10 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     ];
   }
 
+  get #routerId(): number {
+    return this.props.vrrp?.virtualRouterId ?? routerId(this.hostGroupName);
+  }
+
   get #metricsPort(): number {
     return this.props.metricsPort ?? PORTS.metrics;
   }
@@ -368,11 +377,4 @@ function withOwnListeners(props: HaproxyPairProps<HaproxyListener | Listener>): 
   if (!props.listeners.some(isListener)) return props as HaproxyPairProps;
   const listeners = props.listeners.map((each) => (isListener(each) ? HaproxyListener.from(each) : each));
   return { ...props, listeners };
-}
-
-/** Derives a number from 1 to 255 from the FNV-1a hash of `name`. */
-function routerId(name: string): number {
-  let hash = 0x811c9dc5;
-  for (const byte of Buffer.from(name)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
-  return (hash % 255) + 1;
 }

@@ -67,9 +67,31 @@ export class Backups {
 
   /** Lists the backups of the cluster `name`, the oldest first. */
   public async list(name: string): Promise<readonly StoredBackup[]> {
-    const lines = (await answerOf(await this.anyKeeper(), [...this.declared.keeper, 'list', name])).split(
-      '\n',
+    return this.listedBy(await this.anyKeeper(), name);
+  }
+
+  /** Warns of hosts whose folder lacks the newest backup of `taker`. Asks nobody about a bucket. */
+  public async folderWarning(taker: string): Promise<string | undefined> {
+    const { name, hosts } = this.group.declared;
+    const declared = hosts.flatMap(({ services }) => services).find((each) => each.name === KEEPER);
+    if (Object.keys(declared?.settings.volumes ?? {}).length === 0) return undefined;
+    const views = await Promise.all(
+      (await this.keepers()).map(async (keeper) => ({
+        host: keeper.host,
+        ids: (await this.listedBy(keeper, name).catch(() => [])).map(({ id }) => id),
+      })),
     );
+    const newest = views.find(({ host }) => host === taker)?.ids.at(-1);
+    const lacking = views.filter(({ ids }) => newest !== undefined && !ids.includes(newest));
+    if (lacking.length === 0) return undefined;
+    return (
+      `a restore may fail, since this backup is missing on ${lacking.map(({ host }) => host).join(', ')}: ` +
+      'mount one share at the folder on all machines, or use Backup.s3'
+    );
+  }
+
+  private async listedBy(keeper: PlacedService, name: string): Promise<readonly StoredBackup[]> {
+    const lines = (await answerOf(keeper, [...this.declared.keeper, 'list', name])).split('\n');
     // A platform may cut off the beginning of a long answer.
     return lines.filter((line) => line.startsWith('{"id"')).map((line) => JSON.parse(line) as StoredBackup);
   }

@@ -50,9 +50,14 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
       return alone(() => admitOlderDisks({ group: group.control, io: IO }));
     case 'backups':
       return answer(new Backups(group).list(operation.group));
-    case 'backup':
-      IO.print(`${declared.name}: ${await new Backups(group).take('command')} has taken a backup`);
+    case 'backup': {
+      const backups = new Backups(group);
+      const taker = await backups.take('command');
+      IO.print(`${declared.name}: ${taker} has taken a backup`);
+      const warning = await backups.folderWarning(taker);
+      if (warning !== undefined) IO.print(`${declared.name}: WARNING: ${warning}`);
       return;
+    }
     case 'backup-access':
       return answer(new Backups(group).access());
     case 'backup-record':

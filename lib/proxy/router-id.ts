@@ -1,0 +1,39 @@
+import { Construct } from 'constructs';
+import { ValidationError } from '../core/model/errors';
+import { HostAlias } from '../core/model/host';
+import { IPlatform } from '../core/platform';
+
+/** The pair that has each id of VRRP on each machine. */
+const routers = new WeakMap<IPlatform, Map<string, Construct>>();
+
+/**
+ * Keeps a router id for `pair` on the machines of `hosts`. Each Keepalived hears all adverts to its machine.
+ * @throws ValidationError when another pair has the id on one of them
+ */
+export function claimRouterId(
+  pair: Construct,
+  platform: IPlatform,
+  hosts: readonly HostAlias[],
+  id: number,
+): void {
+  if (platform.sharesMachines !== true) return;
+  const owners = routers.get(platform) ?? new Map<string, Construct>();
+  routers.set(platform, owners);
+  for (const { address } of hosts) {
+    const other = owners.get(`${address} ${id}`);
+    if (other !== undefined) {
+      throw new ValidationError(
+        pair,
+        `pairs on one machine must differ in vrrp.virtualRouterId, got ${id} as for ${other.node.path}: set another`,
+      );
+    }
+    owners.set(`${address} ${id}`, pair);
+  }
+}
+
+/** Derives a number from 1 to 255 from the FNV-1a hash of `name`. */
+export function routerId(name: string): number {
+  let hash = 0x811c9dc5;
+  for (const byte of Buffer.from(name)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
+  return (hash % 255) + 1;
+}
