@@ -8,12 +8,10 @@ import { ValidationError } from '../core/model/errors';
 import { GroupSpec, HostSpec, mainServiceOf, secretsOf, severalServices } from '../core/model/host';
 import { needsOf } from '../core/model/image-needs';
 import { defined } from '../core/model/options';
-import { describeReference } from '../core/model/secret-reference';
 import { ServiceSpec } from '../core/model/service';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
 import { ContainerSettings, containerSettings } from '../core/node/container-options';
 import { nodeScript } from '../core/node/script';
-import { fetchedSecrets } from '../core/node/secret-references';
 import { IPlacedGroup } from '../core/platform';
 import { dependsOn } from '../core/terraform/dependencies';
 import { ForgottenResource } from '../core/terraform/forgotten-resource';
@@ -23,7 +21,7 @@ import { TerraformData } from '../core/terraform/terraform-data';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { RequestFile } from '../rollout/delivery/request-file';
-import { SecretConditions, secretsDigest } from '../rollout/delivery/secrets';
+import { SecretConditions, secretsDigest, unreachableSecrets } from '../rollout/delivery/secrets';
 import { shownServices } from '../rollout/delivery/shown-texts';
 import {
   containerName,
@@ -264,17 +262,4 @@ export const OWN_STATE = { BROKERS_STATE: '${self.input == null ? "" : self.inpu
 /** Converts `labels` to the provider's form. */
 export function resourceLabels(labels: DockerGroupProps['labels']): { label: string; value: string }[] {
   return Object.entries(labels).map(([label, value]) => ({ label, value }));
-}
-
-/** Lists an error for each secret that must be fetched, since a container has no RAM role. */
-function unreachableSecrets(hosts: readonly HostSpec[]): string[] {
-  return hosts.flatMap((host) =>
-    host.services.flatMap(({ secrets }) =>
-      fetchedSecrets(secrets).map(
-        (secret) =>
-          `secrets must have a value in a container, got ${describeReference(secret)} as ${secret.file} of ${host.name}, ` +
-          'which only an ECS node can fetch: use Secret.generate, Secret.fromVariable or Secret.of',
-      ),
-    ),
-  );
 }

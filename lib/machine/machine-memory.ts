@@ -1,5 +1,6 @@
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { HostSpec } from '../core/model/host';
+import { ServiceSpec } from '../core/model/service';
 
 /** GiB for each virtual core, by a family's letter; see "Classification and naming of instance types". */
 const GIB_A_CORE: Readonly<Record<string, number>> = { c: 2, g: 4, r: 8 };
@@ -17,16 +18,21 @@ export function memoryOfType(instanceType: string): number | undefined {
   return ratio === undefined || count === undefined ? undefined : 1024 * ratio * count;
 }
 
+/** Adds up the MiB that `services` are given or known to need. */
+export function memoryOf(services: readonly ServiceSpec[]): number {
+  return services.reduce(
+    (sum, { memoryMiB, reservedMemoryMiB = 0 }) => sum + (memoryMiB ?? reservedMemoryMiB),
+    0,
+  );
+}
+
 /**
  * Checks that the services of `host` fit the machine's memory, if the instance type tells it.
  * @throws ValidationError when the services get more memory than the machine has
  */
 export function assertMemory(subject: ErrorSubject, host: HostSpec, instanceType: string): void {
   const has = memoryOfType(instanceType);
-  const given = host.services.reduce(
-    (sum, { memoryMiB, reservedMemoryMiB = 0 }) => sum + (memoryMiB ?? reservedMemoryMiB),
-    0,
-  );
+  const given = memoryOf(host.services);
   if (has === undefined || given <= has) return;
   throw new ValidationError(
     subject,

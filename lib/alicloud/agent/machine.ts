@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../rollout/agent/engine';
 import { IMachine, MachineCommandOptions } from '../../machine/agent/machine';
 import { CloudAssistant, Execution, MOST_CONTENT } from './cloud-assistant';
-import { PRINT_KEY, seal, SEAL_ANSWER, Sealed, UNSEAL } from './sealing';
+import { PRINT_KEY, seal, SEAL_ANSWER, Sealed, UNSEAL } from '../../machine/agent/sealing';
 import { shellWord } from '../../core/node/container-options';
 
 /** Most input bytes in one command. They are Base64-encoded twice: in the script, and with it. */

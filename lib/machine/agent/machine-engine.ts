@@ -51,6 +51,21 @@ export class MachineEngine extends Engine {
     return this.machine.exec('sh', { input: script, isConfidential: true, ...defined({ limitSeconds }) });
   }
 
+  public override attach(container: string, command: readonly string[]): Promise<number> {
+    const hasTerminal = process.stdin.isTTY && process.stdout.isTTY;
+    const words = [
+      'docker',
+      'exec',
+      '--interactive',
+      ...(hasTerminal ? ['--tty'] : []),
+      container,
+      ...command,
+    ];
+    return (
+      this.machine.attach?.(words.map(shellWord).join(' '), hasTerminal) ?? super.attach(container, command)
+    );
+  }
+
   /** Does nothing to a unit that systemd has started again by itself. */
   public override async revive(container: string): Promise<void> {
     const { code, stderr } = await this.machine.exec(`systemctl start ${shellWord(`${container}.service`)}`);

@@ -2,7 +2,7 @@ import { ContainerService } from '../../rollout/agent/container-service';
 import { ServiceState } from '../../rollout/rules/control';
 import { serviceFolder } from '../../core/node/machine-folders';
 import { MachineEngine } from './machine-engine';
-import { MachineHost } from './machine-host';
+import { UnitHost } from './unit-host';
 import { NEW_UNIT } from './unit-changes';
 import { MachineAgentService } from './machine';
 
@@ -14,11 +14,11 @@ export class MachineService extends ContainerService {
   private readonly unit: string;
 
   public constructor(
-    private readonly host: MachineHost,
+    private readonly host: UnitHost,
     private readonly service: MachineAgentService,
   ) {
-    super(new MachineEngine(host.machine), service.name, service);
-    this.unit = `${service.name}.service`;
+    super(new MachineEngine(host.machine), service.container ?? service.name, service);
+    this.unit = `${this.container}.service`;
   }
 
   public override async inspect(): Promise<ServiceState> {
@@ -26,24 +26,24 @@ export class MachineService extends ContainerService {
     const differing = settings.get(this.name) ?? [];
     this.imageDiffers = differing.includes('image');
     // A first boot has pulled the image unchecked. An image that changes is checked before anything stops.
-    if (!this.imageDiffers) await this.host.checkImage(this.service.image);
+    if (!this.imageDiffers) await this.host.checkImage?.(this.service.image);
     const state: ServiceState = differing.includes(NEW_UNIT)
       ? { presence: 'absent', settings: [], current: false, fullStop: [] }
       : await this.inspectRunning(differing);
-    this.host.note(this.name, state.presence === 'running');
+    this.host.note?.(this.name, state.presence === 'running');
     return state;
   }
 
   public override async check(): Promise<string> {
     const told = await super.check();
-    await this.host.prepare();
-    if (this.imageDiffers) await this.host.checkImage(this.service.image);
+    await this.host.prepare?.();
+    if (this.imageDiffers) await this.host.checkImage?.(this.service.image);
     return told;
   }
 
   public override async put(): ReturnType<ContainerService['put']> {
     const changes = await super.put();
-    if (changes.some(({ path }) => path === '/etc/hosts')) await this.host.introduce();
+    if (changes.some(({ path }) => path === '/etc/hosts')) await this.host.introduce?.();
     return changes;
   }
 
@@ -58,12 +58,12 @@ export class MachineService extends ContainerService {
       ...copy,
       to: serviceFolder(copy.to, this.service.folder),
     }));
-    await this.host.renew(this.name, copies);
+    await this.host.renew(this.container, copies);
   }
 
   public override async stop(): Promise<void> {
     const seconds = this.service.settings.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
     await this.host.require(`systemctl stop ${this.unit}`, 'the service cannot be stopped', seconds);
-    this.host.note(this.name, false);
+    this.host.note?.(this.name, false);
   }
 }

@@ -23,6 +23,8 @@ export interface IMachine {
   exec(command: string, options?: MachineCommandOptions): Promise<CommandResult>;
   /** Tells a machine that does not answer from one that is off or gone. */
   runs(): Promise<boolean>;
+  /** Runs a shell command at this terminal, and returns its exit code. @default no input reaches it */
+  attach?(command: string, hasTerminal: boolean): Promise<number>;
 }
 
 /** The traits of a machine that only its provider can change, such as its size. */
@@ -38,6 +40,8 @@ export interface MachineAgentService extends DeclaredService {
   readonly image: NeededImage;
   /** Name of the service's folder on the machine, unless it is main. */
   readonly folder?: string;
+  /** Name of its container and its unit. @default the name of the service */
+  readonly container?: string;
 }
 
 /** One host on a machine. */

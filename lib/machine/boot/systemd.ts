@@ -14,6 +14,10 @@ export interface ContainerUnit {
   readonly before?: readonly string[];
   /** Units that start before this one, where they start together. @default none */
   readonly after?: readonly string[];
+  /** A folder whose disk must be mounted before each start. @default none */
+  readonly mounted?: string;
+  /** Further options of `docker run`. @default none */
+  readonly options?: readonly string[];
 }
 
 /**
@@ -30,6 +34,7 @@ export function renderContainerUnit(unit: ContainerUnit): string {
     'Requires=docker.service',
     `After=${['docker.service', 'network-online.target', ...(unit.after ?? [])].join(' ')}`,
     'Wants=network-online.target',
+    ...(unit.mounted === undefined ? [] : [`RequiresMountsFor=${unit.mounted}`]),
     'StartLimitIntervalSec=0',
     '',
     '[Service]',
@@ -55,9 +60,10 @@ export function renderContainerUnit(unit: ContainerUnit): string {
   ].join('\n');
 }
 
-function runArguments({ name, settings, labelled, entryPoint }: ContainerUnit): string[] {
+function runArguments({ name, settings, labelled, entryPoint, options = [] }: ContainerUnit): string[] {
   return [
     ...['--name', name, '--rm', '--init', '--network', 'host', '--pull', 'never'],
+    ...options,
     ...containerOptions(settings).flat(),
     ...(labelled ? settingsLabel(settings) : []),
     ...['--entrypoint', entryPoint],

@@ -10,9 +10,14 @@ const OF_ENGINE = [125, TIMED_OUT];
 /**
  * Runs an image without a network, and looks for all that it needs.
  * Passes when the engine lacks the image or starts nothing, since the deploy may be the one that repairs it.
+ * @param mustStart whether it fails then too
  * @throws AgentError naming all that the image lacks, or why it does not run
  */
-export async function assertUsable(engine: Engine, { name, kind, needs }: NeededImage): Promise<void> {
+export async function assertUsable(
+  engine: Engine,
+  { name, kind, needs }: NeededImage,
+  mustStart = false,
+): Promise<void> {
   const script = Object.entries(needs)
     .map(([need, test]) => `(${test}) >/dev/null 2>&1 || echo ${shellWord(need)}`)
     .join('\n');
@@ -20,7 +25,7 @@ export async function assertUsable(engine: Engine, { name, kind, needs }: Needed
     ...['run', '--rm', '--network=none', '--pull=never', '--user=0', '--no-healthcheck'],
     ...['--entrypoint=/bin/sh', name, '-c', script],
   ]);
-  if (OF_ENGINE.includes(code)) return;
+  if (OF_ENGINE.includes(code) && !mustStart) return;
   if (code !== 0 && !NO_ENTRY_POINT.includes(code))
     throw new AgentError(`image ${name} does not run on this engine: ${engineReason(stderr)}`);
   const lacking = code === 0 ? stdout.split('\n').filter((line) => line !== '') : ['/bin/sh'];

@@ -86,7 +86,11 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     const produce = (context: IResolveContext): Variables => {
       const spec = this.spec();
       // A synth resolves a stack twice, and aspects may change the stack in between.
-      if (this.rendered?.spec !== spec || this.rendered.preparing !== context.preparing)
+      if (
+        this.rendered === undefined ||
+        this.rendered.spec !== spec ||
+        this.rendered.preparing !== context.preparing
+      )
         this.rendered = this.render(spec, context);
       return { [REQUEST_VARIABLE]: this.rendered.path, ...others(this.rendered) };
     };

@@ -3,6 +3,9 @@ import { Annotations, Aspects, Fn, IResolveContext, Lazy, TerraformElement } fro
 import { Construct } from 'constructs';
 import { ISecret, NamedSecret } from '../../core/model/secret';
 import { PASSWORD_FORM } from '../../core/model/secret-form';
+import { HostSpec } from '../../core/model/host';
+import { describeReference } from '../../core/model/secret-reference';
+import { fetchedSecrets } from '../../core/node/secret-references';
 import { Secret } from '../../core/secret';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { terraformLiteral } from '../../core/terraform/text';
@@ -101,5 +104,18 @@ function distinct(secrets: readonly NamedSecret[]): readonly NamedSecret[] {
     byName.set(each.name, [...(byName.get(each.name) ?? []), each]);
   return [...byName.values()].flatMap((all) =>
     new Set(all.map(({ secret }) => secret.value)).size === 1 ? all.slice(0, 1) : all,
+  );
+}
+
+/** Lists an error for each secret that must be fetched, since a container has no RAM role. */
+export function unreachableSecrets(hosts: readonly HostSpec[]): string[] {
+  return hosts.flatMap((host) =>
+    host.services.flatMap(({ secrets }) =>
+      fetchedSecrets(secrets).map(
+        (secret) =>
+          `secrets must have a value in a container, got ${describeReference(secret)} as ${secret.file} of ${host.name}, ` +
+          'which only an ECS node can fetch: use Secret.generate, Secret.fromVariable or Secret.of',
+      ),
+    ),
   );
 }

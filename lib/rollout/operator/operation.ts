@@ -65,3 +65,8 @@ export interface RestoreOperation {
   /** See `ProductBackup.program`. */
   readonly flags: readonly ('trial' | 'saved-offsets')[];
 }
+
+/** A command's request to the agent of machines that groups share. */
+export type MachineOperation =
+  | { readonly command: 'check' | 'owner' }
+  | { readonly command: 'reboot'; readonly address?: string };

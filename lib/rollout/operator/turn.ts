@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { AgentError } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
 
+/** Holds the notes of agents, below the user's home. */
+export const NOTES_FOLDER = '.cache/cdktf-brokers';
 const DEPLOY = 'deploy';
 const POLL_MILLISECONDS = 500;
 
@@ -14,7 +16,7 @@ export class StackTurn {
   private readonly folder: string;
 
   /** @param deployment tells one deployment from all others, e.g. by its stack and its network */
-  public constructor(deployment: readonly string[], home = join(homedir(), '.cache', 'cdktf-brokers')) {
+  public constructor(deployment: readonly string[], home = join(homedir(), NOTES_FOLDER)) {
     this.folder = join(home, createHash('sha256').update(deployment.join('\n')).digest('hex').slice(0, 16));
   }
 

@@ -21,6 +21,18 @@ export async function passGates(
   stops: readonly Target[],
   serves: (target: Target) => boolean,
 ): Promise<void> {
+  await awaitGates(run, others, host, stops, serves);
+  for (const target of stops) await handOver(run, target, serves(target));
+}
+
+/** Waits as `passGates` does, and hands nothing over. */
+export async function awaitGates(
+  run: Run,
+  others: readonly Target[],
+  host: string,
+  stops: readonly Target[],
+  serves: (target: Target) => boolean,
+): Promise<void> {
   const waits = announcer(run, host);
   if (stops.some(serves)) {
     const absent = (run.absent ?? []).filter((other) => other !== host);
@@ -37,7 +49,6 @@ export async function passGates(
     }
   }
   await awaitLeave(run, stops, serves);
-  for (const target of stops) await handOver(run, target, serves(target));
 }
 
 /** Asks all of `stops` again until none of them objects any more. */
@@ -84,7 +95,8 @@ async function askLeave(target: Target, serves: boolean): Promise<MayStop> {
   }
 }
 
-async function handOver(run: Run, target: Target, serves: boolean): Promise<void> {
+/** Has `target` hand over its work. @throws RollOutError when it fails to, unless it is broken */
+export async function handOver(run: Run, target: Target, serves: boolean): Promise<void> {
   try {
     await ask(target, async (service) => service.beforeStop?.());
   } catch (error) {

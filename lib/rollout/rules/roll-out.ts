@@ -104,7 +104,8 @@ async function joinUp(run: Run, all: readonly Found[], announced: boolean): Prom
   if (told.trim() !== '') await awaitServing(run, all, true);
 }
 
-async function settle(run: Run): Promise<void> {
+/** Spreads the work over the hosts again. */
+export async function settle(run: Run): Promise<void> {
   const { group } = run;
   printLines(run, await labelled(group.name, async () => (await group.settle?.()) ?? ''));
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { DeclaredGroup, REQUEST_VARIABLE } from '../agent/request';
-import { Operation, OPERATION_VARIABLE } from '../operator/operation';
+import { MachineOperation, Operation, OPERATION_VARIABLE } from '../operator/operation';
 import { resourcesIn, StackResource } from './stack-resources';
 
 const INTERRUPTED = 130;
@@ -43,6 +43,13 @@ export function groupAgents(directory: string): readonly GroupAgent[] {
   });
 }
 
+/** Lists an agent for each set of machines that groups share. Its variables are templates of Terraform. */
+export function machineAgents(directory: string): readonly AgentCall[] {
+  return provisionersIn(directory)
+    .filter(({ command }) => command.endsWith(' prepare'))
+    .map((call) => ({ ...call, command: call.command.replace(/prepare$/, 'tend'), directory }));
+}
+
 /** Lists the calls that tell the status of published ports. */
 export function portAgents(directory: string): readonly AgentCall[] {
   return provisionersIn(directory)
@@ -68,7 +75,7 @@ export function isRollOut({ command }: LocalExec): boolean {
 }
 
 /** Runs an agent at this terminal, and resolves to its exit code. */
-export async function tellAgent(agent: AgentCall, operation: Operation): Promise<number> {
+export async function tellAgent(agent: AgentCall, operation: Operation | MachineOperation): Promise<number> {
   const child = start(agent, operation, 'inherit');
   // The agent may have to start a service before it ends.
   const passOn = (signal: NodeJS.Signals): void => void child.kill(signal);
@@ -79,7 +86,7 @@ export async function tellAgent(agent: AgentCall, operation: Operation): Promise
 }
 
 /** Resolves to the JSON that an agent prints. @throws Error with the agent's reason when it fails */
-export async function askAgent(agent: AgentCall, operation: Operation): Promise<unknown> {
+export async function askAgent(agent: AgentCall, operation: Operation | MachineOperation): Promise<unknown> {
   const child = start(agent, operation, ['ignore', 'pipe', 'pipe']);
   const read = async (stream: Readable | null): Promise<string> => (stream === null ? '' : text(stream));
   const [stdout, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, 'close')]);
@@ -89,7 +96,7 @@ export async function askAgent(agent: AgentCall, operation: Operation): Promise<
 
 function start(
   { command, environment, directory }: AgentCall,
-  operation: Operation,
+  operation: Operation | MachineOperation,
   stdio: StdioOptions,
 ): ChildProcess {
   const env = { ...process.env, ...environment, [OPERATION_VARIABLE]: JSON.stringify(operation) };

@@ -49,7 +49,9 @@ mkdir -p "$box"
 [ -f "$box/key" ] || {
   new=$(mktemp "$box/key.XXXXXX")
   openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out "$new" 2>/dev/null
-  mv "$new" "$box/key"
+  # The agent of another group may have been quicker.
+  ln "$new" "$box/key" 2>/dev/null || :
+  rm "$new"
 }
 openssl pkey -in "$box/key" -pubout
 `;

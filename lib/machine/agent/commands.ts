@@ -1,0 +1,49 @@
+import { archiveOf, Copy } from '../../rollout/agent/copies';
+import { AgentError, lastLine } from '../../rollout/agent/engine';
+import { shellWord } from '../../core/node/container-options';
+import { IMachine, MachineCommandOptions } from './machine';
+
+export const DELIVERY_SECONDS = 600;
+/** Packages may download over a slow line. */
+export const UPDATE_SECONDS = 3600;
+
+/** Returns the output of a shell command. @throws AgentError with `failure` and its last line */
+export async function must(
+  machine: IMachine,
+  command: string,
+  failure: string,
+  options: MachineCommandOptions = {},
+): Promise<string> {
+  const { code, stdout, stderr } = await machine.exec(command, options);
+  if (code !== 0) throw new AgentError(`${failure}: ${lastLine(stderr) || lastLine(stdout)}`);
+  return stdout;
+}
+
+/** Turns the text of a shell script into a command that runs it with `words`. */
+export function withWords(script: string, ...words: readonly string[]): string {
+  return `set -- ${words.map(shellWord).join(' ')}\n${script}`;
+}
+
+/** Writes files as root. Existing folders keep their modes. */
+export async function deliver(machine: IMachine, copies: readonly Copy[]): Promise<void> {
+  await must(
+    machine,
+    'tar --extract --no-overwrite-dir --directory=/ --file=-',
+    'files cannot be put in place',
+    {
+      input: await archiveOf(copies),
+      limitSeconds: DELIVERY_SECONDS,
+    },
+  );
+}
+
+/** @param script text of `host-update` */
+export async function update(
+  machine: IMachine,
+  script: string,
+  action: 'download' | 'install',
+): Promise<void> {
+  await must(machine, withWords(script, action), `updates of the system: ${action} fails`, {
+    limitSeconds: UPDATE_SECONDS,
+  });
+}

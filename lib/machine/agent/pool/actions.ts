@@ -1,0 +1,76 @@
+import { fail } from '../../../rollout/agent/console';
+import { AgentError } from '../../../rollout/agent/engine';
+import { readRequest, variable } from '../../../rollout/agent/request';
+import { operate } from '../../../rollout/operator/operate';
+import { MachineOperation, OPERATION_VARIABLE } from '../../../rollout/operator/operation';
+import { StackTurn } from '../../../rollout/operator/turn';
+import { dueUntilDone, STEPS } from './due';
+import { foundHosts, rollOutGroup } from './group-actions';
+import { Pool } from './pool';
+import { rebootMachines, updateMachines } from './reboot';
+import { removePool } from './removal';
+import { DeploymentRecord, GroupRequest, PoolMachine, PoolRequest } from './request';
+import { formerRecord } from './tenancy';
+
+/** The work on a pool's machines that each platform does in its own way. */
+export interface IPreparation {
+  /** Prints whether the machines can run the groups. @throws AgentError when they cannot */
+  check(former: DeploymentRecord | undefined): Promise<void>;
+  /** Checks and claims the machines, brings engine and images, ends former hosts, and writes the record. */
+  prepare(former: DeploymentRecord | undefined, state: string): Promise<void>;
+}
+
+/** Reads the request of an action, which is that of a group or of its pool. */
+export function poolRequestOf(action: string | undefined): GroupRequest | PoolRequest {
+  return readRequest(process.env, action === 'roll-out' || action === 'resume') as GroupRequest;
+}
+
+/** Does what Terraform or a command has started the agent of a pool for. */
+export async function actOnPool(
+  action: string | undefined,
+  request: GroupRequest | PoolRequest,
+  pool: Pool,
+  preparationOf: (request: PoolRequest) => IPreparation,
+): Promise<void> {
+  const turn = new StackTurn([pool.settings.key]);
+  const state = (): string => variable(process.env, 'BROKERS_STATE');
+  const step = (name: string, work: () => Promise<void>): Promise<void> =>
+    turn.deploying(pool.io, () => dueUntilDone(pool.settings, name, work));
+  if ('hosts' in request) {
+    if (action === 'operate') return operate(request, await foundHosts(pool, request), turn);
+    const id = variable(process.env, 'BROKERS_ROLL_OUT');
+    return step(request.name, () => rollOutGroup(pool, request, state(), id)).catch((error: unknown) => {
+      fail(error, request.stack);
+    });
+  }
+  switch (action) {
+    case 'prepare':
+      return step(STEPS.prepare, async () => {
+        const first = JSON.parse(variable(process.env, 'BROKERS_FIRST_MACHINES')) as PoolMachine[] | null;
+        await preparationOf(request).prepare(await formerRecord(pool, state(), first ?? []), state());
+      });
+    case 'update':
+      return step(STEPS.update, () => updateMachines(pool, request));
+    case 'remove':
+      return turn.deploying(pool.io, () => removePool(pool, request, state()));
+    case 'tend':
+      return tend(pool, turn, preparationOf(request));
+    default:
+      throw new AgentError(`unknown action ${action ?? '(none)'}: prepare, update, remove or tend`);
+  }
+}
+
+async function tend(pool: Pool, turn: StackTurn, preparation: IPreparation): Promise<void> {
+  const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as MachineOperation;
+  switch (operation.command) {
+    case 'check':
+      return turn.alone('check', async () => preparation.check(await formerRecord(pool, undefined)));
+    case 'reboot':
+      return turn.alone('reboot', () => rebootMachines(pool, operation.address));
+    case 'owner': {
+      const owner = (await pool.survey()).reached.find(({ own }) => own !== undefined)?.own?.owner;
+      if (owner === undefined) throw new AgentError(`no machine that answers has ${pool.settings.name}`);
+      console.log(JSON.stringify(owner));
+    }
+  }
+}

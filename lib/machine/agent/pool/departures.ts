@@ -1,0 +1,112 @@
+/** Ends the hosts, services and machines that a deployment has, and its code has not. */
+import { shellWord } from '../../../core/node/container-options';
+import { whileAtWork } from '../../../rollout/agent/at-work';
+import { Member, takeOut } from '../../../rollout/agent/leave';
+import { sideBySide } from '../../../rollout/rules/targets';
+import { IMachine } from '../machine';
+import { MachineEngine } from '../machine-engine';
+import { hostsOf } from './group-actions';
+import { Away, Pool, Reached, Survey } from './pool';
+import { removeServices, vacate } from './removal';
+import { DeploymentRecord, PooledGroup, PooledHost, PoolRequest, servicesAt } from './request';
+import { Objection } from './tenancy';
+
+/**
+ * Objects to each host that would start empty on another machine while the one with its data lives.
+ * That is what another order of the machines would do.
+ */
+export async function moveObjections(
+  pool: Pool,
+  { groups }: PoolRequest,
+  former: DeploymentRecord | undefined,
+): Promise<readonly Objection[]> {
+  if (former === undefined) return [];
+  const { name, dataDirectory } = pool.settings;
+  const [declared, { reached, away }] = await Promise.all([pool.survey(), pool.survey(former.machines)]);
+  const addresses = new Map(groups.flatMap(({ hosts }) => hosts.map((host) => [host.name, host.address])));
+  const moved = former.groups
+    .flatMap(({ hosts }) => hosts)
+    .filter((host) => host.hasData && (addresses.get(host.name) ?? host.address) !== host.address);
+  const objections = await sideBySide(moved, async (host) => {
+    const old = [...reached, ...away].find(({ address }) => address === host.address);
+    if (old === undefined) return [];
+    const lives =
+      'machine' in old
+        ? (await old.machine.exec(`test -e ${dataDirectory}/${name}/${host.name}`)).code !== 1
+        : !old.problem.isSilent || (await isHeard(host, declared.reached));
+    const text = `${host.name} has its data here, and would start empty on ${addresses.get(host.name) ?? ''}`;
+    const cure = 'keep each machine at its place in the list. To replace this one, shut it down first';
+    return lives ? [{ machine: old.login, text, cure }] : [];
+  });
+  return objections.flat();
+}
+
+/** Whether another machine reaches a port of `host`, though this computer does not reach its machine. */
+async function isHeard({ address, services }: PooledHost, others: readonly Reached[]): Promise<boolean> {
+  const ports = services.flatMap((service) => service.ports).filter(({ protocol }) => protocol === 'tcp');
+  const knocks = ports.map(
+    ({ from }) => `timeout 3 bash -c ': <>"$0" && echo open' ${shellWord(`/dev/tcp/${address}/${from}`)} &`,
+  );
+  const answers = await sideBySide(others, ({ machine }) => machine.exec([...knocks, 'wait'].join('\n')));
+  return answers.some(({ stdout }) => stdout !== '');
+}
+
+/**
+ * Takes undeclared hosts and services out of their groups while they run. Then removes their units and files.
+ * All data stays.
+ * @throws AgentError when something cannot go without loss; nothing is removed then
+ */
+export async function depart(
+  pool: Pool,
+  { groups }: PoolRequest,
+  former: DeploymentRecord | undefined,
+): Promise<void> {
+  if (former === undefined) return;
+  const { name, machines } = pool.settings;
+  const dropped = former.machines.filter(({ address }) => !machines.some((each) => each.address === address));
+  const survey = await pool.survey([...machines, ...dropped]);
+  for (const group of groups) {
+    const before = former.groups.find((each) => each.name === group.name);
+    if (before !== undefined) await leave(name, group, before, survey);
+  }
+  await sideBySide(survey.reached, (each) =>
+    removeServices(pool, each, {
+      kept: servicesAt(groups, each.address).map(({ folder }) => folder),
+      groups: groups.map((group) => group.name),
+    }),
+  );
+  const { reached, away } = await pool.survey(dropped);
+  await sideBySide(reached, (each) => vacate(pool, each, false));
+  for (const { login } of away)
+    pool.io.print(`${login}: is given up. Wipe it before it returns, or it starts its former hosts again`);
+}
+
+async function leave(
+  deployment: string,
+  group: PooledGroup,
+  before: PooledGroup,
+  survey: Survey,
+): Promise<void> {
+  const declared = (host: string): PooledHost | undefined => group.hosts.find(({ name }) => name === host);
+  const members = before.hosts.flatMap(({ name: host, address }): Member[] => {
+    const found = [...survey.reached, ...survey.away].find((each) => each.address === address);
+    // A deploy may have failed before it made this host.
+    if (found === undefined || ('units' in found && !found.units.some((unit) => unit.split('.')[1] === host)))
+      return [];
+    const engine = new MachineEngine('machine' in found ? found.machine : refusing(found));
+    const container = `${deployment}.${host}.${group.commandService}`;
+    return [{ host, container, engine, isUnreachable: 'problem' in found }];
+  });
+  const leaving = members.filter(({ host }) => declared(host) === undefined);
+  const ending = before.hosts.flatMap(({ name: host, services }) =>
+    services
+      .filter((service) => declared(host)?.services.some(({ name }) => name === service.name) === false)
+      .map(({ name }) => `${host}/${name}`),
+  );
+  if (leaving.length + ending.length > 0)
+    await whileAtWork(hostsOf(group, survey), () => takeOut(group, members, leaving, ending));
+}
+
+function refusing({ login: name, problem }: Away): IMachine {
+  return { name, exec: () => Promise.reject(problem), runs: () => Promise.resolve(!problem.isSilent) };
+}

@@ -1,0 +1,104 @@
+import { whileAtWork } from '../../../rollout/agent/at-work';
+import { AgentError } from '../../../rollout/agent/engine';
+import { ContainerHost, groupControlOf } from '../../../rollout/agent/group-control';
+import { FoundHosts } from '../../../rollout/operator/reached-group';
+import { rollOut } from '../../../rollout/rules/roll-out';
+import { sideBySide } from '../../../rollout/rules/targets';
+import { DELIVERY_SECONDS, must } from '../commands';
+import { noteDue } from './due';
+import { assertNoneAway, Pool, Reached, Survey } from './pool';
+import { homeOf, PooledGroup, servicesAt } from './request';
+import { sharedHost } from './shared-host';
+
+/** The mark of a group while its roll-out lasts. Afterwards the mark is the id of that roll-out. */
+const UNFINISHED = 'unfinished';
+
+/**
+ * Rolls a group out, unless the roll-out `id` has come to its end before.
+ * @param state id of the state that is applied
+ * @throws RollOutError; nothing is touched when a machine refuses the login, or is not prepared
+ */
+export async function rollOutGroup(pool: Pool, group: PooledGroup, state: string, id: string): Promise<void> {
+  const survey = await surveyOf(pool, group);
+  const { reached, away } = survey;
+  const marks = reached.map((each) => each.marks.get(group.name));
+  if (marks.includes(id)) return;
+  assertNoneAway(away.filter(({ problem }) => !problem.isSilent));
+  const stale = reached.find((each) => each.own?.owner !== state || !isPrepared(each, group));
+  if (stale !== undefined)
+    throw new AgentError(`${stale.login} is not prepared for ${group.name}: deploy again`);
+  await sideBySide(reached, (each) => pool.mark(each, group.name, UNFINISHED));
+  const hosts = hostsOf(group, survey);
+  const control = { ...groupControlOf(group, hosts), resumed: marks.includes(UNFINISHED) };
+  await whileAtWork(hosts, () => rollOut(control, pool.io));
+  await sideBySide(reached, async (each) => {
+    // A power cut must not take back units and files.
+    const flush = `sync --file-system ${homeOf(pool.settings.name)} /opt/brokers`;
+    await must(each.machine, flush, `${each.login} does not write its files`, {
+      limitSeconds: DELIVERY_SECONDS,
+    });
+    await pool.mark(each, group.name, id);
+  });
+}
+
+/** Finds the hosts of a group for a command. Tells the next plan of units that are missing. */
+export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundHosts> {
+  const survey = await surveyOf(pool, group);
+  const lacking = survey.reached.filter(({ address, units }) =>
+    servicesAt([group], address).some(({ container }) => !units.includes(container)),
+  );
+  if (lacking.length > 0) noteDue(pool.settings, group.name);
+  const problems = new Map([
+    ...survey.away.map(({ address, login, problem }) => [address, `${login}: ${problem.message}`] as const),
+    ...lacking
+      .filter(
+        ({ address, units }) =>
+          !servicesAt([group], address).some(({ container }) => units.includes(container)),
+      )
+      .map(({ address, login }) => [address, `is not on ${login}: deploy`] as const),
+  ]);
+  const gone = group.hosts.flatMap(({ name: host, address, services }) => {
+    const problem = problems.get(address);
+    return problem === undefined
+      ? []
+      : services.map(({ name }) => ({ host, service: name, problem, differing: [] }));
+  });
+  return {
+    reached: hostsOf(group, survey).filter(({ name }) => !gone.some(({ host }) => host === name)),
+    gone,
+  };
+}
+
+/** Presents the hosts of `group` to the rules of the roll-out. */
+export function hostsOf(group: PooledGroup, { reached, away }: Survey): readonly ContainerHost[] {
+  return group.hosts.flatMap((host) => [
+    ...reached
+      .filter(({ address }) => address === host.address)
+      .map(({ machine }) => sharedHost(machine, host)),
+    ...away
+      .filter(({ address }) => address === host.address)
+      .map(({ login, problem }) => ({
+        name: host.name,
+        services: [],
+        unreachable: `${host.name}: ${login}: ${problem.message}`,
+      })),
+  ]);
+}
+
+function surveyOf(pool: Pool, { hosts }: PooledGroup): Promise<Survey> {
+  return pool.survey(
+    pool.settings.machines.filter(({ address }) => hosts.some((host) => host.address === address)),
+  );
+}
+
+/** Whether the record of a machine has the declared hosts, services and images. */
+function isPrepared({ own }: Reached, group: PooledGroup): boolean {
+  const shapeOf = (each: PooledGroup | undefined): string =>
+    JSON.stringify(
+      each?.hosts.map(({ address, services }) => [
+        address,
+        services.map(({ container, image }) => [container, image.name]),
+      ]),
+    );
+  return shapeOf(own?.record?.groups.find(({ name }) => name === group.name)) === shapeOf(group);
+}

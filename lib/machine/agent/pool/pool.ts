@@ -1,0 +1,148 @@
+import { gunzipSync } from 'node:zlib';
+import { AgentError } from '../../../rollout/agent/engine';
+import { RollOutIo } from '../../../rollout/rules/control';
+import { must } from '../commands';
+import { IMachine } from '../machine';
+import { UNITS } from '../unit-host';
+import { DeploymentRecord, homeOf, PoolMachine, PoolSettings } from './request';
+
+/** Tells why a machine takes no commands. */
+export class Unreachable extends AgentError {
+  /** @param isSilent whether it may be off. Otherwise it answers, and refuses or is refused */
+  public constructor(
+    public readonly reason: string,
+    public readonly cure: string,
+    public readonly isSilent: boolean,
+  ) {
+    super(`${reason}: ${cure}`);
+  }
+}
+
+/** The steps in which the platforms of pools differ. */
+export interface IPoolPlatform {
+  /** @throws Unreachable */
+  reach(machine: PoolMachine): Promise<IMachine>;
+  /** Removes what the platform has added for the deployment, whose services have ended. */
+  release?(machine: Reached): Promise<void>;
+}
+
+/** A deployment as one machine knows it. */
+export interface Tenant {
+  readonly name: string;
+  /** Id of the state that has made it. */
+  readonly owner: string;
+  /** Is absent until its first deploy has prepared the machines. */
+  readonly record?: DeploymentRecord;
+}
+
+/** A machine as an agent has found it. */
+export interface Reached extends PoolMachine {
+  readonly machine: IMachine;
+  /** Changes with each boot. */
+  readonly boot: string;
+  readonly own: Tenant | undefined;
+  readonly others: readonly Tenant[];
+  /** Names the containers of this deployment that have a unit. */
+  readonly units: readonly string[];
+  /** Values of `mark`, by name. */
+  readonly marks: ReadonlyMap<string, string>;
+}
+
+/** A machine that takes no commands. */
+export interface Away extends PoolMachine {
+  readonly problem: Unreachable;
+}
+
+/** The machines that an agent has tried. */
+export interface Survey {
+  readonly reached: readonly Reached[];
+  readonly away: readonly Away[];
+}
+
+export const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';
+
+/** The machines of a pool, for one run of an agent. */
+export class Pool {
+  private readonly visits = new Map<string, Promise<Reached | Away>>();
+
+  public constructor(
+    public readonly settings: PoolSettings,
+    public readonly platform: IPoolPlatform,
+    public readonly io: RollOutIo,
+  ) {}
+
+  /** Reaches `machines` side by side, and reads what is on them. Asks each only once. */
+  public async survey(machines = this.settings.machines): Promise<Survey> {
+    const visits = await Promise.all(
+      machines.map((machine) => {
+        const visit = this.visits.get(machine.address) ?? this.visit(machine);
+        this.visits.set(machine.address, visit);
+        return visit;
+      }),
+    );
+    return {
+      reached: visits.filter((visit) => 'machine' in visit),
+      away: visits.filter((visit) => 'problem' in visit),
+    };
+  }
+
+  /** Keeps a word on a machine. A link needs no room on a full disk. */
+  public async mark({ machine }: Reached, name: string, value: string): Promise<void> {
+    const command = `ln -sfn ${value} ${homeOf(this.settings.name)}/${name}.mark`;
+    await must(machine, command, `${machine.name} takes no note`);
+  }
+
+  private async visit({ address, login }: PoolMachine): Promise<Reached | Away> {
+    try {
+      return { address, login, ...(await this.read(await this.platform.reach({ address, login }))) };
+    } catch (error) {
+      if (error instanceof Unreachable) return { address, login, problem: error };
+      throw error;
+    }
+  }
+
+  private async read(machine: IMachine): Promise<Omit<Reached, keyof PoolMachine>> {
+    const { name } = this.settings;
+    const script = `echo "boot $(${BOOT_ID})"
+      for home in ${homeOf('*')}; do
+        owner=$(readlink "$home/state.owner") || continue
+        echo "tenant \${home##*/} $owner $(gzip -c "$home/deployment.json" 2>/dev/null | base64 -w 0)"
+      done
+      for mark in ${homeOf(name)}/*.mark; do [ ! -L "$mark" ] || echo "mark $(basename "$mark" .mark) $(readlink "$mark")"; done
+      ls ${UNITS} | sed -n 's/^\\(${name}\\..*\\)\\.service$/unit \\1/p'`;
+    const lines = linesBy(await must(machine, script, `${machine.name} does not tell what it runs`));
+    const tenants = lines('tenant').map(([tenant = '', owner = '', packed = '']): Tenant => {
+      if (packed === '') return { name: tenant, owner };
+      try {
+        const record = JSON.parse(String(gunzipSync(Buffer.from(packed, 'base64')))) as DeploymentRecord;
+        return { name: tenant, owner, record };
+      } catch {
+        throw new AgentError(
+          `${machine.name}: ${homeOf(tenant)}/deployment.json is damaged: copy it from another machine`,
+        );
+      }
+    });
+    return {
+      machine,
+      boot: lines('boot').join(),
+      own: tenants.find((tenant) => tenant.name === name),
+      others: tenants.filter((tenant) => tenant.name !== name),
+      units: lines('unit').flat(),
+      marks: new Map(lines('mark').map(([mark = '', value = '']) => [mark, value])),
+    };
+  }
+}
+
+/** Returns a function that lists the other words of each line of `text` that begins with a key. */
+export function linesBy(text: string): (key: string) => readonly (readonly string[])[] {
+  const lines = text.split('\n').map((line) => line.trim().split(/ +/));
+  return (key) => lines.filter(([first]) => first === key).map((words) => words.slice(1));
+}
+
+/** @throws AgentError with a line for each machine of `away` */
+export function assertNoneAway(away: readonly Away[], ...advice: readonly string[]): void {
+  if (away.length === 0) return;
+  throw new AgentError(
+    [...away.map(({ login, problem }) => `${login}: ${problem.message}`), ...advice].join('\n'),
+  );
+}

@@ -1,0 +1,103 @@
+import { whileAtWork } from '../../../rollout/agent/at-work';
+import { AgentError } from '../../../rollout/agent/engine';
+import { groupControlOf } from '../../../rollout/agent/group-control';
+import { withoutMachine } from '../../../rollout/rules/machine-stop';
+import { labelled } from '../../../rollout/rules/targets';
+import { must, update, UPDATE_SECONDS, withWords } from '../commands';
+import { STEPS } from './due';
+import { assertNoneAway, BOOT_ID, Pool, Reached } from './pool';
+import { PooledGroup, PoolRequest, servicesAt } from './request';
+import { sharedHost } from './shared-host';
+
+/** A server with much memory takes minutes to test it. */
+const BOOT_SECONDS = 900;
+const POLL_MILLISECONDS = 1000;
+
+/** Reboots the machine with `address`, or all in turn. @throws RollOutError at the first that must not stop */
+export async function rebootMachines(pool: Pool, address: string | undefined): Promise<void> {
+  const { reached, away } = await pool.survey();
+  assertNoneAway(away, 'No machine is rebooted while another is away');
+  const chosen = reached.filter((each) => each.address === (address ?? each.address));
+  const foreign = chosen.find(({ own }) => own?.record === undefined);
+  if (foreign !== undefined)
+    throw new AgentError(`${foreign.login} does not run ${pool.settings.name}: deploy first`);
+  for (const each of chosen) await reboot(pool, each, reached);
+}
+
+/** Installs the system's updates on each machine that has another label, and reboots it. */
+export async function updateMachines(pool: Pool, { updates }: PoolRequest): Promise<void> {
+  if (updates === undefined) return;
+  const { reached, away } = await pool.survey();
+  assertNoneAway(away, 'No machine is updated while another is away');
+  for (const each of reached.filter(({ marks }) => marks.get(STEPS.update) !== updates.label)) {
+    pool.io.print(`${each.login}: downloads its updates`);
+    await labelled(each.login, () => update(each.machine, updates.script, 'download'));
+    await reboot(pool, each, reached, withWords(updates.script, 'install'));
+    await pool.mark(each, STEPS.update, updates.label);
+  }
+}
+
+/** @param meanwhile shell command that runs while the services are stopped */
+async function reboot(pool: Pool, target: Reached, all: readonly Reached[], meanwhile = ':'): Promise<void> {
+  const { login, address, machine, boot } = target;
+  const groups = groupsOn(target);
+  const residents = groups.flatMap((group) =>
+    group.hosts
+      .filter((host) => host.address === address)
+      .map(({ name: host }) => ({ host, group: controlOf(group, all) })),
+  );
+  const units = servicesAt(groups, address).map(({ container }) => `${container}.service`);
+  // Is one command, so that an agent that is killed leaves no service stopped.
+  const command = `[ "$(${BOOT_ID})" = ${boot} ] || exit 0
+    all() { echo ${units.join(' ')} | xargs -r systemctl "$1"; }
+    all stop && (\n${meanwhile}\n) && systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1s systemctl reboot && exit
+    all start
+    exit 1`;
+  const outage = async (): Promise<void> => {
+    pool.io.print(`${login}: reboots, with ${residents.map(({ host }) => host).join(', ') || 'no host'}`);
+    await must(machine, command, `${login} is not rebooted`, { limitSeconds: UPDATE_SECONDS });
+    await awaitBoot(pool, target);
+  };
+  await whileAtWork(
+    residents.flatMap(({ group }) => group.hosts),
+    () => withoutMachine(residents, pool.io, outage),
+  );
+  pool.io.print(`${login}: is back, and its hosts serve`);
+}
+
+/** Lists the groups of all deployments on a machine. */
+function groupsOn({ own, others }: Reached): readonly PooledGroup[] {
+  return [own, ...others].flatMap((tenant) => tenant?.record?.groups ?? []);
+}
+
+/** Takes each host from the record of its own machine, so that no machine words the commands of another. */
+function controlOf(group: PooledGroup, all: readonly Reached[]): ReturnType<typeof groupControlOf> {
+  const found = group.hosts.map(({ name, address, services }) => {
+    for (const reached of all.filter((each) => each.address === address)) {
+      for (const own of groupsOn(reached)) {
+        const host = own.hosts.find((each) => each.services[0]?.container === services[0]?.container);
+        if (host !== undefined) return { own, host: sharedHost(reached.machine, host) };
+      }
+    }
+    throw new AgentError(
+      `${name} of stack ${group.stack} cannot be asked on ${address}: add that machine to machines, or deploy that stack`,
+    );
+  });
+  return groupControlOf(
+    found[0]?.own ?? group,
+    found.map(({ host }) => host),
+  );
+}
+
+async function awaitBoot({ io }: Pool, { machine, login, boot }: Reached): Promise<void> {
+  const deadline = io.now() + BOOT_SECONDS * 1000;
+  while (io.now() < deadline) {
+    await io.pause(POLL_MILLISECONDS);
+    try {
+      if ((await must(machine, BOOT_ID, login)).trim() !== boot) return;
+    } catch (error) {
+      if (!(error instanceof AgentError)) throw error;
+    }
+  }
+  throw new AgentError(`${login} is not back after ${BOOT_SECONDS} s: look at its console`);
+}

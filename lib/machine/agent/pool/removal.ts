@@ -1,0 +1,97 @@
+import { serviceFolder } from '../../../core/node/machine-folders';
+import { sideBySide } from '../../../rollout/rules/targets';
+import { DELIVERY_SECONDS, must } from '../commands';
+import { UNITS } from '../unit-host';
+import { assertNoneAway, Pool, Reached } from './pool';
+import { homeOf, PoolRequest } from './request';
+import { formerRecord } from './tenancy';
+
+/** Lists the addresses of machines that a destroy leaves as they are. */
+const WITHOUT_VARIABLE = 'BROKERS_WITHOUT';
+const LIMIT = { limitSeconds: DELIVERY_SECONDS };
+
+/** The part of a deployment that stays on a machine. */
+interface Staying {
+  /** Folders of services. */
+  readonly kept: readonly string[];
+  /** Groups that go on. Their former services must not come back with old data, so that gets another name. */
+  readonly groups: readonly string[];
+}
+
+/** Stops all other services of the deployment on a machine, and removes their units and files. */
+export async function removeServices(
+  pool: Pool,
+  { machine, login }: Reached,
+  { kept, groups }: Staying,
+): Promise<void> {
+  const { name, dataDirectory } = pool.settings;
+  const programs = serviceFolder('/opt/brokers', '');
+  // A service's folder of programs comes first and goes last, so an interrupted run is found again.
+  const script = `set -eu
+    cd ${programs} 2>/dev/null || exit 0
+    folders= units=
+    for folder in ${name}/*/*; do
+      case ' ${kept.join(' ')} ' in *" $folder "*) continue ;; esac
+      [ -d "$folder" ] || continue
+      folders="$folders $folder" unit=$(echo "$folder" | tr / .).service
+      [ ! -e "${UNITS}$unit" ] || units="$units $unit"
+    done
+    if [ -n "$units" ]; then
+      systemctl --quiet disable --now $units
+      systemctl reset-failed $units 2>/dev/null || :
+      (cd ${UNITS} && rm $units)
+      systemctl daemon-reload
+    fi
+    for folder in $folders; do
+      service=\${folder#*/} data=${dataDirectory}/$folder
+      host=\${service%/*}
+      docker rm --force --volumes "$(echo "$folder" | tr / .)" >/dev/null 2>&1 || :
+      if [ -d "$data" ]; then
+        case ' ${groups.join(' ')} ' in *" \${host%-*} "*)
+          aside=${dataDirectory}/${name}/$host.\${service#*/}.left-$(date -u +%Y%m%dT%H%M%SZ)
+          mv "$data" "$aside"
+          data=$aside ;;
+        esac
+        echo "$service has ended, and its data is in $data"
+      fi
+      rm -rf "${homeOf('')}$folder" "$folder"
+      rmdir "${homeOf(name)}/$host" "${name}/$host" "${dataDirectory}/${name}/$host" 2>/dev/null || :
+    done`;
+  const told = await must(machine, script, `${login}: former services cannot be removed`, LIMIT);
+  for (const line of told.split('\n').filter(Boolean)) pool.io.print(`${login}: ${line}`);
+}
+
+/** Removes the rest of a deployment from a machine whose services are gone. */
+export async function vacate(pool: Pool, reached: Reached, deletesData: boolean): Promise<void> {
+  const { name, dataDirectory } = pool.settings;
+  const data = `${dataDirectory}/${name}`;
+  await pool.platform.release?.(reached);
+  const script = `rm -rf ${deletesData ? data : ''} ${serviceFolder('/opt/brokers', name)} && rm -rf ${homeOf(name)} || exit
+    rmdir ${data} /etc/brokers/services /opt/brokers/services /etc/brokers /opt/brokers 2>/dev/null || :`;
+  await must(reached.machine, script, `${reached.login}: the files of ${name} cannot be removed`, LIMIT);
+  pool.io.print(`${reached.login}: ${name} is removed${deletesData ? ', and its data is deleted' : ''}`);
+}
+
+/**
+ * Removes the deployment of `state` from all its machines.
+ * @throws AgentError for a machine that takes no commands; nothing is removed then
+ */
+export async function removePool(pool: Pool, { deletesData }: PoolRequest, state: string): Promise<void> {
+  const without = (process.env[WITHOUT_VARIABLE] ?? '').split(',');
+  const known = [...((await formerRecord(pool, state))?.machines ?? []), ...pool.settings.machines];
+  const machines = [...new Map(known.map((each) => [each.address, each])).values()];
+  const { reached, away } = await pool.survey(machines);
+  assertNoneAway(
+    away.filter(({ address }) => !without.includes(address)),
+    `Nothing is removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${away.map(({ address }) => address).join()}`,
+  );
+  await sideBySide(reached, async (each) => {
+    const tenants = [each.own ?? [], each.others].flat();
+    // The code may have another name by now.
+    const own = tenants.find(({ owner }) => owner === state);
+    if (own === undefined) return;
+    const deployed = new Pool({ ...(own.record ?? pool.settings), name: own.name }, pool.platform, pool.io);
+    await removeServices(deployed, each, { kept: [], groups: [] });
+    await vacate(deployed, { ...each, own, others: tenants.filter((other) => other !== own) }, deletesData);
+  });
+}

@@ -1,0 +1,102 @@
+/** Describes a pool: machines that the hosts of several groups share. */
+import { PortSpec } from '../../../core/model/service';
+import { serviceFolder } from '../../../core/node/machine-folders';
+import { Copy } from '../../../rollout/agent/copies';
+import { DeclaredGroup, DeclaredHost } from '../../../rollout/agent/request';
+import { MachineAgentService } from '../machine';
+
+/** A machine of a pool. */
+export interface PoolMachine {
+  /** The IPv4 address of all hosts on it. */
+  readonly address: string;
+  /** Tells its platform the way there. */
+  readonly login: string;
+}
+
+/** One service of a host in a pool. */
+export interface PooledService extends MachineAgentService {
+  readonly folder: string;
+  readonly container: string;
+  /** Text of its unit. */
+  readonly unit: string;
+  /** All that it listens on. A port without an audience is for its own host. */
+  readonly ports: readonly (Omit<PortSpec, 'audience'> & Partial<Pick<PortSpec, 'audience'>>)[];
+}
+
+/** A host in a pool. */
+export interface PooledHost extends DeclaredHost {
+  readonly services: readonly PooledService[];
+  /** Files that its units need on the machine. */
+  readonly files: readonly Copy[];
+  readonly memoryMiB: number;
+  readonly hasData: boolean;
+}
+
+/** A group in a pool. */
+export interface PooledGroup extends DeclaredGroup<PooledHost> {
+  readonly floatingAddress?: string;
+}
+
+/** The settings of a pool that all its requests have. */
+export interface PoolSettings {
+  /** Names the deployment on its machines. */
+  readonly name: string;
+  readonly stack: string;
+  readonly machines: readonly PoolMachine[];
+  readonly dataDirectory: string;
+  /** Tells this pool's notes from those of others on the computer that deploys. */
+  readonly key: string;
+}
+
+/** The request of a group in a pool. `access` has what its platform needs to reach machines. */
+export interface GroupRequest<Access = unknown> extends PooledGroup {
+  readonly pool: PoolSettings;
+  readonly access: Access;
+}
+
+/** The request of the pool itself. Its groups lack files, scripts, secrets and units. */
+export interface PoolRequest<Access = unknown> extends Pick<
+  GroupRequest<Access>,
+  'name' | 'pool' | 'access'
+> {
+  readonly groups: readonly PooledGroup[];
+  readonly deletesData: boolean;
+  /** The label of the system's updates, and the text of `host-update`. */
+  readonly updates?: { readonly label: string; readonly script: string };
+}
+
+/** Tells what a deployment has on all its machines. Each of them keeps a copy. */
+export interface DeploymentRecord extends PoolSettings, Pick<PoolRequest, 'groups'> {
+  /** Grows with each record, so that the newest copy is known. */
+  readonly serial: number;
+}
+
+/** Returns the folder with the record and the configuration of the deployment `name`. */
+export function homeOf(name: string): string {
+  return serviceFolder('/etc/brokers', name);
+}
+
+/** Lists the hosts of `groups` on the machine with `address`. */
+export function hostsAt(groups: readonly PooledGroup[], address: string): readonly PooledHost[] {
+  return groups.flatMap(({ hosts }) => hosts.filter((host) => host.address === address));
+}
+
+/** Lists the services of `groups` on the machine with `address`. */
+export function servicesAt(groups: readonly PooledGroup[], address: string): readonly PooledService[] {
+  return hostsAt(groups, address).flatMap(({ services }) => services);
+}
+
+/** Words a port or a range, e.g. `5672`, `35672-35682` or `VRRP`. */
+export function portText({ protocol, from, to }: Ports): string {
+  if (protocol === 'vrrp') return 'VRRP';
+  return `${from}${to === from ? '' : `-${to}`}${protocol === 'udp' ? '/udp' : ''}`;
+}
+
+/** Tells whether two programs cannot both listen. VRRP has no ports. */
+export function overlap(one: Ports, other: Ports): boolean {
+  return (
+    one.protocol === other.protocol && one.protocol !== 'vrrp' && one.from <= other.to && other.from <= one.to
+  );
+}
+
+type Ports = Pick<PortSpec, 'protocol' | 'from' | 'to'>;

@@ -1,0 +1,74 @@
+import { SCRIPTS_DIRECTORY } from '../../../core/model/service';
+import { HOSTS_PATH } from '../../../core/node/bundle';
+import { serviceFolder } from '../../../core/node/machine-folders';
+import { Copy } from '../../../rollout/agent/copies';
+import { ContainerHost } from '../../../rollout/agent/group-control';
+import { deliver, DELIVERY_SECONDS } from '../commands';
+import { IMachine } from '../machine';
+import { MachineService } from '../machine-service';
+import { unitChanges } from '../unit-changes';
+import { MachineDifference, UnitHost, unitPath } from '../unit-host';
+import { PooledHost, PooledService } from './request';
+
+/** Presents a host of a pool to the rules of the roll-out. */
+export function sharedHost(machine: IMachine, host: PooledHost): ContainerHost {
+  const shared = new SharedHost(machine, host);
+  return { name: host.name, services: host.services.map((service) => new MachineService(shared, service)) };
+}
+
+/** A host that has only its units and their folders. The pool has brought engine and images. */
+class SharedHost extends UnitHost {
+  public constructor(
+    machine: IMachine,
+    private readonly host: PooledHost,
+  ) {
+    super(machine);
+  }
+
+  protected async compareNow(): Promise<MachineDifference> {
+    const { services, files } = this.host;
+    const paths = await this.differing([...files, ...services.map(unitOf), ...services.flatMap(namesOf)]);
+    const differs = ({ to }: Copy): boolean => paths.includes(to);
+    if (files.some(differs)) await deliver(this.machine, files.filter(differs));
+    const changes = services.map(async (service) => {
+      const unit = unitOf(service);
+      const before = differs(unit) ? await this.textOf(unit.to) : unit.text;
+      if (before !== '' && namesOf(service).some(differs)) await this.tellNames(service);
+      const changed = unitChanges(before, unit.text, service.settings);
+      if (differs(unit) && changed.length === 0) {
+        await deliver(this.machine, [unit]);
+        await this.require('systemctl daemon-reload', 'systemd does not read its units');
+      }
+      return [service.name, changed] as const;
+    });
+    return { settings: new Map(await Promise.all(changes)) };
+  }
+
+  protected async renewStopped(container: string, copies: readonly Copy[]): Promise<void> {
+    const units = this.host.services.filter((service) => service.container === container).map(unitOf);
+    await deliver(this.machine, [...copies, ...units]);
+    // `enable` makes systemd read the unit again.
+    await this.require(
+      `systemctl --quiet enable ${container}.service && systemctl start ${container}.service`,
+      'the service cannot be started',
+      DELIVERY_SECONDS,
+    );
+  }
+
+  /** Writes the addresses of the other hosts at once, since one that has moved cannot serve before. */
+  private async tellNames(service: PooledService): Promise<void> {
+    await deliver(this.machine, namesOf(service));
+    // A container that is down reads them at its start.
+    await this.machine.exec(`docker exec ${service.container} ${SCRIPTS_DIRECTORY}/install-files`);
+  }
+}
+
+function unitOf({ container, unit }: PooledService): Copy {
+  return { to: unitPath(container), text: unit, mode: 0o644 };
+}
+
+function namesOf({ files, folder }: PooledService): readonly Copy[] {
+  return files
+    .filter(({ deliveredTo }) => deliveredTo === HOSTS_PATH)
+    .map(({ text }) => ({ to: serviceFolder(HOSTS_PATH, folder), text, mode: 0o644 }));
+}

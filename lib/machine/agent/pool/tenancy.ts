@@ -1,0 +1,104 @@
+/** Keeps on each machine who owns a deployment, and what it has. */
+import { shellWord } from '../../../core/node/container-options';
+import { sideBySide } from '../../../rollout/rules/targets';
+import { must } from '../commands';
+import { STEPS } from './due';
+import { Pool, Reached } from './pool';
+import { DeploymentRecord, homeOf, PoolMachine, PoolRequest } from './request';
+
+/** Tells why a deploy must not go on. */
+export interface Objection {
+  /** Login of the machine. */
+  readonly machine: string;
+  readonly text: string;
+  readonly cure: string;
+}
+
+/**
+ * Finds the newest record of the deployment.
+ * @param state id of the state. Without one, any owner's record counts
+ * @param first the machines of the state's first deploy, which are asked when no declared one has a record
+ */
+export async function formerRecord(
+  pool: Pool,
+  state: string | undefined,
+  first: readonly PoolMachine[] = [],
+): Promise<DeploymentRecord | undefined> {
+  const newestOf = async (machines?: readonly PoolMachine[]): Promise<DeploymentRecord | undefined> =>
+    (await pool.survey(machines)).reached
+      .flatMap(({ own }) =>
+        own?.record !== undefined && own.owner === (state ?? own.owner) ? [own.record] : [],
+      )
+      .sort((one, other) => other.serial - one.serial)[0];
+  return (await newestOf()) ?? newestOf(first);
+}
+
+/** Objects where the deployment is another state's, or its services would lose sight of their data. */
+export async function tenancyObjections(
+  { settings: { name, dataDirectory } }: Pool,
+  { login, machine, own, others }: Reached,
+  state: string | undefined,
+): Promise<readonly Objection[]> {
+  const objection = (text: string, cure: string): Objection[] => [{ machine: login, text, cure }];
+  if (own !== undefined && own.owner !== (state ?? own.owner)) {
+    return objection(
+      `another state has deployed ${name} here`,
+      'deploy from there, or give this platform another name. After a lost state, run npx cdktf-brokers adopt',
+    );
+  }
+  const renamed = others.find(({ owner }) => owner === state);
+  if (renamed !== undefined)
+    return objection(
+      `this deployment has the name ${renamed.name} here`,
+      `set name: '${renamed.name}' again`,
+    );
+  const before = own?.record?.dataDirectory ?? dataDirectory;
+  if (before === dataDirectory) return [];
+  const { code } = await machine.exec(`[ ${shellWord(`${before}/${name}`)} -ef ${dataDirectory}/${name} ]`);
+  if (code === 0) return [];
+  return objection(
+    `the data is in ${before}, not in ${dataDirectory}`,
+    `set dataDirectory: '${before}' again`,
+  );
+}
+
+/** Marks the deployment as that of `state` on a machine that lacks it. That machine counts as up to date. */
+export async function claim(
+  pool: Pool,
+  { updates }: PoolRequest,
+  reached: Reached,
+  state: string,
+): Promise<void> {
+  if (reached.own !== undefined) return;
+  const { name, dataDirectory } = pool.settings;
+  // A user of the machine may have the number of a container's user.
+  const command = `mkdir -p -m 700 ${homeOf(name)} ${dataDirectory}/${name} && ln -s ${state} ${homeOf(name)}/state.owner`;
+  await must(reached.machine, command, `${reached.login} cannot be claimed`);
+  if (updates !== undefined) await pool.mark(reached, STEPS.update, updates.label);
+}
+
+/** Writes the record to all declared machines that answer. Roll-outs begin only after that. */
+export async function writeRecord(
+  pool: Pool,
+  { groups }: PoolRequest,
+  former: DeploymentRecord | undefined,
+): Promise<void> {
+  const numbered = (serial: number): string =>
+    JSON.stringify({ ...pool.settings, groups, serial } satisfies DeploymentRecord);
+  const { serial = 0 } = former ?? {};
+  const input = numbered(numbered(serial) === JSON.stringify(former) ? serial : serial + 1);
+  const path = `${homeOf(pool.settings.name)}/deployment.json`;
+  const { reached } = await pool.survey();
+  await sideBySide(
+    reached.filter(({ own }) => JSON.stringify(own?.record) !== input),
+    ({ machine, login }) =>
+      must(
+        machine,
+        `cat >${path}.new && sync ${path}.new && mv ${path}.new ${path}`,
+        `${login} takes no record`,
+        {
+          input,
+        },
+      ),
+  );
+}

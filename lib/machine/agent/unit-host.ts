@@ -1,0 +1,89 @@
+import { NeededImage } from '../../core/model/image-needs';
+import { defined } from '../../core/model/options';
+import { shellWord } from '../../core/node/container-options';
+import { sumOf } from '../../rollout/agent/checksums';
+import { Copy } from '../../rollout/agent/copies';
+import { Turns } from '../../rollout/agent/turns';
+import { DELIVERY_SECONDS, must } from './commands';
+import { IMachine } from './machine';
+
+export const UNITS = '/etc/systemd/system/';
+export const unitPath = (container: string): string => `${UNITS}${container}.service`;
+
+/** Traits of a machine that differ from what is declared, and whose change stops containers. */
+export interface MachineDifference {
+  /** Names of the differing container settings by service, e.g. `image` or `memoryMiB`. */
+  readonly settings: ReadonlyMap<string, readonly string[]>;
+}
+
+/** A host whose services are units of systemd. Only one that owns its machine has the optional steps. */
+export abstract class UnitHost {
+  private difference: Promise<MachineDifference> | undefined;
+  /** Services are made in turns: they share the machine. */
+  private readonly turns = new Turns();
+
+  protected constructor(public readonly machine: IMachine) {}
+
+  public prepare?(): Promise<void>;
+  public checkImage?(image: NeededImage): Promise<void>;
+  public note?(service: string, runs: boolean): void;
+  public introduce?(): Promise<void>;
+
+  /** Delivers the files that need no stop, and returns the remaining differences. Runs once. */
+  public compare(): Promise<MachineDifference> {
+    this.difference ??= this.compareNow();
+    return this.difference;
+  }
+
+  /**
+   * Stops a container, installs `copies` and its unit, and starts it.
+   * @throws AgentError when the start fails or the cloud refuses a change; tries to start the unit first
+   */
+  public renew(container: string, copies: readonly Copy[]): Promise<void> {
+    return this.turns.take(async () => {
+      await this.stop([container], 'the service does not stop');
+      try {
+        await this.renewStopped(container, copies);
+      } catch (error) {
+        await this.machine
+          .exec(`systemctl start ${shellWord(`${container}.service`)}`)
+          .catch(() => undefined);
+        throw error;
+      }
+    });
+  }
+
+  /** Runs a shell command. @throws AgentError with `failure` and its last line when it exits non-zero */
+  public require(command: string, failure: string, limitSeconds?: number, input?: string): Promise<string> {
+    return must(this.machine, command, failure, defined({ limitSeconds, input }));
+  }
+
+  protected abstract compareNow(): Promise<MachineDifference>;
+  protected abstract renewStopped(container: string, copies: readonly Copy[]): Promise<void>;
+
+  /** Stops `containers` together. Skips one that has no unit yet. */
+  protected async stop(containers: readonly string[], failure: string): Promise<void> {
+    const units = containers.map((name) => shellWord(`${name}.service`)).join(' ');
+    await this.require(
+      `cd ${UNITS} && ls ${units} 2>/dev/null | xargs -r systemctl stop`,
+      failure,
+      DELIVERY_SECONDS,
+    );
+  }
+
+  /** Lists the paths of the `files` that the machine lacks, or has with another text. */
+  protected async differing(files: readonly Pick<Copy, 'to' | 'text'>[]): Promise<readonly string[]> {
+    const paths = await must(
+      this.machine,
+      "sha256sum -c - 2>/dev/null | sed -n 's/: FAILED.*//p'",
+      'files of the machine cannot be compared',
+      { input: files.map(({ to, text }) => `${sumOf(to, text)}\n`).join('') },
+    );
+    return paths.split('\n').filter((line) => line !== '');
+  }
+
+  /** Reads the unit at `path`. A missing one is empty. */
+  protected textOf(path: string): Promise<string> {
+    return this.require(`cat ${shellWord(path)} 2>/dev/null || :`, 'the unit cannot be read');
+  }
+}

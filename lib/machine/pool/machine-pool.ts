@@ -1,0 +1,219 @@
+import { ITerraformDependable, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { isIPv4 } from 'node:net';
+import { withServices } from '../../compatibility/single-container';
+import { ISecurityGroup } from '../../core/connections/connections';
+import { AdvertisedAddresses } from '../../core/model/advertised-addresses';
+import { shortDigest } from '../../core/model/digest';
+import { ValidationError } from '../../core/model/errors';
+import { GroupSpec, HostSpec, SingleContainerGroup, volumesOf } from '../../core/model/host';
+import { ServiceSpec } from '../../core/model/service';
+import { assertServices } from '../../core/model/services';
+import { topologyDisks, topologyHost, TopologyHost } from '../../core/model/topology';
+import { describeValue } from '../../core/model/unresolved';
+import { DATA_DIRECTORY } from '../../core/node/machine-folders';
+import { nodeScript } from '../../core/node/script';
+import {
+  AddressRequest,
+  FloatingAddress,
+  IPlacedGroup,
+  IPlatform,
+  RoleAddressRequest,
+} from '../../core/platform';
+import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { unreachableSecrets } from '../../rollout/delivery/secrets';
+import { PoolMachine, PoolRequest, PoolSettings } from '../agent/pool/request';
+import { memoryProblems, portProblems, SIDECAR_PORTS } from './fit';
+import { PoolGroup } from './pool-group';
+import { assertPoolProps, MachinePoolProps } from './pool-props';
+import { PoolSteps } from './pool-steps';
+
+/** The parts in which the platforms of pools differ. Its functions are asked at synth, too. */
+export interface PoolProvision {
+  /** In a fixed order. */
+  readonly machines: readonly (PoolMachine & { readonly memoryMiB?: number })[];
+  readonly agent: AgentProgram;
+  readonly imageOf: (service: ServiceSpec) => string;
+  /** Makes the firewall around the hosts of a group. */
+  readonly firewallOf: (group: GroupSpec) => ISecurityGroup;
+  /** Tells the agent how to reach the machines. */
+  readonly access: () => unknown;
+  /** Adds to the request of the pool. */
+  readonly preparation: () => object;
+  /** Shows that addition in the plan. */
+  readonly shown: () => object;
+}
+
+/** Places groups on machines that they share, for a platform. Host n of a group runs on machine n. */
+export class MachinePool implements IPlatform {
+  public readonly advertisedAddresses = new AdvertisedAddresses();
+  public readonly steps: PoolSteps;
+  public readonly groups: PoolGroup[] = [];
+  private readonly settings: PoolSettings;
+  /** By the name of their group. */
+  private readonly floating = new Map<string, string>();
+
+  /** @throws ValidationError for bad input */
+  public constructor(
+    private readonly platform: Construct,
+    private readonly props: MachinePoolProps,
+    private readonly provision: PoolProvision,
+  ) {
+    const stack = TerraformStack.of(platform).node.id;
+    const { name = stack, dataDirectory = DATA_DIRECTORY, systemUpdates } = props;
+    assertPoolProps(platform, { ...props, name });
+    const machines = provision.machines.map(({ address, login }) => ({ address, login }));
+    const key = shortDigest([name, ...machines.map(({ address }) => address)].join(' '));
+    this.settings = { name, stack, machines, dataDirectory, key };
+    // No group has a capital in its name.
+    this.steps = new PoolSteps(platform, 'Machines', {
+      ...provision,
+      pool: this.settings,
+      request: () => this.request(),
+      systemUpdates,
+    });
+    platform.node.addValidation({ validate: () => this.problems() });
+  }
+
+  public reserveAddresses({
+    group,
+    count,
+    addresses,
+  }: AddressRequest | RoleAddressRequest): readonly string[] {
+    const all = this.settings.machines.map(({ address }) => address);
+    const refuse = (text: string): never => {
+      throw new ValidationError(this.platform, text);
+    };
+    const rule = `each host of ${group} needs a machine of its own`;
+    if (count > all.length)
+      refuse(`${rule}, got ${count} hosts on ${all.length}: add machines, or use fewer hosts`);
+    if (addresses === undefined) return all.slice(0, count);
+    if (addresses.length !== count)
+      refuse(
+        `addresses of ${group} must name one address a host, got ${addresses.length} for ${count} hosts`,
+      );
+    for (const [index, address] of addresses.entries()) {
+      if (!all.includes(address))
+        refuse(
+          `addresses of ${group} must be those of machines, got ${describeValue(address)}: use ${all.join(', ')}`,
+        );
+      if (addresses.indexOf(address) !== index) refuse(`${rule}, got ${address} twice: name another`);
+    }
+    return addresses;
+  }
+
+  public reserveFloatingAddress(group: string, address = ''): FloatingAddress {
+    const taken = [...this.settings.machines.map((each) => each.address), ...this.floating.values()];
+    if (!isIPv4(address) || taken.includes(address)) {
+      throw new ValidationError(
+        this.platform,
+        `floatingAddress of ${group} must be an IPv4 address that no machine or other pair has, got "${describeValue(address)}": ` +
+          "name a free one of the machines' network, or leave it out",
+      );
+    }
+    this.floating.set(group, address);
+    // The machine's own address has brought the route to its network.
+    return { address, prefixLength: 32 };
+  }
+
+  /** Goes by the name alone, so that another group moves no port. */
+  public sidecarPortOf(group: string): number {
+    const { first, blocks, size } = SIDECAR_PORTS;
+    const given = new Map(Object.entries(this.props.sidecarPorts ?? {})).get(group);
+    return given ?? first + size * (Number.parseInt(shortDigest(group), 16) % blocks);
+  }
+
+  public place(
+    given: () => GroupSpec | SingleContainerGroup,
+    after: readonly ITerraformDependable[] = [],
+  ): IPlacedGroup {
+    const { platform, provision, settings, steps } = this;
+    const spec = withServices(given);
+    const { name } = spec();
+    if (platform.node.tryFindChild(name) !== undefined)
+      throw new ValidationError(platform, `groups must have different names, got ${name} twice: rename one`);
+    this.admit(spec());
+    const group = new PoolGroup(platform, name, {
+      spec,
+      admit: (changed) => {
+        this.admit(changed);
+      },
+      after: [steps.prepare, ...after],
+      pool: settings,
+      home: { ...settings, imageOf: provision.imageOf },
+      access: provision.access,
+      agent: provision.agent,
+      state: steps.state,
+      firewall: provision.firewallOf(spec()),
+      floatingAddress: this.floating.get(name),
+    });
+    steps.update?.addDependency(group.ready);
+    this.groups.push(group);
+    return group;
+  }
+
+  /** Describes all hosts for a picture, each in the area of its machine's address. */
+  public describeHosts(areaOf: (address: string) => string): readonly TopologyHost[] {
+    return this.groups.flatMap(({ node, spec: { name, hosts } }) =>
+      hosts.map((host) =>
+        topologyHost(host, {
+          group: { id: node.path, name },
+          area: areaOf(host.address),
+          disks: topologyDisks(host, () => 'folder'),
+        }),
+      ),
+    );
+  }
+
+  private admit(spec: GroupSpec): void {
+    const { name, hosts } = spec;
+    assertServices(this.platform, spec);
+    this.reserveAddresses({
+      group: name,
+      kinds: [],
+      count: hosts.length,
+      addresses: hosts.map(({ address }) => address),
+    });
+    // An image may need a resource, which cannot be added at synth.
+    for (const service of hosts.flatMap(({ services }) => services)) this.provision.imageOf(service);
+    const shared = hosts.flatMap(volumesOf).find((volume) => volume.shared === true);
+    if (shared === undefined) return;
+    throw new ValidationError(
+      this.platform,
+      `a folder belongs to one machine, got volume ${shared.name}, which the hosts of ${name} share: let each keep its own data`,
+    );
+  }
+
+  private problems(): string[] {
+    const hosts = this.groups.flatMap(({ spec }) => spec.hosts);
+    this.advertisedAddresses.assertHosts(
+      this.platform,
+      hosts.map(({ name }) => name),
+    );
+    const on = (address: string): HostSpec[] => hosts.filter((host) => host.address === address);
+    const names = this.groups.map(({ spec }) => spec.name);
+    return [
+      ...unreachableSecrets(hosts),
+      ...Object.keys(this.props.sidecarPorts ?? {})
+        .filter((group) => !names.includes(group))
+        .map((group) => `sidecarPorts must name groups, got ${group}: use ${names.join(', ')}`),
+      ...this.provision.machines.flatMap(({ address, memoryMiB }) => [
+        ...portProblems(address, on(address)),
+        ...memoryProblems(address, on(address), memoryMiB),
+      ]),
+    ];
+  }
+
+  private request(): PoolRequest {
+    const { removalPolicy, systemUpdates: label } = this.props;
+    return {
+      name: `Machines-${this.settings.key}`,
+      pool: this.settings,
+      access: this.provision.access(),
+      groups: this.groups.map((group) => group.outline()),
+      deletesData: removalPolicy === 'delete',
+      ...(label === undefined ? {} : { updates: { label, script: nodeScript('host-update').text } }),
+      ...this.provision.preparation(),
+    };
+  }
+}

@@ -1,0 +1,131 @@
+import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
+import { Construct } from 'constructs';
+import { Connections, ISecurityGroup } from '../../core/connections/connections';
+import { Port } from '../../core/connections/port';
+import { GroupSpec, portsOf, secretsOf } from '../../core/model/host';
+import { defined } from '../../core/model/options';
+import { distinctPorts } from '../../core/model/ports';
+import { PortSpec } from '../../core/model/service';
+import { IPlacedGroup } from '../../core/platform';
+import { dependsOn } from '../../core/terraform/dependencies';
+import { dependAtSynth } from '../../core/terraform/late-dependencies';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { declaredGroup } from '../../rollout/delivery/declared-group';
+import { RequestFile } from '../../rollout/delivery/request-file';
+import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
+import { shownServices } from '../../rollout/delivery/shown-texts';
+import { GroupRequest, PooledGroup, PoolSettings } from '../agent/pool/request';
+import { triggerWhileDue } from './due-trigger';
+import { pooledHost, pooledSettings, ServiceHome } from './pooled-host';
+
+/** Settings that a `PoolGroup` gets from its pool. */
+export interface PoolGroupProps {
+  readonly spec: () => GroupSpec;
+  /** Checks services that changed after the group was placed. */
+  readonly admit: (spec: GroupSpec) => void;
+  readonly after: readonly ITerraformDependable[];
+  readonly pool: PoolSettings;
+  readonly home: ServiceHome;
+  /** Tells the agent how to reach the machines. Is asked at synth. */
+  readonly access: () => unknown;
+  readonly agent: AgentProgram;
+  /** Id of the state, a token. */
+  readonly state: string;
+  readonly firewall: ISecurityGroup;
+  readonly floatingAddress: string | undefined;
+}
+
+/** The hosts of one group on the machines of a pool. */
+export class PoolGroup extends Construct implements IPlacedGroup {
+  public readonly ready: TerraformData;
+  public readonly connections: Connections;
+  public readonly rollOut: TerraformData;
+  private readonly request: RequestFile;
+
+  public constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: PoolGroupProps,
+  ) {
+    super(scope, id);
+    const { spec, pool, home, access, agent, state, after } = props;
+    this.connections = new Connections([props.firewall], () =>
+      this.portsFor('clients').map((port) => Port.of(port)),
+    );
+    for (const port of this.portsFor('group')) this.connections.allowInternally(Port.of(port), port.name);
+    this.request = new RequestFile(this, 'request', spec, (): GroupRequest => ({
+      ...this.declared(),
+      pool,
+      access: access(),
+    }));
+    const secrets = secretsDigest(this, 'secrets', () => secretsOf(spec().hosts));
+    const produce = (): object => ({
+      secrets: secrets.id,
+      work: triggerWhileDue(pool, [spec().name]),
+      hosts: Object.fromEntries(spec().hosts.map(({ name, address }) => [name, address])),
+      services: shownServices(spec().hosts, (host, service) => ({
+        container: { ...pooledSettings(home, host, service) },
+      })),
+    });
+    const variables = (rollOut: string): Record<string, string> =>
+      this.request.withValues({ BROKERS_STATE: state, BROKERS_ROLL_OUT: rollOut });
+    this.rollOut = new TerraformData(this, 'roll-out', {
+      triggersReplace: Lazy.anyValue({ produce }),
+      dependsOn: dependsOn(this, after),
+      provisioners: [agent.onCreate('roll-out', variables('${self.id}'))],
+    });
+    new SecretConditions(this, 'secret-conditions', this.rollOut, () => secretsOf(spec().hosts));
+    // Terraform may record a resource before its provisioner ends. After a kill, this one is still missing.
+    this.ready = new TerraformData(this, 'hosts-serve', {
+      triggersReplace: this.rollOut.id,
+      provisioners: [agent.onCreate('resume', variables(this.rollOut.id))],
+    });
+  }
+
+  public get spec(): GroupSpec {
+    return this.props.spec();
+  }
+
+  public comeAfter(wayIn: ITerraformDependable): void {
+    if (wayIn instanceof TerraformResource) dependAtSynth(this.rollOut, () => [wayIn]);
+  }
+
+  public servicesChanged(): void {
+    this.props.admit(this.spec);
+  }
+
+  /** Describes the group without all that a roll-out delivers. */
+  public outline(): PooledGroup {
+    const { operator: _, backup: __, hosts, ...group } = this.declared();
+    return {
+      ...group,
+      hosts: hosts.map((host) => ({
+        ...host,
+        files: [],
+        services: host.services.map((service) => ({
+          ...service,
+          files: [],
+          scripts: [],
+          secrets: [],
+          unit: '',
+        })),
+      })),
+    };
+  }
+
+  private declared(): PooledGroup {
+    const {
+      request,
+      props: { home, floatingAddress },
+    } = this;
+    return {
+      ...declaredGroup(request, this.spec, (host) => pooledHost(request, home, host)),
+      ...defined({ floatingAddress }),
+    };
+  }
+
+  private portsFor(audience: PortSpec['audience']): readonly PortSpec[] {
+    return distinctPorts(this.spec.hosts.flatMap(portsOf)).filter((port) => port.audience === audience);
+  }
+}

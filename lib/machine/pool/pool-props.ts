@@ -1,0 +1,56 @@
+import { assertInteger } from '../../core/config/values';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { removalOf, RemovalPolicy } from '../../core/model/removal-policy';
+import { describeValue } from '../../core/model/unresolved';
+import { SIDECAR_PORTS } from './fit';
+
+/** Settings of every platform whose groups share machines. */
+export interface MachinePoolProps {
+  /**
+   * Names the deployment on its machines, and begins the names of its units and folders. It never changes.
+   * @default the id of the stack
+   */
+  readonly name?: string;
+  /** Folder of all data, on each machine. It never changes. @default '/var/lib/brokers/data' */
+  readonly dataDirectory?: string;
+  /** With `delete`, a destroy deletes the data too. No deploy does. @default 'retain' */
+  readonly removalPolicy?: RemovalPolicy;
+  /**
+   * A label for the state of system updates, e.g. `2026-12`. When it changes, one machine at a time installs
+   * the available updates and reboots, as soon as all groups on it allow that.
+   * @default nothing is installed
+   */
+  readonly systemUpdates?: string;
+  /**
+   * The first of four ports for the exporters and backups of a group, by its name.
+   * @default derived from the name, from 21000 to 24999
+   */
+  readonly sidecarPorts?: Readonly<Record<string, number>>;
+}
+
+const FORMS = {
+  name: [/^[A-Za-z0-9][\w-]{0,62}$/, 'at most 63 letters, digits, _ and -', 'messaging'],
+  dataDirectory: [/^(?:\/\w[\w.-]*)+$/, 'an absolute path of letters, digits and . _ -', '/data/brokers'],
+  systemUpdates: [/^\w[\w.-]*$/, 'letters, digits and . _ -', '2026-12'],
+} as const;
+
+/** @throws ValidationError for a value that a unit or a shell would not take as it is */
+export function assertPoolProps(subject: ErrorSubject, props: MachinePoolProps): void {
+  for (const [option, [form, rule, example]] of Object.entries(FORMS)) {
+    const value = props[option as keyof typeof FORMS];
+    if (value === undefined || form.test(value)) continue;
+    throw new ValidationError(
+      subject,
+      `${option} must be ${rule}, got "${describeValue(value)}": write e.g. ${example}`,
+    );
+  }
+  if (/^\/(?:(?:etc|opt)\/brokers|tmp|run|dev)(?:\/|$)/.test(props.dataDirectory ?? '')) {
+    throw new ValidationError(
+      subject,
+      `dataDirectory must outlast a reboot and a destroy, got ${props.dataDirectory ?? ''}: write e.g. /data/brokers`,
+    );
+  }
+  removalOf(subject, props);
+  for (const [group, port] of Object.entries(props.sidecarPorts ?? {}))
+    assertInteger(subject, `sidecarPorts.${group}`, port, 1024, 65_536 - SIDECAR_PORTS.size);
+}

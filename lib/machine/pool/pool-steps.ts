@@ -1,0 +1,91 @@
+import { Fn, Lazy } from 'cdktf';
+import { Construct } from 'constructs';
+import { shortDigest } from '../../core/model/digest';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { RequestFile } from '../../rollout/delivery/request-file';
+import { STEPS } from '../agent/pool/due';
+import { hostsAt, PoolRequest, PoolSettings, portText, servicesAt } from '../agent/pool/request';
+import { triggerWhileDue } from './due-trigger';
+
+/** Settings of `PoolSteps`. Its functions are asked at synth. */
+export interface PoolStepsProps {
+  readonly pool: PoolSettings;
+  readonly agent: AgentProgram;
+  readonly request: () => PoolRequest;
+  /** Texts of the platform that a plan shows. A change of one prepares the machines again. */
+  readonly shown: () => object;
+  readonly systemUpdates: string | undefined;
+}
+
+/** The resources that run the agent for all machines of a pool. None needs a provider. */
+export class PoolSteps extends Construct {
+  /** Id of the state, a token. The machines keep it, and refuse any other state. */
+  public readonly state: string;
+  public readonly request: RequestFile<undefined>;
+  /** Removes the deployment in a destroy. Runs nothing at creation, so nothing taints it. */
+  public readonly removal: TerraformData;
+  /** Comes before all roll-outs. */
+  public readonly prepare: TerraformData;
+  /** Comes after all roll-outs. */
+  public readonly update: TerraformData | undefined;
+
+  public constructor(scope: Construct, id: string, props: PoolStepsProps) {
+    super(scope, id);
+    const { pool, agent, systemUpdates } = props;
+    const request = new RequestFile(this, 'request', () => undefined, props.request);
+    this.request = request;
+    const owner = new TerraformData(this, 'owner', {
+      input: pool.machines,
+      lifecycle: { ignoreChanges: ['input'] },
+    });
+    this.state = owner.id;
+    this.removal = new TerraformData(this, 'removal', {
+      input: this.state,
+      provisioners: [agent.onDestroy('remove', request.withoutValues({ BROKERS_STATE: '${self.input}' }))],
+    });
+    const first = Fn.jsonencode(owner.getStringAttribute('input'));
+    this.prepare = new TerraformData(this, 'prepare', {
+      triggersReplace: Lazy.anyValue({
+        produce: () => ({ ...shownPool(props.request()), ...props.shown() }),
+      }),
+      dependsOn: [this.removal],
+      provisioners: [
+        agent.onCreate(
+          'prepare',
+          request.withoutValues({ BROKERS_STATE: this.state, BROKERS_FIRST_MACHINES: first }),
+        ),
+      ],
+    });
+    this.update =
+      systemUpdates === undefined
+        ? undefined
+        : new TerraformData(this, 'update', {
+            triggersReplace: { systemUpdates, work: triggerWhileDue(pool, [STEPS.update]) },
+            dependsOn: [this.prepare],
+            provisioners: [agent.onCreate('update', request.withoutValues())],
+          });
+  }
+}
+
+/** Shows what each machine gets. */
+function shownPool({ pool, groups }: PoolRequest): object {
+  const machines = pool.machines.map(({ address, login }) => {
+    const services = servicesAt(groups, address);
+    const shown = services.map(({ container, image, ports }): [string, string] => [
+      container,
+      [image.name, ...new Set(ports.map(portText))].join(' '),
+    ]);
+    const memoryMiB = hostsAt(groups, address).reduce((sum, host) => sum + host.memoryMiB, 0);
+    const commands = shortDigest(
+      JSON.stringify(services.map(({ operations, image }) => [operations, image.needs])),
+    );
+    return [address, { login, memoryMiB, services: Object.fromEntries(shown), commands }] as const;
+  });
+  return {
+    data: `${pool.dataDirectory}/${pool.name}`,
+    machines: Object.fromEntries(machines),
+    floatingAddresses: groups.flatMap(({ floatingAddress }) => floatingAddress ?? []),
+    work: triggerWhileDue(pool, [STEPS.prepare, ...groups.map(({ name }) => name)]),
+  };
+}

@@ -1,0 +1,80 @@
+import { HostSpec, volumesOf } from '../../core/model/host';
+import { needsOf } from '../../core/model/image-needs';
+import { ServiceSpec } from '../../core/model/service';
+import { UNPACK_PATH } from '../../core/node/bundle';
+import { containerSettings, ContainerSettings } from '../../core/node/container-options';
+import { serviceFolder } from '../../core/node/machine-folders';
+import { nodeScript } from '../../core/node/script';
+import { declaredService } from '../../rollout/delivery/declared-group';
+import { RequestFile } from '../../rollout/delivery/request-file';
+import { PooledHost, PooledService, PoolSettings } from '../agent/pool/request';
+import { renderContainerUnit } from '../boot/systemd';
+import { memoryOf } from '../machine-memory';
+
+/** Says how the services of a pool run. */
+export interface ServiceHome extends Pick<PoolSettings, 'name' | 'dataDirectory'> {
+  readonly imageOf: (service: ServiceSpec) => string;
+}
+
+/** Describes a host for the agent. Each service has a unit and folders by the names of deployment and host. */
+export function pooledHost(request: RequestFile, home: ServiceHome, host: HostSpec): PooledHost {
+  const containerOf = (service: ServiceSpec): string => `${home.name}.${host.name}.${service.name}`;
+  const services = host.services.map((service, index): PooledService => {
+    const [container, settings] = [containerOf(service), pooledSettings(home, host, service)];
+    const { kind, version } = service.software;
+    return {
+      ...declaredService(request, host, service, settings),
+      image: { name: settings.image, kind, needs: needsOf(service) },
+      folder: folderOf(home, host, service),
+      container,
+      ports: listeningPorts(service),
+      unit: renderContainerUnit({
+        name: container,
+        description: `${kind} ${version} of ${host.name}`,
+        settings,
+        labelled: true,
+        entryPoint: UNPACK_PATH,
+        after: host.services.slice(0, index).map((before) => `${containerOf(before)}.service`),
+        mounted: home.dataDirectory,
+        // An engine with SELinux would deny the container its folders.
+        options: ['--hostname', host.name, '--security-opt', 'label=disable'],
+      }),
+    };
+  });
+  const { text } = nodeScript('unpack');
+  return {
+    name: host.name,
+    address: host.address,
+    services,
+    files: services.map(({ folder }) => ({ to: serviceFolder(UNPACK_PATH, folder), text, mode: 0o755 })),
+    memoryMiB: memoryOf(host.services),
+    hasData: volumesOf(host).length > 0,
+  };
+}
+
+/** Returns the settings of a service's container. */
+export function pooledSettings(home: ServiceHome, host: HostSpec, service: ServiceSpec): ContainerSettings {
+  const folder = folderOf(home, host, service);
+  return containerSettings(
+    service,
+    home.imageOf(service),
+    Object.fromEntries([
+      ...['/etc/brokers', '/opt/brokers'].map((path) => [serviceFolder(path, folder), path] as const),
+      ...service.volumes.map(
+        ({ name, mountPath }) => [`${home.dataDirectory}/${folder}/${name}`, mountPath] as const,
+      ),
+    ]),
+  );
+}
+
+/** Lists all ports that a service takes on its machine. */
+export function listeningPorts({ ports, localPorts = [] }: ServiceSpec): PooledService['ports'] {
+  return [
+    ...ports,
+    ...localPorts.map((port) => ({ name: 'local', protocol: 'tcp', from: port, to: port }) as const),
+  ];
+}
+
+function folderOf({ name }: ServiceHome, host: HostSpec, service: ServiceSpec): string {
+  return `${name}/${host.name}/${service.name}`;
+}

@@ -1,0 +1,53 @@
+import { IGroupControl, RollOutIo } from './control';
+import { awaitGates, handOver } from './gates';
+import { brokenOf } from './order';
+import { awaitServing } from './readiness';
+import { settle } from './roll-out';
+import { ask, sideBySide, Target, targetsOf } from './targets';
+
+/** A host on a machine that several groups share. */
+export interface Resident {
+  readonly group: IGroupControl;
+  readonly host: string;
+}
+
+/**
+ * Runs `outage`, which stops and starts a machine, once each of its groups can do without it.
+ * No host hands over its work before all groups agree. Resolves when all serve again.
+ * @throws RollOutError when a host must not stop, or does not come back
+ */
+export async function withoutMachine(
+  residents: readonly Resident[],
+  io: RollOutIo,
+  outage: () => Promise<void>,
+): Promise<void> {
+  const parts = await sideBySide(residents, async ({ group, host }) => {
+    const [run, all] = [{ group, io }, targetsOf(group)];
+    const own = all.filter((target) => target.host === host);
+    const broken = await brokenOf(run, own);
+    const serves = (target: Target): boolean => !broken.includes(target);
+    const others = all.filter((target) => target.host !== host);
+    return { run, all, own, serves, gates: () => awaitGates(run, others, host, own, serves) };
+  });
+  await sideBySide(parts, ({ gates }) => gates());
+  // One group may have waited long, and the answers of the others may be stale.
+  if (parts.length > 1) await sideBySide(parts, ({ gates }) => gates());
+  const drained: Target[] = [];
+  try {
+    await sideBySide(parts, async ({ run, own, serves }) => {
+      for (const target of own) {
+        await handOver(run, target, serves(target));
+        drained.push(target);
+      }
+    });
+  } catch (error) {
+    // Only a restart takes a hand-over back.
+    await Promise.allSettled(drained.map((target) => ask(target, (service) => service.restart())));
+    throw error;
+  }
+  await outage();
+  await sideBySide(parts, async ({ run, all }) => {
+    await awaitServing(run, all, true);
+    await settle(run);
+  });
+}
