@@ -23,6 +23,9 @@ export {
 export { DockerPlatform } from './docker/docker-platform';
 export type { DockerPlatformProps } from './docker/docker-platform-props';
 export type { IPublishable, PublishedPorts } from './docker/publications';
+export type { MachinePoolProps } from './machine/pool/pool-props';
+export { SshPlatform } from './ssh/ssh-platform';
+export type { SshMachineOptions, SshPlatformProps } from './ssh/ssh-platform-props';
 export { type IImageSource, type ImageName, type ImageNames, Images } from './core/images';
 export {
   AdvertisedAddresses,

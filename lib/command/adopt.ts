@@ -3,7 +3,13 @@ import { randomUUID } from 'node:crypto';
 import { STATE_LABEL } from '../docker/agent/labels';
 import { AgentGroup } from '../docker/agent/request';
 import { DockerCommand } from '../rollout/agent/docker-command';
-import { askAgent, GroupAgent, isRollOut, provisionersOf } from '../rollout/status/stack-agents';
+import {
+  askAgent,
+  GroupAgent,
+  isRollOut,
+  machineAgents,
+  provisionersOf,
+} from '../rollout/status/stack-agents';
 import { resourcesIn, StackResource } from '../rollout/status/stack-resources';
 import { confirm } from './confirm';
 import { generatedSecretsOf, valuesOf } from './generated-secrets';
@@ -51,6 +57,8 @@ export function adoptCommand(): Command {
           .map((each) => networkOf(each, agents)),
       );
       for (const { owner, ownerId } of networks) state.setId(owner, ownerId);
+      for (const agent of machineAgents(stack.directory))
+        state.setId(agent.owner, String(await askAgent(agent, { command: 'owner' })));
       await state.push();
       for (const { address, id } of networks)
         if (!state.has(address)) await terraform.run(['import', address, id]);

@@ -8,6 +8,7 @@ import { alertsCommand } from './alerts';
 import { backupCommand } from './backup';
 import { bundleCommand } from './bundle';
 import { certificatesCommand } from './certificates';
+import { checkCommand } from './check';
 import { cliCommand } from './cli';
 import { connectCommand } from './connect';
 import { drillCommand } from './drill';
@@ -15,6 +16,7 @@ import { exportMonitoringCommand } from './export-monitoring';
 import { imagesCommand } from './images';
 import { initCommand } from './init';
 import { logsCommand } from './logs';
+import { rebootCommand } from './reboot';
 import { repairCommand } from './repair';
 import { restartCommand } from './restart';
 import { restoreCommand } from './restore';
@@ -35,12 +37,14 @@ const program = new Command('cdktf-brokers')
   .exitOverride();
 for (const each of [
   initCommand(),
+  checkCommand(),
   statusCommand(),
   alertsCommand(),
   logsCommand(),
   cliCommand(),
   connectCommand(),
   restartCommand(),
+  rebootCommand(),
   switchOverCommand(),
   drillCommand(),
   repairCommand(),

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { GroupAgent, groupAgents } from '../rollout/status/stack-agents';
+import { GroupAgent, groupAgents, MachineAgent, machineAgents } from '../rollout/status/stack-agents';
 import { known, unknown, UsageError } from './usage';
 
 /** A synthesised stack. */
@@ -65,6 +65,13 @@ export class Project {
     const agents = groupAgents(directory);
     if (agents.length === 0) throw new Error(`stack ${name} has no hosts that a deploy reaches`);
     return agents;
+  }
+
+  /** Lists the sets of machines that the groups of a stack share. @throws Error when it has none */
+  public pools({ name, directory }: Stack): readonly MachineAgent[] {
+    const agents = machineAgents(directory);
+    if (agents.length > 0) return agents;
+    throw new Error(`stack ${name} has no machines that groups share, such as those of an SshPlatform`);
   }
 
   /**

@@ -43,11 +43,28 @@ export function groupAgents(directory: string): readonly GroupAgent[] {
   });
 }
 
-/** Lists an agent for each set of machines that groups share. Its variables are templates of Terraform. */
-export function machineAgents(directory: string): readonly AgentCall[] {
-  return provisionersIn(directory)
-    .filter(({ command }) => command.endsWith(' prepare'))
-    .map((call) => ({ ...call, command: call.command.replace(/prepare$/, 'tend'), directory }));
+/** The agent of a set of machines that groups share. */
+export interface MachineAgent extends AgentCall {
+  readonly addresses: readonly string[];
+  /** Name of the `terraform_data` whose id the machines know their state by. */
+  readonly owner: string;
+}
+
+export function machineAgents(directory: string): readonly MachineAgent[] {
+  return provisionersIn(directory).flatMap(({ command, environment = {} }) => {
+    const { [REQUEST_VARIABLE]: path, BROKERS_STATE: state = '' } = environment;
+    if (!command.endsWith(' prepare') || path === undefined) return [];
+    const { pool } = JSON.parse(readFileSync(join(directory, path), 'utf8')) as {
+      readonly pool: { readonly machines: readonly { readonly address: string }[] };
+    };
+    return {
+      command: command.replace(/prepare$/, 'tend'),
+      environment: { [REQUEST_VARIABLE]: path },
+      directory,
+      addresses: pool.machines.map(({ address }) => address),
+      owner: state.split('.')[1] ?? '',
+    };
+  });
 }
 
 /** Lists the calls that tell the status of published ports. */

@@ -1,0 +1,43 @@
+/** One row of the check's table. */
+export interface Finding {
+  /** Login of the machine. */
+  readonly machine: string;
+  readonly topic: string;
+  readonly verdict: 'ok' | 'warning' | 'FAILED';
+  readonly text: string;
+  /** Is there unless all is well. */
+  readonly cure?: string;
+}
+
+/** A finding before it has a machine and a topic. */
+export type Verdict = Pick<Finding, 'verdict' | 'text' | 'cure'>;
+
+export const ok = (text: string): Verdict => ({ verdict: 'ok', text });
+export const warning = (text: string, cure: string): Verdict => ({ verdict: 'warning', text, cure });
+export const failure = (text: string, cure: string): Verdict => ({ verdict: 'FAILED', text, cure });
+
+export function hasFailed({ verdict }: Verdict): boolean {
+  return verdict === 'FAILED';
+}
+
+/** Formats findings by topic, each with its cure below. One that all `machines` share takes one row. */
+export function tableOf(findings: readonly Finding[], machines: number): string {
+  const topics = [...new Set(findings.map(({ topic }) => topic))];
+  const keyOf = ({ topic, verdict, text, cure }: Finding): string => [topic, verdict, text, cure].join('\n');
+  const rows = topics
+    .flatMap((topic) => findings.filter((finding) => finding.topic === topic))
+    .flatMap((finding) => {
+      const alike = findings.filter((other) => keyOf(other) === keyOf(finding));
+      if (machines < 2 || new Set(alike.map(({ machine }) => machine)).size < machines) return [finding];
+      return alike[0] === finding ? [{ ...finding, machine: 'all' }] : [];
+    })
+    .flatMap(({ topic, machine, verdict, text, cure }) => [
+      [topic, machine, verdict, text],
+      ...(cure === undefined ? [] : [['', '', '', `-> ${cure}`]]),
+    ]);
+  const table = [['CHECK', 'MACHINE', 'RESULT', 'FINDING'], ...rows];
+  const widths = [0, 1, 2].map((column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));
+  return table
+    .map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '))
+    .join('\n');
+}

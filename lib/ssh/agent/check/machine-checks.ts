@@ -1,0 +1,215 @@
+/** Judges one machine by what it has told. */
+import { hostsAt, overlap, PooledGroup, servicesAt } from '../../../machine/agent/pool/request';
+import { portsText } from '../firewall';
+import { SshRequest } from '../request';
+import { failure, Finding, hasFailed, ok, Verdict, warning } from './findings';
+import { Server } from './server';
+
+const KNOWN_FAMILIES = ['debian', 'ubuntu', 'rhel', 'centos', 'fedora'];
+/** Earlier engines block `clone3`, so programs of current images start no threads. */
+const LEAST_DOCKER = '20.10.10';
+/** Kafka and RocketMQ write segments of 1 GiB. An engine unpacks an image beside its archive. */
+const LEAST_MIB = { data: 2048, image: 1024, files: 32 };
+/** RocketMQ deletes messages early from here on. */
+const FULL_PERCENT = 85;
+const CLOCK_SECONDS = { warning: 1, failure: 30 };
+const LEAST_MAP_COUNT = 262_144;
+
+type Check = (server: Server, request: SshRequest, all: readonly Server[]) => readonly Verdict[];
+
+/** Lists the findings of a machine, at least one for each topic that every machine has. */
+export function machineFindings(
+  server: Server,
+  request: SshRequest,
+  all: readonly Server[],
+): readonly Finding[] {
+  const needs = { login, address, system, docker, ports, firewall, kernel, stacks };
+  const resources = { clock, memory, disk };
+  const found = (checks: Readonly<Record<string, Check>>): Finding[] =>
+    Object.entries(checks).flatMap(([topic, check]) =>
+      check(server, request, all).map((verdict) => ({ ...verdict, topic, machine: server.login })),
+    );
+  return [...found(needs), ...found(resources).map((finding) => mildUnlessGrowing(finding, server, request))];
+}
+
+/** Turns a failure into a warning on a machine that gets nothing new, since the deploy may be the cure. */
+export function mildUnlessGrowing(finding: Finding, server: Server, { groups }: SshRequest): Finding {
+  const grows =
+    server.missing.length > 0 ||
+    memoryOf(groups, server) > memoryOf(deployed(server), server) ||
+    servicesAt(groups, server.address).some(({ container }) => !server.units.includes(container));
+  return hasFailed(finding) && !grows ? { ...finding, verdict: 'warning' } : finding;
+}
+
+/** Lists the groups of this deployment as the machine knows them. */
+export function deployed({ own }: Server): readonly PooledGroup[] {
+  return own?.record?.groups ?? [];
+}
+
+function memoryOf(groups: readonly PooledGroup[], { address }: Server): number {
+  return hostsAt(groups, address).reduce((sum, { memoryMiB }) => sum + memoryMiB, 0);
+}
+
+function orElse(verdicts: readonly Verdict[], text: string): readonly Verdict[] {
+  return verdicts.length > 0 ? verdicts : [ok(text)];
+}
+
+const login: Check = (server, _, all) => {
+  const first = all.find(({ boot }) => boot === server.boot) ?? server;
+  if (first === server) return [ok('answers with its known host key, and grants root')];
+  return [failure(`is the same machine as ${first.login}`, 'name each machine once')];
+};
+
+const address: Check = ({ address: own, login: given, facts }, { groups }) => {
+  const has = [...facts.interfaces.keys()].filter((each) => !each.startsWith('127.'));
+  const names = groups
+    .flatMap(({ hosts }) => hosts)
+    .flatMap((host) =>
+      facts.names
+        .filter(([other, ...aliases]) => aliases.includes(host.name) && other !== host.address)
+        .map(([other = '']) =>
+          failure(
+            `/etc/hosts has ${other} for ${host.name}`,
+            `write ${host.address} there, or rename the group`,
+          ),
+        ),
+    );
+  if (has.includes(own) || facts.lacks.includes('ip')) return names;
+  const cure = `name the one that the others reach, e.g. { login: '${given}', address: '${has[0] ?? ''}' }`;
+  return [failure(`has not ${own}, but ${has.join(', ')}`, cure), ...names];
+};
+
+const system: Check = ({ facts: { system: name, families, architecture, lacks } }) => {
+  const text = `${name || 'a system without a name'} on ${architecture}`;
+  if (lacks.length > 0) return [failure(`${text} lacks ${lacks.join(', ')}`, 'install that')];
+  if (families.some((family) => KNOWN_FAMILIES.includes(family))) return [ok(text)];
+  return [
+    warning(
+      `${text} is not known, and has all that is needed`,
+      'run npx cdktf-brokers drill after the deploy',
+    ),
+  ];
+};
+
+const docker: Check = ({ facts, packages }) => {
+  const [version, client] = facts.docker;
+  if (version === undefined) {
+    if (packages.length > 0)
+      return [ok(`the deploy installs ${packages.join(', ')}, and then tries the images`)];
+    return [failure('is missing, and no package source of the machine offers it', 'install Docker Engine')];
+  }
+  if (version === 'silent') {
+    const cure = client?.startsWith('/usr/local/')
+      ? `ln -s ${client} /usr/bin/docker`
+      : 'systemctl enable --now docker. Podman and the snap do not do';
+    return [failure('docker.service does not answer /usr/bin/docker', cure)];
+  }
+  const isOld = version.localeCompare(LEAST_DOCKER, 'en', { numeric: true }) < 0;
+  return [
+    isOld
+      ? failure(`Docker ${version} is too old`, `install ${LEAST_DOCKER} or later`)
+      : ok(`Docker ${version}`),
+  ];
+};
+
+const ports: Check = ({ address: own, facts, others }, { groups, pool }) => {
+  const tenants = [pool.name, ...others.filter(({ record }) => record !== undefined).map(({ name }) => name)];
+  const foreign = facts.listeners.filter(
+    ({ holder }) => !tenants.some((name) => holder.startsWith(`container ${name}.`)),
+  );
+  // The services of another stack count while they are stopped, too.
+  const holders = [
+    ...foreign.map(({ protocol, port, holder }) => ({
+      holder: `the ${holder}`,
+      held: [{ protocol: protocol === 'udp' ? 'udp' : 'tcp', from: port, to: port } as const],
+    })),
+    ...others.flatMap(({ name, record }) =>
+      hostsAt(record?.groups ?? [], own).map((host) => ({
+        holder: `${host.name} of ${name}`,
+        held: host.services.flatMap((service) => service.ports),
+      })),
+    ),
+  ];
+  const texts = hostsAt(groups, own).flatMap(({ name, services }) => {
+    // Software takes any free port of a range.
+    const wanted = services.flatMap((service) => service.ports).filter(({ from, to }) => from === to);
+    return holders.flatMap(({ holder, held }) => {
+      const taken = wanted.filter((port) => held.some((each) => overlap(port, each)));
+      return taken.length === 0 ? [] : `${name} needs ${portsText(taken)}, which ${holder} has`;
+    });
+  });
+  return orElse(
+    [...new Set(texts)].map((text) => failure(text, 'end that, or choose other ports or other machines')),
+    'all are free',
+  );
+};
+
+const firewall: Check = ({ facts: { firewalls } }, { opensPorts }) => {
+  if (!opensPorts) return [];
+  if (firewalls.length > 0) return [ok(`the deploy adds rules to ${firewalls.join(' and ')}`)];
+  return [
+    warning('neither ufw nor firewalld is on, so no rule is added', 'turn one on, or leave out openPorts'),
+  ];
+};
+
+const kernel: Check = ({ facts: { kernel: has } }) => {
+  const settings = [
+    ...(has.maxMapCount < LEAST_MAP_COUNT ? ['vm.max_map_count=1048576'] : []),
+    ...(has.overcommit === 1 ? [] : ['vm.overcommit_memory=1']),
+  ];
+  if (settings.length === 0) return [];
+  return [warning('may refuse memory to a large server', `set ${settings.join(' and ')} in /etc/sysctl.d`)];
+};
+
+const stacks: Check = ({ others, address: own }) =>
+  others.flatMap(({ name, record }) => {
+    const hosts = hostsAt(record?.groups ?? [], own).map((host) => host.name);
+    return hosts.length === 0 ? [] : [ok(`${name} runs ${hosts.join(', ')} here`)];
+  });
+
+const clock: Check = ({ ahead }, _, all) => {
+  // This computer's clock decides between two machines.
+  const clocks = [...all.map((each) => each.ahead), ...(all.length === 2 ? [{ least: 0, most: 0 }] : [])];
+  const middle = clocks.sort((one, other) => one.least - other.least)[Math.floor(clocks.length / 2)] ?? ahead;
+  const off = Math.max(ahead.least - middle.most, middle.least - ahead.most);
+  const cure = 'timedatectl set-ntp true, or install chrony';
+  if (off > CLOCK_SECONDS.warning)
+    return [
+      (off > CLOCK_SECONDS.failure ? failure : warning)(`is ${Math.round(off)} s off the others`, cure),
+    ];
+  const fromHere = Math.max(ahead.least, -ahead.most);
+  if (fromHere > CLOCK_SECONDS.failure)
+    return [warning(`is ${Math.round(fromHere)} s off this computer`, cure)];
+  return [ok('agrees with the others')];
+};
+
+const memory: Check = (server, { groups }) => {
+  const { totalMiB, availableMiB } = server.facts.memory;
+  const own = memoryOf(groups, server);
+  const others = memoryOf(
+    server.others.flatMap(({ record }) => record?.groups ?? []),
+    server,
+  );
+  const text = `its hosts get ${own} of ${totalMiB} MiB${others === 0 ? '' : `, those of other stacks ${others}`}`;
+  const cure = 'use less memoryMiB, or other machines by addresses';
+  if (own + others > totalMiB) return [failure(text, cure)];
+  const isTight = own - memoryOf(deployed(server), server) > availableMiB;
+  return [isTight ? warning(`${text}, and only ${availableMiB} are available`, cure) : ok(text)];
+};
+
+const disk: Check = ({ facts: { disks }, missing, address: own }, { groups }) => {
+  const needs: Readonly<Record<string, number>> = {
+    data: hostsAt(groups, own).some(({ hasData }) => hasData) ? LEAST_MIB.data : 0,
+    images: missing.length * LEAST_MIB.image,
+    files: LEAST_MIB.files,
+  };
+  const troubles = disks.flatMap(({ use, freeMiB, percent, folder }) => {
+    const [needed = 0, cure] = [needs[use], use === 'data' ? 'make room, or set dataDirectory' : 'make room'];
+    if (freeMiB < needed) return failure(`${folder} has ${freeMiB} MiB free, and needs ${needed}`, cure);
+    return use === 'data' && percent >= FULL_PERCENT
+      ? warning(`the disk of ${folder} is ${percent} % full`, cure)
+      : [];
+  });
+  const { freeMiB = 0 } = disks.find(({ use }) => use === 'data') ?? {};
+  return orElse(troubles, `${Math.floor(freeMiB / 1024)} GiB are free for data`);
+};

@@ -1,0 +1,134 @@
+import { shellWord } from '../../../core/node/container-options';
+import { must } from '../../../machine/agent/commands';
+import { linesBy } from '../../../machine/agent/pool/pool';
+import { overlap, PooledGroup, servicesAt } from '../../../machine/agent/pool/request';
+import { sideBySide } from '../../../rollout/rules/targets';
+import { portsText } from '../firewall';
+import { OpenPort, SshRequest } from '../request';
+import { failure, Finding, hasFailed, ok, Verdict, warning } from './findings';
+import { deployed, mildUnlessGrowing } from './machine-checks';
+import { Server } from './server';
+
+const ANSWER_SECONDS = 4;
+/** A neighbour that has an address tells so at once. */
+const NEIGHBOUR_SECONDS = 1;
+/** The kernel takes a borrowed address away after this long, also when the agent is killed. */
+const BORROWED_SECONDS = 20;
+const WITHOUT = 'leave out floatingAddress, and give clients the addresses of both proxies';
+
+/** Tries the ways between machines with listeners that last for seconds. */
+export class NetworkCheck {
+  private readonly able: readonly Server[];
+  private readonly rules: readonly OpenPort[];
+
+  public constructor(
+    private readonly request: SshRequest,
+    private readonly servers: readonly Server[],
+  ) {
+    this.able = servers.filter(({ facts }) => facts.python !== '');
+    const indexOf = (address: string): number => this.able.findIndex((each) => each.address === address);
+    this.rules = request.rules
+      .filter(
+        ({ protocol, address, source }) =>
+          protocol !== 'udp' && indexOf(address) >= 0 && indexOf(source) >= 0,
+      )
+      // A firewall would take the other direction of VRRP for an answer.
+      .filter(({ protocol, address, source }) => protocol === 'tcp' || indexOf(source) < indexOf(address));
+  }
+
+  public async findings(): Promise<readonly Finding[]> {
+    const listening = await sideBySide(this.able, async (server) => {
+      const ports = this.rules.filter((rule) => rule.address === server.address && !this.isInUse(rule));
+      return { server, pid: Number(await this.probe(server, 'listen', ...ports.map(({ from }) => from))) };
+    });
+    try {
+      const ways = (await sideBySide(this.servers, (server) => this.waysFrom(server))).flat();
+      if (ways.some(hasFailed)) return ways;
+      return [...ways, ...(await sideBySide(this.request.groups, (group) => this.floating(group))).flat()];
+    } finally {
+      await sideBySide(listening, ({ server, pid }) =>
+        server.machine.exec(`! grep -qs 'cdktf-brokers asks' /proc/${pid}/cmdline || kill ${pid}`),
+      );
+    }
+  }
+
+  private async waysFrom(server: Server): Promise<readonly Finding[]> {
+    const found = (verdict: Verdict): Finding => ({ ...verdict, topic: 'network', machine: server.login });
+    if (!this.able.includes(server))
+      return [found(warning('is not tried without Python', 'install python3'))];
+    const own = this.rules.filter(({ source }) => source === server.address);
+    const targetOf = ({ address, from }: OpenPort): string => `${address}:${from}`;
+    const answers = linesBy(await this.probe(server, 'ask', ANSWER_SECONDS, ...own.map(targetOf)));
+    const closed = own.filter((rule) => {
+      const answer = answers(targetOf(rule)).flat()[0];
+      return answer !== 'open' && !(answer === 'refused' && this.isInUse(rule));
+    });
+    if (closed.length === 0) return [found(ok('reaches the others on all ports that it needs'))];
+    return this.able.flatMap((other) => {
+      const ports = closed.filter(({ address }) => address === other.address);
+      if (ports.length === 0) return [];
+      const cures = [
+        `open that in the firewalls on the way${this.request.opensPorts ? '' : ', or set openPorts: true'}`,
+        ...(ports.some(({ protocol }) => protocol === 'vrrp')
+          ? [`VRRP is IP protocol 112. Without it, ${WITHOUT}`]
+          : []),
+      ];
+      const finding = found(
+        failure(`does not reach ${portsText(ports)} of ${other.address}`, cures.join('. ')),
+      );
+      const ofTarget = mildUnlessGrowing(finding, other, this.request);
+      return hasFailed(ofTarget) ? ofTarget : mildUnlessGrowing(finding, server, this.request);
+    });
+  }
+
+  /** Checks that nobody has a new floating address, and that the network leads it to a machine. */
+  private async floating({ floatingAddress: floating, hosts }: PooledGroup): Promise<readonly Finding[]> {
+    if (floating === undefined) return [];
+    if (this.servers.flatMap(deployed).some(({ floatingAddress }) => floatingAddress === floating)) return [];
+    const isOwn = (address: string): boolean => hosts.some((host) => host.address === address);
+    const ways = this.rules.filter(({ protocol, address }) => protocol === 'tcp' && isOwn(address));
+    const way = ways.find(({ source }) => isOwn(source)) ?? ways[0];
+    const [holder, asker] = [way?.address, way?.source].map((own) =>
+      this.able.find(({ address }) => address === own),
+    );
+    if (way === undefined || holder === undefined || asker === undefined) return [];
+    const found = (verdict: Verdict): Finding[] => [{ ...verdict, topic: 'floating', machine: holder.login }];
+    const answers = async (seconds: number): Promise<boolean> => {
+      await asker.machine.exec(`ip neighbour flush to ${floating}`);
+      return !(await this.probe(asker, 'ask', seconds, `${floating}:${way.from}`)).includes('silent');
+    };
+    const isNeighbour = async (): Promise<boolean> =>
+      (await asker.machine.exec(`ip neighbour show to ${floating} nud reachable`)).stdout !== '';
+    if ((await answers(NEIGHBOUR_SECONDS)) || (await isNeighbour()))
+      return found(
+        failure(`a machine or a router answers for ${floating}`, `name a free address, or ${WITHOUT}`),
+      );
+    const borrowed = `${floating}/32 dev ${shellWord(holder.facts.interfaces.get(holder.address) ?? '')}`;
+    const lifetime = `valid_lft ${BORROWED_SECONDS} preferred_lft ${BORROWED_SECONDS}`;
+    await must(
+      holder.machine,
+      `ip address add ${borrowed} ${lifetime}`,
+      `${holder.login} cannot take ${floating}`,
+    );
+    const passes = await answers(ANSWER_SECONDS).finally(() =>
+      holder.machine.exec(`ip address del ${borrowed}`),
+    );
+    if (passes) return found(ok(`${floating} is free, and the network passes it`));
+    return found(
+      failure(`the network does not lead ${floating} here`, `name an address of this network, or ${WITHOUT}`),
+    );
+  }
+
+  /** Whether a service has the port already. Nothing else may listen there, even while that is down. */
+  private isInUse(rule: OpenPort): boolean {
+    return this.able
+      .filter(({ address }) => address === rule.address)
+      .flatMap((server) => servicesAt(deployed(server), rule.address))
+      .some(({ ports }) => ports.some((port) => overlap(port, rule)));
+  }
+
+  private probe({ machine, login, facts }: Server, ...words: readonly (string | number)[]): Promise<string> {
+    const command = [facts.python, '-I', '-c', this.request.scripts.probe, ...words.map(String)];
+    return must(machine, command.map(shellWord).join(' '), `${login} cannot try the network`);
+  }
+}

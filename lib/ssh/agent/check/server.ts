@@ -1,0 +1,105 @@
+import { CarriedImage } from '../../../images/wanted-image';
+import { DELIVERY_SECONDS, must, withWords } from '../../../machine/agent/commands';
+import { linesBy, Reached } from '../../../machine/agent/pool/pool';
+import { missingImages } from '../images';
+import { SshRequest } from '../request';
+
+/** Docker's names of processors, where those of the kernel differ. */
+const ARCHITECTURES: Readonly<Record<string, string>> = {
+  x86_64: 'amd64',
+  aarch64: 'arm64',
+  loongarch64: 'loong64',
+};
+
+/** The answer of `ssh-facts`. */
+export interface Facts {
+  readonly system: string;
+  /** Ids of the system, and of those that it is like. */
+  readonly families: readonly string[];
+  readonly architecture: string;
+  readonly lacks: readonly string[];
+  /** Path of Python, or an empty text. */
+  readonly python: string;
+  readonly memory: { readonly totalMiB: number; readonly availableMiB: number };
+  readonly kernel: { readonly maxMapCount: number; readonly overcommit: number };
+  /** Lines of `/etc/hosts` as words. */
+  readonly names: readonly (readonly string[])[];
+  /** The engine's version, or `silent` and the path of its client. Is empty without Docker. */
+  readonly docker: readonly string[];
+  readonly disks: readonly {
+    readonly use: string;
+    readonly freeMiB: number;
+    readonly percent: number;
+    readonly folder: string;
+  }[];
+  /** Names of interfaces by their addresses. */
+  readonly interfaces: ReadonlyMap<string, string>;
+  readonly listeners: readonly {
+    readonly protocol: string;
+    readonly port: number;
+    readonly holder: string;
+  }[];
+  /** Those of ufw and firewalld that are on. */
+  readonly firewalls: readonly string[];
+}
+
+/** A machine with all that the check has asked it. */
+export interface Server extends Reached {
+  readonly facts: Facts;
+  /** Seconds by which its clock is ahead of this computer's, at least and at most. */
+  readonly ahead: { readonly least: number; readonly most: number };
+  readonly missing: readonly CarriedImage[];
+  /** Packages that would give it Docker, if it has none. */
+  readonly packages: readonly string[];
+}
+
+/** Asks a machine. Changes nothing. */
+export async function examine(request: SshRequest, reached: Reached): Promise<Server> {
+  const { machine, login } = reached;
+  const { scripts, pool } = request;
+  const ask = (command: string): Promise<string> =>
+    must(machine, command, `${login} cannot be checked`, { limitSeconds: DELIVERY_SECONDS });
+  const before = Date.now();
+  const time = Number(await ask('date +%s%3N'));
+  const ahead = { least: (time - Date.now()) / 1000, most: (time - before) / 1000 };
+  const [facts, missing] = await Promise.all([
+    ask(withWords(scripts.facts, pool.dataDirectory)).then(factsIn),
+    missingImages(request, reached),
+  ]);
+  const offered =
+    facts.docker.length > 0 ? '' : (await machine.exec(withWords(scripts.docker, 'find'))).stdout;
+  return { ...reached, facts, ahead, missing, packages: offered.split('\n').filter(Boolean) };
+}
+
+export function factsIn(text: string): Facts {
+  const lines = linesBy(text);
+  const textOf = (key: string): string => lines(key).flat().join(' ');
+  const numberOf = (key: string): number => Number.parseInt(textOf(key));
+  return {
+    system: textOf('system'),
+    families: lines('family').flat(),
+    architecture: ARCHITECTURES[textOf('processor')] ?? textOf('processor'),
+    lacks: lines('lacks').map((words) => words.join(' ')),
+    python: textOf('python'),
+    memory: {
+      totalMiB: Math.floor(numberOf('MemTotal') / 1024),
+      availableMiB: Math.floor(numberOf('MemAvailable') / 1024),
+    },
+    kernel: { maxMapCount: numberOf('vm.max_map_count'), overcommit: numberOf('vm.overcommit_memory') },
+    names: lines('name'),
+    docker: lines('docker').flat(),
+    disks: lines('disk').map(([use = '', free, percent, ...folder]) => ({
+      use,
+      freeMiB: Number(free),
+      percent: Number(percent),
+      folder: folder.join(' '),
+    })),
+    interfaces: new Map(lines('address').map(([address = '', name = '']) => [address, name])),
+    listeners: lines('listener').map(([protocol = '', port, ...holder]) => ({
+      protocol,
+      port: Number(port),
+      holder: holder.join(' '),
+    })),
+    firewalls: lines('firewall').flat(),
+  };
+}

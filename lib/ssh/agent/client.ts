@@ -1,0 +1,137 @@
+import { mkdirSync, rmSync, statSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { shortDigest } from '../../core/model/digest';
+import { shellWord } from '../../core/node/container-options';
+import { Unreachable } from '../../machine/agent/pool/pool';
+import { AgentError, lastLine, pause } from '../../rollout/agent/engine';
+import { NOTES_FOLDER } from '../../rollout/operator/turn';
+import { parseLogin } from './login';
+import { SshAccess } from './request';
+
+/** The exit code of `ssh` for its own failures. Any other is that of the command. */
+export const OF_SSH = 255;
+const CONNECT_SECONDS = 15;
+/** These win over the user's configuration. */
+const OPTIONS = {
+  BatchMode: 'yes',
+  StrictHostKeyChecking: 'yes',
+  ConnectTimeout: CONNECT_SECONDS,
+  ServerAliveInterval: 5,
+  ServerAliveCountMax: 3,
+  ClearAllForwardings: 'yes',
+  ForwardAgent: 'no',
+  RemoteCommand: 'none',
+  LogLevel: 'INFO',
+};
+/** Lets the next step of a deploy find the connection open. */
+const PERSIST_SECONDS = 10;
+/** macOS allows a socket 104 bytes, of which `ssh` takes 17. */
+const MOST_SOCKET_BYTES = 86;
+const AS_ROOT = 'test "$(id -u)" = 0 || exec sudo -n "$@"; exec "$@"';
+/** Only its words tell why `ssh` has failed. Unknown words count as a refusal, which stops everything. */
+const SILENCE = /timed out|No route to host|Connection refused|is unreachable|Host is down|not responding/i;
+
+/** OpenSSH's client for one machine. All processes of this user share one connection to it. */
+export class SshClient {
+  /** Names the machine as the user would. */
+  private readonly target: readonly string[];
+  private readonly socket: string | undefined;
+
+  public constructor(
+    public readonly login: string,
+    { config }: SshAccess,
+  ) {
+    const parts = parseLogin(login);
+    if (parts === undefined)
+      throw new AgentError(`a machine's record has a bad login: ${JSON.stringify(login)}`);
+    const { destination, port } = parts;
+    this.target = [
+      ...(config === undefined ? [] : ['-F', config]),
+      ...(port === undefined ? [] : ['-p', port]),
+      destination,
+    ];
+    this.socket = socketFor(this.target);
+  }
+
+  /** Returns the arguments of `ssh` that run a shell command as root. The command shows in process lists. */
+  public words(command: string, hasTerminal = false): readonly string[] {
+    const shared = this.socket && {
+      ControlMaster: 'auto',
+      ControlPersist: PERSIST_SECONDS,
+      ControlPath: `"${this.socket.replaceAll('%', '%%')}"`,
+    };
+    return [
+      ...Object.entries({ ...OPTIONS, ...shared }).map(([name, value]) => `-o${name}=${value}`),
+      hasTerminal ? '-qt' : '-T',
+      ...this.target,
+      ['sh', '-c', AS_ROOT, 'sh', 'sh', '-c', command].map(shellWord).join(' '),
+    ];
+  }
+
+  /** Runs `connect` while no other process does, since each would open a connection of its own. */
+  public async inTurn<Result>(connect: () => Promise<Result>): Promise<Result> {
+    if (this.socket === undefined) return connect();
+    const lock = `${this.socket}.lock`;
+    const deadline = Date.now() + CONNECT_SECONDS * 1000;
+    // A killed process leaves its lock.
+    const isFresh = (): boolean =>
+      Date.now() - (statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()) <
+      CONNECT_SECONDS * 1000;
+    while (!isMade(lock) && isFresh() && Date.now() < deadline) await pause(20);
+    try {
+      return await connect();
+    } finally {
+      rmSync(lock, { recursive: true, force: true });
+    }
+  }
+
+  /** Explains why `ssh` has ended before its command began. */
+  public failure(code: number, stderr: string): Unreachable {
+    const said = lastLine(stderr).replace(/\.$/, '') || `ssh has ended with ${code}`;
+    const byHand = ['ssh', ...this.target].map(shellWord).join(' ');
+    const refusal = (reason: string, cure: string): Unreachable => new Unreachable(reason, cure, false);
+    if (code !== OF_SSH)
+      return refusal(
+        `its user cannot become root (${said})`,
+        'log in as root, or give the user NOPASSWD: ALL with visudo',
+      );
+    if (stderr.includes('HAS CHANGED')) {
+      return refusal(
+        'its host key has changed',
+        `find out why. If the machine is new, remove the old key with ssh-keygen -R, and run ${byHand}`,
+      );
+    }
+    if (stderr.includes('Host key verification failed'))
+      return refusal('its host key is not known', `run ${byHand} once, and compare the fingerprint`);
+    if (stderr.includes('Permission denied ('))
+      return refusal(
+        `it takes none of your keys (${said})`,
+        'load the key with ssh-add, or install it with ssh-copy-id',
+      );
+    const silence = stderr.split('\n').find((line) => SILENCE.test(line));
+    if (silence === undefined) return refusal(`it takes no login (${said})`, `try ${byHand}`);
+    return new Unreachable(
+      `it does not answer (${silence.trim()})`,
+      'start it, or put another machine in its place',
+      true,
+    );
+  }
+}
+
+/** Returns nothing where no connection can be shared. Each process then has its own. */
+function socketFor(target: readonly string[]): string | undefined {
+  const folder = join(homedir(), NOTES_FOLDER, 'ssh');
+  const path = join(folder, shortDigest(target.join(' ')));
+  if (process.platform === 'win32' || Buffer.byteLength(path) > MOST_SOCKET_BYTES) return undefined;
+  return isMade(folder, true) ? path : undefined;
+}
+
+function isMade(folder: string, recursive = false): boolean {
+  try {
+    mkdirSync(folder, { recursive, mode: 0o700 });
+    return true;
+  } catch {
+    return false;
+  }
+}

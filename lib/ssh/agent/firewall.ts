@@ -1,0 +1,69 @@
+import { DELIVERY_SECONDS, must, withWords } from '../../machine/agent/commands';
+import { Reached } from '../../machine/agent/pool/pool';
+import { homeOf, portText, servicesAt } from '../../machine/agent/pool/request';
+import { Server } from './check/server';
+import { OpenPort, SshRequest } from './request';
+
+/** Words the rules of a machine for `ssh-firewall`. There are none without a firewall that it knows. */
+export function rulesFor({ rules }: SshRequest, { address, facts }: Server): readonly string[] {
+  return facts.firewalls.flatMap((firewall) =>
+    rules
+      .filter((rule) => rule.address === address)
+      .map(({ protocol, from, to, source }) =>
+        [
+          firewall,
+          facts.interfaces.get(address),
+          protocol,
+          from === to ? from : `${from}-${to}`,
+          source,
+        ].join(' '),
+      ),
+  );
+}
+
+/** Adds the `rules` that the machine's firewall lacks. */
+export function openPorts(request: SshRequest, reached: Reached, rules: readonly string[]): Promise<unknown> {
+  return run(request, reached, 'open', rules);
+}
+
+/** Removes the rules that the deployment has added, but for `kept`. */
+export function closePorts(request: SshRequest, reached: Reached, kept: readonly string[]): Promise<unknown> {
+  return run(request, reached, 'close', kept);
+}
+
+function run(
+  request: SshRequest,
+  reached: Reached,
+  action: string,
+  rules: readonly string[],
+): Promise<string> {
+  const list = `${homeOf(reached.own?.name ?? request.pool.name)}/firewall.rules`;
+  const command = withWords(request.scripts.firewall, action, list, ...rules);
+  return must(reached.machine, command, `${reached.login}: its firewall refuses a rule`, {
+    limitSeconds: DELIVERY_SECONDS,
+  });
+}
+
+/** Lists the ports that a firewall must let through to each machine, and from where. */
+export function portLines({ pool, groups, rules }: SshRequest): readonly string[] {
+  return pool.machines.flatMap(({ address }) => {
+    const own = rules.filter((rule) => rule.address === address);
+    const ports = servicesAt(groups, address).flatMap((service) => service.ports);
+    const ways = [
+      ...[...new Set(own.map(({ source }) => source))].map(
+        (source) => [source, own.filter((rule) => rule.source === source)] as const,
+      ),
+      ...['clients', 'operators'].map(
+        (who) => [`your ${who}`, ports.filter(({ audience }) => audience === who)] as const,
+      ),
+    ];
+    return ways.flatMap(([source, open]) =>
+      open.length === 0 ? [] : `  to ${address} from ${source}: ${portsText(open)}`,
+    );
+  });
+}
+
+/** Words ports in rising order, each once. */
+export function portsText(ports: readonly Pick<OpenPort, 'protocol' | 'from' | 'to'>[]): string {
+  return [...new Set([...ports].sort((one, other) => one.from - other.from).map(portText))].join(', ');
+}

@@ -1,0 +1,77 @@
+import { createReadStream, statSync } from 'node:fs';
+import { shellWord } from '../../core/node/container-options';
+import { ImageArchives } from '../../images/archives';
+import { CarriedImage } from '../../images/wanted-image';
+import { DELIVERY_SECONDS, must } from '../../machine/agent/commands';
+import { Reached } from '../../machine/agent/pool/pool';
+import { servicesAt } from '../../machine/agent/pool/request';
+import { AgentError, engineReason } from '../../rollout/agent/engine';
+import { RollOutIo } from '../../rollout/rules/control';
+import { SshRequest } from './request';
+import { SshMachine } from './ssh-machine';
+
+/** Lists the images that any deployment has sent. No other image is ever removed. */
+const SENT = '/etc/brokers/sent-images';
+const TRANSFER_SECONDS = 4 * 3600;
+const PROGRESS_MILLISECONDS = 10_000;
+
+/** Lists the images that the hosts of a machine run, and that it lacks. */
+export async function missingImages(
+  { images, groups }: SshRequest,
+  { machine, address }: Reached,
+): Promise<readonly CarriedImage[]> {
+  const names = new Set(servicesAt(groups, address).map(({ image }) => image.name));
+  const { stdout } = await machine.exec(
+    `for name in ${[...names].map(shellWord).join(' ')}; do docker image inspect "$name" >/dev/null || echo "$name"; done`,
+  );
+  return images.filter(({ name }) => stdout.split('\n').includes(name));
+}
+
+/** Sends `images` in one archive, so that their common layers go once. @throws AgentError */
+export async function sendImages(
+  machine: SshMachine,
+  { missing, architecture }: { readonly missing: readonly CarriedImage[]; readonly architecture: string },
+  archives: ImageArchives,
+  io: RollOutIo,
+): Promise<void> {
+  if (missing.length === 0) return;
+  const { path, names } = await archives.of(missing, architecture);
+  const { size } = statSync(path);
+  io.print(`${machine.name}: gets ${Object.keys(names).join(', ')} (${Math.ceil(size / 1e6)} MB)`);
+  const commands = [
+    'mkdir -p /etc/brokers',
+    `printf '%s\\n' ${Object.keys(names).map(shellWord).join(' ')} >>${SENT}`,
+    'docker load --quiet',
+    ...Object.entries(names)
+      .filter(([name, loaded]) => name !== loaded)
+      .map(
+        ([name, loaded]) =>
+          `docker tag ${shellWord(loaded)} ${shellWord(name)} && docker rmi ${shellWord(loaded)}`,
+      ),
+  ];
+  let file: { readonly bytesRead: number } = { bytesRead: 0 };
+  const progress = setInterval(() => {
+    io.print(`${machine.name}: has ${Math.floor((100 * file.bytesRead) / size)} % of its images`);
+  }, PROGRESS_MILLISECONDS);
+  try {
+    const read = () => (file = createReadStream(path, { highWaterMark: 1024 * 1024 }));
+    const { code, stderr } = await machine.feed(commands.join(' && '), read, TRANSFER_SECONDS);
+    if (code !== 0) throw new AgentError(`its engine does not take the images: ${engineReason(stderr)}`);
+  } finally {
+    clearInterval(progress);
+  }
+}
+
+/** Removes the sent images that no other deployment and no container has. */
+export async function removeImages({ machine, login, address, others }: Reached): Promise<void> {
+  const kept = others
+    .flatMap(({ record }) => servicesAt(record?.groups ?? [], address))
+    .map(({ image }) => image.name);
+  const script = `[ -f ${SENT} ] || exit 0
+    left=$(sort -u ${SENT} | while read -r name; do
+      case ${shellWord(` ${kept.join(' ')} `)} in *" $name "*) ;; *) docker rmi "$name" >&2 ;; esac
+      ! docker image inspect "$name" >/dev/null 2>&1 || echo "$name"
+    done)
+    if [ -z "$left" ]; then rm ${SENT}; else echo "$left" >${SENT}; fi`;
+  await must(machine, script, `${login}: images cannot be removed`, { limitSeconds: DELIVERY_SECONDS });
+}

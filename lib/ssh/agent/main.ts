@@ -1,0 +1,42 @@
+/**
+ * The SSH agent. Terraform's `local-exec` starts it on the machine that applies the stack.
+ * It needs Node.js and the `ssh` command.
+ * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
+ */
+import { actOnPool, poolRequestOf } from '../../machine/agent/pool/actions';
+import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
+import { fail, IO } from '../../rollout/agent/console';
+import { SshClient } from './client';
+import { closePorts } from './firewall';
+import { removeImages } from './images';
+import { Preparation } from './preparation';
+import { SshAccess, SshRequest } from './request';
+import { SshMachine } from './ssh-machine';
+
+async function main(action: string | undefined): Promise<void> {
+  const request = poolRequestOf(action);
+  const machines = new Map<string, SshMachine>();
+  const machineOf = (login: string): SshMachine => {
+    // Commands read the standard output as JSON.
+    const io = { ...IO, print: console.error };
+    const machine =
+      machines.get(login) ?? new SshMachine(new SshClient(login, request.access as SshAccess), io);
+    machines.set(login, machine);
+    return machine;
+  };
+  const platform: IPoolPlatform = {
+    reach: ({ login }) => Promise.resolve(machineOf(login)),
+    release: async (reached) => {
+      await closePorts(request as SshRequest, reached, []);
+      await removeImages(reached);
+    },
+  };
+  const pool = new Pool(request.pool, platform, IO);
+  try {
+    await actOnPool(action, request, pool, (own) => new Preparation(pool, own as SshRequest, machineOf));
+  } finally {
+    for (const machine of machines.values()) machine.close();
+  }
+}
+
+main(process.argv[2]).catch(fail);

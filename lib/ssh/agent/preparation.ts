@@ -1,0 +1,173 @@
+import { NeededImage } from '../../core/model/image-needs';
+import { ImageArchives } from '../../images/archives';
+import { must, UPDATE_SECONDS, withWords } from '../../machine/agent/commands';
+import { MachineEngine } from '../../machine/agent/machine-engine';
+import { IPreparation } from '../../machine/agent/pool/actions';
+import { depart, moveObjections } from '../../machine/agent/pool/departures';
+import { Away, Pool } from '../../machine/agent/pool/pool';
+import { DeploymentRecord, PooledGroup, servicesAt } from '../../machine/agent/pool/request';
+import { claim, tenancyObjections, writeRecord } from '../../machine/agent/pool/tenancy';
+import { AgentError } from '../../rollout/agent/engine';
+import { assertUsable } from '../../rollout/agent/image-check';
+import { RollOutError } from '../../rollout/rules/control';
+import { sideBySide } from '../../rollout/rules/targets';
+import { failure, Finding, hasFailed, ok, tableOf, warning } from './check/findings';
+import { machineFindings } from './check/machine-checks';
+import { NetworkCheck } from './check/network-check';
+import { examine, Server } from './check/server';
+import { closePorts, openPorts, portLines, rulesFor } from './firewall';
+import { sendImages } from './images';
+import { SshRequest } from './request';
+import { SshMachine } from './ssh-machine';
+
+/** Java fails first where an engine or a kernel is too old for an image. */
+const STARTING_JAVA = { 'a Java that starts': '! command -v java || java -Xmx16m -version' };
+
+/** Checks servers that others have set up, and gives them what the roll-outs need. */
+export class Preparation implements IPreparation {
+  private readonly findings: Finding[] = [];
+
+  public constructor(
+    private readonly pool: Pool,
+    private readonly request: SshRequest,
+    private readonly machineOf: (login: string) => SshMachine,
+  ) {}
+
+  public async check(former: DeploymentRecord | undefined): Promise<void> {
+    const servers = await this.examineAll(former, undefined);
+    const awaitsRules = this.setsRules(servers) && former === undefined;
+    if (!awaitsRules) await this.tryNetwork(servers);
+    const isFit = !this.findings.some(hasFailed);
+    if (isFit) await this.tryImages(servers.filter(({ packages }) => packages.length === 0));
+    this.pool.io.print(this.tableOf(this.findings));
+    if (awaitsRules) this.pool.io.print('The deploy tries the network, once it has opened the ports.');
+    if (!isFit) this.pool.io.print('The images are tried once nothing else fails.');
+    this.printPorts();
+    const { length } = this.findings.filter(hasFailed);
+    if (length > 0) throw new AgentError(`${length} ${length === 1 ? 'check has' : 'checks have'} failed`);
+  }
+
+  public async prepare(former: DeploymentRecord | undefined, state: string): Promise<void> {
+    const { pool, request } = this;
+    const servers = await this.examineAll(former, state);
+    const setsRules = this.setsRules(servers);
+    if (!setsRules) await this.tryNetwork(servers);
+    this.assertFit('No machine is changed.');
+    await sideBySide(servers, (server) => claim(pool, request, server, state));
+    if (setsRules) {
+      await sideBySide(servers, (server) => openPorts(request, server, rulesFor(request, server)));
+      await this.tryNetwork(servers);
+      this.assertFit('No service is changed.');
+    }
+    await sideBySide(servers, (server) => this.provideDocker(server));
+    await this.tryImages(servers);
+    this.assertFit('No service is changed.');
+    if (this.troubles.length > 0) pool.io.print(this.tableOf(this.troubles));
+    if (former === undefined) this.printPorts();
+    await depart(pool, request, former);
+    if (setsRules)
+      await sideBySide(servers, (server) => closePorts(request, server, rulesFor(request, server)));
+    await writeRecord(pool, request, former);
+  }
+
+  private get troubles(): readonly Finding[] {
+    return this.findings.filter(({ verdict }) => verdict !== 'ok');
+  }
+
+  /** @param state is absent for the command, which fails for any machine that is away */
+  private async examineAll(
+    former: DeploymentRecord | undefined,
+    state: string | undefined,
+  ): Promise<readonly Server[]> {
+    const { pool, request } = this;
+    const { reached, away } = await pool.survey();
+    const servers = await sideBySide(reached, (each) => examine(request, each));
+    const objections = [
+      ...(await sideBySide(reached, (each) => tenancyObjections(pool, each, state))).flat(),
+      ...(await moveObjections(pool, request, former)),
+    ];
+    this.findings.push(
+      ...away.map((each) => {
+        const verdictOf = state !== undefined && this.canWait(each, former) ? warning : failure;
+        return { ...verdictOf(each.problem.reason, each.problem.cure), machine: each.login, topic: 'login' };
+      }),
+      ...servers.flatMap((server) => machineFindings(server, request, servers)),
+      ...objections.map(({ machine, text, cure }) => ({ ...failure(text, cure), machine, topic: 'data' })),
+    );
+    return servers;
+  }
+
+  /** Whether a machine is off and keeps its services. The other hosts then still get their changed files. */
+  private canWait({ address, problem }: Away, former: DeploymentRecord | undefined): boolean {
+    const namesOf = (groups: readonly PooledGroup[]): string =>
+      servicesAt(groups, address)
+        .map(({ container }) => container)
+        .join();
+    return (
+      problem.isSilent && former !== undefined && namesOf(former.groups) === namesOf(this.request.groups)
+    );
+  }
+
+  private setsRules(servers: readonly Server[]): boolean {
+    return this.request.opensPorts && servers.some(({ facts }) => facts.firewalls.length > 0);
+  }
+
+  private async tryNetwork(servers: readonly Server[]): Promise<void> {
+    const placed = servers.filter(({ facts, address }) => facts.interfaces.has(address));
+    this.findings.push(...(await new NetworkCheck(this.request, placed).findings()));
+  }
+
+  private async provideDocker({ machine, login, packages }: Server): Promise<void> {
+    if (packages.length === 0) return;
+    this.pool.io.print(`${login}: installs ${packages.join(', ')}`);
+    const command = withWords(this.request.scripts.docker, 'install', ...packages);
+    await must(machine, command, `${login}: Docker cannot be installed`, { limitSeconds: UPDATE_SECONDS });
+  }
+
+  /** Sends the missing images, and starts each once. */
+  private async tryImages(servers: readonly Server[]): Promise<void> {
+    const { io } = this.pool;
+    const archives = new ImageArchives({ recipes: this.request.recipes, print: io.print.bind(io) });
+    const tried = sideBySide(servers, async ({ login, address, missing, facts: { architecture } }) => {
+      const machine = this.machineOf(login);
+      const found = { machine: login, topic: 'images' };
+      try {
+        await sendImages(machine, { missing, architecture }, archives, io);
+        await sideBySide(this.imagesAt(address), (image) =>
+          assertUsable(new MachineEngine(machine), image, true),
+        );
+        return { ...found, ...ok('all start, and have what their services need') };
+      } catch (error) {
+        if (!(error instanceof RollOutError)) throw error;
+        return { ...found, ...failure(error.message, 'mend that, or name other images') };
+      }
+    });
+    this.findings.push(...(await tried.finally(archives.remove.bind(archives))));
+  }
+
+  /** Lists each image of a machine once, with the needs of all its services. */
+  private imagesAt(address: string): readonly NeededImage[] {
+    const images = new Map<string, NeededImage>();
+    for (const { image } of servicesAt(this.request.groups, address))
+      images.set(image.name, {
+        ...image,
+        needs: { ...STARTING_JAVA, ...images.get(image.name)?.needs, ...image.needs },
+      });
+    return [...images.values()];
+  }
+
+  private assertFit(outcome: string): void {
+    if (this.findings.some(hasFailed))
+      throw new AgentError(
+        `${this.tableOf(this.troubles)}\n${outcome} All findings: npx cdktf-brokers check ${this.request.pool.stack}`,
+      );
+  }
+
+  private tableOf(findings: readonly Finding[]): string {
+    return tableOf(findings, this.pool.settings.machines.length);
+  }
+
+  private printPorts(): void {
+    this.pool.io.print(['A firewall must let these ports through:', ...portLines(this.request)].join('\n'));
+  }
+}

@@ -1,0 +1,34 @@
+import { ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { AgentError } from '../../rollout/agent/engine';
+
+/** The shared connection may keep a pipe open after the end of the process that began it. */
+const DRAIN_MILLISECONDS = 1000;
+
+/** A running `ssh`. */
+export interface SshProcess {
+  readonly child: ChildProcessWithoutNullStreams;
+  /** Has no code after a signal. Rejects when there is no `ssh`. */
+  readonly ended: Promise<{ readonly code: number | null; readonly stderr: string }>;
+}
+
+export function startSsh(words: readonly string[]): SshProcess {
+  const child = spawn('ssh', words);
+  let stderr = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
+  // The exit code tells of a closed pipe.
+  child.stdin.on('error', () => undefined);
+  child.on('exit', () =>
+    setTimeout(() => {
+      for (const pipe of [child.stdout, child.stderr]) pipe.destroy();
+    }, DRAIN_MILLISECONDS).unref(),
+  );
+  const ended: SshProcess['ended'] = new Promise((resolve, reject) => {
+    child.on('error', () => {
+      reject(new AgentError('the ssh command was not found: install the client of OpenSSH on this machine'));
+    });
+    child.on('close', (code) => {
+      resolve({ code, stderr });
+    });
+  });
+  return { child, ended };
+}

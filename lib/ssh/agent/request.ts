@@ -1,0 +1,30 @@
+import { PortSpec } from '../../core/model/service';
+import { CarriedImage } from '../../images/wanted-image';
+import { PoolRequest } from '../../machine/agent/pool/request';
+
+/** Tells the agent how to reach the machines. */
+export interface SshAccess {
+  /** Absolute path of the file for `ssh -F`. @default the user's */
+  readonly config?: string;
+}
+
+/** Lets one source reach ports of one machine. */
+export interface OpenPort extends Pick<PortSpec, 'protocol' | 'from' | 'to'> {
+  readonly address: string;
+  /** An address or a network. */
+  readonly source: string;
+}
+
+/** The part of the pool's request that only this platform has. */
+export interface SshPreparation {
+  readonly images: readonly CarriedImage[];
+  /** Folder with the recipes of the images, beside the stack. */
+  readonly recipes: string;
+  readonly rules: readonly OpenPort[];
+  /** Whether the agent sets `rules`. Otherwise it prints them. */
+  readonly opensPorts: boolean;
+  /** Texts of the scripts that the agent runs on machines. */
+  readonly scripts: Readonly<Record<'facts' | 'docker' | 'firewall' | 'probe', string>>;
+}
+
+export type SshRequest = PoolRequest<SshAccess> & SshPreparation;

@@ -1,0 +1,143 @@
+import { createInterface } from 'node:readline';
+import { shellWord } from '../../core/node/container-options';
+import { MachineCommandOptions } from '../../machine/agent/machine';
+import { Unreachable } from '../../machine/agent/pool/pool';
+import { PRINT_KEY, seal, SEAL_ANSWER, Sealed, UNSEAL } from '../../machine/agent/sealing';
+import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT } from '../../rollout/agent/engine';
+import { OF_SSH, SshClient } from './client';
+import { SshProcess, startSsh } from './process';
+
+const OPEN_SECONDS = 90;
+/** Is added to the time limit of a command, for a machine that fails to answer at all. */
+const ANSWER_SECONDS = 120;
+/** Begins each answer. A login may print other lines. */
+const TAG = '@brokers';
+
+/**
+ * Defines `job ID SECONDS COMMAND PASSWORD INPUT FILTER` in the machine's shell, and prints its public key.
+ * A job outlives its connection, and keeps its result. The same id again gets that result.
+ * Words of a function show in no process list.
+ */
+const PRELUDE = `{
+export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin"
+cd / && umask 077
+box=/run/brokers-agent
+for program in base64 flock timeout; do command -v $program >/dev/null || { echo "${TAG} unfit it lacks $program"; exit; }; done
+mkdir -p "$box" && echo >"$box/session.$$" || { echo '${TAG} unfit its /run is full'; exit; }
+trap 'rm -f "$box/session.$$"' EXIT
+find "$box" -maxdepth 1 -name 'job.*' -mmin +1440 -exec rm -rf {} +
+plain() { base64 -w 0; }
+sealed() { ${SEAL_ANSWER} | plain; }
+job() {
+  work=$box/job.$1
+  mkdir -p "$work" && exec 8>"$work/lock" && flock 8
+  [ -s "$work/code" ] || {
+    printf %s "$3" >"$work/command" && : >"$work/input" &&
+      if [ -n "$4" ]; then
+        printf %s "$4" | base64 -d >"$work/password" && printf %s "$5" | base64 -d >"$work/sealed" && ${UNSEAL}
+      fi &&
+      (umask 022 && exec timeout --kill-after=10 "$2" sh "$work/command" <"$work/input" 8>&-)
+    echo $? >"$work/code"
+    : >"$work/input"
+  } >"$work/out" 2>"$work/err"
+  read -r code <"$work/code"
+  exec 8<"$box/session.$$" && flock 8
+  printf '${TAG} %s %s ' "$1" "\${code:-1}" && "$6" <"$work/out" && printf ' ' && "$6" <"$work/err"
+  echo
+}
+printf '\\n${TAG} key %s\\n' "$(sh -c ${shellWord(PRINT_KEY)} 2>/dev/null | plain)"
+}
+`;
+
+/** A command that may be sent more than once, and runs once in a boot. */
+export interface Job extends MachineCommandOptions {
+  readonly id: string;
+  readonly command: string;
+  /** Its input as it was last sent, and the key for that. */
+  sent?: { readonly key: string; readonly sealed: Sealed };
+}
+
+/**
+ * One shell of root on a machine, which runs any number of commands side by side.
+ * Input is sealed, since `sudo` and bastions may record sessions.
+ */
+export class Session {
+  /** @throws Unreachable */
+  public static async open(client: SshClient): Promise<Session> {
+    const session = new Session(startSsh(client.words('exec sh')));
+    const unfit = session.answerTo('unfit');
+    const greeting = await session.ask('key', PRELUDE, OPEN_SECONDS);
+    if (greeting === undefined) {
+      const [{ code, stderr }, reason] = await Promise.all([session.ssh.ended, unfit]);
+      throw reason
+        ? new Unreachable(reason.join(' '), 'mend that', false)
+        : client.failure(code ?? OF_SSH, stderr);
+    }
+    session.key = Buffer.from(greeting.join(''), 'base64').toString();
+    return session;
+  }
+
+  public isOpen = true;
+  private key = '';
+  private readonly waiting = new Map<string, (words: readonly string[] | undefined) => void>();
+
+  private constructor(private readonly ssh: SshProcess) {
+    createInterface({ input: ssh.child.stdout }).on('line', (line) => {
+      const [tag, id = '', ...words] = line.split(' ');
+      // A connection may end within a line.
+      if (tag === TAG && !ssh.child.stdout.readableEnded) this.waiting.get(id)?.(words);
+    });
+    void Promise.allSettled([ssh.ended]).then(() => {
+      this.isOpen = false;
+      for (const resolve of this.waiting.values()) resolve(undefined);
+    });
+  }
+
+  /** Resolves to nothing when the connection ends first. */
+  public async run(job: Job): Promise<CommandResult | undefined> {
+    const { id, command, limitSeconds = LIMIT_SECONDS, isConfidential = false } = job;
+    const sealed = this.sealedInput(job);
+    const open = isConfidential ? sealed?.open : undefined;
+    const input = [sealed?.password ?? '', sealed?.data.toString('base64') ?? ''];
+    const words = [id, String(limitSeconds), command, ...input, open ? 'sealed' : 'plain'];
+    // The shell runs nothing of a group that lacks its end.
+    const text = `{ job ${words.map(shellWord).join(' ')}; } </dev/null &\n`;
+    const answer = await this.ask(id, text, limitSeconds + ANSWER_SECONDS);
+    if (answer === undefined) return undefined;
+    this.ssh.child.stdin.write(`{ rm -rf "$box/job.${id}"; }\n`);
+    const [stdout = '', stderr = ''] = answer.slice(1).map((packed) => {
+      const bytes = Buffer.from(packed, 'base64');
+      return String(open && bytes.length > 0 ? open(bytes) : bytes);
+    });
+    const code = Number(answer[0]);
+    const late =
+      code === TIMED_OUT && stderr.trim() === '' ? `a command has not ended after ${limitSeconds} s` : '';
+    return { code, stdout, stderr: stderr + late };
+  }
+
+  public close(): void {
+    this.ssh.child.stdin.end();
+  }
+
+  private sealedInput(job: Job): Sealed | undefined {
+    const { key } = this;
+    if (job.input === undefined) return undefined;
+    if (key === '') throw new AgentError('the machine makes no key: install openssl there');
+    // A machine has another key after each boot.
+    if (job.sent?.key !== key) job.sent = { key, sealed: seal(job.input, key) };
+    return job.sent.sealed;
+  }
+
+  private async ask(id: string, text: string, seconds: number): Promise<readonly string[] | undefined> {
+    const limit = setTimeout(() => this.ssh.child.kill('SIGKILL'), seconds * 1000);
+    this.ssh.child.stdin.write(text);
+    const answer = await this.answerTo(id);
+    clearTimeout(limit);
+    this.waiting.delete(id);
+    return answer;
+  }
+
+  private answerTo(id: string): Promise<readonly string[] | undefined> {
+    return this.isOpen ? new Promise((resolve) => this.waiting.set(id, resolve)) : Promise.resolve(undefined);
+  }
+}

@@ -1,0 +1,105 @@
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { Readable } from 'node:stream';
+import { shellWord } from '../../core/node/container-options';
+import { IMachine, MachineCommandOptions } from '../../machine/agent/machine';
+import { Unreachable } from '../../machine/agent/pool/pool';
+import { AgentError, CommandResult, LIMIT_SECONDS } from '../../rollout/agent/engine';
+import { RollOutIo } from '../../rollout/rules/control';
+import { OF_SSH, SshClient } from './client';
+import { startSsh } from './process';
+import { Session } from './session';
+
+/** How long a connection that was cut may take to come back. */
+const PATIENCE_SECONDS = 60;
+const RETRY_MILLISECONDS = 1000;
+const MOST_TRIES = 5;
+/** A session holds an input in the machine's memory. A larger one, such as a dump, flows past it. */
+const MOST_SEALED_BYTES = 16 * 1024 * 1024;
+
+/** A machine that is reached by SSH. Its commands go on when the connection is cut and comes back. */
+export class SshMachine implements IMachine {
+  public readonly name: string;
+  private session: Session | undefined;
+  private opening: Promise<Session> | undefined;
+
+  public constructor(
+    private readonly client: SshClient,
+    private readonly io: RollOutIo,
+  ) {
+    this.name = client.login;
+  }
+
+  public exec(command: string, options: MachineCommandOptions = {}): Promise<CommandResult> {
+    const { input = '', limitSeconds = LIMIT_SECONDS } = options;
+    if (input.length > MOST_SEALED_BYTES) return this.feed(command, () => Readable.from(input), limitSeconds);
+    const job = { ...options, id: randomUUID(), command };
+    return this.resuming((session) => session.run(job));
+  }
+
+  /** Runs a repeatable command on a stream, which is not sealed. Begins again when the connection is cut. */
+  public feed(command: string, input: () => Readable, limitSeconds: number): Promise<CommandResult> {
+    return this.resuming(async () => {
+      const { child, ended } = startSsh(
+        this.client.words(`timeout ${limitSeconds} sh -c ${shellWord(command)}`),
+      );
+      let stdout = '';
+      child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
+      const source = input();
+      source.pipe(child.stdin);
+      const { code, stderr } = await ended.finally(() => source.destroy());
+      return code === null || code === OF_SSH ? undefined : { code, stdout, stderr };
+    });
+  }
+
+  public async attach(command: string, hasTerminal: boolean): Promise<number> {
+    const child = spawn('ssh', this.client.words(command, hasTerminal), { stdio: 'inherit' });
+    const [code] = (await once(child, 'exit')) as [number | null];
+    return code ?? 1;
+  }
+
+  /** Nobody tells a machine that is off from one that is cut off, whose services go on. */
+  public runs(): Promise<boolean> {
+    return Promise.resolve(true);
+  }
+
+  public close(): void {
+    this.session?.close();
+  }
+
+  /** @param attempt resolves to nothing when the connection is cut */
+  private async resuming(
+    attempt: (session: Session) => Promise<CommandResult | undefined>,
+  ): Promise<CommandResult> {
+    for (let tries = 0; tries < MOST_TRIES; tries++) {
+      const result = await attempt(await this.connected());
+      if (result !== undefined) return result;
+    }
+    throw new AgentError(`the connection to ${this.name} was cut ${MOST_TRIES} times in one command`);
+  }
+
+  private connected(): Promise<Session> {
+    if (this.session?.isOpen === true) return Promise.resolve(this.session);
+    this.opening ??= this.open().finally(() => (this.opening = undefined));
+    return this.opening;
+  }
+
+  /** Tries once, unless it has just lost a connection. */
+  private async open(): Promise<Session> {
+    const { io } = this;
+    const wasOpen = this.session !== undefined;
+    this.session = undefined;
+    if (wasOpen) io.print(`${this.name}: the connection has ended, and is made again`);
+    const deadline = io.now() + (wasOpen ? PATIENCE_SECONDS * 1000 : 0);
+    for (;;) {
+      try {
+        this.session = await this.client.inTurn(() => Session.open(this.client));
+        return this.session;
+      } catch (error) {
+        if (!(error instanceof Unreachable) || io.now() >= deadline) throw error;
+        await io.pause(RETRY_MILLISECONDS);
+      }
+    }
+  }
+}

@@ -1,0 +1,56 @@
+import { AssetType, TerraformAsset } from 'cdktf';
+import { Construct } from 'constructs';
+import { withRole } from '../compatibility/single-container';
+import { ValidationError } from '../core/model/errors';
+import { SoftwareSpec } from '../core/model/service';
+import { describeValue } from '../core/model/unresolved';
+import { listBesideStack } from '../core/terraform/beside-stack';
+import { Mirrors, mirrorsOf } from '../images/mirrors';
+import { orderFor, RECIPES_FOLDER } from '../images/recipes';
+import { CARRIED_FILE, CarriedImage } from '../images/wanted-image';
+import { SshPreparation } from './agent/request';
+import { SshPlatformProps } from './ssh-platform-props';
+
+/** The images that a deploy sends to the machines of a platform. */
+export class CarriedImages {
+  private readonly byName = new Map<string, CarriedImage>();
+  private readonly mirrors: Mirrors;
+  private readonly recipes: TerraformAsset;
+
+  public constructor(
+    private readonly platform: Construct,
+    private readonly props: Pick<SshPlatformProps, 'images' | 'mirrors'>,
+  ) {
+    this.mirrors = mirrorsOf(platform, props.mirrors);
+    this.recipes = new TerraformAsset(platform, 'Recipes', {
+      path: RECIPES_FOLDER,
+      type: AssetType.DIRECTORY,
+    });
+    listBesideStack(platform, CARRIED_FILE, () => this.described.images);
+  }
+
+  public get described(): Pick<SshPreparation, 'images' | 'recipes'> {
+    return { images: [...this.byName.values()], recipes: this.recipes.path };
+  }
+
+  /** @throws ValidationError when there is no such image, or an archive would lose its name */
+  public nameFor(software: SoftwareSpec): string {
+    const image = { ...this.imageFor(software), mirrors: this.mirrors };
+    this.byName.set(image.name, image);
+    return image.name;
+  }
+
+  private imageFor(software: SoftwareSpec): Omit<CarriedImage, 'mirrors'> {
+    const { images } = this.props;
+    if (images === undefined) {
+      const order = orderFor(this.platform, software);
+      return { name: order.name, order, pulls: true };
+    }
+    const name = images.nameFor(this.platform, withRole(software));
+    if (/^\w[\w.:/-]*$/.test(name)) return { name, pulls: !images.local };
+    throw new ValidationError(
+      this.platform,
+      `an image that goes over SSH must be NAME:TAG, got ${describeValue(name)}: give it a tag, since it keeps no digest`,
+    );
+  }
+}

@@ -1,0 +1,47 @@
+import { ISecurityGroup } from '../core/connections/connections';
+import { Peer } from '../core/connections/peer';
+import { Port } from '../core/connections/port';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { describeValue } from '../core/model/unresolved';
+import { OpenPort } from './agent/request';
+
+/** Begins an id, which goes on with the addresses of the members. */
+const PREFIX = 'machines:';
+
+/** Gathers who may reach the hosts of one group. A machine's firewall knows addresses only. */
+export class GroupFirewall implements ISecurityGroup {
+  public readonly securityGroupId: string;
+
+  /** @param rules takes each rule under its text, for all groups of a platform */
+  public constructor(
+    private readonly subject: ErrorSubject,
+    private readonly addresses: readonly string[],
+    private readonly rules: Map<string, OpenPort>,
+  ) {
+    this.securityGroupId = PREFIX + addresses.join();
+  }
+
+  /** @throws ValidationError for a security group of a cloud */
+  public addIngress(peer: Peer, port: Port): void {
+    const { protocol, from, to } = port;
+    for (const source of this.sourcesOf(peer)) {
+      for (const address of this.addresses.filter((own) => own !== source))
+        this.rules.set(`${address} ${port.toString()} from ${source}`, {
+          address,
+          protocol,
+          from,
+          to,
+          source,
+        });
+    }
+  }
+
+  private sourcesOf({ rule }: Peer): readonly string[] {
+    if (rule.kind === 'ipv4') return [rule.cidr.replace(/\/32$/, '')];
+    if (rule.securityGroupId.startsWith(PREFIX)) return rule.securityGroupId.slice(PREFIX.length).split(',');
+    throw new ValidationError(
+      this.subject,
+      `a server's firewall knows addresses only, got the security group ${describeValue(rule.securityGroupId)}: use Peer.ipv4`,
+    );
+  }
+}

@@ -1,0 +1,61 @@
+#!/bin/sh
+# Prints what the check needs to know of this machine, one fact a line. Changes nothing.
+# $1: the folder for data, which may not exist yet
+set -eu
+
+has() {
+  command -v "$1" >/dev/null
+}
+
+# Prints the free MiB and the percentage in use of the disk that holds the folder $2, or would hold it.
+disk() {
+  folder=$2
+  until [ -e "$folder" ]; do folder=$(dirname "$folder"); done
+  df -Pm "$folder" | awk -v use="$1" -v folder="$2" 'NR == 2 { print "disk", use, $4, $5 + 0, folder }'
+}
+
+# Prints protocol, port and holder of each listening socket. The holder is a container, or else a program.
+listeners() {
+  ss -ltunp | awk 'NR > 1 {
+    sub(/.*:/, "", $5)
+    print $1, $5, (match($0, /pid=[0-9]+/) ? substr($0, RSTART + 4, RLENGTH - 4) : 0)
+  }' | sort -u | while read -r protocol port pid; do
+    id=$(grep -Eom 1 '[0-9a-f]{64}' "/proc/$pid/cgroup" 2>/dev/null | tail -n 1)
+    holder=$(echo "$containers" | sed -n "s/^${id:-none} /container /p")
+    # A process may have ended since.
+    [ "$pid" = 0 ] || [ -d "/proc/$pid" ] || continue
+    echo "listener $protocol $port ${holder:-program $(cat "/proc/$pid/comm" 2>/dev/null || echo unknown)}"
+  done
+}
+
+# shellcheck source=/dev/null
+[ ! -f /etc/os-release ] || (. /etc/os-release && echo "system ${PRETTY_NAME:-}" && echo "family ${ID:-} ${ID_LIKE:-}")
+echo "processor $(uname -m)"
+[ -d /run/systemd/system ] || echo lacks systemd
+for program in awk bash gzip ip sha256sum ss tar xargs; do has "$program" || echo "lacks $program"; done
+echo | openssl enc -aes-256-cbc -pbkdf2 -pass pass:trial >/dev/null 2>&1 || echo lacks openssl 1.1.1 or later
+echo "python $(command -v python3 || command -v /usr/libexec/platform-python || :)"
+sed -n 's/^\(MemTotal\|MemAvailable\): */\1 /p' /proc/meminfo
+for setting in max_map_count overcommit_memory; do echo "vm.$setting $(cat "/proc/sys/vm/$setting")"; done
+sed 's/#.*//; s/\t/ /g; s/^/name /' /etc/hosts
+echo
+
+containers='' store=/var/lib/docker
+if has dockerd || has docker; then
+  if engine=$(timeout 60 /usr/bin/docker info --format '{{.ServerVersion}} {{.DockerRootDir}}' 2>/dev/null) &&
+    systemctl --quiet is-active docker.service; then
+    echo "docker ${engine%% *}"
+    store=${engine#* }
+    containers=$(docker ps --no-trunc --format '{{.ID}} {{.Names}}')
+  else
+    echo "docker silent $(command -v docker || :)"
+  fi
+fi
+disk data "$1"
+disk images "$store"
+disk files /etc/brokers
+disk files /opt/brokers
+! has ip || ip -o -4 address | awk '{ sub(/\/.*/, "", $4); print "address", $4, $2 }'
+! has ss || listeners
+! grep -qsx ENABLED=yes /etc/ufw/ufw.conf || ! has ufw || echo firewall ufw
+! systemctl --quiet is-active firewalld.service 2>/dev/null || echo firewall firewalld

@@ -1,0 +1,126 @@
+import { ITerraformDependable } from 'cdktf';
+import { Construct } from 'constructs';
+import { resolve } from 'node:path';
+import { AdvertisedAddresses } from '../core/model/advertised-addresses';
+import { GroupSpec, SingleContainerGroup } from '../core/model/host';
+import { REQUIRED_OBJECT } from '../core/model/option-kinds';
+import { assertKind, assertOptions } from '../core/model/options';
+import { ITopologySource, Topology, TopologyArea } from '../core/model/topology';
+import { nodeScript, pythonScript } from '../core/node/script';
+import {
+  AddressRequest,
+  FloatingAddress,
+  IPlacedGroup,
+  IPlatform,
+  RoleAddressRequest,
+} from '../core/platform';
+import { MachinePool } from '../machine/pool/machine-pool';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { OpenPort, SshAccess, SshPreparation } from './agent/request';
+import { CarriedImages } from './carried-images';
+import { GroupFirewall } from './group-firewall';
+import { machinesOf } from './machines';
+import { OPTIONS } from './options.generated';
+import { SshPlatformProps } from './ssh-platform-props';
+
+/**
+ * Runs hosts on servers that exist already, with Linux and systemd. All groups share them.
+ * The `ssh` command must be on the path when the stack is applied. Terraform needs no provider.
+ */
+export class SshPlatform extends Construct implements IPlatform, ITopologySource {
+  /** Where clients reach the hosts. */
+  public readonly advertisedAddresses: AdvertisedAddresses;
+  /** Hosts of several groups have one address. */
+  public readonly sharesMachines = true;
+  /** A pair has a floating address only if it names one. */
+  public readonly choosesFloatingAddress = false;
+  /** The addresses of the machines, in their order. */
+  public readonly addresses: readonly string[];
+  readonly #pool: MachinePool;
+
+  /** @throws ValidationError for bad input, e.g. a machine that is named twice */
+  public constructor(scope: Construct, id: string, props: SshPlatformProps) {
+    super(scope, id);
+    assertKind(this, 'options', REQUIRED_OBJECT, props);
+    if (new.target === SshPlatform) assertOptions(this, props, OPTIONS.SshPlatformProps);
+    const { sshConfig, openPorts: opensPorts = false } = props;
+    const machines = machinesOf(this, props.machines);
+    const images = new CarriedImages(this, props);
+    const rules = new Map<string, OpenPort>();
+    this.addresses = machines.map(({ address }) => address);
+    this.#pool = new MachinePool(this, props, {
+      machines,
+      agent: new AgentProgram(this, 'Agent', 'ssh'),
+      imageOf: ({ software }) => images.nameFor(software),
+      firewallOf: ({ hosts }) =>
+        new GroupFirewall(
+          this,
+          hosts.map(({ address }) => address),
+          rules,
+        ),
+      access: (): SshAccess => (sshConfig === undefined ? {} : { config: resolve(sshConfig) }),
+      preparation: (): SshPreparation => ({
+        ...images.described,
+        rules: [...rules.values()],
+        opensPorts,
+        scripts: scripts(),
+      }),
+      shown: () => (opensPorts ? { firewall: [...rules.keys()].sort() } : {}),
+    });
+    this.advertisedAddresses = this.#pool.advertisedAddresses;
+  }
+
+  /** Gives each host of a group the address of another machine. */
+  public reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[] {
+    return this.#pool.reserveAddresses(request);
+  }
+
+  /** Reserves `address` for the hosts of `group`. The deploy checks that the network passes it. */
+  public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
+    return this.#pool.reserveFloatingAddress(group, address);
+  }
+
+  /** Returns the first of four ports for the exporters and the backups of `group`. */
+  public sidecarPortOf(group: string): number {
+    return this.#pool.sidecarPortOf(group);
+  }
+
+  /** Takes the servers of any other `SshPlatform` to be within reach. */
+  public reaches(other: IPlatform): boolean {
+    return other instanceof SshPlatform;
+  }
+
+  /** Runs a group as units of systemd; see `IPlatform.place`. */
+  public place(
+    spec: () => GroupSpec | SingleContainerGroup,
+    after?: readonly ITerraformDependable[],
+  ): IPlacedGroup {
+    return this.#pool.place(spec, after);
+  }
+
+  /** Describes each machine as an area around its hosts. */
+  public describeTopology(): Partial<Topology> {
+    const { path, id } = this.node;
+    const areaOf = (address: string): string => `${path}/${address}`;
+    const machines = this.addresses.map((address): TopologyArea => ({
+      id: areaOf(address),
+      kind: 'zone',
+      name: address,
+      details: [],
+      within: path,
+    }));
+    return {
+      areas: [{ id: path, kind: 'network', name: id, details: ['reached by SSH'] }, ...machines],
+      hosts: this.#pool.describeHosts(areaOf),
+    };
+  }
+}
+
+function scripts(): SshPreparation['scripts'] {
+  return {
+    facts: nodeScript('ssh-facts').text,
+    docker: nodeScript('ssh-docker').text,
+    firewall: nodeScript('ssh-firewall').text,
+    probe: pythonScript('ssh-probe').text,
+  };
+}

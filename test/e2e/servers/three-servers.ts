@@ -1,0 +1,51 @@
+import { Machine, Servers } from '../../../simulator/lib';
+import { registryImages } from '../../../stacks/images';
+import type { ThreeServersSettings } from '../apps/three-servers';
+import { Deployment } from '../support/deployment';
+import { frugalImages } from '../support/test-images';
+import { imagesWith } from '../valkey/replication';
+
+type PlatformSettings = ThreeServersSettings['platform'];
+
+/** A deployment of the app `three-servers` on the first three of `servers`. */
+export class ThreeServers extends Deployment<ThreeServersSettings> {
+  public constructor(
+    private readonly servers: Servers,
+    settings: Partial<ThreeServersSettings>,
+    private platform: PlatformSettings = {
+      machines: servers.logins.slice(0, 3),
+      sshConfig: servers.sshConfig,
+    },
+  ) {
+    const images = { ...imagesWith(registryImages().valkey), rabbitmq: frugalImages().rabbitmq };
+    // The prefix names nothing on this engine, so no machine is swept away.
+    super({ prefix: 'e2e-elsewhere', platform, images, ...settings }, 'three-servers');
+    // The notes of one deployment must not reach another on the same machines.
+    this.environment = { HOME: this.directory };
+  }
+
+  /** The next command sees these options of the platform. */
+  public place(options: Partial<PlatformSettings>): void {
+    this.platform = { ...this.platform, ...options };
+    this.change({ platform: this.platform });
+  }
+
+  /** Returns a machine by its number, from 1. */
+  public machine(number: number): Machine {
+    const machine = this.servers.machines[number - 1];
+    if (machine === undefined) throw new Error(`there is no machine ${number}`);
+    return machine;
+  }
+
+  /** Runs a script on each machine that is on. */
+  public onEach(script: string): Promise<string[]> {
+    return Promise.all(
+      this.servers.machines.filter(({ isRunning }) => isRunning).map((each) => each.must(script)),
+    );
+  }
+
+  /** Cuts all connections of SSH. */
+  public async hangUp(): Promise<void> {
+    await this.onEach("pkill -KILL -f '^sshd(-session)?: ops' || :");
+  }
+}
