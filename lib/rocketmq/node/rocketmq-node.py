@@ -92,8 +92,15 @@ def patiently(options, work):
         raise
       time.sleep(0.5)
 
+def moved():
+  """Lists the hosts that have a new address, which this server learns only at its turn in the deploy."""
+  delivered = remoting.text_of('/etc/hosts').partition('# cdktf-brokers begin')[2]
+  lines = [line.split() for line in delivered.splitlines()]
+  return [host for host, address in CLUSTER['hosts'].items()
+    if any(words[1:] == [host] and words[0] != address for words in lines)]
+
 def ready(options):
-  patiently(options, lambda: serve(options.without))
+  patiently(options, lambda: serve(options.without + moved()))
 
 def may_stop(_):
   if not listens():

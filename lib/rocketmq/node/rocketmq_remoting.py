@@ -321,7 +321,8 @@ def hand_over(group: str, to: str | None = None) -> str:
     raise
   until(60, f'{former} knows that it is a slave of {group}',
     lambda: not told(master, HA_STATUS, signed=True)['master'])
-  names = next(iter(CLUSTER['nameServers'].values()))
+  # A broker does not know the name server of a new machine until it restarts.
+  names = CLUSTER['nameServers'].get(host_of(chosen), CLUSTER['nameServers'][HOST])
   until(30, f'clients find the new master of {group}', lambda: registered(names, group).get('0') == chosen)
   return master
 

@@ -19,7 +19,7 @@ from collections.abc import Callable
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 from node_command import NOT_YET, UNCHANGED, Trouble, is_only_asked, main, until
-from zookeeper_ensemble import MY_ID, WAITING, Members, Membership
+from zookeeper_ensemble import MOVED, MY_ID, WAITING, Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
 CHANGE_SECONDS = 90
@@ -55,7 +55,10 @@ def heap_trouble() -> str:
 
 
 def membership() -> Membership:
-    return ensemble.membership_in(ensemble.ask_myself("conf"))
+    """Returns the ensemble's list. That of a member that has moved differs in its own address."""
+    voters, version = ensemble.membership_in(ensemble.ask_myself("conf"))
+    moved_in, _, former = (MOVED.read_text() if MOVED.exists() else "").partition(" ")
+    return Membership(voters | {MY_ID: former} if former and moved_in == version else voters, version)
 
 
 def assert_serving() -> None:

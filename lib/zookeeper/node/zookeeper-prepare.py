@@ -16,7 +16,7 @@ from pathlib import Path
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
 from node_command import Answer, Trouble, main
-from zookeeper_ensemble import MAY_VOTE, MY_ID, RUNNING, WAITING, Members
+from zookeeper_ensemble import MAY_VOTE, MOVED, MY_ID, RUNNING, WAITING, Members
 
 # The server reads the version of a membership from the end of its file name. This one yields to any other.
 UNVERSIONED = RUNNING.with_name("zoo.cfg.dynamic")
@@ -28,16 +28,22 @@ def tell_state(listener: socket.socket) -> None:
             connection.sendall(b"founder" if MAY_VOTE.exists() else b"empty")
 
 
-def first_members() -> Members:
-    """Returns the members with which an empty server may start now."""
+def has_moved(members: Members) -> bool:
+    return MY_ID in members and members[MY_ID] != ensemble.declared().members[MY_ID]
+
+
+def first_members() -> tuple[Path, Members]:
+    """Returns the members with which an empty server may start now, and their file."""
     declared, roll = ensemble.declared(), ensemble.call_roll()
-    if voters := roll.voters():
+    if known := roll.membership():
         MAY_VOTE.unlink(missing_ok=True)
-        return voters
+        # Without the version it would take over the others' list, and try to listen at its former address.
+        path = Path(f"{UNVERSIONED}.{known.version}") if has_moved(known.voters) else UNVERSIONED
+        return path, known.voters
     if not roll.running and not roll.silent:
         MAY_VOTE.touch()
     if MAY_VOTE.exists() and (roll.running or (not roll.silent and roll.founders == roll.empty)):
-        return declared.members
+        return UNVERSIONED, declared.members
     if not roll.running and not roll.silent:
         raise Trouble("the members agree on a new ensemble")
     others = declared.names(roll.silent | roll.running.keys())
@@ -61,7 +67,7 @@ def awaited(attempt: Callable[[], Answer]) -> Answer:
         time.sleep(0.5)
 
 
-def await_members() -> Members:
+def await_members() -> tuple[Path, Members]:
     listener = socket.create_server(("", ensemble.declared().ports["founding"]))
     threading.Thread(target=tell_state, args=[listener], daemon=True).start()
     return awaited(first_members)
@@ -82,7 +88,7 @@ def start() -> None:
     awaited(disk.assert_room)
     disk.DATA.mkdir(exist_ok=True)
     # An ensemble that serves has all that this member has acknowledged.
-    if disk.load_failure() and disk.has_data() and ensemble.call_roll().voters():
+    if disk.load_failure() and disk.has_data() and ensemble.call_roll().membership():
         disk.set_aside()
     disk.ERRORS.unlink(missing_ok=True)
     settings = ensemble.SETTINGS.read_text()
@@ -95,7 +101,11 @@ def start() -> None:
         path, members = last_membership()
     else:
         disk.remove_partial_copy()
-        path, members = UNVERSIONED, await_members()
+        path, members = await_members()
+    if has_moved(members):
+        # It follows from its new address until a deploy tells the others.
+        ensemble.replace(MOVED, f"{path.suffix[1:]} {members[MY_ID]}")
+        members[MY_ID] = ensemble.declared().members[MY_ID]
     if MY_ID not in members:
         # A server starts only if it is listed. It follows without a vote until a deploy adds it.
         path, members = UNVERSIONED, members | {MY_ID: ensemble.declared().members[MY_ID]}

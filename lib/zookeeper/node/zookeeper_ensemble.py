@@ -19,6 +19,8 @@ RUNNING = HOME / "zoo.cfg"
 DECLARED = Path("/etc/zookeeper/ensemble.json")
 # Lets a server with an empty disk vote. The server removes it.
 MAY_VOTE = HOME / "data/initialize"
+# Has the version of a membership that lists this member at a former address, and that address.
+MOVED = HOME / "moved"
 # Says why the server has not been started yet.
 WAITING = Path("/run/zookeeper/waiting")
 MY_ID = int(os.environ["SERVER_ID"])
@@ -136,9 +138,10 @@ class Roll(NamedTuple):
     running: dict[int, str]
     silent: set[int]
 
-    def voters(self) -> Members:
-        """Returns the voters of the ensemble, if a member serves."""
-        return next(filter(None, map(members_in, self.running.values())), {})
+    def membership(self) -> Membership | None:
+        """Returns the newest membership of the ensemble, if a member serves."""
+        known = [membership_in(conf) for conf in self.running.values() if members_in(conf)]
+        return max(known, key=lambda each: int(each.version or "0", 16), default=None)
 
     def lacks_vote(self) -> bool:
         """Tells whether the members with data are no majority without an empty one."""
