@@ -10,6 +10,8 @@ export interface MachineCommandOptions {
   readonly limitSeconds?: number;
   /** Whether the output may hold secrets too. Needs `input`. @default false */
   readonly isConfidential?: boolean;
+  /** Whether a long output must arrive whole. It must be ASCII, and hold no secret. @default false */
+  readonly isWhole?: boolean;
 }
 
 /** Linux with systemd and Docker, however it is reached. */

@@ -42,6 +42,12 @@ export interface PoolProvision {
   readonly preparation: () => object;
   /** Shows that addition in the plan. */
   readonly shown: () => object;
+  /** Command of a machine that must succeed before each start of a service. @default none */
+  readonly beforeStart?: readonly string[];
+  /** Values of Terraform that the steps `prepare` and `update` get. @default none */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** A token that changes when a machine is replaced. All groups then roll out again. @default none */
+  readonly revision?: string;
 }
 
 /** Places groups on machines that they share, for a platform. Host n of a group runs on machine n. */
@@ -140,7 +146,8 @@ export class MachinePool implements IPlatform {
       },
       after: [steps.prepare, ...after],
       pool: settings,
-      home: { ...settings, imageOf: provision.imageOf },
+      home: { ...settings, imageOf: provision.imageOf, beforeStart: provision.beforeStart },
+      revision: provision.revision,
       access: provision.access,
       agent: provision.agent,
       state: steps.state,

@@ -32,6 +32,8 @@ export interface PoolGroupProps {
   readonly agent: AgentProgram;
   /** Id of the state, a token. */
   readonly state: string;
+  /** See `PoolProvision.revision`. */
+  readonly revision: string | undefined;
   readonly firewall: ISecurityGroup;
   readonly floatingAddress: string | undefined;
 }
@@ -62,6 +64,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
     const secrets = secretsDigest(this, 'secrets', () => secretsOf(spec().hosts));
     const produce = (): object => ({
       secrets: secrets.id,
+      ...defined({ machines: props.revision }),
       work: triggerWhileDue(pool, [spec().name]),
       hosts: Object.fromEntries(spec().hosts.map(({ name, address }) => [name, address])),
       services: shownServices(spec().hosts, (host, service) => ({

@@ -15,6 +15,8 @@ export interface PoolStepsProps {
   readonly request: () => PoolRequest;
   /** Texts of the platform that a plan shows. A change of one prepares the machines again. */
   readonly shown: () => object;
+  /** See `PoolProvision.variables`. */
+  readonly variables?: Readonly<Record<string, string>>;
   readonly systemUpdates: string | undefined;
 }
 
@@ -32,7 +34,7 @@ export class PoolSteps extends Construct {
 
   public constructor(scope: Construct, id: string, props: PoolStepsProps) {
     super(scope, id);
-    const { pool, agent, systemUpdates } = props;
+    const { pool, agent, systemUpdates, variables } = props;
     const request = new RequestFile(this, 'request', () => undefined, props.request);
     this.request = request;
     const owner = new TerraformData(this, 'owner', {
@@ -53,7 +55,7 @@ export class PoolSteps extends Construct {
       provisioners: [
         agent.onCreate(
           'prepare',
-          request.withoutValues({ BROKERS_STATE: this.state, BROKERS_FIRST_MACHINES: first }),
+          request.withoutValues({ ...variables, BROKERS_STATE: this.state, BROKERS_FIRST_MACHINES: first }),
         ),
       ],
     });
@@ -63,7 +65,7 @@ export class PoolSteps extends Construct {
         : new TerraformData(this, 'update', {
             triggersReplace: { systemUpdates, work: triggerWhileDue(pool, [STEPS.update]) },
             dependsOn: [this.prepare],
-            provisioners: [agent.onCreate('update', request.withoutValues())],
+            provisioners: [agent.onCreate('update', request.withoutValues(variables))],
           });
   }
 }

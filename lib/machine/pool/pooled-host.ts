@@ -1,5 +1,6 @@
 import { HostSpec, volumesOf } from '../../core/model/host';
 import { needsOf } from '../../core/model/image-needs';
+import { defined } from '../../core/model/options';
 import { ServiceSpec } from '../../core/model/service';
 import { UNPACK_PATH } from '../../core/node/bundle';
 import { containerSettings, ContainerSettings } from '../../core/node/container-options';
@@ -14,6 +15,7 @@ import { memoryOf } from '../machine-memory';
 /** Says how the services of a pool run. */
 export interface ServiceHome extends Pick<PoolSettings, 'name' | 'dataDirectory'> {
   readonly imageOf: (service: ServiceSpec) => string;
+  readonly beforeStart?: readonly string[] | undefined;
 }
 
 /** Describes a host for the agent. Each service has a unit and folders by the names of deployment and host. */
@@ -35,6 +37,7 @@ export function pooledHost(request: RequestFile, home: ServiceHome, host: HostSp
         labelled: true,
         entryPoint: UNPACK_PATH,
         after: host.services.slice(0, index).map((before) => `${containerOf(before)}.service`),
+        ...defined({ before: home.beforeStart }),
         mounted: home.dataDirectory,
         // An engine with SELinux would deny the container its folders.
         options: ['--hostname', host.name, '--security-opt', 'label=disable'],

@@ -21,13 +21,26 @@ export async function withoutMachine(
   io: RollOutIo,
   outage: () => Promise<void>,
 ): Promise<void> {
+  await makeWay(residents, io);
+  await outage();
+  await sideBySide(residents, async ({ group }) => {
+    await awaitServing({ group, io }, targetsOf(group), true);
+    await settle({ group, io });
+  });
+}
+
+/**
+ * Waits until all groups of a machine can do without it, and has its hosts hand over their work.
+ * @throws RollOutError when a host must not stop
+ */
+export async function makeWay(residents: readonly Resident[], io: RollOutIo): Promise<void> {
   const parts = await sideBySide(residents, async ({ group, host }) => {
     const [run, all] = [{ group, io }, targetsOf(group)];
     const own = all.filter((target) => target.host === host);
     const broken = await brokenOf(run, own);
     const serves = (target: Target): boolean => !broken.includes(target);
     const others = all.filter((target) => target.host !== host);
-    return { run, all, own, serves, gates: () => awaitGates(run, others, host, own, serves) };
+    return { run, own, serves, gates: () => awaitGates(run, others, host, own, serves) };
   });
   await sideBySide(parts, ({ gates }) => gates());
   // One group may have waited long, and the answers of the others may be stale.
@@ -45,9 +58,4 @@ export async function withoutMachine(
     await Promise.allSettled(drained.map((target) => ask(target, (service) => service.restart())));
     throw error;
   }
-  await outage();
-  await sideBySide(parts, async ({ run, all }) => {
-    await awaitServing(run, all, true);
-    await settle(run);
-  });
 }

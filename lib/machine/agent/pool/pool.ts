@@ -24,6 +24,8 @@ export interface IPoolPlatform {
   reach(machine: PoolMachine): Promise<IMachine>;
   /** Removes what the platform has added for the deployment, whose services have ended. */
   release?(machine: Reached): Promise<void>;
+  /** Stops and starts a machine from outside. @default it reboots itself */
+  restart?(machine: Reached): Promise<void>;
 }
 
 /** A deployment as one machine knows it. */
@@ -110,7 +112,9 @@ export class Pool {
       done
       for mark in ${homeOf(name)}/*.mark; do [ ! -L "$mark" ] || echo "mark $(basename "$mark" .mark) $(readlink "$mark")"; done
       ls ${UNITS} | sed -n 's/^\\(${name}\\..*\\)\\.service$/unit \\1/p'`;
-    const lines = linesBy(await must(machine, script, `${machine.name} does not tell what it runs`));
+    const lines = linesBy(
+      await must(machine, script, `${machine.name} does not tell what it runs`, { isWhole: true }),
+    );
     const tenants = lines('tenant').map(([tenant = '', owner = '', packed = '']): Tenant => {
       if (packed === '') return { name: tenant, owner };
       try {

@@ -12,6 +12,7 @@ import { sharedHost } from './shared-host';
 /** A server with much memory takes minutes to test it. */
 const BOOT_SECONDS = 900;
 const POLL_MILLISECONDS = 1000;
+const REBOOT = 'systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1s systemctl reboot';
 
 /** Reboots the machine with `address`, or all in turn. @throws RollOutError at the first that must not stop */
 export async function rebootMachines(pool: Pool, address: string | undefined): Promise<void> {
@@ -37,25 +38,30 @@ export async function updateMachines(pool: Pool, { updates }: PoolRequest): Prom
   }
 }
 
-/** @param meanwhile shell command that runs while the services are stopped */
-async function reboot(pool: Pool, target: Reached, all: readonly Reached[], meanwhile = ':'): Promise<void> {
+/**
+ * Reboots `target`, once all its groups can do without it.
+ * @param meanwhile shell command that runs while the services are stopped
+ */
+export async function reboot(
+  pool: Pool,
+  target: Reached,
+  all: readonly Reached[],
+  meanwhile = ':',
+): Promise<void> {
   const { login, address, machine, boot } = target;
   const groups = groupsOn(target);
-  const residents = groups.flatMap((group) =>
-    group.hosts
-      .filter((host) => host.address === address)
-      .map(({ name: host }) => ({ host, group: controlOf(group, all) })),
-  );
+  const residents = residentsOf(target, all);
   const units = servicesAt(groups, address).map(({ container }) => `${container}.service`);
   // Is one command, so that an agent that is killed leaves no service stopped.
   const command = `[ "$(${BOOT_ID})" = ${boot} ] || exit 0
     all() { echo ${units.join(' ')} | xargs -r systemctl "$1"; }
-    all stop && (\n${meanwhile}\n) && systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1s systemctl reboot && exit
+    all stop && (\n${meanwhile}\n) && ${pool.platform.restart === undefined ? REBOOT : 'sync'} && exit
     all start
     exit 1`;
   const outage = async (): Promise<void> => {
     pool.io.print(`${login}: reboots, with ${residents.map(({ host }) => host).join(', ') || 'no host'}`);
     await must(machine, command, `${login} is not rebooted`, { limitSeconds: UPDATE_SECONDS });
+    await pool.platform.restart?.(target);
     await awaitBoot(pool, target);
   };
   await whileAtWork(
@@ -63,6 +69,18 @@ async function reboot(pool: Pool, target: Reached, all: readonly Reached[], mean
     () => withoutMachine(residents, pool.io, outage),
   );
   pool.io.print(`${login}: is back, and its hosts serve`);
+}
+
+/** Lists the hosts on `target`, each with its group. @throws AgentError for a host that is not on `all` */
+export function residentsOf(
+  target: Reached,
+  all: readonly Reached[],
+): readonly { readonly host: string; readonly group: ReturnType<typeof controlOf> }[] {
+  return groupsOn(target).flatMap((group) =>
+    group.hosts
+      .filter((host) => host.address === target.address)
+      .map(({ name: host }) => ({ host, group: controlOf(group, all) })),
+  );
 }
 
 /** Lists the groups of all deployments on a machine. */
