@@ -25,7 +25,8 @@ export class EngineStore implements IImageStore {
     const names: Record<string, string> = {};
     for (const image of images) names[image.name] = await this.provide(image, architecture);
     const saved = [...new Set(Object.values(names))];
-    // An engine that keeps several processors under one name shows its own. Only such engines know the option.
+    // An engine that keeps several processors under one name shows its own.
+    // Only such engines know the option.
     const shown = await Promise.all(saved.map((name) => this.architectureOf(name)));
     const other = saved.find((_, index) => shown[index] !== architecture);
     await this.engine.require(
@@ -65,16 +66,8 @@ export class EngineStore implements IImageStore {
         TRANSFER,
       );
     }
-    return this.tagged(name);
-  }
-
-  /** Resolves to a name with a tag. An archive keeps no digest, and a bare name would save every tag. */
-  private async tagged(name: string): Promise<string> {
-    const [, digest] = name.split('@');
-    if (digest === undefined) return /:[^/]+$/.test(name) ? name : `${name}:latest`;
-    const tag = `cdktf-brokers/pinned:${digest.replace(':', '-')}`;
-    await this.engine.require(['tag', name, tag], `${name} cannot be named ${tag}`);
-    return tag;
+    // A bare name would save every tag.
+    return /:[^/]+$/.test(name) ? name : `${name}:latest`;
   }
 
   private async architectureOf(name: string): Promise<string | undefined> {

@@ -55,10 +55,10 @@ describe('archives of images', () => {
 
   it("have the images for the machine's processor, each under a tag", async () => {
     const order = orderFor('test', { kind: 'rabbitmq', version: '4.3' });
-    const engine = new SavingEngine({ 'a:1': 'amd64' });
-    const images = [{ ...named(order.name), order }, named('a:1', true), named('b@sha256:01', true)];
+    const engine = new SavingEngine({ 'a:1': 'amd64', 'b:latest': 'arm64' });
+    const images = [{ ...named(order.name), order }, named('a:1', true), named('b', true)];
     const { names } = await archivesOn(engine).of(images, 'arm64');
-    expect(Object.values(names)).toEqual([`${order.name}-arm64`, 'a:1', 'cdktf-brokers/pinned:sha256-01']);
+    expect(Object.values(names)).toEqual([`${order.name}-arm64`, 'a:1', 'b:latest']);
     expect(engine.changes).toContain('pull --platform=linux/arm64 a:1');
   });
 
