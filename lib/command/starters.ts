@@ -1,3 +1,5 @@
+import { SshPlatformProps } from '../ssh/ssh-platform-props';
+
 /** The part of a first program that is about its product. */
 export interface Starter {
   /** Makes `cluster` with the user `app`. */
@@ -55,13 +57,27 @@ const CLIENTS = "brokers.Peer.ipv4('10.0.0.0/16')";
 
 /** Says where a first program runs. */
 export interface Place {
-  readonly platform: 'docker' | 'alicloud';
+  readonly platform: 'docker' | 'alicloud' | 'ssh';
+  /** The servers, for `ssh`. */
+  readonly machines?: SshPlatformProps['machines'];
   readonly isInChina: boolean;
 }
 
 /** Writes a whole program that runs the product `kind`. */
 export function programOf(kind: string, { lines, needsPair = false }: Starter, place: Place): string {
   const isCloud = place.platform === 'alicloud';
+  const wayIn = needsPair ? 'pair' : 'cluster';
+  const { before, after } = {
+    docker: { before: onDocker(place), after: [`platform.publish(${wayIn}, '127.0.0.1');`] },
+    alicloud: { before: onMachines(kind, needsPair, place), after: cloudWayIn(needsPair) },
+    ssh: {
+      before: onServers(place),
+      after: [
+        '// Name the network of your clients. A deploy prints the ports that a firewall must open for it.',
+        `${wayIn}.connections.allowDefaultPortFrom(${CLIENTS});`,
+      ],
+    },
+  }[place.platform];
   return [
     "import { App, TerraformStack } from 'cdktf';",
     "import * as brokers from 'cdktf-brokers';",
@@ -69,12 +85,10 @@ export function programOf(kind: string, { lines, needsPair = false }: Starter, p
     '',
     'const app = new App();',
     "const stack = new TerraformStack(app, 'messaging');",
-    ...(isCloud ? onMachines(kind, needsPair, place) : onDocker(place)),
+    ...before,
     ...lines,
     ...(needsPair ? [PAIR] : []),
-    ...(isCloud
-      ? cloudWayIn(needsPair)
-      : [`platform.publish(${needsPair ? 'pair' : 'cluster'}, '127.0.0.1');`]),
+    ...after,
     'app.synth();',
     '',
   ].join('\n');
@@ -83,6 +97,21 @@ export function programOf(kind: string, { lines, needsPair = false }: Starter, p
 function onDocker({ isInChina }: Place): readonly string[] {
   return [
     `const platform = new brokers.DockerPlatform(stack, 'docker'${isInChina ? ", { mirrors: 'china' }" : ''});`,
+  ];
+}
+
+function onServers({ machines = [], isInChina }: Place): readonly string[] {
+  return [
+    "const platform = new brokers.SshPlatform(stack, 'servers', {",
+    '  machines: [',
+    ...machines.map((each) =>
+      typeof each === 'string'
+        ? `    '${each}',`
+        : `    { login: '${each.login}', address: '${each.address}' },`,
+    ),
+    '  ],',
+    ...(isInChina ? ["  mirrors: 'china',"] : []),
+    '});',
   ];
 }
 

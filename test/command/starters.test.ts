@@ -2,11 +2,12 @@ import { programOf, STARTERS } from '../../lib/command/starters';
 import { problemsOf } from '../docs/compiler';
 import { synthesise } from '../docs/program';
 
+const MACHINES = ['ops@10.0.0.11', { login: 'mq-2', address: '10.0.0.12' }, 'ops@10.0.0.13:2222'];
 const PROGRAMS = Object.entries(STARTERS).flatMap(([kind, starter]) =>
-  (['docker', 'alicloud'] as const).map((platform) => ({
+  (['docker', 'alicloud', 'ssh'] as const).map((platform) => ({
     kind,
     platform,
-    text: programOf(kind, starter, { platform, isInChina: kind === 'kafka' }),
+    text: programOf(kind, starter, { platform, machines: MACHINES, isInChina: kind === 'kafka' }),
   })),
 );
 
