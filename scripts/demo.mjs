@@ -2,6 +2,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import * as onServers from './demo-ssh.mjs';
 import { readArguments } from './setup/arguments.mjs';
 import { cdktf, cdktfWithProgress, withOutputs } from './setup/cdktf-run.mjs';
 import { run } from './setup/command.mjs';
@@ -71,6 +72,8 @@ prints its addresses. Run again, it changes nothing.
 ${Object.entries(DEMOS)
   .map(([name, { what }]) => `                  ${name.padEnd(10)} ${what}`)
   .join('\n')}
+  --platform ssh
+                instead of docker: RabbitMQ, a pair and Valkey together on three simulated servers
   --monitoring  short for --stack monitoring; ends with the address of a dashboard
   --passwords   print the user names and passwords of the running demo
   --down        take everything away: containers, network, volumes and the messages in them
@@ -95,12 +98,24 @@ const {
   HELP,
   {
     stack: { type: 'string' },
+    platform: { type: 'string' },
     monitoring: { type: 'boolean' },
     down: { type: 'boolean' },
     others: { type: 'boolean' },
     passwords: { type: 'boolean' },
   },
-  ({ stack: name = 'local', monitoring: watched, down: away, others }) => {
+  ({
+    stack: name = 'local',
+    monitoring: watched,
+    down: away,
+    others,
+    platform = 'docker',
+    passwords: asked,
+  }) => {
+    if (!['docker', 'ssh'].includes(platform))
+      throw new Error(`There is no platform ${platform}: use docker or ssh.`);
+    if (platform === 'ssh' && (name !== 'local' || watched || others || asked))
+      throw new Error('--platform ssh is a demo of its own, and takes only --down.');
     if (watched && name !== 'local')
       throw new Error('--monitoring is a stack of its own: leave out --stack.');
     if (others && !away) throw new Error('--others goes with --down.');
@@ -246,4 +261,6 @@ async function readOutputs(environment, options) {
   });
 }
 
-await runMain(() => exclusively('demo', chosen.down ? down : chosen.passwords ? passwords : up));
+if (chosen.platform === 'ssh')
+  await runMain(() => exclusively('demo-ssh', chosen.down ? onServers.down : onServers.up));
+else await runMain(() => exclusively('demo', chosen.down ? down : chosen.passwords ? passwords : up));

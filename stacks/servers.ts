@@ -1,0 +1,47 @@
+import { TerraformOutput, TerraformStack } from 'cdktf';
+import {
+  HaproxyPair,
+  RabbitMqCluster,
+  RabbitMqVersion,
+  SshPlatform,
+  SshPlatformProps,
+  ValkeyReplication,
+} from 'cdktf-brokers';
+import { Construct } from 'constructs';
+
+/** Configures the stack on servers. */
+export interface ServersStackProps extends SshPlatformProps {
+  /** A free address in the servers' network. */
+  readonly floatingAddress: string;
+}
+
+/** RabbitMQ behind a pair, and Valkey, together on three servers that you have. */
+export class ServersStack extends TerraformStack {
+  public constructor(scope: Construct, id: string, { floatingAddress, ...servers }: ServersStackProps) {
+    super(scope, id);
+
+    const platform = new SshPlatform(this, 'servers', servers);
+    const orders = new RabbitMqCluster(this, 'orders', {
+      platform,
+      version: RabbitMqVersion.V4_3,
+      memoryMiB: 1024,
+    });
+    const front = new HaproxyPair(this, 'front', {
+      platform,
+      listeners: orders.listeners(),
+      floatingAddress,
+    });
+    const cache = new ValkeyReplication(this, 'cache', { platform });
+    cache.addUser('app');
+
+    const outputs = {
+      amqp_endpoint: front.endpoint('amqp'),
+      management_urls: orders.managementUrls,
+      sentinels: cache.sentinels.join(','),
+      administrator_name: orders.administratorName,
+      administrator_password: orders.administratorPassword.value,
+    };
+    for (const [name, value] of Object.entries(outputs))
+      new TerraformOutput(this, name, { value, sensitive: name.endsWith('password'), staticId: true });
+  }
+}
