@@ -3,13 +3,13 @@ import { Backup, BackupProps, BackupTarget } from '../backup/index';
 import { defined } from '../core/model/options';
 import { ServerGroup } from '../core/server-group';
 import { TargetSettings } from './backup-schema';
-import { EcsSite } from './ecs-site';
+import { Site } from './site';
 
 /**
  * Adds backups if the settings ask for them. Call it after the clusters, and before `addMonitoring`.
  * @param built all constructs of the network, among which it saves the clusters
  */
-export function addBackup(scope: Construct, site: EcsSite, built: readonly IConstruct[]): void {
+export function addBackup(scope: Construct, site: Site, built: readonly IConstruct[]): void {
   const { backup: own } = site.settings;
   if (own === undefined) return;
   new Backup(scope, 'backup', {
@@ -22,7 +22,7 @@ export function addBackup(scope: Construct, site: EcsSite, built: readonly ICons
   });
 }
 
-function targetOf(site: EcsSite, to: TargetSettings): BackupTarget {
+function targetOf(site: Site, to: TargetSettings): BackupTarget {
   if (to.kind === 'folder') return Backup.folder(to.path);
   const { bucket, prefix, region } = to;
   if (to.kind === 'oss') return Backup.oss(bucket, defined({ prefix, region, endpoint: to.endpoint }));

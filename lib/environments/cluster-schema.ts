@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { KAFKA_SETTINGS, KAFKA_TOPIC } from './kafka-settings';
 import { FRONT_ENDS } from './products';
+import { addresses, SERVER_SETTINGS } from './server-schema';
 import {
   about,
   alarm,
@@ -68,10 +69,12 @@ const version = v.optional(about("Release series, e.g. '4.3'.", releaseSeries));
 
 const COMMON = {
   slot: about(
-    'A number of its own, which decides the addresses of its machines. Never change it.',
+    'A number of its own, which decides the addresses of its machines. Never change it. Not with `machines`.',
     whole(1, MOST_SLOTS),
   ),
   hosts: v.optional(about('Number of machines.', whole(1))),
+  addresses,
+  floatingAddress: SERVER_SETTINGS.floatingAddress,
   instanceType: v.optional(about("Instance type. Defaults to the environment's.", text)),
   dataDiskGiB: v.optional(
     about("Size of each data disk. Defaults to the environment's.", whole(20, 32_768, 'GiB')),

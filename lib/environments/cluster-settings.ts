@@ -20,6 +20,7 @@ export function clustersOf({ clusters = {}, ...environment }: EnvironmentSetting
       ...environment,
       architecture: product === 'rabbitmq' ? 'quorum' : product,
       ...defined({ hosts, instanceType, dataDiskGiB, frontEnd, clients, logFormat, version }),
+      ...defined({ floatingAddress: own.floatingAddress }),
     };
     return { name, slot, own, settings };
   });
@@ -35,7 +36,8 @@ export function clusterProblems(cluster: NamedCluster, all: readonly NamedCluste
   const taken =
     first === cluster ? [] : [`slot: must be its own, got ${slot} like ${first.name}: name a free one`];
   const lacksKey = own.tls !== undefined && own.tls.key === undefined && settings.secrets === 'generated';
-  const key = lacksKey ? ['tls.key: is missing: name its PEM file, or set secrets to kms or oos'] : [];
+  const fetched = settings.machines === undefined ? ', or set secrets to kms or oos' : '';
+  const key = lacksKey ? [`tls.key: is missing: name its PEM file${fetched}`] : [];
   return [...taken, ...key, ...referenceProblems(own)];
 }
 

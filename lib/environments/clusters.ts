@@ -7,13 +7,15 @@ import { Secret } from '../core/secret';
 import { ServerGroup } from '../core/server-group';
 import { ClusterSettings } from './cluster-schema';
 import { clustersOf, NamedCluster } from './cluster-settings';
-import { ClusterPlace, EcsSite } from './ecs-site';
+import { EcsSite } from './ecs-site';
 import { addKafka } from './kafka-site';
 import { addBackup } from './backup-site';
 import { addMonitoring } from './monitoring-site';
 import { addRabbitMq } from './rabbitmq-site';
 import { addRocketMq } from './rocketmq-site';
+import { ServerSite } from './server-site';
 import { EnvironmentSettings } from './settings-schema';
+import { ClusterPlace, Site } from './site';
 import { SiteMachines } from './site-machines';
 import { existingFile, readText } from './text-file';
 import { addValkey } from './valkey-site';
@@ -22,23 +24,21 @@ import { addZooKeeper } from './zookeeper-site';
 /** Builds the `clusters` of an environment in one network. */
 export function buildClusters(stack: TerraformStack, environment: EnvironmentSettings): void {
   const clusters = clustersOf(environment);
-  const groupOf = ({ name }: NamedCluster): string => `${stack.node.id}-${name}`;
-  const brokers = Object.fromEntries(clusters.map((cluster) => [groupOf(cluster), cluster.settings]));
-  const machines = new SiteMachines(stack, environment, { name: stack.node.id, brokers });
-  reserveSlots(machines.platform, new Map(clusters.map((cluster) => [cluster.slot, groupOf(cluster)])));
+  const shared = ServerSite.of(stack, environment) ?? inCloud(stack, environment, clusters);
   for (const cluster of clusters) {
     const { name: id, own, settings } = cluster;
-    const name = groupOf(cluster);
+    const name = groupOf(stack, cluster);
     const front = new Construct(stack, `${id}-front`);
-    const site = new EcsSite(front, machines, settings, {
+    const site = shared.another(front, settings, {
       name,
       brokersName: name,
       idPrefix: `${id}_`,
       alias: id,
+      ...defined({ addresses: own.addresses }),
     });
     const { hosts, openFiles, readyTimeoutSeconds } = own;
     const props = {
-      platform: machines.platform,
+      platform: site.platform,
       name,
       administrator: site.secret('password', 'administrator-password'),
       ...site.secret('innerPassword', own.product === 'rabbitmq' ? 'erlang-cookie' : 'inner-password'),
@@ -47,6 +47,7 @@ export function buildClusters(stack: TerraformStack, environment: EnvironmentSet
         openFiles,
         readyTimeoutSeconds,
         logFormat: settings.logFormat,
+        addresses: own.addresses,
         settings: own.settings,
         tls: tlsOf(cluster, site),
       }),
@@ -55,9 +56,25 @@ export function buildClusters(stack: TerraformStack, environment: EnvironmentSet
     site.output('administrator_name', servers.administratorName);
     site.outputSecret('administrator_password', servers.administratorPassword);
   }
-  const beside = EcsSite.beside.bind(EcsSite, stack, machines, environment, { name: stack.node.id });
-  addBackup(stack, beside('backup'), stack.node.findAll());
-  addMonitoring(stack, beside('monitoring'), stack.node.findAll());
+  addBackup(stack, shared.beside('backup'), stack.node.findAll());
+  addMonitoring(stack, shared.beside('monitoring'), stack.node.findAll());
+}
+
+function groupOf(stack: TerraformStack, { name }: NamedCluster): string {
+  return `${stack.node.id}-${name}`;
+}
+
+/** Creates the network and the machines of all clusters. */
+function inCloud(
+  stack: TerraformStack,
+  environment: EnvironmentSettings,
+  clusters: readonly NamedCluster[],
+): Site {
+  const { id: name } = stack.node;
+  const brokers = Object.fromEntries(clusters.map((each) => [groupOf(stack, each), each.settings]));
+  const machines = new SiteMachines(stack, environment, { name, brokers });
+  reserveSlots(machines.platform, new Map(clusters.map((each) => [each.slot, groupOf(stack, each)])));
+  return new EcsSite(stack, machines, environment, { name, brokersName: name });
 }
 
 /**
@@ -89,7 +106,7 @@ function addCluster(place: ClusterPlace, own: ClusterSettings): ServerGroup {
 }
 
 /** Reads the certificates. Terraform reads the key, or the nodes fetch it. */
-function tlsOf({ name, own: { tls } }: NamedCluster, site: EcsSite): ServerTlsOptions | undefined {
+function tlsOf({ name, own: { tls } }: NamedCluster, site: Site): ServerTlsOptions | undefined {
   if (tls === undefined) return undefined;
   const existing = (setting: string, path: string): string =>
     existingFile(`clusters.${name}.tls.${setting}`, path);

@@ -13,20 +13,22 @@ import { ProductName } from './products';
 import { createProvider, keepState } from './provider';
 import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
 import { serveRocketMq } from './rocketmq-site';
+import { ServerSite } from './server-site';
 import { isRabbitMq } from './settings';
 import { EnvironmentSettings } from './settings-schema';
+import { Site } from './site';
 import { SitesSettings } from './site-settings';
 import { serveValkey } from './valkey-site';
 import { serveZooKeeper } from './zookeeper-site';
 
-const SERVE: Readonly<Record<ProductName, (scope: Construct, site: EcsSite) => void>> = {
+const SERVE: Readonly<Record<ProductName, (scope: Construct, site: Site) => void>> = {
   rocketmq: serveRocketMq,
   kafka: serveKafka,
   zookeeper: serveZooKeeper,
   valkey: serveValkey,
 };
 
-/** Runs on Alibaba Cloud ECS whatever the settings of an environment ask for. */
+/** Runs whatever the settings of an environment ask for, on Alibaba Cloud ECS or on its `machines`. */
 export class EnvironmentStack extends TerraformStack {
   public constructor(scope: Construct, id: string, settings: EnvironmentSettings | SitesSettings) {
     super(scope, id);
@@ -64,7 +66,7 @@ export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSet
     buildLinkedSites(stack, settings);
     return;
   }
-  createProvider(stack, 'alicloud', settings);
+  if (settings.machines === undefined) createProvider(stack, 'alicloud', settings);
   keepState(stack, settings);
   if (settings.clusters === undefined) buildCluster(stack, settings);
   else buildClusters(stack, settings);
@@ -72,7 +74,7 @@ export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSet
 
 function buildCluster(stack: TerraformStack, settings: EnvironmentSettings): void {
   const { architecture, queues, quorumQueues } = settings;
-  const site = EcsSite.alone(stack, settings, stack.node.id);
+  const site = ServerSite.of(stack, settings) ?? EcsSite.alone(stack, settings, stack.node.id);
   if (isRabbitMq(architecture)) {
     const { create } = RABBITMQ_ARCHITECTURES[architecture];
     serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));

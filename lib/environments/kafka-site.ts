@@ -1,15 +1,14 @@
 import { Construct } from 'constructs';
-import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { KafkaCluster, KafkaClusterProps, KafkaVersion } from '../kafka/index';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { ClusterSettings } from './cluster-schema';
-import { ClusterPlace, EcsSite } from './ecs-site';
+import { ClusterPlace, Site } from './site';
 import { declareTopics } from './kafka-topics';
 import { outputLogins } from './logins';
 
 /** Makes a Kafka cluster on the machines of a site, lets clients reach every broker, and says how. */
-export function serveKafka(scope: Construct, site: EcsSite): void {
+export function serveKafka(scope: Construct, site: Site): void {
   const { settings } = site;
   const cluster = new KafkaCluster(scope, 'kafka', {
     ...site.productProps(),
@@ -23,24 +22,24 @@ export function serveKafka(scope: Construct, site: EcsSite): void {
 }
 
 /** Puts in front of the brokers what the settings choose, and returns the bootstrap servers. */
-function openToClients(site: EcsSite, cluster: KafkaCluster): readonly string[] {
+function openToClients(site: Site, cluster: KafkaCluster): readonly string[] {
   const { frontEnd } = site.settings;
   const { nodes, clientPort } = cluster;
   const isBalanced = frontEnd === 'slb' || frontEnd === 'nlb';
   // A pair serves the bootstrap only: clients then connect to the brokers, as they do without a front end.
   if (!isBalanced) site.allowClients(cluster.connections, [clientPort]);
   if (frontEnd === 'none') {
-    site.nameHosts(nodes);
+    site.nameHosts?.(nodes);
     return cluster.bootstrapServers;
   }
-  const host = site.createFrontEnd({
+  const { host, endpoint } = site.createFrontEnd({
     alias: 'kafka',
     nodes,
     balancer: () => cluster.listeners(),
     proxy: () => [HaproxyListener.tcp(cluster, { name: 'bootstrap', targetPort: clientPort })],
-    ports: { clients: [Port.tcp(clientPort)], operators: [] },
+    ports: { clients: [clientPort], operators: [] },
   });
-  if (!isBalanced) return [`${host}:${clientPort}`];
+  if (!isBalanced) return [endpoint(clientPort)];
   cluster.sendClientsTo(host);
   return cluster.forwardedServers;
 }

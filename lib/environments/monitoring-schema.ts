@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { addresses } from './server-schema';
 import { about, alternatives, flag, oneOf, path, section, text, texts, whole } from './values';
 
 const KINDS = ['dingTalk', 'feishu', 'weCom', 'slack', 'webhook', 'email'];
@@ -83,6 +84,7 @@ export const MONITORING_SETTINGS = section({
       whole(1, 36_500, 'days'),
     ),
   ),
+  addresses,
   instanceType: v.optional(
     about("Instance type of the monitoring host. Defaults to the environment's.", text),
   ),

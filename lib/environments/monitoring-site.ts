@@ -10,6 +10,7 @@ import { ServerGroup } from '../core/server-group';
 import { Monitoring, Notify } from '../monitoring/index';
 import { HaproxyPair } from '../proxy/haproxy-pair';
 import { EcsSite } from './ecs-site';
+import { Site } from './site';
 import { ReceiverSettings } from './monitoring-schema';
 import { existingFile, readText } from './text-file';
 
@@ -20,36 +21,50 @@ const PUBLIC_KINDS = ['dingTalk', 'feishu', 'weCom', 'slack'];
 
 /**
  * Adds the monitoring host if the settings ask for one. Call it last.
- * @param site the place that `SiteMachines` has for it
+ * @param site the place beside the clusters
  * @param built all constructs of the network, among which it watches the clusters, pairs and load balancers
  */
-export function addMonitoring(scope: Construct, site: EcsSite, built: readonly IConstruct[]): void {
-  const { monitoring: own, operators, logFormat, natGateway } = site.settings;
+export function addMonitoring(scope: Construct, site: Site, built: readonly IConstruct[]): void {
+  const { monitoring: own, operators, logFormat } = site.settings;
   if (own === undefined) return;
-  const { notify = {}, language, manualUrl, retentionDays, cloudMonitor } = own;
-  const { platform, network, brokersName: name } = site;
+  const { notify = {}, language, manualUrl, retentionDays } = own;
+  const { platform, brokersName: name } = site;
   const monitoring = new Monitoring(scope, 'monitoring', {
     platform,
     name,
-    addresses: network.vswitches
-      .slice(0, 1)
-      .map(({ cidr }) => new Address4(cidr).startAddress().offset(HOST_NUMBER).correctForm()),
     administrator: site.secret('password', 'administrator-password'),
     notify: Object.entries(notify).map(([id, each]) => receiverOf(site, id, each)),
     ...(own.heartbeat === true
       ? { heartbeat: site.givenSecret('heartbeat-url', 'URL of the heartbeat') }
       : {}),
-    ...defined({ language, manualUrl, retentionDays, logFormat }),
+    ...defined({ language, manualUrl, retentionDays, logFormat, addresses: addressesOf(site) }),
   });
   const groups = built.filter((each) => each instanceof ServerGroup || each instanceof HaproxyPair);
   monitoring.watch(...groups);
   for (const cidr of operators) monitoring.connections.allowDefaultPortFrom(Peer.ipv4(cidr), 'operators');
-  site.nameHosts(monitoring.nodes);
+  site.nameHosts?.(monitoring.nodes);
   site.output('url', monitoring.dashboardUrl);
   site.output('administrator_name', monitoring.administratorName);
   site.outputSecret('administrator_password', monitoring.administratorPassword);
+  if (site instanceof EcsSite) watchInCloud(monitoring, site, groups, built);
+}
+
+function addressesOf(site: Site): readonly string[] | undefined {
+  if (!(site instanceof EcsSite)) return site.settings.monitoring?.addresses;
+  return site.network.vswitches
+    .slice(0, 1)
+    .map(({ cidr }) => new Address4(cidr).startAddress().offset(HOST_NUMBER).correctForm());
+}
+
+function watchInCloud(
+  monitoring: Monitoring,
+  { settings, platform, brokersName: name }: EcsSite,
+  groups: readonly (ServerGroup | HaproxyPair)[],
+  built: readonly IConstruct[],
+): void {
+  const { notify = {}, language, cloudMonitor } = settings.monitoring ?? {};
   const outside = Object.values(notify).find(({ kind }) => PUBLIC_KINDS.includes(kind));
-  if (outside !== undefined && !natGateway) {
+  if (outside !== undefined && !settings.natGateway) {
     Annotations.of(monitoring).addWarning(
       `alerts reach ${outside.kind} only through the internet, and the machines have no way there: set natGateway to true`,
     );
@@ -68,7 +83,7 @@ export function addMonitoring(scope: Construct, site: EcsSite, built: readonly I
   }).watch(monitoring, ...groups, ...balancers);
 }
 
-function receiverOf(site: EcsSite, name: string, own: ReceiverSettings): Notify {
+function receiverOf(site: Site, name: string, own: ReceiverSettings): Notify {
   const secret = (part: string, title: string) =>
     site.givenSecret(`notify-${name}-${part}`, `${title} of the receiver ${name}`);
   const file = 'certificateAuthority' in own ? own.certificateAuthority : undefined;

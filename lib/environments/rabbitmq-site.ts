@@ -1,6 +1,5 @@
 import { LoadBalancerListener } from '../alicloud/load-balancer-listener';
 import { Peer } from '../core/connections/peer';
-import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { RabbitMqBrokers } from '../rabbitmq/brokers';
@@ -9,11 +8,11 @@ import { RabbitMqVersion } from '../rabbitmq/version';
 import { quorum } from './architectures/quorum';
 import { SiteProps } from './architectures/site';
 import { ClusterSettings } from './cluster-schema';
-import { ClusterPlace, EcsSite } from './ecs-site';
+import { ClusterPlace, Site } from './site';
 import { hostsOf } from './settings';
 
 /** Props of the RabbitMQ brokers of a site. */
-export function rabbitMqProps(site: EcsSite): SiteProps {
+export function rabbitMqProps(site: Site): SiteProps {
   const { settings, platform, brokersName: name } = site;
   return {
     platform,
@@ -35,7 +34,7 @@ export function rabbitMqProps(site: EcsSite): SiteProps {
 }
 
 /** Creates the front end of the settings, and outputs how to reach the brokers and log in. */
-export function serveRabbitMq(site: EcsSite, brokers: RabbitMqBrokers): void {
+export function serveRabbitMq(site: Site, brokers: RabbitMqBrokers): void {
   openToClients(site, brokers);
   site.output('administrator_name', brokers.administratorName);
   site.outputSecret('administrator_password', brokers.administratorPassword);
@@ -73,12 +72,12 @@ export function addRabbitMq(
   return cluster;
 }
 
-function openToClients(site: EcsSite, brokers: RabbitMqBrokers): void {
+function openToClients(site: Site, brokers: RabbitMqBrokers): void {
   const operators = site.settings.operators.map((cidr) => Peer.ipv4(cidr));
   const { tls, amqpPort, managementPort = 0 } = brokers;
   // Without plain clients, `amqpPort` is that of TLS.
   const secondPorts = tls === undefined || tls.only ? [] : [tls.amqpPort];
-  const host = site.createFrontEnd({
+  const { endpoint } = site.createFrontEnd({
     alias: 'amqp',
     nodes: brokers.nodes,
     balancer: () => [
@@ -92,11 +91,11 @@ function openToClients(site: EcsSite, brokers: RabbitMqBrokers): void {
       HaproxyListener.management(brokers),
     ],
     ports: {
-      clients: [amqpPort, ...secondPorts].map((port) => Port.tcp(port)),
-      operators: [Port.tcp(managementPort)],
+      clients: [amqpPort, ...secondPorts],
+      operators: [managementPort],
     },
   });
-  if (tls?.only !== true) site.output('amqp_endpoint', `${host}:${amqpPort}`);
-  if (tls !== undefined) site.output('amqps_endpoint', `${host}:${tls.amqpPort}`);
+  if (tls?.only !== true) site.output('amqp_endpoint', endpoint(amqpPort));
+  if (tls !== undefined) site.output('amqps_endpoint', endpoint(tls.amqpPort));
   site.output('management_urls', brokers.managementUrls);
 }

@@ -1,17 +1,16 @@
 import { Construct } from 'constructs';
-import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { RocketMqCluster } from '../rocketmq/cluster';
 import { RocketMqClusterProps } from '../rocketmq/cluster-props';
 import { ClusterSettings } from './cluster-schema';
-import { ClusterPlace, EcsSite } from './ecs-site';
+import { ClusterPlace, Site } from './site';
 import { outputLogins } from './logins';
 import { declareTopics } from './rocketmq-topics';
 
 type RocketMqSettings = Extract<ClusterSettings, { product: 'rocketmq' }>;
 
 /** Runs RocketMQ on the machines of a site, behind the front end of the settings. */
-export function serveRocketMq(scope: Construct, site: EcsSite): void {
+export function serveRocketMq(scope: Construct, site: Site): void {
   const { settings } = site;
   const cluster = new RocketMqCluster(scope, 'rocketmq', { ...site.productProps(), ...propsOf(settings) });
   const password = site.createAppPassword();
@@ -54,16 +53,16 @@ function propsOf({
   return { memoryMiB: defined({ broker }), ...defined({ groups, replication, retentionHours }) };
 }
 
-function openToClients(site: EcsSite, cluster: RocketMqCluster): void {
+function openToClients(site: Site, cluster: RocketMqCluster): void {
   const listeners = cluster.listeners();
-  const host = site.createFrontEnd({
+  const { host, endpoint } = site.createFrontEnd({
     alias: 'rocketmq',
     nodes: cluster.nodes,
     balancer: () => listeners,
     proxy: () => listeners,
-    ports: { clients: listeners.map(({ port }) => Port.tcp(port)), operators: [] },
+    ports: { clients: listeners.map(({ port }) => port), operators: [] },
   });
   // Clients come back to the pair by the name that they know.
   if (site.settings.frontEnd === 'haproxy-keepalived') cluster.sendRemotingClientsTo(host);
-  for (const { name: protocol, port } of listeners) site.output(`${protocol}_endpoint`, `${host}:${port}`);
+  for (const { name: protocol, port } of listeners) site.output(`${protocol}_endpoint`, endpoint(port));
 }

@@ -5,6 +5,7 @@ import { KAFKA_SETTINGS } from './kafka-settings';
 import { BACKUP_SETTINGS } from './backup-schema';
 import { MONITORING_SETTINGS } from './monitoring-schema';
 import { FRONT_ENDS, PRODUCT_NAMES } from './products';
+import { SERVER_SETTINGS } from './server-schema';
 import {
   about,
   flag,
@@ -285,6 +286,7 @@ export const SETTINGS = section(
     rebalance: v.optional(
       about("Move replicas of Kafka's partitions to brokers that join; false when absent.", flag),
     ),
+    ...SERVER_SETTINGS,
     ...KAFKA_SETTINGS,
     downAfterMilliseconds: v.optional(
       about(
@@ -296,7 +298,24 @@ export const SETTINGS = section(
   MISSING,
 );
 
-/** The checked settings of one environment, with their defaults. */
+/** Describes the settings of an environment with `machines`, which needs none of the cloud. */
+export const SETTINGS_OF_SERVERS = section(
+  {
+    ...SETTINGS.entries,
+    region: v.optional(text, ''),
+    zones: v.optional(texts, []),
+    instanceType: v.optional(text, ''),
+    image: v.optional(text, ''),
+    os: v.optional(SETTINGS.entries.os, 'debian-13'),
+    frontEnd: v.optional(SETTINGS.entries.frontEnd, 'none'),
+  },
+  MISSING,
+);
+
+/**
+ * The checked settings of one environment, with their defaults.
+ * With `machines`, those of the cloud mean nothing.
+ */
 export type EnvironmentSettings = v.InferOutput<typeof SETTINGS>;
 
 /** Lists the names of all settings. */

@@ -5,8 +5,9 @@ import { Architecture } from './architectures/architecture';
 import { ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
 import { clusterProblems, clustersOf } from './cluster-settings';
 import { pushedImages } from './image-names';
-import { Product, ProductName, PRODUCTS } from './products';
-import { EnvironmentSettings, SETTING_NAMES, SETTINGS } from './settings-schema';
+import { FRONT_ENDS, Product, ProductName, PRODUCTS } from './products';
+import { isOfServers, misplacedSettings, withSlots } from './server-settings';
+import { EnvironmentSettings, SETTING_NAMES, SETTINGS, SETTINGS_OF_SERVERS } from './settings-schema';
 import { alternatives } from './values';
 
 /** Settings that only some products read. */
@@ -17,6 +18,7 @@ const OF_ONE_CLUSTER = [
   'hosts',
   'nodes',
   'frontEnd',
+  'floatingAddress',
   'memoryMiB',
   'openFiles',
   'readyTimeoutSeconds',
@@ -47,17 +49,24 @@ export function parseSettings(
 ): EnvironmentSettings {
   const hasChosen = Object.keys(chosen.values).length > 0;
   const values = hasChosen ? overlaid(given as object, chosen.values) : given;
+  const misplaced = misplacedSettings(values);
+  if (misplaced.length > 0) throw refusal(source, chosen, misplaced);
   // Each of several clusters names its own front end.
   const isOfClusters = typeof values === 'object' && values !== null && 'clusters' in values;
-  const result = v.safeParse(SETTINGS, isOfClusters ? { frontEnd: 'none', ...values } : values, {
-    abortPipeEarly: true,
-  });
+  const options = { abortPipeEarly: true };
+  const result = isOfServers(values)
+    ? v.safeParse(SETTINGS_OF_SERVERS, withSlots(values), options)
+    : v.safeParse(SETTINGS, isOfClusters ? { frontEnd: 'none', ...values } : values, options);
   const problems = result.success
     ? [...strangersIn(values, result.output), ...contradictions(result.output)]
     : result.issues.map((issue) => `${v.getDotPath(issue) ?? 'settings'}: ${issue.message}${gotten(issue)}`);
   if (result.success && problems.length === 0) return result.output;
+  throw refusal(source, chosen, problems);
+}
+
+function refusal(source: string, chosen: VariableSettings, problems: readonly string[]): ValidationError {
   const lines = problems.map((problem) => `  ${naming(chosen, problem)}`);
-  throw new ValidationError(source, `these settings cannot be used:\n${lines.join('\n')}`);
+  return new ValidationError(source, `these settings cannot be used:\n${lines.join('\n')}`);
 }
 
 /**
@@ -219,10 +228,21 @@ function productImageProblems(
     : [`version: must be that of the image, got ${declared} for ${given}: add the line version: '${tagged}'`];
 }
 
-function frontEndProblems({ architecture, frontEnd }: EnvironmentSettings): readonly string[] {
-  const { frontEnds } = productOf(architecture);
-  if (frontEnds === undefined || frontEnds.only.includes(frontEnd)) return [];
-  return [`frontEnd: must be ${alternatives(frontEnds.only)}, got ${frontEnd}: ${frontEnds.reason}`];
+function frontEndProblems({
+  architecture,
+  frontEnd,
+  floatingAddress,
+  machines,
+}: EnvironmentSettings): readonly string[] {
+  const { only = FRONT_ENDS, reason = '' } = productOf(architecture).frontEnds ?? {};
+  const possible = only.filter((each) => machines === undefined || !['slb', 'nlb'].includes(each));
+  if (!possible.includes(frontEnd)) {
+    const why = only.includes(frontEnd) ? 'a load balancer of Alibaba Cloud cannot serve machines' : reason;
+    return [`frontEnd: must be ${alternatives(possible)}, got ${frontEnd}: ${why}`];
+  }
+  return floatingAddress === undefined || frontEnd === 'haproxy-keepalived'
+    ? []
+    : [`floatingAddress: needs the frontEnd haproxy-keepalived, got ${frontEnd}: leave it out`];
 }
 
 function hostsProblems(settings: EnvironmentSettings): readonly string[] {

@@ -1,6 +1,7 @@
 import { ValidationError } from '../core/model/errors';
 import { NO_OVERRIDES, overlaid, VariableSettings, parseSettings } from './settings';
 import { EnvironmentSettings } from './settings-schema';
+import { isRecord } from './values';
 
 /** Architectures whose brokers stand at several sites, each with a region and a network of its own. */
 export const SITES_ARCHITECTURES = ['federation', 'shovel'] as const;
@@ -92,6 +93,11 @@ export function parseSitesSettings(
           where,
           'clusters are for one network, got them with sites: use another environment',
         );
+      if ('machines' in given || 'machines' in chosen.values)
+        throw new ValidationError(
+          where,
+          'sites are for Alibaba Cloud, got them with machines: link the clusters in TypeScript',
+        );
       return [name, parseSettings(where, given, chosen)];
     }),
   );
@@ -122,10 +128,6 @@ function without(
 
 function isSitesArchitecture(value: unknown): value is SitesArchitecture {
   return (SITES_ARCHITECTURES as readonly unknown[]).includes(value);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function list(names: readonly string[]): string {

@@ -1,14 +1,13 @@
 import { Construct } from 'constructs';
-import { Port } from '../core/connections/port';
 import { defined } from '../core/model/options';
 import { ValkeyReplication, ValkeyVersion } from '../valkey/index';
 import { VALKEY_PORTS } from '../valkey/ports';
 import { ClusterSettings } from './cluster-schema';
-import { ClusterPlace, EcsSite } from './ecs-site';
+import { ClusterPlace, Site } from './site';
 import { APP_NAME, outputLogins } from './logins';
 
 /** Runs Valkey on the machines of a site, behind a pair if the settings choose one. */
-export function serveValkey(scope: Construct, site: EcsSite): void {
+export function serveValkey(scope: Construct, site: Site): void {
   const { memoryMiB, downAfterMilliseconds, version: series } = site.settings;
   const version = series === undefined ? undefined : ValkeyVersion.of(series);
   const replication = new ValkeyReplication(scope, 'valkey', {
@@ -42,21 +41,21 @@ export function addValkey(
   return replication;
 }
 
-function openToClients(site: EcsSite, replication: ValkeyReplication): void {
+function openToClients(site: Site, replication: ValkeyReplication): void {
   const { nodes, port, sentinelPort } = replication;
   site.output('sentinels', replication.sentinels.join(','));
   site.output('primary_name', replication.primaryName);
   // Clients that ask the sentinels connect to the primary itself, also beside a pair.
   site.allowClients(replication.connections, [port, sentinelPort]);
   if (site.settings.frontEnd === 'none') {
-    site.nameHosts(nodes);
+    site.nameHosts?.(nodes);
     return;
   }
-  const host = site.createFrontEnd({
+  const { endpoint } = site.createFrontEnd({
     alias: 'valkey',
     nodes,
     proxy: () => replication.listeners(),
-    ports: { clients: [Port.tcp(port)], operators: [] },
+    ports: { clients: [port], operators: [] },
   });
-  site.output('primary_address', `${host}:${port}`);
+  site.output('primary_address', endpoint(port));
 }

@@ -96,3 +96,7 @@ export function section<const Entries extends v.ObjectEntries>(
     return meant === undefined ? 'is no setting' : `is no setting: did you mean ${meant}?`;
   });
 }
+
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

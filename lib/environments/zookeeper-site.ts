@@ -2,13 +2,13 @@ import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { ZooKeeperEnsemble, ZooKeeperEnsembleProps, ZooKeeperVersion } from '../zookeeper/index';
 import { ClusterSettings } from './cluster-schema';
-import { ClusterPlace, EcsSite } from './ecs-site';
+import { ClusterPlace, Site } from './site';
 import { APP_NAME, outputLogins } from './logins';
 
 type ZooKeeperSettings = Extract<ClusterSettings, { product: 'zookeeper' }>;
 
 /** Makes a ZooKeeper ensemble on the machines of a site, lets clients reach every server, and says how. */
-export function serveZooKeeper(scope: Construct, site: EcsSite): void {
+export function serveZooKeeper(scope: Construct, site: Site): void {
   const ensemble = new ZooKeeperEnsemble(scope, 'zookeeper', {
     ...site.productProps(),
     ...propsOf(site.settings),
@@ -38,8 +38,8 @@ function propsOf({
   return defined({ memoryMiB, version: version === undefined ? undefined : ZooKeeperVersion.of(version) });
 }
 
-function openToClients(site: EcsSite, ensemble: ZooKeeperEnsemble): void {
+function openToClients(site: Site, ensemble: ZooKeeperEnsemble): void {
   site.allowClients(ensemble.connections, [ensemble.clientPort]);
-  site.nameHosts(ensemble.nodes);
+  site.nameHosts?.(ensemble.nodes);
   site.output('connect_string', ensemble.connectString);
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { ARCHITECTURE_NAMES } from '../../lib/environments/architectures';
 import { PRODUCT_NAMES } from '../../lib/environments/products';
+import { SERVER_SETTINGS } from '../../lib/environments/server-schema';
 import { SETTINGS } from '../../lib/environments/settings-schema';
 import { SITES_ARCHITECTURES } from '../../lib/environments/site-settings';
 import { about } from '../../lib/environments/values';
@@ -11,6 +12,7 @@ import { ROOT } from '../docs/repository';
 
 /** Requires no setting of a file, since a site or a variable may supply it. */
 const SOME = v.partial(SETTINGS);
+const OF_SERVERS = Object.keys(SERVER_SETTINGS) as (keyof typeof SERVER_SETTINGS)[];
 const FILE = v.strictObject({
   ...SOME.entries,
   architecture: v.optional(
@@ -23,14 +25,22 @@ const FILE = v.strictObject({
   sites: v.optional(
     about(
       'Sites of a shovel or a federation, by name.',
-      v.record(v.string(), v.omit(SOME, ['architecture', 'clusters'])),
+      v.record(v.string(), v.omit(SOME, ['architecture', 'clusters', ...OF_SERVERS])),
     ),
   ),
 });
 
 describe('the JSON Schema of environments', () => {
   // Functions have no form in JSON Schema. The reader still runs them.
-  const schema = toJsonSchema(FILE, { ignoreActions: ['check'] });
+  const schema = toJsonSchema(FILE, {
+    ignoreActions: ['check'],
+    // A cluster on `machines` has no slot.
+    overrideSchema: ({ jsonSchema }) =>
+      jsonSchema.required && {
+        ...jsonSchema,
+        required: jsonSchema.required.filter((name) => name !== 'slot'),
+      },
+  });
 
   it('is up to date: `npx vitest run test/environments --update` writes it', async () => {
     await expect(`${JSON.stringify(schema, undefined, 2)}\n`).toMatchFileSnapshot(

@@ -1,0 +1,70 @@
+import * as v from 'valibot';
+import { about, flag, oneOf, path, section, text, whole } from './values';
+
+const address = v.pipe(v.string('must be an IPv4 address'), v.ipv4('must be an IPv4 address'));
+const mirror = v.optional(text);
+
+const MACHINE = v.union(
+  [
+    text,
+    section({
+      login: about('As for ssh, e.g. ops@10.0.0.11:2222, or a host of your configuration.', text),
+      address: v.optional(about("Where the others reach it; the login's when absent.", address)),
+      memoryMiB: v.optional(about('Its memory, which a synth compares with what it runs.', whole(1))),
+    }),
+  ],
+  // The value may hold a password.
+  'must be a login such as ops@10.0.0.11, or have only login, address and memoryMiB, got something else',
+);
+
+/** Describes the setting that places the hosts of a group. */
+export const addresses = v.optional(
+  about(
+    'Chooses among `machines` by address, one for each host; the first ones when absent.',
+    v.array(address, 'must be a list'),
+  ),
+);
+
+/** Describes the settings that only an environment on existing servers has. */
+export const SERVER_SETTINGS = {
+  machines: v.optional(
+    about(
+      'Logins of servers that you have, in a fixed order. Everything then runs there, and nothing on Alibaba Cloud.',
+      v.pipe(
+        v.array(MACHINE, 'must be a list of logins, e.g. [ops@10.0.0.11, ops@10.0.0.12, ops@10.0.0.13]'),
+        v.minLength(1, 'must name at least one machine'),
+      ),
+    ),
+  ),
+  deploymentName: v.optional(
+    about("Name of the deployment on the `machines`; the environment's when absent.", text),
+  ),
+  sshConfig: v.optional(about('File for `ssh -F`; your own configuration when absent.', path)),
+  dataDirectory: v.optional(
+    about('Folder for data on the `machines`; /var/lib/brokers/data when absent.', text),
+  ),
+  removalPolicy: v.optional(
+    about('With `delete`, a destroy deletes the data on the `machines` too.', oneOf('retain', 'delete')),
+  ),
+  openPorts: v.optional(
+    about('Sets rules of ufw or firewalld on the `machines`, instead of printing them.', flag),
+  ),
+  sidecarPorts: v.optional(
+    about(
+      'First of four ports for exporters and backups on the `machines`, by group, e.g. prod-orders.',
+      v.record(text, whole(1, 65_535), 'must be ports by name'),
+    ),
+  ),
+  mirrors: v.optional(
+    about(
+      'Where the build of images for the `machines` downloads.',
+      v.union(
+        [v.literal('china'), section({ registry: mirror, debian: mirror, maven: mirror, go: mirror })],
+        'must be china, or have only registry, debian, maven and go, got something else',
+      ),
+    ),
+  ),
+  floatingAddress: v.optional(
+    about('A free address beside the `machines` for the pair of proxies; none when absent.', address),
+  ),
+};

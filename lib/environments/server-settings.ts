@@ -1,0 +1,66 @@
+/** Tells the settings of Alibaba Cloud from those of existing servers. */
+import { SERVER_SETTINGS } from './server-schema';
+import { isRecord } from './values';
+
+type Values = Readonly<Record<string, unknown>>;
+
+/** Paths of settings. A star stands for any name. */
+const OF_CLOUD = [
+  ...['region', 'zones', 'cidr', 'zoneSpread', 'natGateway', 'dnsZone', 'tags'],
+  ...['instanceType', 'proxyInstanceType', 'image', 'os', 'docker', 'cloudInit', 'httpTokens', 'keyPair'],
+  ...['rollOut', 'deploymentSet', 'renewSystemDisks', 'mayStop', 'deletionProtection', 'deleteDisks'],
+  ...['systemDiskGiB', 'dataDiskGiB', 'kmsKey', 'secrets', 'ramRole', 'registryUser', 'insecureRegistries'],
+  ...['providerVersion', 'assumeRole', 'backend', 'backup.snapshots'],
+  ...['clusters.*.slot', 'clusters.*.instanceType', 'clusters.*.dataDiskGiB'],
+  ...['monitoring.instanceType', 'monitoring.dataDiskGiB', 'monitoring.cloudMonitor'],
+];
+const OF_SERVERS = [
+  ...Object.keys(SERVER_SETTINGS),
+  ...['clusters.*.addresses', 'clusters.*.floatingAddress', 'monitoring.addresses'],
+];
+
+/** Tells whether settings, which may still be wrong, name `machines`. */
+export function isOfServers(values: unknown): values is Values {
+  return isRecord(values) && values['machines'] !== undefined;
+}
+
+/** Lists a problem for each setting of the other platform. */
+export function misplacedSettings(values: unknown): readonly string[] {
+  const given = (paths: readonly string[]) => paths.flatMap((path) => find(values, path.split('.')));
+  if (!isOfServers(values))
+    return given(OF_SERVERS).map(
+      ([path]) => `${path}: does nothing without machines: list your servers there, or leave it out`,
+    );
+  return [
+    ...given(OF_CLOUD).map(
+      ([path]) => `${path}: is for Alibaba Cloud, and does nothing with machines: leave it out`,
+    ),
+    ...given(['backup.to.kind'])
+      .filter(([, kind]) => kind === 'oss')
+      .map(
+        ([path]) =>
+          `${path}: must be s3 or folder with machines, got oss: reach OSS as s3, with an access key`,
+      ),
+  ];
+}
+
+/** Gives each cluster the slot that the schema asks for. Nothing on servers depends on it. */
+export function withSlots(values: Values): Values {
+  const { clusters } = values;
+  if (!isRecord(clusters)) return values;
+  const numbered = Object.entries(clusters).map(
+    ([name, own], index) => [name, isRecord(own) ? { ...own, slot: index + 1 } : own] as const,
+  );
+  return { ...values, clusters: Object.fromEntries(numbered) };
+}
+
+/** Lists the values at `path`, each with its own path. */
+function find(values: unknown, [first, ...rest]: readonly string[]): (readonly [string, unknown])[] {
+  return Object.entries(isRecord(values) ? values : {})
+    .filter(([name, value]) => value !== undefined && (first === '*' || name === first))
+    .flatMap(([name, value]) =>
+      rest.length === 0
+        ? [[name, value] as const]
+        : find(value, rest).map(([path, found]) => [`${name}.${path}`, found] as const),
+    );
+}
