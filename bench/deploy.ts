@@ -26,7 +26,7 @@ const STAGES: readonly (readonly [stage: string, line: RegExp])[] = [
 ];
 
 /** Seconds since the start by stage, in the order of the stages. */
-type Stages = ReadonlyMap<string, number>;
+export type Stages = ReadonlyMap<string, number>;
 
 /** Measures the deploy. @throws BenchError when one of the two does not come to serve */
 export async function measureDeploy(say: (line: string) => void): Promise<Part> {
@@ -91,19 +91,20 @@ async function runOnce(directory: string): Promise<Outcome> {
   return { stages: new Map([...stages, ['all', seconds]]), facts: await containerFacts() };
 }
 
-function stagesOf(lines: readonly TimedLine[]): Stages {
-  const stages = STAGES.flatMap(([stage, pattern]): [string, number][] => {
+/** Finds in a log when each stage has ended. */
+export function stagesOf(lines: readonly TimedLine[], ends = STAGES): Stages {
+  const stages = ends.flatMap(([stage, pattern]): [string, number][] => {
     const last = lines.filter(({ line }) => pattern.test(line)).at(-1);
     return last === undefined ? [] : [[stage, last.seconds]];
   });
   return new Map(stages);
 }
 
-function total(stages: Stages): number {
+export function total(stages: Stages): number {
   return Math.max(...stages.values());
 }
 
-function measurements(what: string, runs: readonly Stages[]): Measurement[] {
+export function measurements(what: string, runs: readonly Stages[]): Measurement[] {
   const stages = [...(runs[0]?.keys() ?? [])].filter((stage) => stage !== 'all');
   return [
     { what, unit: 's', values: runs.map(total) },

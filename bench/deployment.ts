@@ -27,12 +27,13 @@ export class Deployment {
   private readonly directory = mkdtempSync(join(tmpdir(), 'brokers-bench-'));
 
   /** @param program in this folder that synthesises the stack */
-  public constructor(program = 'local-app') {
+  public constructor(program = 'local-app', context: object = {}) {
     const settings = {
       language: 'typescript',
       app: app(program),
       projectId: 'brokers-bench',
       sendCrashReports: 'false',
+      context,
     };
     writeFileSync(join(this.directory, 'cdktf.json'), JSON.stringify(settings));
   }

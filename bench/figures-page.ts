@@ -38,6 +38,12 @@ export const QUESTIONS: readonly Question[] = [
     answer: 'cdktf deploy',
     beside: ['docker run', 'with plain `docker run`'],
   },
+  {
+    what: 'RabbitMQ: three bare servers to a cluster, over SSH',
+    part: 'Servers',
+    answer: 'cdktf deploy',
+    beside: ['script', 'with a script of `ssh` and `docker`'],
+  },
   { what: 'RocketMQ: deploy two groups of two brokers', part: 'RocketMQ', answer: 'cdktf deploy' },
   { what: 'Kafka: deploy three brokers and three controllers', part: 'Kafka', answer: 'cdktf deploy' },
   {

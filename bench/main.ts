@@ -13,6 +13,7 @@ import { measurePlans } from './plans';
 import { measureProd } from './prod';
 import { Figure, isKept, Part, partAsText } from './report';
 import { measureRocketMq } from './rocketmq';
+import { measureServers } from './servers';
 import { measureSynth } from './synth';
 import { measureThroughput } from './throughput';
 
@@ -22,6 +23,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   plans: measurePlans,
   deploy: measureDeploy,
   newcomer: measureNewcomer,
+  servers: measureServers,
   boot: measureBoot,
   'day-two': measureDayTwo,
   throughput: measureThroughput,

@@ -12,5 +12,8 @@ export const SUBNET = '172.30.250.0/24';
 /** Network of machines like ECS instances, and the address of the registry that they pull from. */
 export const MACHINES = { cidr: '172.30.64.0/20', registry: '172.30.79.5' };
 
+/** Network of the servers that are reached by SSH. */
+export const SERVERS_SUBNET = '172.25.39.0/24';
+
 /** An address of the network that belongs to no group of the stack. */
 export const PASS_THROUGH_ADDRESS = '172.30.250.100';

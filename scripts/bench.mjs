@@ -13,6 +13,7 @@ const PARTS = [
   'plans',
   'deploy',
   'newcomer',
+  'servers',
   'boot',
   'day-two',
   'throughput',
@@ -35,6 +36,7 @@ that does nothing else.
                   plans        terraform plan with 1,000 and 4,000 queues, and of one queue more (5 min)
                   deploy       cdktf deploy against plain docker run of the same containers (5 min)
                   newcomer     an install, the first cluster without a registry, and its status (6 min)
+                  servers      cdktf deploy on three bare servers against a script of ssh and docker (4 min)
                   boot         machines with the user data of prod, from power-on until all serve (3 min)
                   day-two      restarts, growth and shrinking of such machines while messages flow (10 min)
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven
@@ -51,7 +53,7 @@ async function bench({ only = PARTS, write }) {
   const environment = await setUp({
     engine: only.some((part) => !PROCESSES.includes(part)),
     terraform: only.some((part) => part !== 'synth'),
-    simulator: only.includes('boot') || only.includes('day-two'),
+    simulator: ['servers', 'boot', 'day-two'].some((part) => only.includes(part)),
     // The clients of RocketMQ and Kafka are among them.
     tests: only.includes('rocketmq') || only.includes('kafka'),
   });

@@ -1,0 +1,70 @@
+/** What `cdktf deploy` takes on three bare servers, against a script of `ssh`, `docker load` and `docker run`. */
+import { join } from 'node:path';
+import { Servers } from '../simulator/lib';
+import { must } from './command';
+import { measurements, Stages, stagesOf, total } from './deploy';
+import { Deployment } from './deployment';
+import { deployPrograms, imageOf } from './machine';
+import { PREFIX, ROOT, SERVERS_SUBNET } from './names';
+import { Part, ratio } from './report';
+
+const ROUNDS = 3;
+const STAGES = [
+  ['compiled and synthesised', /Initializing the backend/],
+  ['planned', /Plan: \d+ to add/],
+  ['machines checked, image loaded', /terraform_data\.\S*prepar\S+: Creation complete/],
+  ['brokers ready and joined', /terraform_data\.\S*roll-out\S+: Creation complete/],
+  ['all', /^done$/],
+] as const;
+
+/** Measures the first deploy on servers. @throws BenchError when one of the two does not come to serve */
+export async function measureServers(say: (line: string) => void): Promise<Part> {
+  const ours: Stages[] = [];
+  const byHand: number[] = [];
+  const image = imageOf('rabbitmq');
+  for (let round = 1; round <= ROUNDS; round++) {
+    const stages = await onBareServers(deploy);
+    say(`  round ${round}: cdktf deploy ${total(stages).toFixed(1)} s`);
+    const seconds = await onBareServers((servers) => runScript(servers, image));
+    say(`  round ${round}: script ${seconds.toFixed(1)} s`);
+    ours.push(stages);
+    byHand.push(seconds);
+  }
+  return {
+    title: 'Servers',
+    method: [
+      'From three simulated machines with Docker and no image to a RabbitMQ cluster that serves: `cdktf deploy` on `SshPlatform` against `bench/ssh-run.sh`, alternating, each on new machines.',
+      'The script saves the same image once, loads and runs it on all machines side by side with the same plugins, and waits until each node listens and sees the others.',
+      'It checks no machine, and installs no unit.',
+      'Stages are counted from the start of the command.',
+    ],
+    programs: (await deployPrograms()).filter((program) => !program.startsWith('HAProxy')),
+    measurements: [...measurements('cdktf deploy', ours), { what: 'script', unit: 's', values: byHand }],
+    figures: [ratio('servers: cdktf deploy / script', ours.map(total), byHand, { atMost: 1.3 })],
+    remarks: ['The machines share the processors of the one that deploys, and keep their images in memory.'],
+  };
+}
+
+async function onBareServers<Result>(work: (servers: Servers) => Promise<Result>): Promise<Result> {
+  const servers = await Servers.start(`${PREFIX}servers`, SERVERS_SUBNET);
+  try {
+    return await work(servers);
+  } finally {
+    await servers.remove();
+  }
+}
+
+async function deploy({ logins: machines, sshConfig }: Servers): Promise<Stages> {
+  const deployment = new Deployment('servers-app', { servers: { machines, sshConfig } });
+  try {
+    return stagesOf(await deployment.deploy(), STAGES);
+  } finally {
+    deployment.remove();
+  }
+}
+
+async function runScript({ logins, sshConfig }: Servers, image: string): Promise<number> {
+  const started = performance.now();
+  await must(join(ROOT, 'bench/ssh-run.sh'), [sshConfig, image, ...logins], { timeoutSeconds: 300 });
+  return (performance.now() - started) / 1000;
+}
