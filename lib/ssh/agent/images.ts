@@ -51,7 +51,8 @@ export async function sendImages(
   ];
   let file: { readonly bytesRead: number } = { bytesRead: 0 };
   const progress = setInterval(() => {
-    io.print(`${machine.name}: has ${Math.floor((100 * file.bytesRead) / size)} % of its images`);
+    const percent = Math.floor((100 * file.bytesRead) / size);
+    io.print(`${machine.name}: ${percent < 100 ? `has ${percent} % of` : 'unpacks'} its images`);
   }, PROGRESS_MILLISECONDS);
   try {
     const read = () => (file = createReadStream(path, { highWaterMark: 1024 * 1024 }));

@@ -194,7 +194,16 @@ const memory: Check = (server, { groups }) => {
   const cure = 'use less memoryMiB, or other machines by addresses';
   if (own + others > totalMiB) return [failure(text, cure)];
   const isTight = own - memoryOf(deployed(server), server) > availableMiB;
-  return [isTight ? warning(`${text}, and only ${availableMiB} are available`, cure) : ok(text)];
+  if (isTight) return [warning(`${text}, and only ${availableMiB} are available`, cure)];
+  const keeping = hostsAt(groups, server.address).filter(({ hasData }) => hasData);
+  const unbounded = keeping.filter(({ services }) =>
+    services.some(
+      ({ settings, reservedMemoryMiB }) => (settings.memoryMiB ?? reservedMemoryMiB) === undefined,
+    ),
+  );
+  if (unbounded.length === 0) return [ok(text)];
+  const whole = `${text}, and ${unbounded.map(({ name }) => name).join(', ')} may take all`;
+  return [keeping.length > 1 || others > 0 ? warning(whole, 'set memoryMiB') : ok(whole)];
 };
 
 const disk: Check = ({ facts: { disks }, missing, address: own }, { groups }) => {
