@@ -12,6 +12,11 @@ import { parseSettings } from '../../lib/environments/settings';
 import { codeOf, sectionsOf, composingSnippet, ROOT } from './repository';
 import { synthWithRequests } from '../rollout/requests';
 
+const blocksOf = (page: string): string[] =>
+  codeOf(readFileSync(join(ROOT, page), 'utf8'))
+    .filter(({ language }) => language !== '')
+    .map((code) => code.text.replace(/ +# .*/g, ''));
+
 describe("the README's application", () => {
   const text = composingSnippet();
 
@@ -64,18 +69,23 @@ describe("the README's application", () => {
   });
 
   it('stands in the Chinese README too, with the same commands', () => {
-    const blocksOf = (page: string): string[] =>
-      codeOf(readFileSync(join(ROOT, page), 'utf8'))
-        .filter(({ language }) => language !== '')
-        .map((code) => code.text.replace(/ +# .*/g, ''));
     expect(blocksOf('README.md')).toContain(text);
-    expect(blocksOf('README.zh-CN.md')).toEqual(blocksOf('README.md'));
+    const [english, walk] = [blocksOf('README.md'), blocksOf('docs/servers.md').slice(0, 5)];
+    expect(blocksOf('README.zh-CN.md')).toEqual([...english.slice(0, -1), ...walk, ...english.slice(-1)]);
   });
 
   it('is for the packed file of this version', () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
     expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(`cdktf-brokers-${version}.tgz`);
   });
+});
+
+it("the application of the servers' page compiles, and puts three groups on a machine", () => {
+  const text = composingSnippet('docs/servers.md');
+  expect(problemsOf(text)).toEqual([]);
+  expect(JSON.stringify(synthesise(text).resource)).toMatch(
+    /"10.0.0.11":[^}]*cache-1[^}]*front-1.proxy[^}]* 6672 [^}]*orders-1/,
+  );
 });
 
 describe("the application of Alibaba Cloud's page", () => {

@@ -15,6 +15,8 @@ import { Session } from './session';
 const PATIENCE_SECONDS = 60;
 const RETRY_MILLISECONDS = 1000;
 const MOST_TRIES = 5;
+/** Stands before the output of a command. A login may print something first. */
+const BEGIN = '@brokers:';
 /** A session holds an input in the machine's memory. A larger one, such as a dump, flows past it. */
 const MOST_SEALED_BYTES = 16 * 1024 * 1024;
 
@@ -42,14 +44,16 @@ export class SshMachine implements IMachine {
   public feed(command: string, input: () => Readable, limitSeconds: number): Promise<CommandResult> {
     return this.resuming(async () => {
       const { child, ended } = startSsh(
-        this.client.words(`timeout ${limitSeconds} sh -c ${shellWord(command)}`),
+        this.client.words(`printf ${BEGIN}; timeout ${limitSeconds} sh -c ${shellWord(command)}`),
       );
       let stdout = '';
       child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
       const source = input();
       source.pipe(child.stdin);
       const { code, stderr } = await ended.finally(() => source.destroy());
-      return code === null || code === OF_SSH ? undefined : { code, stdout, stderr };
+      return code === null || code === OF_SSH
+        ? undefined
+        : { code, stdout: stdout.split(BEGIN).slice(1).join(BEGIN), stderr };
     });
   }
 

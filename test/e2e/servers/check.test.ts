@@ -41,7 +41,7 @@ afterEach(() => deployment.remove());
 afterAll(() => servers.remove());
 
 it('names a wrong key, a changed host key and a sudo that wants a password', async () => {
-  await breaks(1, 'mv /home/ops/.ssh /home/ops/away', 'mv /home/ops/away /home/ops/.ssh');
+  await breaks(1, 'mv ~ops/.ssh ~ops/away', 'mv ~ops/away ~ops/.ssh');
   await breaks(
     3,
     'sed -i s/NOPASSWD/PASSWD/ /etc/sudoers.d/ops',

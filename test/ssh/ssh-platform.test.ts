@@ -1,0 +1,121 @@
+import { App, TerraformStack, Testing } from 'cdktf';
+import * as brokers from '../../lib';
+import { refusalOf } from '../refusal';
+
+const MACHINES = ['ops@10.0.0.11', 'ops@10.0.0.12:2222', { login: 'third', address: '10.0.0.13' }];
+
+function placed(props: object = {}) {
+  const stack = new TerraformStack(new App(), 'messaging');
+  const platform = new brokers.SshPlatform(stack, 'servers', { machines: MACHINES, ...props });
+  const cache = (id = 'cache', more: object = {}) =>
+    new brokers.ValkeyReplication(stack, id, { platform, ...more });
+  const synth = (): string => Testing.synth(stack, true);
+  const triggersOf = (step: string): unknown => {
+    const { resource } = JSON.parse(synth()) as {
+      resource: { terraform_data: Record<string, { triggers_replace: unknown }> };
+    };
+    return Object.entries(resource.terraform_data).find(([name]) => name.includes(step))?.[1]
+      .triggers_replace;
+  };
+  return { stack, platform, cache, synth, triggersOf };
+}
+
+describe('SshPlatform', () => {
+  it('needs no provider, and renders the same bytes each time', () => {
+    const [one = '', other] = [placed(), placed()].map(({ cache, synth }) => (cache(), synth()));
+    expect(one).toBe(other);
+    expect(JSON.parse(one)).not.toHaveProperty('provider');
+    expect(Object.keys((JSON.parse(one) as { resource: object }).resource)).toEqual(['terraform_data']);
+  });
+
+  it('puts host n on machine n, unless the group chooses', () => {
+    expect(placed().cache().endpoints).toEqual(['10.0.0.11:26379', '10.0.0.12:26379', '10.0.0.13:26379']);
+    const addresses = ['10.0.0.13', '10.0.0.11', '10.0.0.12'];
+    expect(
+      placed()
+        .cache('cache', { addresses })
+        .nodes.map(({ address }) => address),
+    ).toEqual(addresses);
+  });
+
+  it('changes nothing of a group when another group and another machine come', () => {
+    const [alone, beside] = [placed(), placed({ machines: [...MACHINES, '10.0.0.14'] })];
+    new brokers.ZooKeeperEnsemble(beside.stack, 'locks', { platform: beside.platform });
+    const [before, after] = [alone, beside].map(({ cache, triggersOf }) => {
+      cache();
+      const { hosts, services } = triggersOf('cache_roll-out') as Record<string, object>;
+      return { hosts, services };
+    });
+    expect(JSON.stringify(before)).toContain('/var/lib/brokers/data/messaging/cache-3/server');
+    expect(after).toEqual(before);
+  });
+
+  it('adds up the memory of a machine, and refuses more than it has', () => {
+    const { cache, stack, platform, synth, triggersOf } = placed({
+      machines: [{ login: '10.0.0.11', memoryMiB: 2000 }, ...MACHINES.slice(1)],
+    });
+    cache('cache', { memoryMiB: 1000 });
+    expect(triggersOf('prepare')).toHaveProperty(['machines', '10.0.0.11', 'memoryMiB'], 1032);
+    new brokers.RabbitMqCluster(stack, 'orders', { platform, memoryMiB: 1024 });
+    expect(synth).toThrow('hosts must fit the 2000 MiB of 10.0.0.11, got 2056 (cache-1 1032, orders-1 1024)');
+  });
+
+  it('refuses two groups that want the same ports', () => {
+    const { cache, synth } = placed();
+    cache('one');
+    cache('other');
+    expect(synth).toThrow(/different ports, got .*\b6379 .* for both one-1 and other-1 on 10.0.0.11/);
+  });
+
+  it('opens ports to the other hosts, and to whom the code allows', () => {
+    const { cache, triggersOf } = placed({ openPorts: true });
+    cache().connections.allowFrom(brokers.Peer.ipv4('10.1.0.0/16'), brokers.Port.tcp(6379));
+    const { firewall } = triggersOf('prepare') as { firewall: string[] };
+    expect(
+      firewall.filter((rule) => rule.startsWith('10.0.0.11 tcp-6379')).map((rule) => rule.split(' ').at(-1)),
+    ).toEqual(['10.0.0.12', '10.0.0.13', '10.1.0.0/16']);
+  });
+
+  it.each([
+    [{ machines: [] }, 'machines must name a server'],
+    [{ machines: 'ops@10.0.0.11' }, 'machines must be'],
+    [{ machines: [null] }, 'machines[0] must be a login'],
+    [{ machines: ['a@10.0.0.11', 'b@10.0.0.11:22'] }, 'each server once, got 10.0.0.11 twice'],
+    [{ machines: ['-oProxyCommand=x@10.0.0.11'] }, 'must be [USER@]HOST[:PORT]'],
+    [{ machines: ['10.0.0.11:70000'] }, 'must be [USER@]HOST[:PORT]'],
+    [{ machines: ['ops@mq-a'] }, "write e.g. { login: 'ops@mq-a', address: '10.0.0.11' }"],
+    [{ machines: ['127.0.0.1:2201'] }, 'needs the IPv4 address at which the others reach it'],
+    [{ machines: [{ login: 'a', adress: '10.0.0.11' }] }, 'adress'],
+    [{ machines: MACHINES.slice(1) }, 'needs a machine of its own, got 3 hosts on 2'],
+    [{ name: 'a.b' }, 'name must be'],
+    [{ dataDirectory: '/data/../etc' }, 'dataDirectory must be an absolute path'],
+    [{ dataDirectory: '/opt/brokers/services' }, 'dataDirectory must outlast'],
+    [{ removalPolicy: 'destroy' }, 'removalPolicy must be'],
+    [{ systemUpdates: '$(date)' }, 'systemUpdates must be'],
+    [{ sidecarPorts: { cahce: 30_000 } }, 'sidecarPorts must name groups, got cahce'],
+    [{ images: brokers.Images.fromRegistry({ valkey: 'valkey@sha256:00' }) }, 'must be NAME:TAG'],
+  ])('refuses %j', (props, message) => {
+    expect(() => {
+      const { cache, synth } = placed(props);
+      cache();
+      synth();
+    }).toThrow(message);
+  });
+
+  it.each([
+    [['10.0.0.11', '10.0.0.12', '10.0.0.11'], 'needs a machine of its own, got 10.0.0.11 twice'],
+    [['10.0.0.11', '10.0.0.12', '10.0.0.14'], 'must be those of machines, got 10.0.0.14'],
+  ])('refuses the addresses %j', (addresses, message) => {
+    expect(() => placed().cache('cache', { addresses })).toThrow(message);
+  });
+
+  it("refuses a machine's address as the floating one", () => {
+    expect(() => placed().platform.reserveFloatingAddress('front', '10.0.0.13')).toThrow(
+      'that no machine or other pair has',
+    );
+  });
+
+  it('repeats no password that stands in a login', () => {
+    expect(refusalOf(() => placed({ machines: ['ops:hunter2@10.0.0.11'] }))).not.toContain('hunter2');
+  });
+});
