@@ -18,7 +18,7 @@ export interface ServiceHome extends Pick<PoolSettings, 'name' | 'dataDirectory'
   readonly beforeStart?: readonly string[] | undefined;
 }
 
-/** Describes a host for the agent. Each service has a unit and folders by the names of deployment and host. */
+/** Describes a host for the agent. Each service has a unit and folders of its own. */
 export function pooledHost(request: RequestFile, home: ServiceHome, host: HostSpec): PooledHost {
   const containerOf = (service: ServiceSpec): string => `${home.name}.${host.name}.${service.name}`;
   const services = host.services.map((service, index): PooledService => {

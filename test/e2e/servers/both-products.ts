@@ -30,7 +30,9 @@ export async function underTraffic(
 ): Promise<void> {
   const { orders, cache } = await loginsOf(deployment);
   const clients = [rabbitMqClient(orders, 'orders'), valkeyClient(cache, 'replica')];
-  onTestFailed(async () => void (await Promise.allSettled(clients.map((client) => client.close()))));
+  onTestFailed(async () => {
+    await Promise.allSettled(clients.map((client) => client.close()));
+  });
   const both = await Promise.all(clients.map((client) => Traffic.start(client)));
   await change(() => Promise.all(both.map((traffic) => traffic.goesOn())));
   await Promise.all(

@@ -15,7 +15,9 @@ let untouched: string[];
 async function breaks(number: number, script: string, repair: string): Promise<void> {
   const machine = deployment.machine(number);
   await machine.must(script);
-  onTestFinished(async () => void (await machine.must(repair)));
+  onTestFinished(async () => {
+    await machine.must(repair);
+  });
 }
 
 /** Resolves to the error of a deploy, which must leave all machines as they were. */

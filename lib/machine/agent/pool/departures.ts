@@ -8,7 +8,7 @@ import { MachineEngine } from '../machine-engine';
 import { hostsOf } from './group-actions';
 import { Away, Pool, Reached, Survey } from './pool';
 import { removeServices, vacate } from './removal';
-import { DeploymentRecord, PooledGroup, PooledHost, PoolRequest, servicesAt } from './request';
+import { DeploymentRecord, PooledGroup, PooledHost, PoolMachine, PoolRequest, servicesAt } from './request';
 import { Objection } from './tenancy';
 
 /**
@@ -63,7 +63,7 @@ export async function depart(
 ): Promise<void> {
   if (former === undefined) return;
   const { name, machines } = pool.settings;
-  const dropped = former.machines.filter(({ address }) => !machines.some((each) => each.address === address));
+  const dropped = await droppedMachines(pool, former);
   const survey = await pool.survey([...machines, ...dropped]);
   for (const group of groups) {
     const before = former.groups.find((each) => each.name === group.name);
@@ -79,6 +79,15 @@ export async function depart(
   await sideBySide(reached, (each) => vacate(pool, each, false));
   for (const { login } of away)
     pool.io.print(`${login}: is given up. Wipe it before it returns, or it starts its former hosts again`);
+}
+
+/** Lists the machines that have left the code. Leaves out one that another state has taken since. */
+async function droppedMachines(pool: Pool, former: DeploymentRecord): Promise<readonly PoolMachine[]> {
+  const { machines } = pool.settings;
+  const { reached } = await pool.survey([...machines, ...former.machines]);
+  const owner = reached.find(({ own }) => own?.record === former)?.own?.owner;
+  const others = [...machines, ...reached.filter(({ own }) => (own?.owner ?? owner) !== owner)];
+  return former.machines.filter(({ address }) => !others.some((each) => each.address === address));
 }
 
 async function leave(

@@ -1,4 +1,5 @@
 import { gunzipSync } from 'node:zlib';
+import { hasDnsLabels } from '../../../core/model/names';
 import { AgentError } from '../../../rollout/agent/engine';
 import { RollOutIo } from '../../../rollout/rules/control';
 import { must } from '../commands';
@@ -61,7 +62,8 @@ export interface Survey {
   readonly away: readonly Away[];
 }
 
-export const BOOT_ID = 'cat /proc/sys/kernel/random/boot_id';
+export const BOOT_ID_PATH = '/proc/sys/kernel/random/boot_id';
+export const BOOT_ID = `cat ${BOOT_ID_PATH}`;
 
 /** The machines of a pool, for one run of an agent. */
 export class Pool {
@@ -117,14 +119,11 @@ export class Pool {
     );
     const tenants = lines('tenant').map(([tenant = '', owner = '', packed = '']): Tenant => {
       if (packed === '') return { name: tenant, owner };
-      try {
-        const record = JSON.parse(String(gunzipSync(Buffer.from(packed, 'base64')))) as DeploymentRecord;
-        return { name: tenant, owner, record };
-      } catch {
-        throw new AgentError(
-          `${machine.name}: ${homeOf(tenant)}/deployment.json is damaged: copy it from another machine`,
-        );
-      }
+      const record = recordIn(packed);
+      if (record !== undefined) return { name: tenant, owner, record };
+      throw new AgentError(
+        `${machine.name}: ${homeOf(tenant)}/deployment.json is damaged: copy it from another machine`,
+      );
     });
     return {
       machine,
@@ -134,6 +133,18 @@ export class Pool {
       units: lines('unit').flat(),
       marks: new Map(lines('mark').map(([mark = '', value = '']) => [mark, value])),
     };
+  }
+}
+
+/** Returns nothing for a damaged record. Its names of hosts go into commands on other machines. */
+function recordIn(packed: string): DeploymentRecord | undefined {
+  try {
+    const record = JSON.parse(String(gunzipSync(Buffer.from(packed, 'base64')))) as DeploymentRecord;
+    return record.groups.every(({ hosts }) => hosts.every(({ name }) => hasDnsLabels(name)))
+      ? record
+      : undefined;
+  } catch {
+    return undefined;
   }
 }
 

@@ -1,3 +1,4 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { whileAtWork } from '../../../rollout/agent/at-work';
 import { AgentError } from '../../../rollout/agent/engine';
 import { groupControlOf } from '../../../rollout/agent/group-control';
@@ -5,7 +6,7 @@ import { withoutMachine } from '../../../rollout/rules/machine-stop';
 import { labelled } from '../../../rollout/rules/targets';
 import { must, update, UPDATE_SECONDS, withWords } from '../commands';
 import { STEPS } from './due';
-import { assertNoneAway, BOOT_ID, Pool, Reached } from './pool';
+import { assertNoneAway, BOOT_ID, BOOT_ID_PATH, Pool, Reached } from './pool';
 import { PooledGroup, PoolRequest, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
@@ -14,7 +15,7 @@ const BOOT_SECONDS = 900;
 const POLL_MILLISECONDS = 1000;
 const REBOOT = 'systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1s systemctl reboot';
 
-/** Reboots the machine with `address`, or all in turn. @throws RollOutError at the first that must not stop */
+/** Reboots the machine with `address`, or all in turn. @throws RollOutError at one that must not stop */
 export async function rebootMachines(pool: Pool, address: string | undefined): Promise<void> {
   const { reached, away } = await pool.survey();
   assertNoneAway(away, 'No machine is rebooted while another is away');
@@ -22,6 +23,8 @@ export async function rebootMachines(pool: Pool, address: string | undefined): P
   const foreign = chosen.find(({ own }) => own?.record === undefined);
   if (foreign !== undefined)
     throw new AgentError(`${foreign.login} does not run ${pool.settings.name}: deploy first`);
+  // The command ends with the machine that it runs on.
+  chosen.sort((one, other) => Number(isThisComputer(one)) - Number(isThisComputer(other)));
   for (const each of chosen) await reboot(pool, each, reached);
 }
 
@@ -30,7 +33,13 @@ export async function updateMachines(pool: Pool, { updates }: PoolRequest): Prom
   if (updates === undefined) return;
   const { reached, away } = await pool.survey();
   assertNoneAway(away, 'No machine is updated while another is away');
-  for (const each of reached.filter(({ marks }) => marks.get(STEPS.update) !== updates.label)) {
+  const due = reached.filter(({ marks }) => marks.get(STEPS.update) !== updates.label);
+  const own = due.find(isThisComputer);
+  if (own !== undefined)
+    throw new AgentError(
+      `${own.login} would reboot while it deploys: deploy systemUpdates from another computer`,
+    );
+  for (const each of due) {
     pool.io.print(`${each.login}: downloads its updates`);
     await labelled(each.login, () => update(each.machine, updates.script, 'download'));
     await reboot(pool, each, reached, withWords(updates.script, 'install'));
@@ -81,6 +90,10 @@ export function residentsOf(
       .filter((host) => host.address === target.address)
       .map(({ name: host }) => ({ host, group: controlOf(group, all) })),
   );
+}
+
+function isThisComputer({ boot }: Reached): boolean {
+  return existsSync(BOOT_ID_PATH) && readFileSync(BOOT_ID_PATH, 'utf8').trim() === boot;
 }
 
 /** Lists the groups of all deployments on a machine. */
