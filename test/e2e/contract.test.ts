@@ -1,8 +1,9 @@
 import { describeContract, SECOND_LANE } from './contract/contract';
+import { dockerSite } from './contract/docker-site';
 import { Product, ROWS } from './contract/rows';
 
 // The rows of a lane run one after the other, so they share a subnet.
 const SUBNET = '172.26.72.0/24';
 
 for (const product of Object.keys(ROWS) as Product[])
-  if (!SECOND_LANE.includes(product)) describeContract(product, SUBNET);
+  if (!SECOND_LANE.includes(product)) describeContract(product, () => dockerSite(product, SUBNET));

@@ -1,13 +1,15 @@
 import { App } from 'cdktf';
 import { ImageNames, Images, Secret } from '../../../lib';
 import { PairFiles } from '../../../lib/certificates/pair-folder';
-import { addOutputs, dockerStack, Place, unreadPair } from './stack';
+import { addOutputs, dockerStack, Place, ServersPlace, serversStack, unreadPair } from './stack';
 import { Row, Wanted } from '../contract/row';
 import { Product, ROWS } from '../contract/rows';
 
 /** Holds what the contract test varies. */
 export interface ContractSettings extends Place {
   readonly product: Product;
+  /** @default the product runs on Docker */
+  readonly servers?: ServersPlace;
   readonly images?: ImageNames;
   readonly users: readonly string[];
   /** Value of the row's setting. */
@@ -36,11 +38,16 @@ export async function declare(app: App, settings: ContractSettings): Promise<voi
 
 /** Declares the product of `row` with its users and outputs. */
 export function declareRow(app: App, settings: ContractSettings, row: Pick<Row, 'declare'>): void {
-  const { stack, platform } = dockerStack(app, settings, Images.onEngine(settings.images ?? {}));
+  const { servers } = settings;
+  const images = Images.onEngine(settings.images ?? {});
+  const { stack, platform } = servers
+    ? serversStack(app, servers, images)
+    : dockerStack(app, settings, images);
   const users = settings.users.map((name) => [name, Secret.generate(stack, `${name}-password`)] as const);
   const common = { platform, name: `${settings.prefix}-it`, readyTimeoutSeconds: 600 };
   const { product, endpoint } = row.declare(stack, {
     common,
+    ...(servers && { front: { floatingAddress: servers.floatingAddress } }),
     users,
     value: settings.value,
     ...tlsOf(settings),

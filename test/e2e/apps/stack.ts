@@ -2,6 +2,7 @@ import { App, Fn, TerraformOutput, TerraformStack } from 'cdktf';
 import { IImageSource } from '../../../lib/core/images';
 import { Secret } from '../../../lib/core/secret';
 import { DockerPlatform } from '../../../lib/docker/docker-platform';
+import { SshPlatform } from '../../../lib/ssh/ssh-platform';
 
 /** Says where a stack of a test runs. */
 export interface Place {
@@ -24,6 +25,24 @@ export function dockerStack(
     networkName: `${prefix}-${network}`,
   });
   return { stack, platform };
+}
+
+/** Says how simulated servers are reached. */
+export interface ServersPlace {
+  readonly machines: readonly string[];
+  readonly sshConfig: string;
+  /** A free address of their network. */
+  readonly floatingAddress: string;
+}
+
+/** Makes the stack `local` with an SSH platform. */
+export function serversStack(
+  app: App,
+  { machines, sshConfig }: ServersPlace,
+  images: IImageSource,
+): { readonly stack: TerraformStack; readonly platform: SshPlatform } {
+  const stack = new TerraformStack(app, 'local');
+  return { stack, platform: new SshPlatform(stack, 'servers', { machines, sshConfig, images }) };
 }
 
 /** Adds outputs that no command prints. Tests read them from the state. */

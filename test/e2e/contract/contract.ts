@@ -1,22 +1,21 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { must } from '../../../scripts/command';
 import type { ContractOutputs } from '../apps/contract';
-import { containers } from '../support/containers';
 import { Traffic } from '../traffic/traffic';
 import { DeployedRow } from './deployed-row';
 import { RSA_1024 } from '../../certificates/pairs';
-import { Login } from './row';
+import { Deployed, Login } from './row';
 import { Product } from './rows';
-import { CommandLines, generatedSecrets, logsOf, synthesisedText } from './secrets';
+import { CommandLines, generatedSecrets, shows, synthesisedText } from './secrets';
+import { ISite } from './site';
 
 /** Lists the rows that run beside the others, since a roll-out mostly waits. Both lanes take about as long. */
 export const SECOND_LANE: readonly Product[] = ['kafka', 'valkey', 'zookeeper'];
 
-/** Describes what every product must do. */
-export function describeContract(product: Product, subnet: string): void {
+/** Describes what every product must do, on each platform. */
+export function describeContract(product: Product, makeSite: () => ISite | Promise<ISite>): void {
   describe(product, () => {
-    const prefix = `e2e-contract-${product}`;
     const commandLines = new CommandLines();
+    let site: ISite;
     let deployment: DeployedRow;
     let leaver: Login;
 
@@ -25,13 +24,22 @@ export function describeContract(product: Product, subnet: string): void {
       expect(await traffic.stop()).toMatchObject({ lost: [] });
     }
 
+    async function described(): Promise<Deployed> {
+      const servers = await Promise.all(deployment.servers.map((name) => site.serverOf(name)));
+      return { administrator: await deployment.loginOf(), servers };
+    }
+
     beforeAll(async () => {
-      deployment = await DeployedRow.of(product, { prefix, subnet, users: ['app', 'leaver'] });
+      site = await makeSite();
+      deployment = await DeployedRow.of(product, { ...site.place, users: ['app', 'leaver'] });
       await commandLines.during(deployment.mustApply());
       leaver = await deployment.loginOf('leaver');
     });
 
-    afterAll(() => deployment.remove());
+    afterAll(async () => {
+      await site.remove?.();
+      await deployment.remove();
+    });
 
     it('serves a round trip when its deploy ends', () => expectRoundTrip('leaver'));
 
@@ -51,15 +59,16 @@ export function describeContract(product: Product, subnet: string): void {
         expect(await deployment.shown()).toEqual(['first']);
         await commandLines.during(deployment.toldOf({ tls, users: ['app', 'late'], value }));
 
-        const rolled = (await containers(servers)).sort((one, other) => one.startedAt - other.startedAt);
+        const rolled = (await site.restartsOf(servers)).sort((one, other) => one.startedAt - other.startedAt);
         const times = [began, ...rolled.flatMap(({ stoppedAt, startedAt }) => [stoppedAt, startedAt])];
+        expect(times).not.toContain(NaN);
         expect(times, 'each server stops after the one before has started').toEqual(
           [...times].sort((one, other) => one - other),
         );
         const [firstStart = 0, lastStop = 0] = [rolled[0]?.startedAt, rolled.at(-1)?.stoppedAt];
         expect(traffic.countBetween(firstStart, lastStop), 'acknowledged in the roll').toBeGreaterThan(0);
       });
-      expect(await row.valuesOf(await deployment.described())).toEqual(servers.map(() => value));
+      expect(await row.valuesOf(await described())).toEqual(servers.map(() => value));
     });
 
     it('refuses the removed user', async () => {
@@ -67,7 +76,7 @@ export function describeContract(product: Product, subnet: string): void {
     });
 
     it('shows what was changed by hand, and repairs it', async () => {
-      await deployment.row.drift(await deployment.described());
+      await deployment.row.drift(await described());
       const status = await deployment.command('status');
       for (const line of deployment.row.drifted) expect(status.output).toMatch(line);
       expect(status.code, status.output).toBe(3);
@@ -87,30 +96,25 @@ export function describeContract(product: Product, subnet: string): void {
       const secrets = generatedSecrets(deployment.directory);
       const { passwords } = await deployment.outputs<ContractOutputs>();
       expect(secrets).toEqual(expect.arrayContaining(Object.values(passwords)));
-      const names = (
-        await must('docker', 'ps', '--all', `--filter=name=^${prefix}-`, '--format={{.Names}}')
-      ).split('\n');
-      const tops = await Promise.all(deployment.servers.map((server) => must('docker', 'top', server)));
-      // Each sign proves that the right text was read.
       const places = [
         { place: 'transcript', text: deployment.transcript, sign: 'Apply complete!' },
-        { place: 'cdktf.out', text: synthesisedText(deployment.directory), sign: prefix },
-        { place: 'logs', text: await logsOf(names), sign: ':' },
-        { place: 'docker inspect', text: await must('docker', 'inspect', ...names), sign: '"Env"' },
-        { place: 'docker top', text: tops.join('\n'), sign: 'PID' },
+        { place: 'cdktf.out', text: synthesisedText(deployment.directory), sign: site.place.prefix },
+        ...(await site.publicTexts(deployment.servers, commandLines.text)),
         { place: 'process list', text: commandLines.text, sign: deployment.directory },
       ];
       for (const { place, text, sign } of places) {
-        const shown = secrets.filter((secret) => text.includes(secret)).length;
+        const shown = secrets.filter((secret) => shows(text, secret)).length;
         expect({ place, read: text.includes(sign), shown }).toEqual({ place, read: true, shown: 0 });
       }
     });
 
-    it('leaves nothing when it is destroyed', async () => {
-      expect(await deployment.leftovers()).toEqual(expect.arrayContaining([...deployment.servers]));
+    it('leaves nothing but retained data when it is destroyed', async () => {
+      expect(await site.leftovers(deployment)).toEqual(expect.arrayContaining([...deployment.servers]));
       const { code, output } = await deployment.applyDestroy();
       expect(code, output).toBe(0);
-      expect(await deployment.leftovers()).toEqual([]);
+      expect(await site.leftovers(deployment)).toEqual([]);
+      const kept = (await site.withData?.()) ?? deployment.servers;
+      expect(kept).toEqual(expect.arrayContaining([...deployment.servers]));
     });
   });
 }

@@ -4,7 +4,7 @@ import { Deployment } from '../support/deployment';
 import { expectNoLoss } from '../support/steady-traffic';
 import { Traffic } from '../traffic/traffic';
 import { Pairs } from '../../certificates/pairs';
-import { Deployed, Login, Row } from './row';
+import { Login, Row } from './row';
 import { Product, ROWS } from './rows';
 
 /** The product of a row with TLS, whose first certificate has the name `first`. */
@@ -29,7 +29,7 @@ export class DeployedRow extends Deployment<ContractSettings> {
   /** Builds the images. Deploys nothing. */
   public static async of(
     product: Product,
-    place: Pick<ContractSettings, 'prefix' | 'subnet' | 'users'>,
+    place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'users'>,
   ): Promise<DeployedRow> {
     const { ROW: row } = await ROWS[product]();
     const image = `${place.prefix}:brief`;
@@ -42,10 +42,6 @@ export class DeployedRow extends Deployment<ContractSettings> {
     const { endpoint, administrator, passwords } = await this.outputs<ContractOutputs>();
     const user = name ?? administrator;
     return { endpoint, user, password: passwords[user] ?? '', authority: this.pairs.authority };
-  }
-
-  public async described(): Promise<Deployed> {
-    return { administrator: await this.loginOf(), servers: this.servers };
   }
 
   /** Lists the names of the certificates that the hosts show at `ports`. */

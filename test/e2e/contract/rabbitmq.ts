@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import { HaproxyPair, RabbitMqCluster, RabbitMqVersion } from '../../../lib';
-import { must } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { frugalImages } from '../support/test-images';
 import { Access, open, rabbitMqClient } from '../traffic/rabbitmq';
@@ -21,7 +20,7 @@ export const ROW: Row = {
     const { rabbitmq, proxy } = frugalImages();
     return Promise.resolve({ rabbitmq, proxy });
   },
-  declare: (stack, { common, users, value, tls }) => {
+  declare: (stack, { common, front, users, value, tls }) => {
     const product = new RabbitMqCluster(stack, 'rabbitmq', {
       ...common,
       ...(tls && { tls }),
@@ -34,6 +33,7 @@ export const ROW: Row = {
     for (const [name, password] of users) product.addUser(name, { password, permissions });
     const pair = new HaproxyPair(stack, 'proxy', {
       ...common,
+      ...front,
       name: `${common.name}-proxy`,
       listeners: product.listeners(),
     });
@@ -42,8 +42,8 @@ export const ROW: Row = {
   servers: ['1', '2', '3'],
   values: [512, 1024],
   valuesOf: ({ servers }) =>
-    Promise.all(servers.map(async (server) => Number(await must('docker', 'exec', server, ...SHOW_SETTING)))),
-  drift: ({ servers: [server = ''] }) => must('docker', 'exec', server, EVALUATE, BY_HAND),
+    Promise.all(servers.map(async (server) => Number(await server.exec(...SHOW_SETTING)))),
+  drift: async ({ servers: [server] }) => server?.exec(EVALUATE, BY_HAND),
   drifted: [
     /queue orders in vhost \/ is missing/,
     /right of user app in vhost \/ differs in configure, read/,

@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { RocketMqCluster } from '../../../lib';
 import { buildFrugalImage } from '../rocketmq/frugal-servers';
 import { request } from '../rocketmq/servers';
@@ -43,7 +44,8 @@ export const ROW: Row = {
         return Number(/^maxTransferCountOnMessageInMemory=(\d+)/m.exec(settings)?.[1]);
       }),
     ),
-  drift: async ({ servers: [server = ''] }) => {
+  drift: async ({ servers: [server] }) => {
+    assert(server);
     const subject = 'User:app';
     const entries = [{ resource: 'Topic:*', actions: ['All'], decision: 'Allow' }];
     const policies = [{ policyType: 'Custom', entries }];

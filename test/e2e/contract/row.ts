@@ -3,17 +3,19 @@ import { ImageNames } from '../../../lib/core/images';
 import { ISecret } from '../../../lib/core/model/secret';
 import { HostAlias } from '../../../lib/core/model/host';
 import { ServerTlsOptions } from '../../../lib/core/model/tls';
-import { DockerPlatform } from '../../../lib/docker/docker-platform';
+import { IPlatform } from '../../../lib/core/platform';
 import { ITrafficClient } from '../traffic/traffic';
 
 /** Holds what the contract gives to a product. */
 export interface Wanted {
   /** Goes into the product's props. */
   readonly common: {
-    readonly platform: DockerPlatform;
+    readonly platform: IPlatform;
     readonly name: string;
     readonly readyTimeoutSeconds: number;
   };
+  /** Goes into the props of a pair of proxies. @default the platform chooses */
+  readonly front?: { readonly floatingAddress: string };
   /** Passwords by name. Each user may write and read `orders`. */
   readonly users: readonly (readonly [string, ISecret])[];
   /** Value of the row's setting. */
@@ -33,11 +35,18 @@ export interface Login {
   readonly authority?: string;
 }
 
+/** Gives access to the container of a server. */
+export interface RunningServer {
+  readonly address: string;
+  /** Runs a command that must succeed. Resolves to its standard output. */
+  readonly exec: (...words: readonly string[]) => Promise<string>;
+}
+
 /** Describes a deployed product. */
 export interface Deployed {
   readonly administrator: Login;
-  /** Containers of the row's `servers`. */
-  readonly servers: readonly string[];
+  /** In the order of the row's `servers`. */
+  readonly servers: readonly RunningServer[];
 }
 
 /** Tells the contract test all that is special about one product. */

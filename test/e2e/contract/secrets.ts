@@ -27,6 +27,13 @@ export function generatedSecrets(directory: string): string[] {
     .map(({ instances }) => instances[0]?.attributes.triggers_replace?.value ?? '');
 }
 
+/** Tells whether `text` has a secret, plainly or within a longer text in Base64. */
+export function shows(text: string, secret: string): boolean {
+  // The last group of four characters depends on what follows.
+  const encoded = [0, 1, 2].map((from) => Buffer.from(secret.slice(from)).toString('base64').slice(0, -4));
+  return [secret, ...encoded].some((form) => text.includes(form));
+}
+
 /** Reads all that a synthesis has written into `directory`. */
 export function synthesisedText(directory: string): string {
   return readdirSync(join(directory, 'cdktf.out'), { recursive: true, withFileTypes: true })

@@ -1,9 +1,10 @@
 import { HaproxyPair, ValkeyReplication } from '../../../lib';
 import { registryImages } from '../../../stacks/images';
-import { addressOf } from '../checker/network-cut';
 import { valkeyClient } from '../traffic/valkey';
 import { ask, imagesWith, Login as ValkeyLogin } from '../valkey/replication';
 import { Login, reasonOf, Row } from './row';
+
+const TLS_PORT = 6380;
 
 export function loginOf({ endpoint, user, password, authority }: Login): ValkeyLogin {
   const [host = '', port] = endpoint.split(':');
@@ -12,7 +13,7 @@ export function loginOf({ endpoint, user, password, authority }: Login): ValkeyL
 
 export const ROW: Row = {
   images: () => Promise.resolve(imagesWith(registryImages().valkey)),
-  declare: (stack, { common, users, value, tls }) => {
+  declare: (stack, { common, front, users, value, tls }) => {
     const product = new ValkeyReplication(stack, 'valkey', {
       ...common,
       ...(tls && { tls }),
@@ -24,6 +25,7 @@ export const ROW: Row = {
     for (const [name, password] of users) product.addUser(name, { password, keys: ['orders:*'] });
     const pair = new HaproxyPair(stack, 'proxy', {
       ...common,
+      ...front,
       name: `${common.name}-proxy`,
       listeners: product.listeners(),
     });
@@ -33,9 +35,13 @@ export const ROW: Row = {
   values: [400, 500],
   valuesOf: ({ administrator, servers }) =>
     Promise.all(
-      servers.map(async (server) => {
-        const host = await addressOf(server.replace(/-server$/, ''));
-        const answer = await ask({ ...loginOf(administrator), host }, 'CONFIG', 'GET', 'tcp-backlog');
+      servers.map(async ({ address: host }) => {
+        const answer = await ask(
+          { ...loginOf(administrator), host, port: TLS_PORT },
+          'CONFIG',
+          'GET',
+          'tcp-backlog',
+        );
         return Number((answer as readonly string[])[1]);
       }),
     ),
@@ -44,7 +50,7 @@ export const ROW: Row = {
     await ask(loginOf(administrator), 'CONFIG', 'SET', 'appendfsync', 'no');
   },
   drifted: [/user app has other rights/, /appendfsync is no, declared is always/],
-  tlsPorts: [6380, 26_380],
+  tlsPorts: [TLS_PORT, 26_380],
   client: (login) => valkeyClient(loginOf(login)),
   refusalOf: (login) => reasonOf(ask(loginOf(login), 'PING')),
   wrongPassword: /WRONGPASS/,

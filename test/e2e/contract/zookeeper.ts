@@ -1,13 +1,13 @@
+import assert from 'node:assert';
 import { ZooKeeperEnsemble } from '../../../lib';
-import { must } from '../../../scripts/command';
 import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
 import { buildFrugalImage, PATIENT } from '../zookeeper/deployed-ensemble';
-import { Row } from './row';
+import { Row, RunningServer } from './row';
 
 const NODE = '/opt/brokers/bin/zookeeper-node';
 
-const answerOf = (server: string, word: string): Promise<string> =>
-  must('docker', 'exec', server, 'bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/2181; echo ${word} >&3; cat <&3`);
+const answerOf = (server: RunningServer, word: string): Promise<string> =>
+  server.exec('bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/2181; echo ${word} >&3; cat <&3`);
 
 export const ROW: Row = {
   images: (zookeeper) => buildFrugalImage(zookeeper).then(() => ({ zookeeper })),
@@ -31,10 +31,11 @@ export const ROW: Row = {
         return Number(/^maxClientCnxns=(\d+)/m.exec(settings)?.[1]);
       }),
     ),
-  drift: async ({ servers: [first = '', second = ''] }) => {
+  drift: async ({ servers: [first, second] }) => {
+    assert(first && second);
     // A leader that loses its vote ends every connection before it has answered.
     const follower = (await answerOf(second, 'srvr')).includes('Mode: leader') ? '3' : '2';
-    await must('docker', 'exec', first, NODE, 'client', 'reconfig', '-remove', follower);
+    await first.exec(NODE, 'client', 'reconfig', '-remove', follower);
   },
   drifted: [/-[23] has no vote/],
   tlsPorts: [2181],

@@ -1,5 +1,6 @@
 import { CommandResult, eventually, must, run } from '../../../scripts/command';
 import { Target } from '../checker/host-faults';
+import type { RunningServer } from '../contract/row';
 
 export const NODE = '/opt/brokers/bin/rocketmq-node';
 
@@ -34,7 +35,7 @@ interface Answer {
 
 /** Header and body of the answer of the broker in a container to a request of the remoting protocol that is signed by its own user. */
 export async function request(
-  container: string,
+  container: string | RunningServer,
   code: number,
   fields: object,
   body = '{}',
@@ -48,8 +49,10 @@ export async function request(
     'header, body = remoting.ask(own, code, fields, body, signed=True, seconds=10)',
     'print(json.dumps([header, body.decode()]))',
   ].join('\n');
-  const words = [String(code), JSON.stringify(fields), body];
-  const answer = await must('docker', 'exec', container, 'python3', '-Bc', script, ...words);
+  const words = ['python3', '-Bc', script, String(code), JSON.stringify(fields), body];
+  const answer = await (typeof container === 'string'
+    ? must('docker', 'exec', container, ...words)
+    : container.exec(...words));
   return JSON.parse(answer) as [Answer, string];
 }
 

@@ -1,0 +1,31 @@
+import { must } from '../../../scripts/command';
+import { addressOf } from '../checker/network-cut';
+import { containers } from '../support/containers';
+import { Product } from './rows';
+import { logsOf } from './secrets';
+import { ISite } from './site';
+
+/** Describes the place of a product on this machine's Docker engine. */
+export function dockerSite(product: Product, subnet: string): ISite {
+  const prefix = `e2e-contract-${product}`;
+  return {
+    place: { prefix, subnet },
+    serverOf: async (name) => ({
+      // The services of a host share the network of the container that has its name.
+      address: await addressOf(name.replace(/(?<=-\d+)-\D+$/, '')),
+      exec: (...words) => must('docker', 'exec', name, ...words),
+    }),
+    restartsOf: containers,
+    publicTexts: async (servers) => {
+      const listed = await must('docker', 'ps', '--all', `--filter=name=^${prefix}-`, '--format={{.Names}}');
+      const names = listed.split('\n');
+      const tops = await Promise.all(servers.map((server) => must('docker', 'top', server)));
+      return [
+        { place: 'logs', text: await logsOf(names), sign: ':' },
+        { place: 'docker inspect', text: await must('docker', 'inspect', ...names), sign: '"Env"' },
+        { place: 'docker top', text: tops.join('\n'), sign: 'PID' },
+      ];
+    },
+    leftovers: (deployment) => deployment.leftovers(),
+  };
+}

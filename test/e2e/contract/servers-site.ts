@@ -1,0 +1,132 @@
+import { must } from '../../../scripts/command';
+import { Machine, MachineImage, Servers } from '../../../simulator/lib';
+import { RunningServer } from './row';
+import { Product } from './rows';
+import { ISite, PublicText, Restart } from './site';
+
+const DATA = '/var/lib/brokers/data';
+const FLOATING_ADDRESS = 50;
+const CONTAINERS = "docker ps --all --format '{{.Names}}'";
+/** Lists all that a deploy may leave on a machine, but its data. */
+const INVENTORY = `${CONTAINERS}
+  docker images --all --format 'image {{.Repository}} {{.ID}}'
+  docker volume ls --quiet
+  systemctl list-units --all --plain --no-legend 'local.*' '*brokers*'
+  ip -oneline -4 address | awk '{ print $4 }'
+  find /etc /opt /usr/local /root /home /tmp /var/tmp
+  find /run /var/lib -maxdepth 2 -path '*brokers*' ! -path /var/lib/brokers ! -path ${DATA}`;
+
+/** The place of a product on three simulated servers. */
+export class ServersSite implements ISite {
+  public static async start(
+    product: Product,
+    subnet: string,
+    images: readonly MachineImage[] = [],
+  ): Promise<ServersSite> {
+    const servers = await Servers.start(`e2e-servers-${product}`, subnet, { images });
+    return new ServersSite(servers, product, await linesOf(servers, INVENTORY));
+  }
+
+  public readonly place: Required<ISite['place']>;
+
+  private constructor(
+    public readonly servers: Servers,
+    product: Product,
+    /** The inventory of each machine before the deploy. */
+    private readonly bare: readonly (readonly string[])[],
+  ) {
+    const { logins: machines, sshConfig, network } = servers;
+    this.place = {
+      // A deployment sweeps away what has its prefix, so the machines have another.
+      prefix: `e2e-ssh-${product}`,
+      subnet: network.subnet,
+      servers: { machines, sshConfig, floatingAddress: network.addressAt(FLOATING_ADDRESS) },
+    };
+  }
+
+  public async serverOf(name: string): Promise<RunningServer> {
+    const { machine, container } = await this.find(name);
+    return {
+      address: machine.address,
+      exec: (...words) => must('docker', 'exec', machine.container, 'docker', 'exec', container, ...words),
+    };
+  }
+
+  /** Asks the units, since each start makes a new container. */
+  public restartsOf(names: readonly string[]): Promise<Restart[]> {
+    return Promise.all(
+      names.map(async (name) => {
+        const { machine, container } = await this.find(name);
+        const timeOf = async (property: string): Promise<number> =>
+          Date.parse(
+            await machine.must(`systemctl show --timestamp=us+utc -P ${property} ${container}.service`),
+          );
+        return {
+          stoppedAt: await timeOf('ActiveExitTimestamp'),
+          startedAt: await timeOf('ActiveEnterTimestamp'),
+        };
+      }),
+    );
+  }
+
+  public async publicTexts(_: readonly string[], commandLines: string): Promise<readonly PublicText[]> {
+    const own = `local.${this.place.prefix}-`;
+    const places = [
+      // Sudo logs each command, also those that are too brief for a look at the processes.
+      { place: 'log of sudo', script: 'journalctl --all --identifier=sudo', sign: 'COMMAND=' },
+      { place: 'journals', script: 'journalctl --all --output=export', sign: `_SYSTEMD_UNIT=${own}` },
+      { place: 'docker inspect', script: `${CONTAINERS} | xargs -r docker inspect`, sign: '"Env"' },
+      { place: 'processes with their variables', script: 'ps axeww', sign: own },
+      {
+        place: 'files that any user can read',
+        script: `runuser -u nobody -- grep -rsah '' /etc/systemd/system /etc/brokers /opt/brokers /tmp || :`,
+        sign: own,
+      },
+    ];
+    const read = places.map(async ({ script, ...others }) => ({
+      ...others,
+      text: (await linesOf(this.servers, script)).flat().join('\n'),
+    }));
+    return [
+      ...(await Promise.all(read)),
+      { place: 'process list of the deployer', text: commandLines, sign: this.servers.sshConfig },
+      { place: 'process lists of the machines', text: commandLines, sign: 'ops@notty' },
+    ];
+  }
+
+  public async leftovers(): Promise<readonly string[]> {
+    return (await linesOf(this.servers, INVENTORY))
+      .flatMap((lines, index) => lines.filter((line) => this.bare[index]?.includes(line) !== true))
+      .flatMap((line) => [line, ...namesOf(line)]);
+  }
+
+  public async withData(): Promise<readonly string[]> {
+    const script = `find ${DATA} -mindepth 5 -type f -size +0 -printf '%P\\n' | cut -d / -f 1-3 | tr / . | uniq`;
+    return (await linesOf(this.servers, script)).flat().flatMap(namesOf);
+  }
+
+  public remove(): Promise<void> {
+    return this.servers.remove();
+  }
+
+  private async find(name: string): Promise<{ machine: Machine; container: string }> {
+    for (const machine of this.servers.machines) {
+      const container = (await machine.must(CONTAINERS))
+        .split('\n')
+        .find((each) => namesOf(each).includes(name));
+      if (container !== undefined) return { machine, container };
+    }
+    throw new Error(`no machine runs ${name}`);
+  }
+}
+
+/** Lists the names by which a row may know the container `local.HOST.SERVICE`. */
+function namesOf(container: string): string[] {
+  const [, host, service] = /^local\.([\w-]+)\.([\w-]+)$/.exec(container) ?? [];
+  return host === undefined ? [] : [host, `${host}-${service}`];
+}
+
+/** Runs a script on each machine. */
+function linesOf({ machines }: Servers, script: string): Promise<string[][]> {
+  return Promise.all(machines.map(async (machine) => (await machine.must(script)).split('\n')));
+}

@@ -1,0 +1,30 @@
+import type { ContractSettings } from '../apps/contract';
+import { Container } from '../support/containers';
+import { Deployment } from '../support/deployment';
+import { RunningServer } from './row';
+
+/** Holds a text in which no secret may stand. */
+export interface PublicText {
+  readonly place: string;
+  readonly text: string;
+  /** Proves that the right text was read. */
+  readonly sign: string;
+}
+
+/** Tells when a server last stopped and started. */
+export type Restart = Pick<Container, 'stoppedAt' | 'startedAt'>;
+
+/** Tells the contract test all that is special about one platform. Servers are named `HOST` or `HOST-SERVICE`. */
+export interface ISite {
+  readonly place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers'>;
+  serverOf(name: string): Promise<RunningServer>;
+  restartsOf(names: readonly string[]): Promise<Restart[]>;
+  /** Reads what the platform shows of the deployment, whose `servers` run. */
+  publicTexts(servers: readonly string[], commandLines: string): Promise<readonly PublicText[]>;
+  /** Names what a destroy must remove. The servers are among that. */
+  leftovers(deployment: Deployment<ContractSettings>): Promise<readonly string[]>;
+  /** Names the servers that have files on a disk. @default a destroy keeps no data */
+  withData?(): Promise<readonly string[]>;
+  /** Takes away what stands below the deployment. */
+  remove?(): Promise<void>;
+}
