@@ -31,7 +31,7 @@ export function renderDot(picture: Picture): string {
   ];
   return [
     'digraph {',
-    `  graph ${attributes({ rankdir: 'LR', ranksep: 0.4, nodesep: 0.16, fontname: FONT, fontsize: HEADING_SIZE })};`,
+    `  graph ${attributes({ rankdir: 'LR', ranksep: 0.4, nodesep: 0.16, fontname: FONT, fontsize: HEADING_SIZE, ...ranking(picture) })};`,
     `  node ${attributes({ shape: 'box', margin: `${inches(PADDING + SPARE_WIDTH / 2)},0`, fontname: FONT, fontsize: TEXT_SIZE.plain })};`,
     ...frame('clusterAll', { name: picture.title, details: [] }, inside(undefined)).map(
       (text) => `  ${text}`,
@@ -60,6 +60,12 @@ export function edgeId(index: number): string {
 /** Returns the heading of an area, e.g. `prod · VPC 10.0.0.0/16`. */
 export function headingOf({ name, details }: Pick<TopologyArea, 'name' | 'details'>): string {
   return [name, ...details].join(' · ');
+}
+
+/** Puts proxies before their servers within a shared machine. By default each frame is ranked by itself. */
+function ranking({ nodes }: Picture): Attributes {
+  const places = nodes.flatMap((node) => (node.kind === 'host' ? `${node.area} ${node.host.address}` : []));
+  return new Set(places).size < places.length ? { newrank: 'true' } : {};
 }
 
 function frame(

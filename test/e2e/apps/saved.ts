@@ -69,20 +69,25 @@ const CLUSTERS = {
   },
 };
 
+/** Describes a folder, or the bucket `backups` of the S3 service at a URL. */
+export function targetOf(stack: TerraformStack, target: string): brokers.BackupTarget {
+  const variable = (id: string): brokers.Secret => brokers.Secret.fromVariable(stack, id);
+  return target.startsWith('/')
+    ? brokers.Backup.folder(target)
+    : brokers.Backup.s3({
+        ...{ endpoint: target, bucket: 'backups', prefix: 'brokers/prod' },
+        ...{ accessKeyId: variable('access_key_id'), secretAccessKey: variable('secret_access_key') },
+      });
+}
+
 export function declare(app: App, settings: SavedSettings): void {
   const { prefix, subnet, product, name, hosts, target, keep = 28 } = settings;
   const stack = new TerraformStack(app, 'local');
   const platform = new brokers.DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
   const { cluster, user } = CLUSTERS[product](stack, { platform, name: `${prefix}-${name}`, hosts });
-  const variable = (id: string): brokers.Secret => brokers.Secret.fromVariable(stack, id);
   if (target !== undefined) {
-    const to = target.startsWith('/')
-      ? brokers.Backup.folder(target)
-      : brokers.Backup.s3({
-          ...{ endpoint: target, bucket: 'backups', prefix: 'brokers/prod' },
-          ...{ accessKeyId: variable('access_key_id'), secretAccessKey: variable('secret_access_key') },
-        });
-    const key = settings.hasKey === true ? { key: variable('backup_key') } : {};
+    const to = targetOf(stack, target);
+    const key = settings.hasKey === true ? { key: brokers.Secret.fromVariable(stack, 'backup_key') } : {};
     new brokers.Backup(stack, 'backup', { of: [cluster], to, every: '1d', keep, ...key });
   }
   addOutputs(stack, {

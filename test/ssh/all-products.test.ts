@@ -1,0 +1,99 @@
+import { App, TerraformStack, Testing } from 'cdktf';
+import * as brokers from '../../lib';
+import { GroupSpec } from '../../lib/core/model/host';
+import { ServiceSpec } from '../../lib/core/model/service';
+import { topologyOf } from '../../lib/diagram';
+import { renderDot } from '../../lib/diagram/dot';
+import { layOut } from '../../lib/diagram/layout';
+import { pictureOf } from '../../lib/diagram/picture';
+
+const machines = ['ops@10.0.0.11', 'ops@10.0.0.12', 'ops@10.0.0.13'];
+const floatingAddress = '10.0.0.100';
+
+function site() {
+  const stack = new TerraformStack(new App(), 'local');
+  const platform = new brokers.SshPlatform(stack, 'servers', { machines, openPorts: true });
+  const place = vi.spyOn(platform, 'place');
+  const servicesOf = (host: string): readonly ServiceSpec[] =>
+    place.mock.calls.flatMap(([spec]) => (spec() as GroupSpec).hosts).find(({ name }) => name === host)
+      ?.services ?? [];
+  const fileOf = (host: string, name: string): string | undefined =>
+    servicesOf(host)
+      .flatMap(({ files }) => files)
+      .find(({ path }) => path.endsWith(`/${name}`))?.text;
+  return { stack, platform, servicesOf, fileOf };
+}
+
+function everything(kafka: Partial<brokers.KafkaClusterProps> = {}) {
+  const made = site();
+  const { stack, platform } = made;
+  const clusters = [
+    new brokers.RabbitMqCluster(stack, 'orders', { platform }),
+    new brokers.RocketMqCluster(stack, 'trades', { platform }),
+    new brokers.KafkaCluster(stack, 'events', { platform, ...kafka }),
+    new brokers.ZooKeeperEnsemble(stack, 'locks', { platform }),
+    new brokers.ValkeyReplication(stack, 'cache', { platform }),
+  ];
+  const listeners = clusters.flatMap((cluster) => cluster.listeners());
+  const front = new brokers.HaproxyPair(stack, 'front', { platform, listeners, floatingAddress });
+  new brokers.Monitoring(stack, 'monitoring', { platform }).watch(...clusters, front);
+  new brokers.Backup(stack, 'backup', { of: clusters, to: brokers.Backup.folder('/mnt/backups') });
+  return made;
+}
+
+describe('all products with a pair, monitoring and backups', () => {
+  it.each([{}, { dedicatedControllers: {} }])('fit on three servers, with Kafka as %j', (kafka) => {
+    const { stack, platform, fileOf } = everything(kafka);
+    const synthesised = Testing.synth(stack, true);
+    for (const { group, address } of topologyOf(stack).hosts) {
+      const port = platform.sidecarPortOf(group.name);
+      expect(fileOf('monitoring-1', 'scrape.json')).toContain(`"${address}:${port}"`);
+    }
+    expect(synthesised).not.toMatch(/\b9100\b/);
+  });
+
+  it('declare their ports on the loopback interface', () => {
+    const { platform, servicesOf } = everything();
+    const portsOf = (host: string) => new Set(servicesOf(host).flatMap(({ localPorts = [] }) => localPorts));
+    const first = platform.sidecarPortOf('cache');
+    expect(portsOf('cache-1')).toEqual(new Set([first + 1, first + 2]));
+    expect(portsOf('monitoring-1')).toEqual(
+      new Set([8880, 8881, 8882, platform.sidecarPortOf('monitoring') + 1]),
+    );
+  });
+
+  it('are drawn with the proxy of a machine before its brokers', async () => {
+    const picture = pictureOf('local', topologyOf(everything().stack));
+    const { boxes } = await layOut(renderDot(picture), picture);
+    const [proxy, broker] = ['front-1', 'orders-1'].map(
+      (name) => boxes[picture.nodes.findIndex(({ id }) => id === name)],
+    );
+    expect(broker?.x).toBeGreaterThan(Number(proxy?.x) + Number(proxy?.width));
+  });
+
+  it('are drawn in the frames of their machines, with one box for all clients', () => {
+    const { nodes } = pictureOf('local', topologyOf(everything().stack));
+    expect(nodes.filter(({ kind }) => kind === 'outside').map(({ id }) => id)).toEqual([
+      'clients',
+      'operators',
+    ]);
+    const onThird = nodes.filter(({ kind, area }) => kind === 'host' && area?.endsWith('10.0.0.13') === true);
+    expect(onThird.map(({ id }) => id)).toEqual(['orders-3', 'trades-3', 'events-3', 'locks-3', 'cache-3']);
+  });
+});
+
+describe("RabbitMQ's streams on servers", () => {
+  it("replicate outside Valkey's port", () => {
+    const { stack, platform, fileOf } = site();
+    new brokers.RabbitMqCluster(stack, 'orders', { platform });
+    expect(fileOf('orders-1', 'advanced.config')).toContain('{port_range, {14000, 14500}}');
+  });
+
+  it('keep the range of the settings', () => {
+    const { stack, platform, fileOf } = site();
+    const settings = { 'stream.replication.port_range.min': 6100, 'stream.replication.port_range.max': 6200 };
+    const { ports } = new brokers.RabbitMqCluster(stack, 'orders', { platform, settings });
+    expect(ports.find(({ name }) => name === 'streams')).toMatchObject({ from: 6100, to: 6200 });
+    expect(fileOf('orders-1', 'advanced.config')).not.toContain('port_range');
+  });
+});
