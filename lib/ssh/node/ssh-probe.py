@@ -61,6 +61,9 @@ def ask(target: str, seconds: float) -> str:
         socket.create_connection((address, int(port)), seconds).close()
     except ConnectionRefusedError:
         return "refused"
+    except ConnectionResetError:
+        # A proxy accepts a stranger, and drops it at once.
+        return "open"
     except OSError:
         return "silent"
     return "open"
