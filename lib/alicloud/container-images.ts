@@ -9,7 +9,7 @@ import { listBesideStack } from '../core/terraform/beside-stack';
 import { Mirrors, mirrorsOf } from '../images/mirrors';
 import { orderFor } from '../images/recipes';
 import { assertRegistry, IMAGES_FILE, WantedImage } from '../images/wanted-image';
-import { EcsPlatformProps, RegistryLogin } from './ecs-platform-props';
+import { EcsSettings, RegistryLogin } from './ecs-platform-props';
 import { assertExistingBucket, ImageBucket, ImageBucketProps } from './image-bucket';
 import { OPTIONS } from './options.generated';
 
@@ -25,7 +25,7 @@ export class ContainerImages {
    */
   public constructor(
     private readonly platform: Construct,
-    private readonly props: EcsPlatformProps,
+    private readonly props: EcsSettings,
     private readonly place: {
       readonly region: () => string;
       readonly agent: () => ImageBucketProps['agent'];

@@ -1,10 +1,6 @@
-// The package root loads this module on first use. Most machines have no role.
-import { ecsRamRoleAttachment } from '@cdktf/provider-alicloud';
 import { EcsDeploymentSet } from '@cdktf/provider-alicloud/lib/ecs-deployment-set';
-import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
-import { Instance } from '@cdktf/provider-alicloud/lib/instance';
 import { SecurityGroupRule } from '@cdktf/provider-alicloud/lib/security-group-rule';
-import { Fn, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
+import { ITerraformDependable, Lazy } from 'cdktf';
 import { Construct } from 'constructs';
 import { FormerName } from '../compatibility/former-group-name';
 import { describedByImage } from '../compatibility/single-container';
@@ -14,36 +10,29 @@ import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, hostNamed, HostSpec, portsOf, secretsOf, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
-import { defined } from '../core/model/options';
 import { distinctPorts } from '../core/model/ports';
 import { PortSpec, ServiceSpec } from '../core/model/service';
 import { ITopologySource, Topology, topologyDisks, topologyHost } from '../core/model/topology';
 import { IPlacedGroup } from '../core/platform';
-import { dependsOn } from '../core/terraform/dependencies';
-import { dependAtSynth } from '../core/terraform/late-dependencies';
-import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { forFirstBoot, withoutUnused } from '../machine/first-scripts';
 import { assertMemory } from '../machine/machine-memory';
 import { SecretConditions } from '../rollout/delivery/secrets';
 import { Sections, shownFiles, shownOnce, shownServices } from '../rollout/delivery/shown-texts';
-import { createDataDisk } from './data-disk';
+import { createDeploymentSet, createMachine } from './ecs-machine';
 import { EcsPlatformProps } from './ecs-platform-props';
 import { keepDisks } from './former-disks';
 import { HaVip } from './havip';
-import { HostMachine, traitsOf } from './host-machine';
+import { HostMachine } from './host-machine';
 import { ImageBucket } from './image-bucket';
 import { encryptionOf } from './machine';
-import { machineLifecycle, warnOfPendingChanges } from './machine-changes';
-import { cloudProtection, withoutDataDisks } from './machine-payment';
+import { warnOfPendingChanges } from './machine-changes';
 import { MachineRollOut, MachineRollOutProps, RolledMachine } from './machine-roll-out';
 import { applyOverrides, overridesFor } from './overrides/apply-overrides';
 import { PackedScripts } from './packed-scripts';
 import { PresentMachines } from './present-machines';
 import { SecurityGroup } from './security-group';
-import { tagsOf } from './tags';
 import { UndeclaredRules } from './undeclared-rules';
-import { UserData } from './user-data';
 import { resourcesOf, WaysIn } from './ways-in';
 
 /** Settings that an `EcsGroup` gets from its platform. */
@@ -110,7 +99,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     this.connections = new Connections([group], () => this.portsFor('clients').map((port) => Port.of(port)));
     for (const port of this.portsFor('group')) this.connections.allowInternally(Port.of(port), port.name);
     const apart = [...props.machines.values()].some(({ deploymentSet }) => deploymentSet);
-    const spread = apart ? this.createDeploymentSet(name) : undefined;
+    const spread = apart ? createDeploymentSet(this, name) : undefined;
     applyOverrides(overrides, [spread]);
     const scripts = new PackedScripts(this, 'scripts');
     // A leaving host or service still talks to the others, so its rules must stay until it has left.
@@ -225,14 +214,6 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       .map(([, { address }]) => address);
   }
 
-  private createDeploymentSet(name: string): EcsDeploymentSet {
-    return new EcsDeploymentSet(this, 'spread', {
-      deploymentSetName: name,
-      strategy: 'Availability',
-      onUnableToRedeployFailedInstance: 'CancelMembershipAndStart',
-    });
-  }
-
   private portsFor(audience: PortSpec['audience']): readonly PortSpec[] {
     return distinctPorts(this.props.spec().hosts.flatMap(portsOf)).filter(
       (port) => port.audience === audience,
@@ -244,109 +225,30 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     group: SecurityGroup,
     spread: EcsDeploymentSet | undefined,
     scripts: PackedScripts,
-  ): ITerraformDependable[] {
-    const { props, deletionProtection, present } = this;
-    const { keyPair, password, ramRole = props.bucket?.role, httpTokens } = props.platform;
+  ): readonly ITerraformDependable[] {
+    const { props, present } = this;
+    const { platform, bucket, tags } = props;
     const machine = this.machineOf(host.name);
-    const { systemDisk, dataDisk, vswitch } = machine;
-    const firewalls = [group, ...machine.securityGroups];
-    const payment = machine.overrides['alicloud_instance'] ?? {};
-    const protection = cloudProtection(this, host.name, { payment, deletionProtection, present });
-    const disk =
-      volumesOf(host).length === 0
-        ? undefined
-        : createDataDisk(this, host.name, { machine, deletionProtection, tags: props.tags });
-    // A disk's serial number is its id without "d-"; see "Query the serial numbers of disks".
-    const diskSerial = disk === undefined ? '' : Fn.substr(disk.id, 2, -1);
-    const userData = new UserData(this, `${host.name}-user-data`, {
-      platform: props.platform,
-      imageOf: (service) => props.imageOf(service, machine),
-      bucket: props.bucket?.name,
-      host: () => hostNamed(this.onMachines(props.spec()), host.name),
-      leanHost: () => hostNamed(forFirstBoot(this.onMachines(props.spec())), host.name),
-      scripts,
-      diskSerial,
-    });
-    const instance = new Instance(this, host.name, {
-      instanceName: host.name,
-      hostName: host.name,
-      instanceType: machine.instanceType,
-      imageId: machine.imageId,
-      vswitchId: vswitch.vswitchId,
-      privateIp: host.address,
-      securityGroups: [...new Set(firewalls.map(({ securityGroupId }) => securityGroupId))],
-      ...(spread === undefined || !machine.deploymentSet ? {} : { deploymentSetId: spread.id }),
-      internetMaxBandwidthOut: 0,
-      ...withoutDataDisks(payment),
-      httpEndpoint: 'enabled',
-      httpTokens: httpTokens ?? 'required',
-      systemDiskCategory: systemDisk.category,
-      systemDiskSize: systemDisk.size,
-      systemDiskEncrypted: systemDisk.encrypted,
-      ...defined({
-        systemDiskKmsKeyId: systemDisk.kmsKeyId,
-        systemDiskPerformanceLevel: systemDisk.performanceLevel,
-      }),
-      deletionProtection: protection.argument,
-      ...defined({ keyName: keyPair, password: password?.value }),
-      ...tagsOf(this, props.tags),
-      userData: userData.base64,
-      dependsOn: dependsOn(this, [
-        // Machines boot side by side. The roll-out waits for their dependencies.
-        ...(props.rollOut === undefined ? props.after : []),
-        ...this.archives,
-        ...(vswitch.egress === undefined ? [] : [vswitch.egress]),
-      ]),
-      // Starts a machine that was stopped by hand, or by a change that failed half-way.
-      status: 'Running',
-      lifecycle: {
-        ...machineLifecycle(host, vswitch.zone, props.platform, payment),
-        preventDestroy: deletionProtection,
-        precondition: [
-          ...userData.conditions(present.attribute(host.name, 'id')),
-          ...present.diskConditions(host.name, systemDisk, dataDisk),
-          ...protection.conditions,
-        ],
+    const made = createMachine(this, host, {
+      platform,
+      bucket,
+      tags,
+      machine,
+      present,
+      spread,
+      firewall: group,
+      hasData: volumesOf(host).length > 0,
+      // Machines boot side by side. The roll-out waits for their dependencies.
+      after: [...(props.rollOut === undefined ? props.after : []), ...this.archives],
+      boot: {
+        imageOf: (service) => props.imageOf(service, machine),
+        host: () => hostNamed(this.onMachines(props.spec()), host.name),
+        leanHost: () => hostNamed(forFirstBoot(this.onMachines(props.spec())), host.name),
+        scripts,
       },
     });
-    RemovalGuard.of(this).add(instance, 'machine', deletionProtection);
-    const role =
-      ramRole === undefined
-        ? undefined
-        : new ecsRamRoleAttachment.EcsRamRoleAttachment(this, `${host.name}-role`, {
-            instanceId: instance.id,
-            ramRoleName: ramRole,
-          });
-    const diskAttachment =
-      disk === undefined
-        ? undefined
-        : new EcsDiskAttachment(this, `${host.name}-data-attachment`, {
-            diskId: disk.id,
-            instanceId: instance.id,
-            ...keptWhen(deletionProtection),
-          });
-    applyOverrides(machine.overrides, [instance, disk, role, diskAttachment]);
-    // Each read of `id` gives another token, and front ends are found by this one.
-    const instanceId = instance.id;
-    const waysIn = (): readonly TerraformResource[] => [
-      ...resourcesOf([role, ...firewalls]),
-      ...WaysIn.of(this).to([instanceId, host.address]),
-    ];
-    // A new broker starts at its first boot, without a roll-out, but not without its disk.
-    if (diskAttachment !== undefined) dependAtSynth(diskAttachment, waysIn);
-    this.machines.push({
-      host: host.name,
-      instance,
-      instanceId,
-      waysIn,
-      hasPayment: payment['instance_charge_type'] !== undefined,
-      instanceTraits: traitsOf(machine, props.platform),
-      userData,
-      diskSerial,
-      hasSnapshots: disk !== undefined && machine.snapshots !== undefined,
-      ...defined({ diskAttachment }),
-    });
-    return [instance, role, diskAttachment].filter((made) => made !== undefined);
+    this.machines.push(made);
+    return made.resources;
   }
 
   /** Shows a machine in the plan, which ignores the machine's user data. */

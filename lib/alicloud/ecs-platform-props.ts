@@ -141,3 +141,6 @@ export interface EcsPlatformProps {
     | 'alicloud_havip_attachment'
   >;
 }
+
+/** The settings of a platform that hold for all its machines. */
+export type EcsSettings = Omit<EcsPlatformProps, 'machines'>;

@@ -1,6 +1,5 @@
-import { ITerraformDependable, TerraformStack } from 'cdktf';
-import { Construct, IConstruct } from 'constructs';
-import { AddressPlan } from '../core/model/addresses';
+import { ITerraformDependable } from 'cdktf';
+import { Construct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup, HostSpec, volumesOf } from '../core/model/host';
 import { FLOATING_INTERFACE, withServices } from '../compatibility/single-container';
@@ -8,7 +7,6 @@ import { isAdded } from '../core/model/sidecar';
 import { assertServices } from '../core/model/services';
 import { assertOptions } from '../core/model/options';
 import { RoleAccess } from '../core/savable';
-import { assertSecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import {
   AddressRequest,
@@ -17,34 +15,21 @@ import {
   IPlatform,
   RoleAddressRequest,
 } from '../core/platform';
-import { assertIdentifiers } from '../core/terraform/identifiers';
-import { BucketAccess } from './bucket-access';
-import { ContainerImages } from './container-images';
 import { EcsGroup } from './ecs-group';
 import { EcsPlatformProps } from './ecs-platform-props';
 import { assertFormerHosts, possibleHosts } from './former-disks';
 import { HostMachine } from './host-machine';
-import { assertReadsUserData, diskOf, MACHINE_TYPES } from './machine';
+import { MACHINE_TYPES } from './machine';
 import { MachineChoice } from './machine-choice';
+import { DATA_DISK, MachineSupply, ZONE_SPREAD } from './machine-supply';
 import { assertOwnUnits } from '../machine/machine-units';
-import { isSameNetwork, IVswitch, networkAreas } from './network';
-import { NetworkPeering } from './network-peering';
-import { architectureOf, assertPublicImage } from './public-image';
-import { regionOfZone } from './region';
+import { IVswitch, networkAreas } from './network';
+import { architectureOf } from './public-image';
 import { assertRolledOut, assertRollOutOptions } from './roll-out-options';
-import { assertTags, MOST_OF_MACHINE } from './tags';
-import { AgentProgram } from '../rollout/delivery/agent-program';
-import { ENGINE_SETTINGS } from '../machine/boot/engine-settings';
 import { OPTIONS } from './options.generated';
-import { mergedOverrides } from './overrides/apply-overrides';
 import { assertOverrides } from './overrides/override-checks';
-import { assertPayment } from './machine-payment';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 
-/** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
-const RESERVED_AT_END = 3;
-const ZONE_SPREAD = 3;
-const DATA_DISK = { sizeGiB: 100 };
 /** The resource types that a group has besides those of its machines. */
 const GROUP_TYPES = [
   'alicloud_ecs_deployment_set',
@@ -52,7 +37,6 @@ const GROUP_TYPES = [
   'alicloud_vpc_ha_vip',
   'alicloud_havip_attachment',
 ];
-const plansOfApps = new WeakMap<IConstruct, Map<IVswitch, AddressPlan>>();
 
 /**
  * Runs hosts as ECS instances with fixed private addresses, spread over the vSwitches and zones of a network.
@@ -61,7 +45,6 @@ const plansOfApps = new WeakMap<IConstruct, Map<IVswitch, AddressPlan>>();
 export class EcsPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
   public readonly advertisedAddresses = new AdvertisedAddresses();
-  private readonly plans: readonly { readonly vswitch: IVswitch; readonly addresses: AddressPlan }[];
   private readonly places = new Map<string, IVswitch>();
   /** Kinds of the software of each group that has addresses. */
   private readonly kinds = new Map<string, readonly string[]>();
@@ -70,8 +53,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   private readonly floating = new Map<string, string>();
   private readonly groups: EcsGroup[] = [];
   private readonly machines: MachineChoice;
-  readonly #images: ContainerImages;
-  private agent: AgentProgram | undefined;
+  readonly #supply: MachineSupply;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
   public constructor(
@@ -81,16 +63,9 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   ) {
     super(scope, id);
     if (new.target === EcsPlatform) assertOptions(this, props, OPTIONS.EcsPlatformProps);
-    assertIdentifiers(this, { keyPair: props.keyPair, ramRole: props.ramRole, httpTokens: props.httpTokens });
     assertOverrides(this, props.overrides, [...MACHINE_TYPES, ...GROUP_TYPES]);
     this.machines = new MachineChoice(this, props.machines);
-    assertOptions(this, props.engine, ENGINE_SETTINGS, 'engine');
-    if (props.keyPair !== undefined && props.password !== undefined) {
-      throw new ValidationError(this, 'keyPair and password exclude each other: keep the key pair');
-    }
-    if (props.password !== undefined) assertSecret(this, 'password', props.password);
-    this.#images = new ContainerImages(this, props, { region: () => this.region, agent: () => this.#agent });
-    assertReadsUserData(this, props.machineImage, props.httpTokens ?? 'required');
+    this.#supply = new MachineSupply(this, props, 'agent');
     assertRollOutOptions(this, props);
     this.node.addValidation({
       validate: () => {
@@ -101,7 +76,6 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
         return [];
       },
     });
-    this.plans = props.network.vswitches.map((vswitch) => ({ vswitch, addresses: this.planOf(vswitch) }));
   }
 
   /** Reserves one fixed address for each host of a group, taking the zones in turn. */
@@ -117,7 +91,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     const zones = this.zonesFor(group, kinds, count);
     this.kinds.set(group, kinds);
     if (addresses !== undefined) this.addressed.add(group);
-    for (const { addresses: plan } of this.plans) plan.reserveBlock(group);
+    for (const { addresses: plan } of this.#supply.plans) plan.reserveBlock(group);
     return Array.from({ length: count }, (_, index) => {
       const plan = zones[index % zones.length];
       if (plan === undefined) throw new Error(`no zone for host ${index + 1} of ${group}`);
@@ -140,25 +114,12 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
 
   /** Lets the machines' RAM role keep backups in a folder of OSS. @throws ValidationError without a role */
   public allowAccess(access: RoleAccess): void {
-    const { ramRole: role = this.#images.role, network } = this.props;
-    if (role === undefined)
-      throw new ValidationError(this, 'Backup.oss needs a RAM role of the machines, got none: set ramRole');
-    const id = `backups-${access.id.slice(-8)}`;
-    if (this.node.tryFindChild(id) === undefined)
-      new BucketAccess(this, id, { ...access, role, vpcId: network.vpcId });
+    this.#supply.allowAccess(access);
   }
 
   /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
   public reaches(other: IPlatform): boolean {
-    if (!(other instanceof EcsPlatform)) return false;
-    const { network, connectedNetworks = [] } = this.props;
-    const peerings = this.node.root.node.findAll().filter((each) => each instanceof NetworkPeering);
-    const reached = [
-      network,
-      ...connectedNetworks,
-      ...peerings.flatMap((each) => each.peerOf(network) ?? []),
-    ];
-    return reached.some((each) => isSameNetwork(each, other.props.network));
+    return this.#supply.reaches(other);
   }
 
   /**
@@ -167,7 +128,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
    */
   public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
     const kinds = this.kinds.get(group);
-    const [plan] = this.plans;
+    const [plan] = this.#supply.plans;
     if (kinds === undefined || plan === undefined) {
       throw new ValidationError(this, `${group} has no hosts yet: reserve their addresses first`);
     }
@@ -190,9 +151,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
    * @throws ValidationError when a vSwitch has no room
    */
   public reserveBalancerAddresses(group: string): Readonly<Record<string, string>> {
-    return Object.fromEntries(
-      this.plans.map(({ vswitch, addresses }) => [vswitch.zone, addresses.floating(group)]),
-    );
+    return this.#supply.reserveBalancerAddresses(group);
   }
 
   /** Runs a group on machines; see `IPlatform.place`. */
@@ -210,8 +169,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       }
     }
     const { props } = this;
-    const tags = { stack: TerraformStack.of(this).node.id, ...props.tags };
-    assertTags(this, tags, props.rollOut === false ? undefined : MOST_OF_MACHINE);
+    const tags = this.#supply.tags();
     const group = new EcsGroup(this, name, {
       spec,
       after,
@@ -222,13 +180,14 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       platform: props,
       machines: new Map(hosts.map((host) => [host.name, this.machineOf(name, host)])),
       imageOf: ({ software }, { instanceType, imageId }) =>
-        this.#images.nameFor(software, architectureOf(instanceType, imageId)),
-      bucket: this.#images.bucket(tags),
+        this.#supply.images.nameFor(software, architectureOf(instanceType, imageId)),
+      bucket: this.#supply.images.bucket(tags),
       possibleHosts: possibleHosts(name, this.addressed.has(name)),
       tags,
       floatingAddress: this.floating.get(name),
       advertised: this.advertisedAddresses,
-      rollOut: props.rollOut === false ? undefined : { region: this.region, agent: this.#agent },
+      rollOut:
+        props.rollOut === false ? undefined : { region: this.#supply.region, agent: this.#supply.agent },
     });
     this.groups.push(group);
     return group;
@@ -253,36 +212,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return { areas: networkAreas(this.props.network), firewalls };
   }
 
-  get #agent(): AgentProgram {
-    this.agent ??= new AgentProgram(this, 'agent', 'alicloud');
-    return this.agent;
-  }
-
-  private imageFor(instanceType: string): string {
-    const { machineImage } = this.props;
-    const id = machineImage.idIn(this, this.region);
-    assertIdentifiers(this, { machineImage: id });
-    assertPublicImage(this, machineImage, id, instanceType);
-    return id;
-  }
-
   get #hostNames(): readonly string[] {
     return this.groups.flatMap((group) => group.hostNames);
-  }
-
-  /** e.g. `cn-hangzhou`. */
-  private get region(): string {
-    return regionOfZone(this, this.plans[0]?.vswitch.zone ?? '');
-  }
-
-  /** Returns the vSwitch's plan. All platforms of an app share it, so no address is given twice. */
-  private planOf(vswitch: IVswitch): AddressPlan {
-    const { root } = this.node;
-    const plans = plansOfApps.get(root) ?? new Map<IVswitch, AddressPlan>();
-    plansOfApps.set(root, plans);
-    const plan = plans.get(vswitch) ?? new AddressPlan(this, vswitch.cidr, RESERVED_AT_END);
-    plans.set(vswitch, plan);
-    return plan;
   }
 
   private assertMayStop(): void {
@@ -320,7 +251,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     );
   }
 
-  private zonesFor(group: string, kinds: readonly string[], count: number): typeof this.plans {
+  private zonesFor(group: string, kinds: readonly string[], count: number): MachineSupply['plans'] {
     const spread = this.spreadOf(group, kinds);
     if (!Number.isInteger(spread) || spread < 1) {
       throw new ValidationError(
@@ -329,14 +260,14 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       );
     }
     const zones = Math.min(spread, count);
-    if (this.plans.length < zones) {
+    if (this.#supply.plans.length < zones) {
       throw new ValidationError(
         this,
-        `hosts of ${group} are spread over ${zones} zones, the network has ${this.plans.length}: ` +
-          `name more zones, or set machines.${this.machines.keyFor(group, kinds)}.zoneSpread to ${this.plans.length}`,
+        `hosts of ${group} are spread over ${zones} zones, the network has ${this.#supply.plans.length}: ` +
+          `name more zones, or set machines.${this.machines.keyFor(group, kinds)}.zoneSpread to ${this.#supply.plans.length}`,
       );
     }
-    return this.plans.slice(0, spread);
+    return this.#supply.plans.slice(0, spread);
   }
 
   /** Returns the number of zones that a group is spread over. */
@@ -367,18 +298,6 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
           `the first: leave out machines.${this.machines.keyFor(group, kinds)}.zoneSpread`,
       );
     }
-    const overrides = mergedOverrides(this.props.overrides, options.overrides);
-    assertPayment(this, name, overrides['alicloud_instance']);
-    return {
-      overrides,
-      securityGroups: options.securityGroups ?? [],
-      instanceType: options.instanceType,
-      deploymentSet: options.deploymentSet ?? true,
-      imageId: this.imageFor(options.instanceType),
-      systemDisk: diskOf(this, 'systemDisk', options.systemDisk ?? { sizeGiB: 40 }),
-      dataDisk: diskOf(this, 'dataDisk', options.dataDisk ?? DATA_DISK),
-      snapshots: options.snapshots,
-      vswitch: this.vswitchOf(name, address),
-    };
+    return this.#supply.machineOf(name, options, this.vswitchOf(name, address));
   }
 }

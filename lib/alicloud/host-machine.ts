@@ -1,7 +1,7 @@
 import { ISecurityGroup } from '../core/connections/connections';
 import { defined } from '../core/model/options';
 import { DeclaredInstance } from './agent/instance';
-import { EcsPlatformProps } from './ecs-platform-props';
+import { EcsSettings } from './ecs-platform-props';
 import { Disk, SnapshotOptions } from './machine';
 import { IVswitch } from './network';
 import { Overrides } from './overrides/overrides';
@@ -24,7 +24,7 @@ export interface HostMachine {
 /** Returns the traits that a roll-out changes, one machine at a time. */
 export function traitsOf(
   { instanceType, imageId, systemDisk }: HostMachine,
-  { keyPair, renewSystemDisks = false }: EcsPlatformProps,
+  { keyPair, renewSystemDisks = false }: EcsSettings,
 ): DeclaredInstance {
   const { size: sizeGiB, encrypted, kmsKeyId } = systemDisk;
   const image = { id: imageId, sizeGiB, encrypted, ...defined({ kmsKeyId }) };

@@ -40,6 +40,8 @@ export { SecurityGroup, type SecurityGroupProps } from './security-group';
 export { DockerInstallation } from './docker-installation';
 export { EcsPlatform } from './ecs-platform';
 export type { EcsPlatformProps } from './ecs-platform-props';
+export { SharedEcsPlatform } from './shared/shared-ecs-platform';
+export type { SharedEcsPlatformProps, SharedMachineOptions } from './shared/shared-ecs-platform-props';
 export type {
   DiskOptions,
   HttpTokens,

@@ -4,7 +4,7 @@ import { UNFINISHED_TAG } from './agent/unfinished';
 import { Assertion, TerraformCheck } from '../core/terraform/terraform-check';
 import { terraformText } from '../core/terraform/text';
 import { HostAlias } from '../core/model/host';
-import { EcsPlatformProps } from './ecs-platform-props';
+import { EcsSettings } from './ecs-platform-props';
 import { undeclaredRenewal } from './machine-payment';
 import { RolledMachine } from './machine-roll-out';
 import { ResourceArguments } from './overrides/overrides';
@@ -50,7 +50,7 @@ export const REPLACING_DISK = [
 export function machineLifecycle(
   { name, address }: HostAlias,
   zone: string,
-  platform: EcsPlatformProps,
+  platform: EcsSettings,
   overrides: ResourceArguments,
 ): TerraformResourceLifecycle {
   const mayStop = platform.mayStop === name;

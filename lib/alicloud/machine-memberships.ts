@@ -1,6 +1,6 @@
 import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
-import { ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
+import { Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
@@ -30,7 +30,7 @@ export interface MachineMembershipsProps {
   /** Id of the security group of all machines. */
   readonly firewall: string;
   readonly agent: AgentProgram;
-  readonly request: RequestFile;
+  readonly request: Pick<RequestFile, 'withoutValues'>;
   readonly role: () => ProviderIdentity | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface MachineMembershipsProps {
  * Former hosts keep their blocks, since Terraform runs no destroy step without a block.
  */
 export class MachineMemberships extends Construct {
-  public readonly all: readonly ITerraformDependable[];
+  public readonly all: readonly TerraformData[];
 
   public constructor(
     scope: Construct,

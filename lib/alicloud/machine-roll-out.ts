@@ -175,7 +175,6 @@ export class MachineRollOut extends Construct {
   private declareHost(host: HostSpec): MachineAgentHost {
     const { request } = this;
     const { instance, diskSerial, userData, instanceTraits } = this.machine(host.name);
-    const { machineFiles, machineScripts, machineSecrets } = userData;
     return {
       name: host.name,
       address: host.address,
@@ -191,18 +190,7 @@ export class MachineRollOut extends Construct {
         },
         ...defined({ folder: place.folder }),
       })),
-      files: [
-        ...[...machineFiles, ...machineScripts].map(({ path: to, text, permissions }) => ({
-          to,
-          text,
-          mode: Number.parseInt(permissions, 8),
-        })),
-        ...machineSecrets.map(({ name: to, secret }) => ({
-          to,
-          text: request.secret(secret),
-          mode: 0o400,
-        })),
-      ],
+      files: filesOf(request, userData),
       userData: instanceTraits.image === undefined ? '' : request.secret({ value: userData.base64 }),
     };
   }
@@ -214,8 +202,27 @@ export class MachineRollOut extends Construct {
   }
 }
 
+/** Lists the files, scripts and secrets of a machine itself, for `request`. */
+export function filesOf(
+  request: Pick<RequestFile, 'secret'>,
+  { machineFiles, machineScripts, machineSecrets }: UserData,
+): MachineAgentHost['files'] {
+  return [
+    ...[...machineFiles, ...machineScripts].map(({ path: to, text, permissions }) => ({
+      to,
+      text,
+      mode: Number.parseInt(permissions, 8),
+    })),
+    ...machineSecrets.map(({ name: to, secret }) => ({
+      to,
+      text: request.secret(secret),
+      mode: 0o400,
+    })),
+  ];
+}
+
 /** Lists conditions that detect a machine that differs, after a change, a failure or a manual edit. */
-function differencesOf({ instance, instanceTraits }: RolledMachine): readonly string[] {
+export function differencesOf({ instance, instanceTraits }: RolledMachine): readonly string[] {
   const { type, keyPair, image } = instanceTraits;
   const traits = { status: 'Running', instance_type: type, key_name: keyPair, image_id: image?.id };
   return Object.entries(traits).flatMap(([name, value]) =>
@@ -224,12 +231,15 @@ function differencesOf({ instance, instanceTraits }: RolledMachine): readonly st
 }
 
 /** Returns the address of an attribute, for use within an expression. */
-function attribute({ terraformResourceType, friendlyUniqueId }: TerraformResource, name: string): string {
+export function attribute(
+  { terraformResourceType, friendlyUniqueId }: TerraformResource,
+  name: string,
+): string {
   return `${terraformResourceType}.${friendlyUniqueId}.${name}`;
 }
 
 /** Turns references that a provider block writes out, such as `${var.role}`, into tokens. */
-function withTokens(identity: ProviderIdentity | undefined): ProviderIdentity | undefined {
+export function withTokens(identity: ProviderIdentity | undefined): ProviderIdentity | undefined {
   if (identity === undefined) return undefined;
   return JSON.parse(JSON.stringify(identity), (_, value: unknown) =>
     typeof value === 'string' && hasExpression(value) ? Lazy.stringValue({ produce: () => value }) : value,

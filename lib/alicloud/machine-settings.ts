@@ -1,6 +1,6 @@
 import { ServiceSpec } from '../core/model/service';
 import { ServicePlace } from '../machine/service-place';
-import { EcsPlatformProps } from './ecs-platform-props';
+import { EcsSettings } from './ecs-platform-props';
 
 const DISK_TIMEOUT_SECONDS = 600;
 
@@ -8,9 +8,11 @@ const DISK_TIMEOUT_SECONDS = 600;
 export interface MachineSources {
   /** Image of the container of one of its services, with registry and tag. */
   readonly imageOf: (service: ServiceSpec) => string;
+  /** Lists the images of a machine whose services come later. @default those of its services */
+  readonly images?: () => readonly string[];
   /** Name of the bucket with the images, usually a token. Absent where they come from a registry. */
   readonly bucket: string | undefined;
-  readonly platform: EcsPlatformProps;
+  readonly platform: EcsSettings;
   /** Serial number of the data disk, usually a token. Empty for a host without volumes. */
   readonly diskSerial: string;
 }
@@ -18,11 +20,11 @@ export interface MachineSources {
 /** Renders the settings of the host's shell scripts. Lists use spaces, and no value needs escaping. */
 export function renderMachineSettings(
   places: readonly ServicePlace[],
-  { imageOf, bucket, platform: { registryLogin }, diskSerial }: MachineSources,
+  { imageOf, images, bucket, platform: { registryLogin }, diskSerial }: MachineSources,
 ): string {
   const values = {
     SERVICE: places.map(({ unit }) => unit).join(' '),
-    IMAGE: [...new Set(places.map(({ service }) => imageOf(service)))].join(' '),
+    IMAGE: [...new Set(images?.() ?? places.map(({ service }) => imageOf(service)))].join(' '),
     REGISTRY: registryLogin?.server ?? '',
     REGISTRY_USER: registryLogin?.username ?? '',
     ...(bucket === undefined ? {} : { BUCKET: bucket }),

@@ -31,7 +31,7 @@ export interface RulesProps {
 /** Settings of an `UndeclaredRules`. */
 export interface UndeclaredRulesProps extends RulesProps {
   readonly agent: AgentProgram;
-  readonly request: RequestFile;
+  readonly request: Pick<RequestFile, 'withoutValues'>;
   /** Resource until which any rule may be needed, e.g. by a host that leaves. */
   readonly after: ITerraformDependable;
 }

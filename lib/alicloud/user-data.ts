@@ -309,7 +309,9 @@ export class UserData extends Construct {
       ...(updates === undefined ? [] : [plain(UPDATES, `${updates}\n`)]),
       { ...script(HOST_BUNDLE_PATH, bundleOf(this.hostScripts)), permissions: '0600' },
       script(UNPACK_PATH, nodeScript('unpack').text),
-      { ...packed(BUNDLE_PATH, '0600', machineBundle(host)), ofService: true },
+      ...(places.length === 0
+        ? []
+        : [{ ...packed(BUNDLE_PATH, '0600', machineBundle(host)), ofService: true }]),
       // A main service has the host names in its bundle.
       ...(mainServiceOf(host) === undefined ? [plain(HOSTS_PATH, hostNames(host))] : []),
       ...this.secretParts(places),
@@ -318,11 +320,12 @@ export class UserData extends Construct {
 
   private readHostScripts(): readonly Part[] {
     const places = this.places();
+    const hasData = this.props.diskSerial !== '' || volumesOf(this.props.host()).length > 0;
     return [
       hostScript('bootstrap'),
       hostScript('prepare'),
       hostScript('python'),
-      ...(volumesOf(this.props.host()).length === 0 ? [] : [hostScript('data-disk')]),
+      ...(hasData ? [hostScript('data-disk')] : []),
       ...(this.props.bucket === undefined ? [] : [imageProgram()]),
       script(`${HOST_DIRECTORY}/install-docker`, renderDockerInstall(this, this.os, this.docker)),
       ...scriptsBesideMain(places),

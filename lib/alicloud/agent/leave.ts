@@ -80,11 +80,16 @@ async function assertNoNewMain(machine: Machine, { hosts }: MachineAgentGroup, n
 /**
  * Stops all services of a machine, and unmounts its data disk so that it can be detached.
  * @param forGood whether to disable the services too
+ * @param units shell command that prints their units
  * @throws AgentError when a service does not stop, or the disk stays in use
  */
-export function stopMachine(machine: Machine, { forGood }: { readonly forGood: boolean }): Promise<void> {
+export function stopMachine(
+  machine: Machine,
+  { forGood }: { readonly forGood: boolean },
+  units = ALL_UNITS,
+): Promise<void> {
   const unmount = `{ ! mountpoint --quiet ${DATA_DIRECTORY} || umount ${DATA_DIRECTORY}; }`;
-  return stop(machine, `${stopping(ALL_UNITS, forGood)} && sync && ${unmount}`);
+  return stop(machine, `${stopping(units, forGood)} && sync && ${unmount}`);
 }
 
 /** Returns a command that stops the units that `list` prints. Skips those that the machine does not have. */

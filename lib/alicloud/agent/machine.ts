@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../rollout/agent/engine';
+import { must } from '../../machine/agent/commands';
 import { IMachine, MachineCommandOptions } from '../../machine/agent/machine';
 import { CloudAssistant, Execution, MOST_CONTENT } from './cloud-assistant';
 import { PRINT_KEY, seal, SEAL_ANSWER, Sealed, UNSEAL } from '../../machine/agent/sealing';
@@ -12,6 +13,8 @@ const PART_BYTES = 8192;
 const MOST_OUTPUT = 100_000;
 /** Most characters of each packed output. The cloud keeps only the last 24,576, exit code included. */
 const MOST_PACKED = { out: 16_000, err: 8000 };
+/** Most characters of ASCII that fit into a packed output, however little they shrink. */
+const PAGE = 12_000;
 /** Parts that are on their way together. The cloud throttles callers of hundreds of commands. */
 const PARTS_AT_ONCE = 8;
 const SHORT_SECONDS = 60;
@@ -80,6 +83,7 @@ export class Machine implements IMachine {
   }
 
   public async exec(command: string, options: MachineCommandOptions = {}): Promise<CommandResult> {
+    if (options.isWhole === true) return this.inPages(command, { ...options, isWhole: false });
     const { input, limitSeconds = LIMIT_SECONDS, isConfidential = false } = options;
     const title = command.split('\n')[0]?.slice(0, 80) ?? '';
     for (let tries = 1; ; tries++) {
@@ -100,6 +104,18 @@ export class Machine implements IMachine {
         ? { ...result, stderr: `${result.stderr}\n${late(title, limitSeconds)}` }
         : result;
     }
+  }
+
+  /** Keeps the output of `command` on the machine, and reads it page by page. */
+  private async inPages(command: string, options: MachineCommandOptions): Promise<CommandResult> {
+    const file = `/run/brokers-agent/${randomUUID()}`;
+    const page = (start: number): string =>
+      `tail -c +${start + 1} ${file} | head -c ${PAGE}; [ "$(wc -c <${file})" -ge ${start + PAGE} ] || rm ${file}`;
+    const first = await this.exec(`( ${command}\n) >${file}; code=$?; ${page(0)}; exit $code`, options);
+    let { stdout } = first;
+    for (let start = PAGE; stdout.length === start; start += PAGE)
+      stdout += await must(this, page(start), 'the answer of a command is not whole');
+    return { ...first, stdout };
   }
 
   private publicKey(): Promise<string> {

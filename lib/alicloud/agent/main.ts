@@ -5,7 +5,7 @@
  */
 import { whileAtWork } from '../../rollout/agent/at-work';
 import { AgentError } from '../../rollout/agent/engine';
-import { readRequest, variable } from '../../rollout/agent/request';
+import { readRequest } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
 import { groupControlOf } from '../../rollout/agent/group-control';
 import { operate } from '../../rollout/operator/operate';
@@ -15,7 +15,6 @@ import { admitOneOlderDisk } from '../../rollout/rules/older-disks';
 import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, sideBySide } from '../../rollout/rules/targets';
 import { CloudAssistant } from './cloud-assistant';
-import { provenCredentials, ProviderIdentity } from './credentials';
 import { assertAllDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
@@ -27,15 +26,15 @@ import { placedHost } from './placed-host';
 import { withPossibleChanges } from './possible-changes';
 import { MachineAgentGroup, PlacedMachine } from './request';
 import { release, ReleasedMachine } from './release';
-import { removeUndeclaredRules } from './rule-removal';
+import { actOnShared } from './shared/actions';
+import { SharedRequest } from './shared/request';
+import { apiOf, removeRules, stored } from './step';
 import { foundMachines } from './status';
 import { noteDeployed, noteDissolved } from './run-notes';
 import { taggedUntilDone } from './unfinished';
 
-/** Parses a variable with values from Terraform's state. */
-function stored(name: string): unknown {
-  return JSON.parse(variable(process.env, name));
-}
+/** Actions that get the values of their request. */
+const DELIVERING = ['roll-out', 'resume', 'set-up', 'renew'];
 
 function turnOf({ stack, region }: MachineAgentGroup): StackTurn {
   return new StackTurn([stack, region, process.env['ALIBABA_CLOUD_ENDPOINT_ECS'] ?? '']);
@@ -43,7 +42,10 @@ function turnOf({ stack, region }: MachineAgentGroup): StackTurn {
 
 async function main(action: string | undefined): Promise<void> {
   if (action === 'upload-images') return uploadImages(process.env, IO);
-  const group = readRequest(process.env, action === 'roll-out') as MachineAgentGroup;
+  const group = readRequest(process.env, DELIVERING.includes(action ?? '')) as
+    | MachineAgentGroup
+    | SharedRequest;
+  if ('pool' in group) return actOnShared(action, group);
   const work = (): Promise<void> => act(action, group);
   await (action === 'operate' ? work() : turnOf(group).deploying(IO, work)).catch((error: unknown) => {
     fail(error, action === 'roll-out' ? group.stack : undefined);
@@ -55,11 +57,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     noteDissolved(group.name);
     return;
   }
-  // An action without the request's values gets the identity from the state.
-  const identity =
-    'BROKERS_ROLE' in process.env ? (stored('BROKERS_ROLE') as ProviderIdentity | null) : group.identity;
-  const credential = await provenCredentials(process.env, group.region, identity ?? undefined);
-  const api = new EcsApi(group.region, credential, process.env);
+  const api = await apiOf(group);
   const assistant = new CloudAssistant(api);
   switch (action) {
     case 'roll-out':
@@ -68,18 +66,8 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     case 'operate':
       await operate(group, await foundMachines(api, assistant, group), turnOf(group));
       return;
-    case 'remove-rules': {
-      // There is nothing to remove, e.g. on a first deploy.
-      if (variable(process.env, 'BROKERS_UNDECLARED') === '0') return;
-      const declared = stored('BROKERS_RULES') as string[];
-      const removed = await removeUndeclaredRules(
-        api,
-        variable(process.env, 'BROKERS_SECURITY_GROUP'),
-        declared,
-      );
-      for (const line of removed) IO.print(`${group.name}: ${line}`);
-      return;
-    }
+    case 'remove-rules':
+      return removeRules(api, group.name);
     case 'check-deletion': {
       const { host, instance, forceDelete = false } = stored('BROKERS_RELEASED') as ReleasedMachine;
       await assertAllDeletable(api, [[host, { instanceId: instance, forceDelete }]]);

@@ -4,6 +4,8 @@ import { IEcsApi, Parameters } from './ecs-api';
 import { findInstances, FoundInstance } from './instance';
 import { MachineAgentHost } from './request';
 
+type ChangedMachine = Pick<MachineAgentHost, 'name' | 'instanceId' | 'instance'>;
+
 interface Offer {
   readonly Value?: string;
   readonly Status?: string;
@@ -29,14 +31,14 @@ interface Offers {
  * @returns `hosts` with the instance types that they can have
  * @throws AgentError for a change that the cloud would refuse
  */
-export async function withPossibleChanges(
+export async function withPossibleChanges<Host extends ChangedMachine>(
   api: IEcsApi,
-  hosts: readonly MachineAgentHost[],
+  hosts: readonly Host[],
   io: Pick<RollOutIo, 'print'>,
-): Promise<readonly MachineAgentHost[]> {
+): Promise<readonly Host[]> {
   const ids = hosts.map(({ instanceId }) => instanceId);
   const all = [...(await findInstances(api, { InstanceIds: JSON.stringify(ids) })).values()];
-  const possible: MachineAgentHost[] = [];
+  const possible: Host[] = [];
   for (const host of hosts) {
     const { name, instance } = host;
     const found = all.find(({ id }) => id === host.instanceId);
@@ -58,7 +60,7 @@ export async function withPossibleChanges(
   return possible;
 }
 
-async function assertOffered(api: IEcsApi, host: MachineAgentHost, found: FoundInstance): Promise<void> {
+async function assertOffered(api: IEcsApi, host: ChangedMachine, found: FoundInstance): Promise<void> {
   const { type } = host.instance;
   const parameters = { ResourceId: found.id, DestinationResource: 'InstanceType' };
   const answer = (await answerIfAllowed(api, 'DescribeResourcesModification', parameters)) as Offers;
@@ -76,7 +78,7 @@ async function assertOffered(api: IEcsApi, host: MachineAgentHost, found: FoundI
   );
 }
 
-async function assertKeyPair(api: IEcsApi, host: MachineAgentHost, found: FoundInstance): Promise<void> {
+async function assertKeyPair(api: IEcsApi, host: ChangedMachine, found: FoundInstance): Promise<void> {
   const { keyPair } = host.instance;
   if (keyPair === undefined || keyPair === found.keyPair) return;
   const answer = (await answerIfAllowed(api, 'DescribeKeyPairs', { KeyPairName: keyPair })) as {

@@ -19,7 +19,7 @@ import { IO } from '../../rollout/agent/console';
  * How long to wait for other hosts in brief trouble.
  * A longer wait would not help: a machine replaced in the same run serves only after the later roll-out.
  */
-const OTHERS_SECONDS = 60;
+export const OTHERS_SECONDS = 60;
 
 /** Contents of `BROKERS_RELEASED`: a machine that is to go. */
 export interface ReleasedMachine {

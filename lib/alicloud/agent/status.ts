@@ -1,7 +1,7 @@
 import { HostStatus } from '../../rollout/agent/host-status';
 import { FoundHosts } from '../../rollout/operator/reached-group';
 import { CloudAssistant } from './cloud-assistant';
-import { IEcsApi } from './ecs-api';
+import { IEcsApi, Parameters } from './ecs-api';
 import { findInstances } from './instance';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
@@ -17,9 +17,7 @@ export async function foundMachines(
   assistant: CloudAssistant,
   group: MachineAgentGroup,
 ): Promise<FoundHosts> {
-  const instances = await findInstances(api, {
-    Tag: group.tags.filter((tag) => !tag.join().includes(UNKNOWN)).map(([Key, Value]) => ({ Key, Value })),
-  });
+  const instances = await findInstances(api, byTags(group.tags));
   const asked = await Promise.all(
     group.hosts.map(async (host) => {
       const found = instances.get(host.name);
@@ -34,6 +32,11 @@ export async function foundMachines(
   const reached = asked.filter((each) => 'services' in each);
   const gone = asked.flatMap((each) => ('services' in each ? [] : each));
   return { reached, gone };
+}
+
+/** Returns the search for instances by those of `tags` that are known without Terraform. */
+export function byTags(tags: MachineAgentGroup['tags']): Parameters {
+  return { Tag: tags.filter((tag) => !tag.join().includes(UNKNOWN)).map(([Key, Value]) => ({ Key, Value })) };
 }
 
 function down({ name, services }: MachineAgentHost, problem: string): readonly HostStatus[] {

@@ -13,13 +13,13 @@ import { movedData, unitChanges } from './unit-changes';
 import { ContainerSettings } from '../../core/node/container-options';
 
 /** Settings of the engine: a change ends all containers of the machine. */
-const ENGINE = '/etc/docker/daemon.json';
+export const ENGINE = '/etc/docker/daemon.json';
 /** Settings of the kernel, which apply while containers run. */
 const KERNEL = '/etc/sysctl.d/90-brokers.conf';
 /** Lists of secrets that the machine fetches. */
 const FETCHES = /^\/opt\/brokers\/host\/secrets(?:-(.+))?\.json$/;
 /** A first boot may pull an image of hundreds of MB over a slow line, several times. */
-const BOOTSTRAP_SECONDS = 3600;
+export const BOOTSTRAP_SECONDS = 3600;
 
 /** The machine that one host has to itself, apart from its services. */
 export class MachineHost extends UnitHost {
@@ -41,11 +41,7 @@ export class MachineHost extends UnitHost {
     private readonly updateScript: string,
   ) {
     super(machine);
-    this.own = host.files.map((file) => ({
-      ...file,
-      // The serial number is known only once the disk exists.
-      text: file.text.replace(/^DISK_SERIAL=''$/m, `DISK_SERIAL='${host.diskSerial}'`),
-    }));
+    this.own = ownFiles(host);
   }
 
   /**
@@ -181,4 +177,13 @@ export class MachineHost extends UnitHost {
     if (moved === undefined) return unitChanges(before, after, settings);
     throw new AgentError(otherMainService(posix.dirname(moved) === DATA_DIRECTORY));
   }
+}
+
+/** Returns the files of a machine itself, with the serial number of its data disk. */
+export function ownFiles(host: Pick<DeclaredMachine, 'files' | 'diskSerial'>): readonly Copy[] {
+  return host.files.map((file) => ({
+    ...file,
+    // The serial number is known only once the disk exists.
+    text: file.text.replace(/^DISK_SERIAL=''$/m, `DISK_SERIAL='${host.diskSerial}'`),
+  }));
 }

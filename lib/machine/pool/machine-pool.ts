@@ -13,13 +13,7 @@ import { topologyDisks, topologyHost, TopologyHost } from '../../core/model/topo
 import { describeValue } from '../../core/model/unresolved';
 import { DATA_DIRECTORY } from '../../core/node/machine-folders';
 import { nodeScript } from '../../core/node/script';
-import {
-  AddressRequest,
-  FloatingAddress,
-  IPlacedGroup,
-  IPlatform,
-  RoleAddressRequest,
-} from '../../core/platform';
+import { AddressRequest, FloatingAddress, IPlatform, RoleAddressRequest } from '../../core/platform';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { unreachableSecrets } from '../../rollout/delivery/secrets';
 import { PoolMachine, PoolRequest, PoolSettings } from '../agent/pool/request';
@@ -55,7 +49,7 @@ export class MachinePool implements IPlatform {
   public readonly advertisedAddresses = new AdvertisedAddresses();
   public readonly steps: PoolSteps;
   public readonly groups: PoolGroup[] = [];
-  private readonly settings: PoolSettings;
+  public readonly settings: PoolSettings;
   /** By the name of their group. */
   private readonly floating = new Map<string, string>();
 
@@ -132,7 +126,7 @@ export class MachinePool implements IPlatform {
   public place(
     given: () => GroupSpec | SingleContainerGroup,
     after: readonly ITerraformDependable[] = [],
-  ): IPlacedGroup {
+  ): PoolGroup {
     const { platform, provision, settings, steps } = this;
     const spec = withServices(given);
     const { name } = spec();

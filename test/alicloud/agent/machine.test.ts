@@ -26,6 +26,19 @@ describe('a command on a machine', () => {
     });
   });
 
+  it.each([0, 12_000, 50_000])(
+    'gives all of %d characters on request, and leaves no file',
+    async (length) => {
+      const input = randomBytes(length).toString('base64').slice(0, length);
+      expect(await machine.exec('cat; exit 3', { input, isWhole: true })).toEqual({
+        code: 3,
+        stdout: input,
+        stderr: '',
+      });
+      expect(readdirSync(assistant.box)).toEqual(['key']);
+    },
+  );
+
   it('gives the end of what the cloud would cut off, and its exit code all the same', async () => {
     const noise = 'head -c 150000 /dev/urandom | base64';
     const { code, stdout, stderr } = await machine.exec(

@@ -1,0 +1,55 @@
+import { actOnPool } from '../../../machine/agent/pool/actions';
+import { dueUntilDone } from '../../../machine/agent/pool/due';
+import { Pool } from '../../../machine/agent/pool/pool';
+import { PoolMachine } from '../../../machine/agent/pool/request';
+import { IO } from '../../../rollout/agent/console';
+import { UNKNOWN, variable } from '../../../rollout/agent/request';
+import { StackTurn } from '../../../rollout/operator/turn';
+import { findInstances } from '../instance';
+import { ReleasedMachine } from '../release';
+import { isDissolved, noteDeployed, noteDissolved, oneAtATime } from '../run-notes';
+import { byTags } from '../status';
+import { apiOf, removeRules, stored } from '../step';
+import { Instances } from './instances';
+import { leavePool, releaseMachine } from './leave';
+import { renewMachines, setUpMachines } from './machines';
+import { Preparation } from './preparation';
+import { MACHINE_STEPS, SharedRequest } from './request';
+
+/** Does what Terraform or a command has started the agent of shared machines for. */
+export async function actOnShared(action: string | undefined, request: SharedRequest): Promise<void> {
+  const { pool: settings, access } = request;
+  const { name } = settings;
+  if (action === 'dissolve') noteDissolved(name);
+  if (action === 'set-up') noteDeployed(name);
+  // In a destroy, the services go with their machines.
+  if (action === 'dissolve' || action === 'remove' || (action === 'release' && isDissolved(name))) return;
+  const api = await apiOf(access);
+  if (action === 'remove-rules') return removeRules(api, name);
+  const released = action === 'release' ? (stored('BROKERS_RELEASED') as ReleasedMachine) : undefined;
+  const firewall = released?.firewall ?? process.env['BROKERS_SECURITY_GROUP'] ?? access.firewall;
+  // A command runs without Terraform's state.
+  const found = await findInstances(
+    api,
+    firewall === UNKNOWN ? byTags(access.tags) : { SecurityGroupId: firewall },
+  );
+  const instances = new Instances(api, found, 'machines' in request ? request.machines : []);
+  const pool = new Pool(settings, instances, IO);
+  const inTurn = (work: () => Promise<void>): Promise<void> =>
+    new StackTurn([settings.key]).deploying(IO, work);
+  if ('machines' in request) {
+    const [step, work] =
+      action === 'set-up' ? [MACHINE_STEPS.setUp, setUpMachines] : [MACHINE_STEPS.renew, renewMachines];
+    return inTurn(() => dueUntilDone(settings, step, () => work(pool, instances, request)));
+  }
+  if (released !== undefined)
+    return inTurn(() => oneAtATime(name, () => releaseMachine(pool, instances, released)));
+  if (action === 'leave' && 'groups' in request) {
+    const before = {
+      machines: stored('BROKERS_MACHINES') as PoolMachine[],
+      state: variable(process.env, 'BROKERS_STATE'),
+    };
+    return inTurn(() => leavePool(pool, instances, request, before));
+  }
+  return actOnPool(action, request, pool, (own) => new Preparation(pool, instances, own));
+}

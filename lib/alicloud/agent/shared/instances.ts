@@ -1,0 +1,52 @@
+import { IPoolPlatform, Reached, Unreachable } from '../../../machine/agent/pool/pool';
+import { PoolMachine } from '../../../machine/agent/pool/request';
+import { CloudAssistant } from '../cloud-assistant';
+import { IEcsApi } from '../ecs-api';
+import { FoundInstance, Instance } from '../instance';
+import { Machine } from '../machine';
+import { BareMachine } from './request';
+
+/** The instances of a pool, as an agent has found them at its start. */
+export class Instances implements IPoolPlatform {
+  /**
+   * @param found by name
+   * @param declared traits that a restart brings. Other machines keep theirs
+   */
+  public constructor(
+    public readonly api: IEcsApi,
+    public readonly found: ReadonlyMap<string, FoundInstance>,
+    private readonly declared: readonly BareMachine[] = [],
+  ) {}
+
+  public machine(name: string, instanceId: string): Machine {
+    return new Machine(new CloudAssistant(this.api), name, instanceId);
+  }
+
+  public async reach({ login }: PoolMachine): Promise<Machine> {
+    const { id, status } = this.named(login);
+    if (status !== 'Running') throw new Unreachable(`is ${status.toLowerCase()}`, 'deploy', true);
+    const machine = this.machine(login, id);
+    if (await machine.answers(0)) return machine;
+    throw new Unreachable('its agent of Cloud Assistant does not answer', 'look at its console', true);
+  }
+
+  /** Starts the services again when the cloud does not stop the machine. */
+  public async restart({ login, machine, units }: Reached): Promise<void> {
+    const { id, type } = this.named(login);
+    const traits = this.declared.find(({ name }) => name === login)?.instance ?? { type };
+    try {
+      await new Instance(this.api, id).renew(traits, '');
+    } catch (error) {
+      await machine
+        .exec(`systemctl start ${units.map((unit) => `${unit}.service`).join(' ')}`)
+        .catch(() => undefined);
+      throw error;
+    }
+  }
+
+  private named(name: string): FoundInstance {
+    const found = this.found.get(name);
+    if (found === undefined) throw new Unreachable('does not exist', 'deploy', true);
+    return found;
+  }
+}

@@ -1,0 +1,111 @@
+/** Ends the work of hosts and machines before Terraform takes anything from them. */
+import { depart } from '../../../machine/agent/pool/departures';
+import { Pool } from '../../../machine/agent/pool/pool';
+import { residentsOf } from '../../../machine/agent/pool/reboot';
+import {
+  DeploymentRecord,
+  PooledGroup,
+  PoolMachine,
+  PoolRequest,
+  servicesAt,
+} from '../../../machine/agent/pool/request';
+import { formerRecord, writeRecord } from '../../../machine/agent/pool/tenancy';
+import { UNITS } from '../../../machine/agent/unit-host';
+import { AgentError } from '../../../rollout/agent/engine';
+import { RollOutError } from '../../../rollout/rules/control';
+import { makeWay } from '../../../rollout/rules/machine-stop';
+import { assertDeletable } from '../deletion';
+import { stopMachine } from '../leave';
+import { OTHERS_SECONDS, ReleasedMachine } from '../release';
+import { Instances } from './instances';
+
+/**
+ * Takes undeclared hosts and services out of their groups, and out of the record. Asks no new machine.
+ * @param before the machines of the last deploy, and the id of the state
+ * @throws AgentError when something cannot go without loss, or its machine cannot be deleted
+ */
+export async function leavePool(
+  { settings, io }: Pool,
+  instances: Instances,
+  request: PoolRequest,
+  before: { readonly machines: readonly PoolMachine[]; readonly state: string },
+): Promise<void> {
+  const stays = ({ login }: PoolMachine): boolean => settings.machines.some((each) => each.login === login);
+  for (const { login } of before.machines.filter((each) => !stays(each))) {
+    const found = instances.found.get(login);
+    if (found !== undefined) assertDeletable(login, found, false);
+  }
+  const pool = new Pool({ ...settings, machines: before.machines.filter(stays) }, instances, io);
+  const former = await formerRecord(pool, before.state, before.machines);
+  if (former === undefined) return;
+  assertNoMove(request, former);
+  const groups = remainderOf(former, request);
+  if (former.machines.every(stays) && JSON.stringify(groups) === JSON.stringify(former.groups)) return;
+  await depart(pool, request, former);
+  // A machine of a deploy that has failed may have no place for a record.
+  const { reached } = await pool.survey();
+  const machines = pool.settings.machines.filter(
+    ({ login }) => !reached.some((each) => each.login === login && each.own === undefined),
+  );
+  await writeRecord(new Pool({ ...settings, machines }, instances, io), { ...request, groups }, former);
+}
+
+/** @throws AgentError for a host that would start on another machine than the one with its data */
+export function assertNoMove({ groups }: PoolRequest, former: DeploymentRecord | undefined): void {
+  const declared = groups.flatMap(({ hosts }) => hosts);
+  for (const { name, address, hasData } of former?.groups.flatMap(({ hosts }) => hosts) ?? []) {
+    const next = declared.find((host) => host.name === name)?.address ?? address;
+    if (hasData && next !== address)
+      throw new AgentError(
+        `${name} has its data on ${address}, and would start empty on ${next}: take back that change of addresses`,
+      );
+  }
+}
+
+/** Keeps those groups, hosts and services of a record that are still declared in their place. */
+function remainderOf(former: DeploymentRecord, { groups }: PoolRequest): readonly PooledGroup[] {
+  return former.groups.flatMap((group) => {
+    const hosts = group.hosts.flatMap((host) => {
+      const declared = servicesAt(groups, host.address).map(({ container }) => container);
+      const services = host.services.filter(({ container }) => declared.includes(container));
+      return services.length === 0 ? [] : [{ ...host, services }];
+    });
+    return hosts.length === 0 ? [] : [{ ...group, hosts }];
+  });
+}
+
+/**
+ * Stops the hosts of a machine through the gates of all their groups, and takes its disk out of use.
+ * Stops nothing on a machine that does not answer.
+ * @throws AgentError with the reason why the machine must stay
+ */
+export async function releaseMachine(
+  pool: Pool,
+  instances: Instances,
+  { host: name, instance }: ReleasedMachine,
+): Promise<void> {
+  const machine = instances.machine(name, instance);
+  const found = instances.found.get(name);
+  if (found === undefined || !(await machine.answers(0))) return;
+  const declared = pool.settings.machines.filter(({ login }) => login === name);
+  // A declared machine may get only another disk, which a subscription allows.
+  assertDeletable(name, found, declared.length > 0);
+  // The hosts of an undeclared machine have left.
+  const [target] = (await pool.survey(declared)).reached;
+  if (target?.own?.record !== undefined) {
+    const { reached, away } = await pool.survey(target.own.record.machines);
+    const advice = `${name} is not replaced: deploy until all hosts serve, then replace one machine a deploy`;
+    const absent = [...away, ...reached.filter(({ own }) => own?.record === undefined)];
+    if (absent.length > 0)
+      throw new AgentError(`no host serves on ${absent.map(({ login }) => login).join(', ')}\n${advice}`);
+    const residents = residentsOf(target, reached).map(({ host, group }) => ({
+      host,
+      group: { ...group, readyTimeoutSeconds: OTHERS_SECONDS },
+    }));
+    await makeWay(residents, pool.io).catch((error: unknown) => {
+      throw error instanceof RollOutError ? new AgentError(`${error.message}\n${advice}`) : error;
+    });
+    pool.io.print(`${name}: stops its hosts, since it is replaced`);
+  }
+  await stopMachine(machine, { forGood: false }, `cd ${UNITS} && echo ${pool.settings.name}.*.service`);
+}

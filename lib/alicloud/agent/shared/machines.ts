@@ -1,0 +1,71 @@
+/** Brings shared machines themselves to the declared state. */
+import { HOST_DIRECTORY } from '../../../core/node/machine-folders';
+import { deliver, must } from '../../../machine/agent/commands';
+import { BOOTSTRAP_SECONDS, ENGINE, ownFiles } from '../../../machine/agent/machine-host';
+import { assertNoneAway, Pool } from '../../../machine/agent/pool/pool';
+import { reboot } from '../../../machine/agent/pool/reboot';
+import { labelled, sideBySide } from '../../../rollout/rules/targets';
+import { awaitFirstBoot } from '../first-boot';
+import { Instance } from '../instance';
+import { withPossibleChanges } from '../possible-changes';
+import { Instances } from './instances';
+import { MachinesRequest } from './request';
+
+/** Keeps the engine's settings until the machine may stop. */
+const DECLARED_ENGINE = `${HOST_DIRECTORY}/daemon.json.declared`;
+const TAKE_ENGINE = `cp ${DECLARED_ENGINE} ${ENGINE}`;
+
+/**
+ * Starts the machines, and gives them their own files, their images and their data disks. Stops nothing.
+ * @throws AgentError for a machine that does not answer, or cannot get one of them
+ */
+export async function setUpMachines(
+  { settings, io }: Pool,
+  instances: Instances,
+  { machines, firstBoot }: MachinesRequest,
+): Promise<void> {
+  // `bootstrap` restarts an engine whose settings differ from the loaded ones. Only a new machine may do so.
+  const script = `# set up the machine
+    set -e
+    cd ${HOST_DIRECTORY}
+    if [ -e booted ]; then cp ${ENGINE} daemon.json.loaded; else ${TAKE_ENGINE}; fi
+    TRIES=5 ./bootstrap
+    ${HOST_DIRECTORY}/data-disk
+    mkdir -p -m 700 ${settings.dataDirectory}/${settings.name}`;
+  await sideBySide(machines, async (declared) => {
+    const { name, instanceId } = declared;
+    const machine = instances.machine(name, instanceId);
+    if (await labelled(name, () => new Instance(instances.api, instanceId).start()))
+      io.print(`${name}: is started`);
+    await awaitFirstBoot(machine, firstBoot, io);
+    const files = ownFiles(declared).map((file) =>
+      file.to === ENGINE ? { ...file, to: DECLARED_ENGINE } : file,
+    );
+    await labelled(name, () => deliver(machine, files));
+    await must(machine, script, `${name} lacks its engine, an image or its data disk`, {
+      limitSeconds: BOOTSTRAP_SECONDS,
+    });
+  });
+}
+
+/**
+ * Reboots each machine in turn whose type, key pair or engine's settings differ, as its groups allow.
+ * @throws RollOutError at the first that must not stop, and for a change that the cloud would refuse
+ */
+export async function renewMachines(pool: Pool, { api }: Instances, request: MachinesRequest): Promise<void> {
+  const machines = await withPossibleChanges(api, request.machines, pool.io);
+  const { reached, away } = await pool.survey();
+  assertNoneAway(away, 'No machine is changed while another is away');
+  for (const { name, instanceId, instance } of machines) {
+    for (const target of reached.filter(({ login }) => login === name)) {
+      const { code } = await target.machine.exec(`cmp ${DECLARED_ENGINE} ${ENGINE}`);
+      const changes = [
+        ...(await new Instance(api, instanceId).differing(instance)),
+        ...(code === 0 ? [] : ['engine']),
+      ];
+      if (changes.length === 0) continue;
+      pool.io.print(`${name}: changes its ${changes.join(', ')}`);
+      await reboot(pool, target, reached, TAKE_ENGINE);
+    }
+  }
+}

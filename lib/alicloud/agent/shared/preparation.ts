@@ -1,0 +1,74 @@
+import { MachineEngine } from '../../../machine/agent/machine-engine';
+import { IPreparation } from '../../../machine/agent/pool/actions';
+import { depart } from '../../../machine/agent/pool/departures';
+import { assertNoneAway, Pool, Reached } from '../../../machine/agent/pool/pool';
+import { DeploymentRecord, hostsAt, PoolRequest, servicesAt } from '../../../machine/agent/pool/request';
+import { claim, tenancyObjections, writeRecord } from '../../../machine/agent/pool/tenancy';
+import { AgentError } from '../../../rollout/agent/engine';
+import { assertUsable } from '../../../rollout/agent/image-check';
+import { labelled, sideBySide } from '../../../rollout/rules/targets';
+import { memoryOfType } from '../../../machine/machine-memory';
+import { Instances } from './instances';
+import { assertNoMove } from './leave';
+
+/** Checks and claims instances that have their engine, images and disks. */
+export class Preparation implements IPreparation {
+  public constructor(
+    private readonly pool: Pool,
+    private readonly instances: Pick<Instances, 'found'>,
+    private readonly request: PoolRequest,
+  ) {}
+
+  public async check(former: DeploymentRecord | undefined): Promise<void> {
+    for (const { login, address } of await this.fitMachines(former, undefined)) {
+      const hosts = hostsAt(this.request.groups, address).map(({ name }) => name);
+      this.pool.io.print(`${login}: answers on ${address}, for ${hosts.join(', ') || 'no host'}`);
+    }
+  }
+
+  public async prepare(former: DeploymentRecord | undefined, state: string): Promise<void> {
+    const { pool, request } = this;
+    await sideBySide(await this.fitMachines(former, state), (each) => claim(pool, request, each, state));
+    // A machine may have been off while its hosts left.
+    await depart(pool, request, former);
+    await writeRecord(pool, request, former);
+  }
+
+  /** Returns all machines. @throws AgentError when one of them cannot run its hosts */
+  private async fitMachines(
+    former: DeploymentRecord | undefined,
+    state: string | undefined,
+  ): Promise<readonly Reached[]> {
+    const { pool, request } = this;
+    const { reached, away } = await pool.survey();
+    assertNoneAway(away);
+    assertNoMove(request, former);
+    await sideBySide(reached, (each) =>
+      labelled(each.login, async () => {
+        const [objection] = await tenancyObjections(pool, each, state);
+        if (objection !== undefined) throw new AgentError(`${objection.text}: ${objection.cure}`);
+        this.assertMemory(each);
+        const images = servicesAt(request.groups, each.address).map(
+          ({ image }) => [JSON.stringify(image), image] as const,
+        );
+        await sideBySide([...new Map(images).values()], (image) =>
+          assertUsable(new MachineEngine(each.machine), image),
+        );
+      }),
+    );
+    return reached;
+  }
+
+  /** Goes by the present type, since a machine gets another one only after the roll-outs. */
+  private assertMemory({ login, address, own }: Reached): void {
+    const type = this.instances.found.get(login)?.type ?? '';
+    const has = memoryOfType(type) ?? Infinity;
+    const sumOf = (groups: PoolRequest['groups'] = []): number =>
+      hostsAt(groups, address).reduce((sum, { memoryMiB }) => sum + memoryMiB, 0);
+    const given = sumOf(this.request.groups);
+    if (given <= Math.max(has, sumOf(own?.record?.groups))) return;
+    throw new AgentError(
+      `is still an ${type} with ${has} MiB, and its hosts would get ${given}: deploy the larger instanceType first, and the hosts after that`,
+    );
+  }
+}

@@ -1,0 +1,23 @@
+import { GroupRequest, PoolRequest } from '../../../machine/agent/pool/request';
+import { MachineAgentGroup, MachineAgentHost } from '../request';
+
+/** Names the steps for the instances of a pool, beside its own `STEPS`. */
+export const MACHINE_STEPS = { setUp: 'pool.set-up', renew: 'pool.renew' } as const;
+
+/** Tells the agent how to find the instances of a pool. The login of each is its name. */
+export interface CloudAccess extends Pick<MachineAgentGroup, 'region' | 'identity' | 'tags'> {
+  /** Id of the security group of all machines. */
+  readonly firewall: string;
+}
+
+/** A shared machine, without its hosts. */
+export type BareMachine = Pick<MachineAgentHost, 'name' | 'instanceId' | 'diskSerial' | 'instance' | 'files'>;
+
+/** The request of the `MACHINE_STEPS`. */
+export interface MachinesRequest extends Pick<PoolRequest<CloudAccess>, 'name' | 'pool' | 'access'> {
+  readonly machines: readonly BareMachine[];
+  /** Text of `host-first-boot`. */
+  readonly firstBoot: string;
+}
+
+export type SharedRequest = GroupRequest<CloudAccess> | PoolRequest<CloudAccess> | MachinesRequest;

@@ -1,0 +1,159 @@
+// The package root loads this module on first use. Most machines have no role.
+import { ecsRamRoleAttachment } from '@cdktf/provider-alicloud';
+import { EcsDeploymentSet } from '@cdktf/provider-alicloud/lib/ecs-deployment-set';
+import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
+import { Instance } from '@cdktf/provider-alicloud/lib/instance';
+import { Fn, ITerraformDependable, TerraformResource } from 'cdktf';
+import { Construct } from 'constructs';
+import { HostAlias } from '../core/model/host';
+import { defined } from '../core/model/options';
+import { dependsOn } from '../core/terraform/dependencies';
+import { dependAtSynth } from '../core/terraform/late-dependencies';
+import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
+import { createDataDisk } from './data-disk';
+import { EcsSettings } from './ecs-platform-props';
+import { HostMachine, traitsOf } from './host-machine';
+import { ImageBucket } from './image-bucket';
+import { machineLifecycle } from './machine-changes';
+import { cloudProtection, withoutDataDisks } from './machine-payment';
+import { RolledMachine } from './machine-roll-out';
+import { applyOverrides } from './overrides/apply-overrides';
+import { PresentMachines } from './present-machines';
+import { SecurityGroup } from './security-group';
+import { tagsOf } from './tags';
+import { UserData, UserDataProps } from './user-data';
+import { resourcesOf, WaysIn } from './ways-in';
+
+/** Settings of one machine. */
+export interface EcsMachineProps {
+  readonly platform: EcsSettings;
+  readonly machine: HostMachine;
+  readonly firewall: SecurityGroup;
+  readonly spread: EcsDeploymentSet | undefined;
+  readonly present: PresentMachines;
+  /** Holds the images. Absent where machines pull from a registry. */
+  readonly bucket: ImageBucket | undefined;
+  /** Whether it gets a data disk. */
+  readonly hasData: boolean;
+  readonly boot: Omit<UserDataProps, 'platform' | 'bucket' | 'diskSerial'>;
+  /** Resources that must exist before it boots. */
+  readonly after: readonly ITerraformDependable[];
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+/** A machine in Terraform. */
+export interface EcsMachine extends RolledMachine {
+  /** Its instance, and the attachments of its role and its disk. */
+  readonly resources: readonly TerraformResource[];
+}
+
+/** Creates a set that keeps its machines on different hardware. */
+export function createDeploymentSet(scope: Construct, name: string): EcsDeploymentSet {
+  return new EcsDeploymentSet(scope, 'spread', {
+    deploymentSetName: name,
+    strategy: 'Availability',
+    onUnableToRedeployFailedInstance: 'CancelMembershipAndStart',
+  });
+}
+
+/** Creates an instance with its user data, its role and its data disk. */
+export function createMachine(scope: Construct, host: HostAlias, props: EcsMachineProps): EcsMachine {
+  const { machine, present, spread } = props;
+  const {
+    keyPair,
+    password,
+    ramRole = props.bucket?.role,
+    httpTokens,
+    deletionProtection = true,
+  } = props.platform;
+  const { systemDisk, dataDisk, vswitch } = machine;
+  const firewalls = [props.firewall, ...machine.securityGroups];
+  const payment = machine.overrides['alicloud_instance'] ?? {};
+  const protection = cloudProtection(scope, host.name, { payment, deletionProtection, present });
+  const disk = props.hasData
+    ? createDataDisk(scope, host.name, { machine, deletionProtection, tags: props.tags })
+    : undefined;
+  // A disk's serial number is its id without "d-"; see "Query the serial numbers of disks".
+  const diskSerial = disk === undefined ? '' : Fn.substr(disk.id, 2, -1);
+  const userData = new UserData(scope, `${host.name}-user-data`, {
+    platform: props.platform,
+    bucket: props.bucket?.name,
+    ...props.boot,
+    diskSerial,
+  });
+  const instance = new Instance(scope, host.name, {
+    instanceName: host.name,
+    hostName: host.name,
+    instanceType: machine.instanceType,
+    imageId: machine.imageId,
+    vswitchId: vswitch.vswitchId,
+    privateIp: host.address,
+    securityGroups: [...new Set(firewalls.map(({ securityGroupId }) => securityGroupId))],
+    ...(spread === undefined || !machine.deploymentSet ? {} : { deploymentSetId: spread.id }),
+    internetMaxBandwidthOut: 0,
+    ...withoutDataDisks(payment),
+    httpEndpoint: 'enabled',
+    httpTokens: httpTokens ?? 'required',
+    systemDiskCategory: systemDisk.category,
+    systemDiskSize: systemDisk.size,
+    systemDiskEncrypted: systemDisk.encrypted,
+    ...defined({
+      systemDiskKmsKeyId: systemDisk.kmsKeyId,
+      systemDiskPerformanceLevel: systemDisk.performanceLevel,
+    }),
+    deletionProtection: protection.argument,
+    ...defined({ keyName: keyPair, password: password?.value }),
+    ...tagsOf(scope, props.tags),
+    userData: userData.base64,
+    dependsOn: dependsOn(scope, [...props.after, ...(vswitch.egress === undefined ? [] : [vswitch.egress])]),
+    // Starts a machine that was stopped by hand, or by a change that failed half-way.
+    status: 'Running',
+    lifecycle: {
+      ...machineLifecycle(host, vswitch.zone, props.platform, payment),
+      preventDestroy: deletionProtection,
+      precondition: [
+        ...userData.conditions(present.attribute(host.name, 'id')),
+        ...present.diskConditions(host.name, systemDisk, dataDisk),
+        ...protection.conditions,
+      ],
+    },
+  });
+  RemovalGuard.of(scope).add(instance, 'machine', deletionProtection);
+  const role =
+    ramRole === undefined
+      ? undefined
+      : new ecsRamRoleAttachment.EcsRamRoleAttachment(scope, `${host.name}-role`, {
+          instanceId: instance.id,
+          ramRoleName: ramRole,
+        });
+  const diskAttachment =
+    disk === undefined
+      ? undefined
+      : new EcsDiskAttachment(scope, `${host.name}-data-attachment`, {
+          diskId: disk.id,
+          instanceId: instance.id,
+          ...keptWhen(deletionProtection),
+        });
+  applyOverrides(machine.overrides, [instance, disk, role, diskAttachment]);
+  // Each read of `id` gives another token, and front ends are found by this one.
+  const instanceId = instance.id;
+  const waysIn = (): readonly TerraformResource[] => [
+    ...resourcesOf([role, ...firewalls]),
+    ...WaysIn.of(scope).to([instanceId, host.address]),
+  ];
+  // A new broker starts at its first boot, without a roll-out, but not without its disk.
+  if (diskAttachment !== undefined) dependAtSynth(diskAttachment, waysIn);
+  return {
+    host: host.name,
+    instance,
+    instanceId,
+    waysIn,
+    hasPayment: payment['instance_charge_type'] !== undefined,
+    instanceTraits: traitsOf(machine, props.platform),
+    userData,
+    diskSerial,
+    hasSnapshots: disk !== undefined && machine.snapshots !== undefined,
+    ...defined({ diskAttachment }),
+    resources: [instance, role, diskAttachment].filter((made) => made !== undefined),
+  };
+}

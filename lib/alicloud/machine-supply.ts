@@ -1,0 +1,150 @@
+import { TerraformStack } from 'cdktf';
+import { Construct, IConstruct } from 'constructs';
+import { AddressPlan } from '../core/model/addresses';
+import { ValidationError } from '../core/model/errors';
+import { assertOptions } from '../core/model/options';
+import { RoleAccess } from '../core/savable';
+import { assertSecret } from '../core/model/secret';
+import { IPlatform } from '../core/platform';
+import { assertIdentifiers } from '../core/terraform/identifiers';
+import { BucketAccess } from './bucket-access';
+import { ContainerImages } from './container-images';
+import { EcsSettings } from './ecs-platform-props';
+import { HostMachine } from './host-machine';
+import { assertReadsUserData, diskOf, MachineOptions } from './machine';
+import { isSameNetwork, IVswitch } from './network';
+import { NetworkPeering } from './network-peering';
+import { assertPublicImage } from './public-image';
+import { regionOfZone } from './region';
+import { assertTags, MOST_OF_MACHINE } from './tags';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { ENGINE_SETTINGS } from '../machine/boot/engine-settings';
+import { mergedOverrides } from './overrides/apply-overrides';
+import { assertPayment } from './machine-payment';
+
+/** The cloud keeps the first and the last three addresses of a vSwitch; see "Create and manage vSwitches". */
+const RESERVED_AT_END = 3;
+export const ZONE_SPREAD = 3;
+export const DATA_DISK = { sizeGiB: 100 };
+const plansOfApps = new WeakMap<IConstruct, Map<IVswitch, AddressPlan>>();
+const ofPlatforms = new WeakMap<object, MachineSupply>();
+
+/** Gives the machines of a platform on ECS their addresses, images, role and agent. */
+export class MachineSupply {
+  /** The addresses of each zone, in the network's order. */
+  public readonly plans: readonly { readonly vswitch: IVswitch; readonly addresses: AddressPlan }[];
+  public readonly images: ContainerImages;
+  private program: AgentProgram | undefined;
+
+  /**
+   * @param agentId construct id of the agent
+   * @throws ValidationError for bad input
+   */
+  public constructor(
+    private readonly platform: Construct,
+    private readonly props: EcsSettings,
+    private readonly agentId: string,
+  ) {
+    assertIdentifiers(platform, {
+      keyPair: props.keyPair,
+      ramRole: props.ramRole,
+      httpTokens: props.httpTokens,
+    });
+    assertOptions(platform, props.engine, ENGINE_SETTINGS, 'engine');
+    if (props.keyPair !== undefined && props.password !== undefined) {
+      throw new ValidationError(platform, 'keyPair and password exclude each other: keep the key pair');
+    }
+    if (props.password !== undefined) assertSecret(platform, 'password', props.password);
+    this.images = new ContainerImages(platform, props, {
+      region: () => this.region,
+      agent: () => this.agent,
+    });
+    assertReadsUserData(platform, props.machineImage, props.httpTokens ?? 'required');
+    this.plans = props.network.vswitches.map((vswitch) => ({ vswitch, addresses: this.planOf(vswitch) }));
+    ofPlatforms.set(platform, this);
+  }
+
+  public get agent(): AgentProgram {
+    this.program ??= new AgentProgram(this.platform, this.agentId, 'alicloud');
+    return this.program;
+  }
+
+  /** e.g. `cn-hangzhou`. */
+  public get region(): string {
+    return regionOfZone(this.platform, this.plans[0]?.vswitch.zone ?? '');
+  }
+
+  /** Returns the tags of all resources. @throws ValidationError for those that the cloud refuses */
+  public tags(): Readonly<Record<string, string>> {
+    const tags = { stack: TerraformStack.of(this.platform).node.id, ...this.props.tags };
+    assertTags(this.platform, tags, this.props.rollOut === false ? undefined : MOST_OF_MACHINE);
+    return tags;
+  }
+
+  /** Fills in the defaults of the machine `name`. @throws ValidationError for a bad disk, image or payment */
+  public machineOf(name: string, options: MachineOptions, vswitch: IVswitch): HostMachine {
+    const overrides = mergedOverrides(this.props.overrides, options.overrides);
+    assertPayment(this.platform, name, overrides['alicloud_instance']);
+    return {
+      overrides,
+      securityGroups: options.securityGroups ?? [],
+      instanceType: options.instanceType,
+      deploymentSet: options.deploymentSet ?? true,
+      imageId: this.imageFor(options.instanceType),
+      systemDisk: diskOf(this.platform, 'systemDisk', options.systemDisk ?? { sizeGiB: 40 }),
+      dataDisk: diskOf(this.platform, 'dataDisk', options.dataDisk ?? DATA_DISK),
+      snapshots: options.snapshots,
+      vswitch,
+    };
+  }
+
+  /** @throws ValidationError for machines without a role */
+  public allowAccess(access: RoleAccess): void {
+    const { ramRole: role = this.images.role, network } = this.props;
+    if (role === undefined)
+      throw new ValidationError(
+        this.platform,
+        'Backup.oss needs a RAM role of the machines, got none: set ramRole',
+      );
+    const id = `backups-${access.id.slice(-8)}`;
+    if (this.platform.node.tryFindChild(id) === undefined)
+      new BucketAccess(this.platform, id, { ...access, role, vpcId: network.vpcId });
+  }
+
+  public reaches(platform: IPlatform): boolean {
+    const other = ofPlatforms.get(platform);
+    if (other === undefined) return false;
+    const { network, connectedNetworks = [] } = this.props;
+    const peerings = this.platform.node.root.node.findAll().filter((each) => each instanceof NetworkPeering);
+    const reached = [
+      network,
+      ...connectedNetworks,
+      ...peerings.flatMap((each) => each.peerOf(network) ?? []),
+    ];
+    return reached.some((each) => isSameNetwork(each, other.props.network));
+  }
+
+  public reserveBalancerAddresses(group: string): Readonly<Record<string, string>> {
+    return Object.fromEntries(
+      this.plans.map(({ vswitch, addresses }) => [vswitch.zone, addresses.floating(group)]),
+    );
+  }
+
+  private imageFor(instanceType: string): string {
+    const { machineImage } = this.props;
+    const id = machineImage.idIn(this.platform, this.region);
+    assertIdentifiers(this.platform, { machineImage: id });
+    assertPublicImage(this.platform, machineImage, id, instanceType);
+    return id;
+  }
+
+  /** Returns the vSwitch's plan. All platforms of an app share it, so no address is given twice. */
+  private planOf(vswitch: IVswitch): AddressPlan {
+    const { root } = this.platform.node;
+    const plans = plansOfApps.get(root) ?? new Map<IVswitch, AddressPlan>();
+    plansOfApps.set(root, plans);
+    const plan = plans.get(vswitch) ?? new AddressPlan(this.platform, vswitch.cidr, RESERVED_AT_END);
+    plans.set(vswitch, plan);
+    return plan;
+  }
+}

@@ -1,0 +1,188 @@
+import { ITerraformDependable, Lazy } from 'cdktf';
+import { Construct } from 'constructs';
+import { AdvertisedAddresses } from '../../core/model/advertised-addresses';
+import { ValidationError } from '../../core/model/errors';
+import { GroupSpec, HostSpec, SingleContainerGroup } from '../../core/model/host';
+import { REQUIRED_OBJECT } from '../../core/model/option-kinds';
+import { assertKind, assertOptions, defined } from '../../core/model/options';
+import { ITopologySource, Topology } from '../../core/model/topology';
+import { HOST_DIRECTORY } from '../../core/node/machine-folders';
+import {
+  AddressRequest,
+  FloatingAddress,
+  IPlacedGroup,
+  IPlatform,
+  RoleAddressRequest,
+} from '../../core/platform';
+import { RoleAccess } from '../../core/savable';
+import { RemovalGuard } from '../../core/terraform/removal-guard';
+import { memoryOfType } from '../../machine/machine-memory';
+import { MachinePool } from '../../machine/pool/machine-pool';
+import { PoolGroup } from '../../machine/pool/pool-group';
+import { CloudAccess } from '../agent/shared/request';
+import { withTokens } from '../machine-roll-out';
+import { MachineSupply } from '../machine-supply';
+import { networkAreas } from '../network';
+import { OPTIONS } from '../options.generated';
+import { defaultName } from '../resource-name';
+import { SharedEcsPlatformProps } from './shared-ecs-platform-props';
+import { SharedMachines } from './shared-machines';
+import { SharedSteps } from './shared-steps';
+
+/**
+ * Runs the hosts of all groups on a few ECS instances, which are spread over the zones of a network.
+ * Host n of a group runs on machine n, unless the group's `addresses` choose machines.
+ */
+export class SharedEcsPlatform extends Construct implements IPlatform, ITopologySource {
+  /** Where clients reach the hosts. */
+  public readonly advertisedAddresses: AdvertisedAddresses;
+  /** Hosts of several groups have one address. */
+  public readonly sharesMachines = true;
+  /** A pair has no floating address. */
+  public readonly choosesFloatingAddress = false;
+  /** The addresses of the machines, in their order. */
+  public readonly addresses: readonly string[];
+  readonly #props: SharedEcsPlatformProps;
+  readonly #supply: MachineSupply;
+  readonly #machines: SharedMachines;
+  readonly #pool: MachinePool;
+  readonly #steps: SharedSteps;
+  readonly #groups: PoolGroup[] = [];
+
+  /** @throws ValidationError for bad input; each rule is named in the error */
+  public constructor(scope: Construct, id: string, props: SharedEcsPlatformProps) {
+    super(scope, id);
+    assertKind(this, 'options', REQUIRED_OBJECT, props);
+    if (new.target === SharedEcsPlatform) assertOptions(this, props, OPTIONS.SharedEcsPlatformProps);
+    // The pool keeps the label of the updates, so no user data has it.
+    const { name = defaultName(this, id), systemUpdates: _, ...platform } = props;
+    // No group has a capital in its name.
+    const supply = new MachineSupply(this, platform, 'Agent');
+    const machines = new SharedMachines(this, 'Instances', {
+      name,
+      platform,
+      supply,
+      hosts: () => this.#hosts,
+    });
+    const { firewall } = machines;
+    const { agent, region } = supply;
+    const access = (): CloudAccess => ({
+      region,
+      ...defined({ identity: withTokens(machines.role) }),
+      firewall: firewall.securityGroupId,
+      tags: Object.entries(supply.tags()),
+    });
+    const revision = Lazy.stringValue({ produce: () => this.#steps.revision.id });
+    const pool = new MachinePool(
+      this,
+      { ...props, name },
+      {
+        machines: machines.all.map(({ host: login, address, instanceType }) => ({
+          address,
+          login,
+          ...defined({ memoryMiB: memoryOfType(instanceType) }),
+        })),
+        agent,
+        access,
+        revision,
+        imageOf: (service) => machines.imageOf(service),
+        firewallOf: () => firewall,
+        preparation: () => ({}),
+        shown: () => ({ revision }),
+        beforeStart: [`${HOST_DIRECTORY}/data-disk`],
+        variables: {
+          BROKERS_SECURITY_GROUP: firewall.securityGroupId,
+          BROKERS_ROLE: Lazy.stringValue({ produce: () => JSON.stringify(machines.role ?? null) }),
+        },
+      },
+    );
+    this.#steps = new SharedSteps(this, 'Steps', { machines, pool, agent, access });
+    this.#props = props;
+    this.#supply = supply;
+    this.#machines = machines;
+    this.#pool = pool;
+    this.addresses = machines.all.map(({ address }) => address);
+    this.advertisedAddresses = pool.advertisedAddresses;
+  }
+
+  /** Gives each host of a group the address of another machine. */
+  public reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[] {
+    return this.#pool.reserveAddresses(request);
+  }
+
+  /** @throws ValidationError always, since a floating address lives in one zone */
+  public reserveFloatingAddress(group: string): FloatingAddress {
+    throw new ValidationError(
+      this,
+      `shared machines have no floating address, got one for ${group}: leave out floatingAddress, and put a LoadBalancer or a NetworkLoadBalancer in front`,
+    );
+  }
+
+  /**
+   * Reserves one address in each zone, for the load balancer of `group`.
+   * An address that the cloud chose could belong to a future machine.
+   * @throws ValidationError when a vSwitch has no room
+   */
+  public reserveBalancerAddresses(group: string): Readonly<Record<string, string>> {
+    return this.#supply.reserveBalancerAddresses(group);
+  }
+
+  /** Returns the first of four ports for the exporters and the backups of `group`. */
+  public sidecarPortOf(group: string): number {
+    return this.#pool.sidecarPortOf(group);
+  }
+
+  /** Names the zone of the machine with `address`. */
+  public zoneOf(address: string): string | undefined {
+    return this.#machines.at(address)?.vswitch.zone;
+  }
+
+  /** Lets the machines' RAM role keep backups in a folder of OSS. @throws ValidationError without a role */
+  public allowAccess(access: RoleAccess): void {
+    this.#supply.allowAccess(access);
+  }
+
+  /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
+  public reaches(other: IPlatform): boolean {
+    return this.#supply.reaches(other);
+  }
+
+  /** Runs a group as units of systemd; see `IPlatform.place`. */
+  public place(
+    spec: () => GroupSpec | SingleContainerGroup,
+    after?: readonly ITerraformDependable[],
+  ): IPlacedGroup {
+    const group = this.#pool.place(spec, after);
+    this.#groups.push(group);
+    this.#steps.renew.addDependency(group.ready);
+    RemovalGuard.of(this).add(group, 'group', this.#props.deletionProtection ?? true);
+    return group;
+  }
+
+  /** Returns the id of a host's instance as a token. @throws ValidationError when no such host was placed */
+  public instanceId(hostName: string): string {
+    const machine = this.#machines.at(this.#hosts.find(({ name }) => name === hostName)?.address);
+    if (machine !== undefined) return machine.instanceId;
+    throw new ValidationError(this, `there is no host ${hostName} on this platform`);
+  }
+
+  /** Describes the network, and each host with its machine. */
+  public describeTopology(): Partial<Topology> {
+    const machines = this.#machines;
+    const { instanceType, securityGroups } = machines.first;
+    return {
+      areas: networkAreas(this.#props.network),
+      hosts: this.#pool
+        .describeHosts((address) => machines.at(address)?.vswitch.vswitchId ?? '')
+        .map((host) => ({ ...host, machine: `shared ${instanceType}` })),
+      firewalls: [machines.firewall, ...securityGroups].map(({ securityGroupId: id }) => ({
+        id,
+        members: this.#hosts,
+      })),
+    };
+  }
+
+  get #hosts(): readonly HostSpec[] {
+    return this.#groups.flatMap(({ spec }) => spec.hosts);
+  }
+}

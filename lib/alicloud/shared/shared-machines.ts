@@ -1,0 +1,162 @@
+import { Construct } from 'constructs';
+import { assertInteger } from '../../core/config/values';
+import { MOST_HOSTS } from '../../core/model/addresses';
+import { ErrorSubject, ValidationError } from '../../core/model/errors';
+import { HostAlias, HostSpec } from '../../core/model/host';
+import { keepingLast } from '../../core/model/last-answer';
+import { assertOptions } from '../../core/model/options';
+import { ServiceSpec } from '../../core/model/service';
+import { describeValue } from '../../core/model/unresolved';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { ProviderIdentity } from '../agent/credentials';
+import { createDeploymentSet, createMachine, EcsMachine, EcsMachineProps } from '../ecs-machine';
+import { assertFormerHosts, keepDisks, possibleHosts } from '../former-disks';
+import { HostMachine } from '../host-machine';
+import { ImageBucket } from '../image-bucket';
+import { assertInstanceType, assertSecurityGroups } from '../machine';
+import { MachineSupply, ZONE_SPREAD } from '../machine-supply';
+import { OPTIONS } from '../options.generated';
+import { PackedScripts } from '../packed-scripts';
+import { PresentMachines } from '../present-machines';
+import { providerIdentity } from '../provider-identity';
+import { architectureOf } from '../public-image';
+import { SecurityGroup } from '../security-group';
+import { SharedEcsPlatformProps } from './shared-ecs-platform-props';
+
+const COUNT = 3;
+/** Leaves room for a number within the 63 characters of a host name. */
+const NAME = /^(?=.{2,60}$)[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
+
+/** A machine that groups share. Its `host` is its own name. */
+export type SharedMachine = EcsMachine & HostMachine & Pick<HostAlias, 'address'>;
+
+/** Settings of `SharedMachines`. */
+export interface SharedMachinesProps {
+  readonly name: string;
+  readonly platform: SharedEcsPlatformProps;
+  readonly supply: MachineSupply;
+  /** Lists the hosts that are placed so far. */
+  readonly hosts: () => readonly HostSpec[];
+}
+
+/** Machines that boot with Docker and no service, each with a data disk, behind one firewall. */
+export class SharedMachines extends Construct {
+  public readonly all: readonly SharedMachine[];
+  /** An instance may be in few security groups, so all groups of hosts share this one. */
+  public readonly firewall: SecurityGroup;
+  public readonly bucket: ImageBucket | undefined;
+  /** Names that machines have or may have had. */
+  public readonly possibleNames: readonly string[];
+
+  /** @throws ValidationError for bad input */
+  public constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: SharedMachinesProps,
+  ) {
+    super(scope, id);
+    const { name, platform, supply } = props;
+    const { network, machines: options, deleteDisks = [] } = platform;
+    assertMachines(scope, props);
+    const { count = COUNT, zoneSpread = ZONE_SPREAD } = options;
+    const tags = supply.tags();
+    this.possibleNames = possibleHosts(name, false);
+    const names = this.possibleNames.slice(0, count);
+    assertFormerHosts(scope, deleteDisks, names, this.possibleNames);
+    keepDisks(this, this.possibleNames.slice(count), deleteDisks);
+    this.bucket = supply.images.bucket(tags);
+    this.firewall = new SecurityGroup(this, 'firewall', { network, name, tags });
+    const common = {
+      platform,
+      tags,
+      bucket: this.bucket,
+      firewall: this.firewall,
+      spread: options.deploymentSet === false ? undefined : createDeploymentSet(this, name),
+      present: PresentMachines.of(this, network.vpcId, names),
+      hasData: true,
+      after: this.bucket === undefined ? [] : [this.bucket.filled],
+    };
+    const scripts = new PackedScripts(this, 'scripts');
+    for (const { addresses } of supply.plans) addresses.reserveBlock(name);
+    this.all = names.map((own, index) => {
+      const plan = supply.plans[index % zoneSpread];
+      if (plan === undefined) {
+        const { length } = supply.plans;
+        throw new ValidationError(
+          scope,
+          `machines are spread over ${Math.min(zoneSpread, count)} zones, the network has ${length}: name more zones, or set machines.zoneSpread to ${length}`,
+        );
+      }
+      const alias = { name: own, address: plan.addresses.host(name, index + 1) };
+      const machine = supply.machineOf(own, options, plan.vswitch);
+      const made = createMachine(this, alias, { ...common, machine, boot: this.bootOf(alias, scripts) });
+      return { ...machine, ...made, address: alias.address };
+    });
+    this.keepName();
+  }
+
+  /** Stands for all machines in what they have alike. */
+  public get first(): SharedMachine {
+    const [first] = this.all;
+    if (first === undefined) throw new Error(`${this.props.name} has no machine`);
+    return first;
+  }
+
+  /** The identity of the machines' provider, which is known only at synth. */
+  public get role(): ProviderIdentity | undefined {
+    return providerIdentity(this.first.instance);
+  }
+
+  public at(address: string | undefined): SharedMachine | undefined {
+    return this.all.find((machine) => machine.address === address);
+  }
+
+  public imageOf({ software }: ServiceSpec): string {
+    const { instanceType, imageId } = this.first;
+    return this.props.supply.images.nameFor(software, architectureOf(instanceType, imageId));
+  }
+
+  /** Has a machine fetch the images of its hosts while it boots. */
+  private bootOf(alias: HostAlias, scripts: PackedScripts): EcsMachineProps['boot'] {
+    const imageOf = (service: ServiceSpec): string => this.imageOf(service);
+    const images = (): readonly string[] =>
+      this.props
+        .hosts()
+        .filter(({ address }) => address === alias.address)
+        .flatMap(({ services }) => services.map(imageOf))
+        .sort();
+    // User data is rendered again only for another object.
+    const bare = keepingLast<string, HostSpec>(() => ({ ...alias, services: [], aliases: [alias] }));
+    const host = (): HostSpec => bare(images().join());
+    return { imageOf, images, host, leanHost: host, scripts };
+  }
+
+  /** Refuses a plan with another name, which would replace all machines and their disks at once. */
+  private keepName(): void {
+    const { name } = this.props;
+    const errorMessage = `shared machines keep their name, got ${name}: set name to \${self.input} again`;
+    new TerraformData(this, 'name', {
+      input: name,
+      lifecycle: {
+        ignoreChanges: ['input'],
+        postcondition: [{ condition: `\${self.input == "${name}"}`, errorMessage }],
+      },
+    });
+  }
+}
+
+function assertMachines(subject: ErrorSubject, { name, platform: { machines } }: SharedMachinesProps): void {
+  if (!NAME.test(name)) {
+    throw new ValidationError(
+      subject,
+      `name must be 2 to 60 of a-z, 0-9 and single inner hyphens, a letter first, got "${describeValue(name)}": set name to e.g. messaging`,
+    );
+  }
+  assertOptions(subject, machines, OPTIONS.SharedMachineOptions, 'machines');
+  assertInstanceType(subject, machines.instanceType);
+  assertSecurityGroups(subject, 'machines.securityGroups', machines.securityGroups);
+  for (const option of ['count', 'zoneSpread'] as const) {
+    const value = machines[option];
+    if (value !== undefined) assertInteger(subject, `machines.${option}`, value, 1, MOST_HOSTS);
+  }
+}

@@ -1,0 +1,183 @@
+import { ITerraformDependable, Lazy } from 'cdktf';
+import { Construct } from 'constructs';
+import { defined } from '../../core/model/options';
+import { nodeScript } from '../../core/node/script';
+import { dependAtSynth } from '../../core/terraform/late-dependencies';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { triggerWhileDue } from '../../machine/pool/due-trigger';
+import { MachinePool } from '../../machine/pool/machine-pool';
+import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { RequestFile } from '../../rollout/delivery/request-file';
+import { secretsDigest } from '../../rollout/delivery/secrets';
+import { shownFiles, shownOnce } from '../../rollout/delivery/shown-texts';
+import { CloudAccess, MACHINE_STEPS, MachinesRequest } from '../agent/shared/request';
+import { MachineMemberships } from '../machine-memberships';
+import { attribute, differencesOf, filesOf } from '../machine-roll-out';
+import { UndeclaredRules } from '../undeclared-rules';
+import { WaysIn } from '../ways-in';
+import { SharedMachines } from './shared-machines';
+
+/** Settings of `SharedSteps`. */
+export interface SharedStepsProps {
+  readonly machines: SharedMachines;
+  readonly pool: MachinePool;
+  readonly agent: AgentProgram;
+  /** Is asked at synth. */
+  readonly access: () => CloudAccess;
+}
+
+/**
+ * The resources that run the agent for the instances of a pool, around the pool's own steps.
+ * The order is: memberships, `hosts`, `set-up`, `prepare`, the roll-outs, `renew`, `update`.
+ */
+export class SharedSteps extends Construct {
+  /** Is replaced with a machine or a disk, and when a machine is found stopped. */
+  public readonly revision: TerraformData;
+  /** Must come after each roll-out. */
+  public readonly renew: TerraformData;
+  private readonly request: RequestFile<undefined>;
+
+  public constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: SharedStepsProps,
+  ) {
+    super(scope, id);
+    const { machines, pool, agent } = props;
+    const { firewall } = machines;
+    const { request, prepare, update } = pool.steps;
+    this.request = new RequestFile(
+      this,
+      'request',
+      () => undefined,
+      () => this.declare(),
+    );
+    const { all: memberships } = new MachineMemberships(this, 'machines', {
+      machines: machines.all,
+      possibleHosts: machines.possibleNames,
+      firewall: firewall.securityGroupId,
+      agent,
+      request,
+      role: () => machines.role,
+    });
+    const ids = memberships.map(({ address }) => `${address}[*].id`);
+    this.revision = new TerraformData(this, 'revision', {
+      triggersReplace: {
+        machines: `\${sha256(join(" ", concat(${ids.join(', ')})))}`,
+        state: triggerWhile(
+          machines.all.map(({ instance }) => `${attribute(instance, 'status')} != "Running"`),
+        ),
+      },
+    });
+    const setUp = this.createSetUp(this.createHosts(memberships));
+    prepare.addDependency(setUp);
+    this.renew = new TerraformData(this, 'renew', {
+      triggersReplace: {
+        files: setUp.id,
+        instance: machines.first.instanceTraits,
+        state: triggerWhile(machines.all.flatMap(differencesOf)),
+        work: triggerWhileDue(pool.settings, [MACHINE_STEPS.renew]),
+      },
+      dependsOn: [prepare],
+      provisioners: [agent.onCreate('renew', this.request.withValues())],
+    });
+    update?.addDependency(this.renew);
+    new UndeclaredRules(this, 'rules', {
+      name: pool.settings.name,
+      firewall,
+      agent,
+      request,
+      after: this.renew,
+    });
+  }
+
+  /**
+   * Creates the resource that is replaced when machines, hosts or services come or go.
+   * Its end takes undeclared ones out of their groups, before Terraform removes a machine or a way in.
+   * It runs nothing at creation, so nothing taints it.
+   */
+  private createHosts(after: readonly ITerraformDependable[]): TerraformData {
+    const { machines, pool, agent } = this.props;
+    const servicesAt = (address: string): readonly string[] =>
+      pool.groups
+        .flatMap(({ spec }) => spec.hosts.filter((host) => host.address === address))
+        .flatMap((host) => host.services.map(({ name }) => `${host.name}/${name}`))
+        .sort();
+    const hosts = new TerraformData(this, 'hosts', {
+      triggersReplace: Lazy.anyValue({
+        produce: () =>
+          Object.fromEntries(machines.all.map(({ host, address }) => [host, servicesAt(address)])),
+      }),
+      // A destroy step cannot refer to other resources, so their values are kept here.
+      input: Lazy.anyValue({
+        produce: () => ({
+          state: pool.steps.state,
+          firewall: machines.firewall.securityGroupId,
+          machines: pool.settings.machines,
+          ...defined({ role: machines.role }),
+        }),
+      }),
+      dependsOn: [...after],
+      provisioners: [
+        agent.onDestroy(
+          'leave',
+          pool.steps.request.withoutValues({
+            BROKERS_STATE: '${self.input.state}',
+            BROKERS_SECURITY_GROUP: '${self.input.firewall}',
+            BROKERS_MACHINES: '${jsonencode(self.input.machines)}',
+            BROKERS_ROLE: '${jsonencode(try(self.input.role, null))}',
+          }),
+        ),
+      ],
+    });
+    // The memberships depend on all other ways in.
+    dependAtSynth(hosts, () =>
+      WaysIn.of(this).from([...pool.advertisedAddresses.snapshot().values()].map(({ address }) => address)),
+    );
+    return hosts;
+  }
+
+  /** Creates the step that starts the machines, and brings their own files, the images and the data disks. */
+  private createSetUp(hosts: TerraformData): TerraformData {
+    const { machines, pool, agent } = this.props;
+    const secrets = secretsDigest(this, 'secrets', () => machines.first.userData.machineSecrets);
+    const produce = (): unknown => {
+      const shown = machines.all.map(({ host, userData: { machineFiles, machineScripts } }) => {
+        const scripts = machineScripts.map(({ path: name, text }) => ({ name, text }));
+        return [host, shownFiles(machineFiles, scripts)] as const;
+      });
+      return shownOnce(Object.fromEntries(shown));
+    };
+    return new TerraformData(this, 'set-up', {
+      triggersReplace: {
+        follows: [this.revision.id, hosts.id, secrets.id],
+        machines: Lazy.anyValue({ produce }),
+        work: triggerWhileDue(pool.settings, [MACHINE_STEPS.setUp]),
+      },
+      dependsOn: machines.bucket === undefined ? [] : [machines.bucket.filled],
+      provisioners: [agent.onCreate('set-up', this.request.withValues())],
+    });
+  }
+
+  private declare(): MachinesRequest {
+    const { machines, pool, access } = this.props;
+    return {
+      name: `Instances-${pool.settings.key}`,
+      pool: pool.settings,
+      access: access(),
+      firstBoot: nodeScript('host-first-boot').text,
+      machines: machines.all.map(({ host: name, instanceId, diskSerial, instanceTraits, userData }) => ({
+        name,
+        instanceId,
+        diskSerial,
+        instance: instanceTraits,
+        files: filesOf(this.request, userData),
+      })),
+    };
+  }
+}
+
+/** Returns a trigger that is unknown in the plan while one of `conditions` holds. The next plan is empty. */
+function triggerWhile(conditions: readonly string[]): string {
+  return `\${${conditions.join(' || ')} ? (timestamp() == "" ? "" : "as declared") : "as declared"}`;
+}

@@ -1,0 +1,70 @@
+import { gzipSync } from 'node:zlib';
+import { findInstances } from '../../../lib/alicloud/agent/instance';
+import { Instances } from '../../../lib/alicloud/agent/shared/instances';
+import { leavePool, releaseMachine } from '../../../lib/alicloud/agent/shared/leave';
+import { Preparation } from '../../../lib/alicloud/agent/shared/preparation';
+import { Machine } from '../../../lib/alicloud/agent/machine';
+import { Pool } from '../../../lib/machine/agent/pool/pool';
+import { PoolRequest } from '../../../lib/machine/agent/pool/request';
+import { IO } from '../../../lib/rollout/agent/console';
+import { FakeApi, TYPE } from './fake-api';
+
+const machines = [1, 2].map((number) => ({ address: `10.0.0.${number}`, login: `own-${number}` }));
+const settings = { name: 'own', stack: 'prod', machines, dataDirectory: '/data', key: 'key' };
+const before = { machines, state: 'state' };
+const record = { ...settings, groups: requestOf().groups, serial: 1 };
+
+function requestOf(address = '10.0.0.1', memoryMiB = 1024): PoolRequest {
+  const hosts = [{ name: 'app-1', address, memoryMiB, hasData: true, services: [], files: [] }];
+  const groups = [{ name: 'app', stack: 'prod', commandService: 'app', readyTimeoutSeconds: 1, hosts }];
+  return { name: 'pool', pool: settings, access: {}, deletesData: false, groups };
+}
+
+/** Has two machines that tell their record, and fail for any other command. */
+async function cloudWith(second: object = {}, count = 2): Promise<readonly [Pool, Instances]> {
+  const Instance = machines.map(({ login }, index) => ({
+    InstanceName: login,
+    Status: 'Running',
+    InstanceType: TYPE,
+    ...(index === 1 && second),
+  }));
+  const api = new FakeApi(() => ({ Instances: { Instance } }));
+  const stdout = `tenant own state ${gzipSync(JSON.stringify(record)).toString('base64')}`;
+  vi.spyOn(Machine.prototype, 'answers').mockResolvedValue(true);
+  vi.spyOn(Machine.prototype, 'exec').mockImplementation((command, options) =>
+    options?.isWhole === true
+      ? Promise.resolve({ code: 0, stdout, stderr: '' })
+      : Promise.reject(new Error(command)),
+  );
+  const instances = new Instances(api, await findInstances(api, {}));
+  return [new Pool({ ...settings, machines: machines.slice(0, count) }, instances, IO), instances];
+}
+
+afterEach(() => vi.restoreAllMocks());
+
+describe('the agent of shared machines touches nothing', () => {
+  it('when a host would move away from its data', async () => {
+    await expect(leavePool(...(await cloudWith()), requestOf('10.0.0.2'), before)).rejects.toThrow(
+      'app-1 has its data on 10.0.0.1',
+    );
+  });
+
+  it('when the cloud would keep a former machine', async () => {
+    const cloud = await cloudWith({ DeletionProtection: true }, 1);
+    await expect(leavePool(...cloud, requestOf(), before)).rejects.toThrow('own-2 is protected');
+  });
+
+  it('when a machine is replaced while another is off', async () => {
+    const cloud = await cloudWith({ Status: 'Stopped' });
+    await expect(
+      releaseMachine(...cloud, { host: 'own-1', instance: 'i-1', firewall: 'sg-1' }),
+    ).rejects.toThrow('no host serves on own-2');
+  });
+
+  it('when hosts need a type that their machine is yet to get', async () => {
+    const preparation = new Preparation(...(await cloudWith()), requestOf('10.0.0.1', 9000));
+    await expect(preparation.prepare(record, 'state')).rejects.toThrow(
+      'deploy the larger instanceType first',
+    );
+  });
+});
