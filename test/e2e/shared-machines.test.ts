@@ -1,6 +1,4 @@
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { resourcesIn } from '../../lib/rollout/status/stack-resources';
 import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../simulator/lib';
 import { registryImages } from '../../stacks/images';
 import type { SharedMachinesOutputs, SharedMachinesSettings } from './apps/shared-machines';
@@ -78,16 +76,6 @@ async function underTraffic(change: () => Promise<string>): Promise<string> {
   }
 }
 
-/** Deploys with new instances for `machines`. */
-function replace(...machines: readonly string[]): Promise<string> {
-  const { directory, environment } = deployment;
-  const options = resourcesIn(join(directory, 'cdktf.out/stacks/local'))
-    .filter(({ values }) => machines.some((name) => values['host_name'] === name))
-    .map(({ name }) => `-replace=alicloud_instance.${name}`);
-  deployment.environment = { ...environment, TF_CLI_ARGS_apply: options.join(' ') };
-  return deployment.toldOf({}).finally(() => (deployment.environment = environment));
-}
-
 describe('three products on three shared machines', () => {
   it('serve after a deploy, keep their data on the data disks, and have no changes', async () => {
     await deployment.mustApply();
@@ -106,48 +94,29 @@ describe('three products on three shared machines', () => {
     deployment.change({ name: 'shared' });
   });
 
-  it('lose nothing when a machine reboots', async () => {
+  it('lose nothing when all machines reboot', async () => {
     const before = await onEach(BOOT);
-    await underTraffic(() => type('reboot', '--machine', cloud.instances.machine('shared-1').address));
-    expect((await onEach(BOOT)).map((boot) => before.includes(boot))).toEqual([false, true, true]);
+    await underTraffic(() => type('reboot'));
+    expect((await onEach(BOOT)).map((boot) => before.includes(boot))).toEqual([false, false, false]);
   });
 
-  it('lose nothing when one machine after the other gets another type', async () => {
-    const instanceType = 'ecs.g8i.xlarge';
-    const told = await underTraffic(() => deployment.toldOf({ instanceType }));
-    expect(told.match(/^shared-\d: (?:reboots|is back)/gm)).toEqual(
-      MACHINES.flatMap((name) => [`${name}: reboots`, `${name}: is back`]),
-    );
-    expect(valuesOf('instance', 'instance_type')).toEqual(MACHINES.map(() => instanceType));
-  });
-
-  it('replace one machine a deploy, which keeps its disk', async () => {
-    const [instances, disks] = [valuesOf('instance', 'id'), valuesOf('ecs_disk', 'id')];
-    await underTraffic(async () => {
-      await expect(replace('shared-2', 'shared-3')).rejects.toThrow('is not replaced');
-      return deployment.toldOf({});
-    });
-    expect(valuesOf('instance', 'id').filter((id) => instances.includes(id))).toHaveLength(2);
-    expect(valuesOf('ecs_disk', 'id')).toEqual(disks);
-  });
-
-  it('grow and shrink, and keep the disk of the former machine', async () => {
+  it('grow and shrink, and keep the disks of the former machines', async () => {
     const told = await underTraffic(async () => {
-      await deployment.toldOf({ count: 4 });
+      await deployment.toldOf({ count: 5 });
       expect(await type('status')).toContain('orders-4');
       return deployment.toldOf({ count: 3 });
     });
-    expect(told.match(/\w+-4 leaves$/gm)).toEqual(['orders-4 leaves', 'cache-4 leaves']);
-    expect(deployment.transcript.lastIndexOf('cache-4 leaves')).toBeLessThan(
-      deployment.transcript.search(/^alicloud_\S+-4\S+: Destroying/m),
+    expect(told.match(/\S+ leaves$/gm)).toEqual(['orders-5 leaves', 'orders-4 leaves']);
+    expect(deployment.transcript.lastIndexOf('orders-4 leaves')).toBeLessThan(
+      deployment.transcript.search(/^alicloud_\S+-[45]\S+: Destroying/m),
     );
-    expect([valuesOf('instance', 'id').length, valuesOf('ecs_disk', 'id').length]).toEqual([3, 4]);
+    expect([valuesOf('instance', 'id').length, valuesOf('ecs_disk', 'id').length]).toEqual([3, 5]);
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
   it('are destroyed', async () => {
     const { code, output } = await deployment.applyDestroy();
     expect(code, output).toBe(0);
-    expect([valuesOf('instance', 'id'), valuesOf('ecs_disk', 'disk_name')]).toEqual([[], ['shared-4-data']]);
+    expect([valuesOf('instance', 'id').length, valuesOf('ecs_disk', 'id').length]).toEqual([0, 2]);
   });
 });

@@ -8,9 +8,8 @@ import { addOutputs, Place } from './stack';
 export interface SharedMachinesSettings extends Place {
   readonly registry: string;
   readonly images: brokers.ImageNames;
-  /** Counts the machines, and the hosts of RabbitMQ and of Valkey. @default 3 */
+  /** Counts the machines, and the hosts of RabbitMQ. @default 3 */
   readonly count?: number;
-  readonly instanceType?: string;
   readonly name?: string;
 }
 
@@ -21,7 +20,7 @@ const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
 /** Declares three products on the same machines. A load balancer leads to RabbitMQ, and by a pair to Valkey. */
 export function declare(app: App, settings: SharedMachinesSettings): void {
-  const { subnet, count = 3, instanceType = 'ecs.g8i.large', name = 'shared' } = settings;
+  const { subnet, count = 3, name = 'shared' } = settings;
   const stack = new TerraformStack(app, 'local');
   new alicloud.AlibabaCloudProvider(stack, 'provider', { region: 'cn-hangzhou' });
   const network = new alicloud.Network(stack, 'network', { cidr: subnet, zones: ZONES });
@@ -29,7 +28,7 @@ export function declare(app: App, settings: SharedMachinesSettings): void {
     name,
     network,
     machineImage: alicloud.MachineImage.of('debian_13_1_x64_20G_alibase_20260815.vhd', 'debian-13'),
-    machines: { count, instanceType },
+    machines: { count, instanceType: 'ecs.g8i.large' },
     docker: alicloud.DockerInstallation.fromDistribution(),
     images: brokers.Images.fromRegistry(settings.images),
     engine: { insecureRegistries: [settings.registry] },
@@ -51,7 +50,7 @@ export function declare(app: App, settings: SharedMachinesSettings): void {
   locks.addUser('app', { password });
   locks.connections.allowDefaultPortFrom(clients);
   // The machines share the processor, so a primary may stall without having failed.
-  const sizes = { hosts: count, memoryMiB: 128, downAfterMilliseconds: 10_000 };
+  const sizes = { memoryMiB: 128, downAfterMilliseconds: 10_000 };
   const cache = new brokers.ValkeyReplication(stack, 'cache', { ...common, ...sizes });
   cache.addUser('app', { password });
   const pair = new brokers.HaproxyPair(stack, 'front', { ...common, listeners: cache.listeners() });
