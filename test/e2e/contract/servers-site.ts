@@ -7,14 +7,16 @@ import { ISite, PublicText, Restart } from './site';
 const DATA = '/var/lib/brokers/data';
 const FLOATING_ADDRESS = 50;
 const CONTAINERS = "docker ps --all --format '{{.Names}}'";
-/** Lists all that a deploy may leave on a machine, but its data. */
+/** A destroy keeps the data. All deployments share the key for sealing, which is in memory until a reboot. */
+const KEPT = ['/var/lib/brokers', DATA, '/run/brokers-agent', '/run/brokers-agent/key'];
+/** Lists all else that a deploy may leave on a machine. */
 const INVENTORY = `${CONTAINERS}
   docker images --all --format 'image {{.Repository}} {{.ID}}'
   docker volume ls --quiet
   systemctl list-units --all --plain --no-legend 'local.*' '*brokers*'
   ip -oneline -4 address | awk '{ print $4 }'
   find /etc /opt /usr/local /root /home /tmp /var/tmp
-  find /run /var/lib -maxdepth 2 -path '*brokers*' ! -path /var/lib/brokers ! -path ${DATA}`;
+  find /run /var/lib -maxdepth 2 -path '*brokers*' ${KEPT.map((path) => `! -path ${path}`).join(' ')}`;
 
 /** The place of a product on three simulated servers. */
 export class ServersSite implements ISite {
