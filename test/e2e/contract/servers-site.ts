@@ -1,7 +1,6 @@
 import { must } from '../../../scripts/command';
 import { Machine, MachineImage, Servers } from '../../../simulator/lib';
 import { RunningServer } from './row';
-import { Product } from './rows';
 import { ISite, PublicText, Restart } from './site';
 
 const DATA = '/var/lib/brokers/data';
@@ -21,26 +20,26 @@ const INVENTORY = `${CONTAINERS}
 /** The place of a product on three simulated servers. */
 export class ServersSite implements ISite {
   public static async start(
-    product: Product,
+    name: string,
     subnet: string,
     images: readonly MachineImage[] = [],
   ): Promise<ServersSite> {
-    const servers = await Servers.start(`e2e-servers-${product}`, subnet, { images });
-    return new ServersSite(servers, product, await linesOf(servers, INVENTORY));
+    const servers = await Servers.start(`e2e-servers-${name}`, subnet, { images });
+    return new ServersSite(servers, name, await linesOf(servers, INVENTORY));
   }
 
   public readonly place: Required<ISite['place']>;
 
   private constructor(
     public readonly servers: Servers,
-    product: Product,
+    name: string,
     /** The inventory of each machine before the deploy. */
     private readonly bare: readonly (readonly string[])[],
   ) {
     const { logins: machines, sshConfig, network } = servers;
     this.place = {
       // A deployment sweeps away what has its prefix, so the machines have another.
-      prefix: `e2e-ssh-${product}`,
+      prefix: `e2e-ssh-${name}`,
       subnet: network.subnet,
       servers: { machines, sshConfig, floatingAddress: network.addressAt(FLOATING_ADDRESS) },
     };

@@ -9,6 +9,7 @@ import { RECOVERY_ROWS } from '../recovery/rows';
 import { Deployment } from '../support/deployment';
 import { expectNoLoss } from '../support/steady-traffic';
 import { Traffic } from '../traffic/traffic';
+import { zooKeeperClient } from '../traffic/zookeeper';
 
 const SYSTEMS: readonly MachineImage[] = ['ubuntu', 'current-docker', 'docker'];
 
@@ -23,7 +24,7 @@ describe('a dead machine', () => {
     'of %s is replaced at a new address, with nothing lost',
     async (product) => {
       const { ROW: row } = await RECOVERY_ROWS[product]();
-      const { servers, place } = await ServersSite.start(product, '172.25.23.0/24', SYSTEMS);
+      const { servers, place } = await ServersSite.start(`new-${product}`, '172.25.23.0/24', SYSTEMS);
       onTestFinished(() => servers.remove());
       const image = `${place.prefix}:brief`;
       const settings = {
@@ -43,7 +44,12 @@ describe('a dead machine', () => {
       const { endpoint, passwords } = await deployment.outputs<ContractOutputs>();
       let startReading = (): void => undefined;
       const replaced = new Promise<void>((resolve) => (startReading = resolve));
-      const client = row.client({ endpoint, user: 'app', password: passwords['app'] ?? '' }, replaced);
+      const login = { endpoint, user: 'app', password: passwords['app'] ?? '' };
+      // ZooKeeper's client would wait for the dead members. It reads from the new one alone.
+      const client =
+        product === 'zookeeper'
+          ? zooKeeperClient({ ...login, servers: endpoint }, () => `${servers.machines.at(-1)?.address}:2181`)
+          : row.client(login, replaced);
       onTestFinished(() => client.close());
       const traffic = await Traffic.start(client);
       await traffic.goesOn();
