@@ -2,6 +2,7 @@ import { PortSpec } from '../core/model/service';
 import {
   Topology,
   TopologyFirewall,
+  TopologyHost,
   TopologyLink,
   topologyPorts,
   TopologyRule,
@@ -88,12 +89,29 @@ export class Users {
   }
 
   private admitted(firewall: TopologyFirewall, rule: TopologyRule, target: PictureNode): Use[] {
-    if (rule.protocol === 'vrrp') return [];
+    if (rule.protocol === 'vrrp' || this.isForNeighbour(rule, target)) return [];
     if ('firewall' in rule.peer) return this.admittedMembers(firewall, rule, rule.peer.firewall, target);
     const { cidr } = rule.peer;
     const host = this.topology.hosts.find(({ address }) => `${address}/32` === cidr);
+    // The address of a shared machine does not tell which of its hosts connects.
+    if (host !== undefined && this.sharesMachine(host)) return [];
     if (host !== undefined) return this.admittedEnd(this.ends.find(host), target, rule);
     return this.isOfFrontEnd(cidr, firewall, rule) ? [] : this.viaFloatingAddress(cidr, target, rule);
+  }
+
+  /** Tells whether a rule of a shared machine opens none of the ports of its host `target`. */
+  private isForNeighbour({ protocol, from, to }: TopologyRule, target: PictureNode): boolean {
+    return (
+      target.kind === 'host' &&
+      this.sharesMachine(target.host) &&
+      !topologyPorts(target.host).some(
+        (port) => port.protocol === protocol && port.from <= to && from <= port.to,
+      )
+    );
+  }
+
+  private sharesMachine({ area, address }: TopologyHost): boolean {
+    return this.topology.hosts.filter((host) => host.area === area && host.address === address).length > 1;
   }
 
   private admittedMembers(own: TopologyFirewall, rule: TopologyRule, id: string, target: PictureNode): Use[] {

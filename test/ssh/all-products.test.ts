@@ -71,6 +71,25 @@ describe('all products with a pair, monitoring and backups', () => {
     expect(broker?.x).toBeGreaterThan(Number(proxy?.x) + Number(proxy?.width));
   });
 
+  it("are drawn with a machine's firewall rule only at the hosts that have its port", () => {
+    const topology = topologyOf(everything().stack);
+    const rules = ['10.9.0.0/16', '10.0.0.11/32'].map((cidr) => ({
+      peer: { cidr },
+      protocol: 'tcp' as const,
+      from: 2181,
+      to: 2181,
+    }));
+    const { edges } = pictureOf('local', {
+      ...topology,
+      firewalls: [{ id: 'all', members: topology.hosts, rules }],
+    });
+    expect(edges.filter(({ kind }) => kind === 'uses').map(({ to }) => to)).toEqual([
+      'locks-1',
+      'locks-2',
+      'locks-3',
+    ]);
+  });
+
   it('are drawn in the frames of their machines, with one box for all clients', () => {
     const { nodes } = pictureOf('local', topologyOf(everything().stack));
     expect(nodes.filter(({ kind }) => kind === 'outside').map(({ id }) => id)).toEqual([

@@ -112,7 +112,8 @@ describe('groups that share three servers', () => {
   });
 
   it("are verified on the deployer's engine", async () => {
-    expect(await type('backup verify --only=cache')).toContain('lasting keys: 2 restored, 2 recorded');
+    // The newest backup has the state before the restore.
+    expect(await type('backup verify --only=cache')).toContain('lasting keys: 3 restored, 3 recorded');
   });
 
   it('restore a file of several MB', async () => {
