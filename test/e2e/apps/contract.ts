@@ -6,7 +6,7 @@ import { Row, Wanted } from '../contract/row';
 import { Product, ROWS } from '../contract/rows';
 
 /** Holds what the contract test varies. */
-export interface ContractSettings extends Place {
+export interface ContractSettings extends Place, Pick<Wanted, 'front'> {
   readonly product: Product;
   /** @default the product runs on Docker */
   readonly servers?: ServersPlace;
@@ -38,7 +38,7 @@ export async function declare(app: App, settings: ContractSettings): Promise<voi
 
 /** Declares the product of `row` with its users and outputs. */
 export function declareRow(app: App, settings: ContractSettings, row: Pick<Row, 'declare'>): void {
-  const { servers } = settings;
+  const { servers, front } = settings;
   const images = Images.onEngine(settings.images ?? {});
   const { stack, platform } = servers
     ? serversStack(app, servers, images)
@@ -47,7 +47,7 @@ export function declareRow(app: App, settings: ContractSettings, row: Pick<Row, 
   const common = { platform, name: `${settings.prefix}-it`, readyTimeoutSeconds: 600 };
   const { product, endpoint } = row.declare(stack, {
     common,
-    ...(servers && { front: { floatingAddress: servers.floatingAddress } }),
+    ...(front && { front }),
     users,
     value: settings.value,
     ...tlsOf(settings),

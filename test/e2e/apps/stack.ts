@@ -31,8 +31,6 @@ export function dockerStack(
 export interface ServersPlace {
   readonly machines: readonly string[];
   readonly sshConfig: string;
-  /** A free address of their network. */
-  readonly floatingAddress: string;
 }
 
 /** Makes the stack `local` with an SSH platform. */

@@ -29,7 +29,7 @@ export class DeployedRow extends Deployment<ContractSettings> {
   /** Builds the images. Deploys nothing. */
   public static async of(
     product: Product,
-    place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'users'>,
+    place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'front' | 'users'>,
   ): Promise<DeployedRow> {
     const { ROW: row } = await ROWS[product]();
     const image = `${place.prefix}:brief`;

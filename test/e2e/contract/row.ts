@@ -14,8 +14,8 @@ export interface Wanted {
     readonly name: string;
     readonly readyTimeoutSeconds: number;
   };
-  /** Goes into the props of a pair of proxies. @default the platform chooses */
-  readonly front?: { readonly floatingAddress: string };
+  /** Goes into the props of a pair of proxies. @default none */
+  readonly front?: { readonly floatingAddress: string } | { readonly hosts: number };
   /** Passwords by name. Each user may write and read `orders`. */
   readonly users: readonly (readonly [string, ISecret])[];
   /** Value of the row's setting. */

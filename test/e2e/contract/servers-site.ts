@@ -1,6 +1,6 @@
 import { must } from '../../../scripts/command';
 import { Machine, MachineImage, Servers } from '../../../simulator/lib';
-import { RunningServer } from './row';
+import { RunningServer, Wanted } from './row';
 import { ISite, PublicText, Restart } from './site';
 
 const DATA = '/var/lib/brokers/data';
@@ -22,10 +22,11 @@ export class ServersSite implements ISite {
   public static async start(
     name: string,
     subnet: string,
-    images: readonly MachineImage[] = [],
+    images: readonly MachineImage[],
+    front?: Wanted['front'],
   ): Promise<ServersSite> {
     const servers = await Servers.start(`e2e-servers-${name}`, subnet, { images });
-    return new ServersSite(servers, name, await linesOf(servers, INVENTORY));
+    return new ServersSite(servers, name, await linesOf(servers, INVENTORY), front);
   }
 
   public readonly place: Required<ISite['place']>;
@@ -35,13 +36,15 @@ export class ServersSite implements ISite {
     name: string,
     /** The inventory of each machine before the deploy. */
     private readonly bare: readonly (readonly string[])[],
+    front: Wanted['front'] = { floatingAddress: servers.network.addressAt(FLOATING_ADDRESS) },
   ) {
     const { logins: machines, sshConfig, network } = servers;
     this.place = {
       // A deployment sweeps away what has its prefix, so the machines have another.
       prefix: `e2e-ssh-${name}`,
       subnet: network.subnet,
-      servers: { machines, sshConfig, floatingAddress: network.addressAt(FLOATING_ADDRESS) },
+      servers: { machines, sshConfig },
+      front,
     };
   }
 
