@@ -15,16 +15,21 @@ const SYSTEMS: readonly MachineImage[] = ['ubuntu', 'current-docker', 'docker'];
 
 describe('the contract', () => {
   // Valkey's runs in CI.
-  for (const product of (Object.keys(ROWS) as Product[]).filter((each) => each !== 'valkey'))
-    describeContract(product, () => ServersSite.start(product, '172.25.22.0/24', SYSTEMS));
+  const products = (Object.keys(ROWS) as Product[]).filter((each) => each !== 'valkey');
+  for (const [index, product] of products.entries())
+    describeContract(product, () => ServersSite.start(product, `172.25.${25 + index}.0/24`, SYSTEMS));
 });
 
 describe('a dead machine', () => {
-  it.each(['zookeeper', 'kafka', 'rocketmq'] as const)(
+  it.each([
+    ['zookeeper', '172.25.22.0/24'],
+    ['kafka', '172.25.23.0/24'],
+    ['rocketmq', '172.25.24.0/24'],
+  ] as const)(
     'of %s is replaced at a new address, with nothing lost',
-    async (product) => {
+    async (product, subnet) => {
       const { ROW: row } = await RECOVERY_ROWS[product]();
-      const { servers, place } = await ServersSite.start(`new-${product}`, '172.25.23.0/24', SYSTEMS);
+      const { servers, place } = await ServersSite.start(`new-${product}`, subnet, SYSTEMS);
       onTestFinished(() => servers.remove());
       const image = `${place.prefix}:brief`;
       const settings = {
