@@ -64,6 +64,7 @@ const ECS = [
   'lib/environments/ecs-site',
   'lib/environments/site-machines',
 ];
+const SSH = ['lib/ssh/', 'lib/machine/', 'simulator/'];
 
 /** @type {(folder: string) => (...names: string[]) => string[]} */
 const inFolder =
@@ -72,6 +73,7 @@ const inFolder =
     names.map((name) => `${folder}/${name}.test.ts`);
 const e2e = inFolder('test/e2e');
 const architectures = inFolder('test/e2e/architectures');
+const servers = inFolder('test/e2e/servers');
 const parsers = inFolder('test/parsers');
 const node = inFolder('test/node');
 const packaged = inFolder('test/package');
@@ -91,7 +93,7 @@ export const TABLE = [
     suite: 'ci',
     runs: 'beside',
     needs: 'images',
-    files: [...e2e('current-engine', 'prod'), ...parsers('shell-scripts')],
+    files: [...e2e('current-engine', 'prod'), ...servers('contract'), ...parsers('shell-scripts')],
   },
   { suite: 'ci', runs: 'together', needs: 'images', files: e2e('contract', 'contract-second-lane') },
 
@@ -391,5 +393,33 @@ export const TABLE = [
     runs: 'alone',
     affectedBy: [...MONITORING, ...ECS],
     files: e2e('monitoring/machines'),
+  },
+  {
+    suite: 'extended',
+    runs: 'beside',
+    needs: 'images',
+    affectedBy: SSH,
+    files: [...servers('check', 'connection'), 'simulator/test/e2e/servers.test.ts'],
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    needs: 'images',
+    affectedBy: [...RABBITMQ, ...VALKEY, ...SSH],
+    files: servers('day-two', 'faults', 'neighbours', 'newcomer'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    needs: 'images',
+    affectedBy: [...PRODUCTS, ...MONITORING, ...BACKUP, ...SSH],
+    files: servers('products', 'watched'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    needs: 'images',
+    affectedBy: [...PRODUCTS, ...ECS],
+    files: e2e('shared-instances', 'shared-machines'),
   },
 ];

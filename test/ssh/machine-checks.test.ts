@@ -59,6 +59,8 @@ describe('the check of a machine', () => {
     ['tcp 22', 'udp 6379', []],
     ['2097152', '524288', ['memory warning']],
     ['51200 10', '51200 90', ['disk warning']],
+    ['name 127', 'kept mnesia\nname 127', ['data FAILED']],
+    ['name 127', 'kept other-1\nkept .cdktf-brokers\nname 127', []],
     ['memory 1', 'memory 0', ['kernel warning']],
   ])('with "%s" as "%s" finds %j', (usual, other, troubles) => {
     expect(FACTS).toContain(usual);

@@ -24,11 +24,11 @@ export function withWords(script: string, ...words: readonly string[]): string {
   return `set -- ${words.map(shellWord).join(' ')}\n${script}`;
 }
 
-/** Writes files as root. Existing folders keep their modes. */
+/** Writes files as root. Existing folders keep their modes, and links to folders stay. */
 export async function deliver(machine: IMachine, copies: readonly Copy[]): Promise<void> {
   await must(
     machine,
-    'tar --extract --no-overwrite-dir --directory=/ --file=-',
+    'tar --extract --no-overwrite-dir --keep-directory-symlink --directory=/ --file=-',
     'files cannot be put in place',
     {
       input: await archiveOf(copies),

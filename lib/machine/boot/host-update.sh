@@ -18,9 +18,10 @@ apt_get() {
 
 if command -v apt-get >/dev/null; then
   [ "$1" = install ] || apt_get update
+  # A new kernel is a new package.
   case $1 in
-    download) apt_get upgrade --download-only ;;
-    install) apt_get upgrade ;;
+    download) apt_get upgrade --with-new-pkgs --download-only ;;
+    install) apt_get upgrade --with-new-pkgs ;;
   esac
 else
   case $1 in

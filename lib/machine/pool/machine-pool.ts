@@ -14,6 +14,7 @@ import { describeValue } from '../../core/model/unresolved';
 import { DATA_DIRECTORY } from '../../core/node/machine-folders';
 import { nodeScript } from '../../core/node/script';
 import { AddressRequest, FloatingAddress, IPlatform, RoleAddressRequest } from '../../core/platform';
+import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { unreachableSecrets } from '../../rollout/delivery/secrets';
 import { PoolMachine, PoolRequest, PoolSettings } from '../agent/pool/request';
@@ -149,6 +150,8 @@ export class MachinePool implements IPlatform {
       floatingAddress: this.floating.get(name),
     });
     steps.update?.addDependency(group.ready);
+    // A destroy that is refused must keep the generated secrets in the state.
+    dependAtSynth(steps.removal, () => [group.secrets]);
     this.groups.push(group);
     return group;
   }

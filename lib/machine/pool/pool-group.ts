@@ -43,6 +43,8 @@ export class PoolGroup extends Construct implements IPlacedGroup {
   public readonly ready: TerraformData;
   public readonly connections: Connections;
   public readonly rollOut: TerraformData;
+  /** Comes after all secrets of the group. */
+  public readonly secrets: TerraformData;
   private readonly request: RequestFile;
 
   public constructor(
@@ -61,9 +63,9 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       pool,
       access: access(),
     }));
-    const secrets = secretsDigest(this, 'secrets', () => secretsOf(spec().hosts));
+    this.secrets = secretsDigest(this, 'secrets', () => secretsOf(spec().hosts));
     const produce = (): object => ({
-      secrets: secrets.id,
+      secrets: this.secrets.id,
       ...defined({ machines: props.revision }),
       work: triggerWhileDue(pool, [spec().name]),
       hosts: Object.fromEntries(spec().hosts.map(({ name, address }) => [name, address])),

@@ -9,6 +9,7 @@ import { fail, IO } from '../../rollout/agent/console';
 import { SshClient } from './client';
 import { closePorts } from './firewall';
 import { removeImages } from './images';
+import { withLease } from './lease';
 import { Preparation } from './preparation';
 import { SshAccess, SshRequest } from './request';
 import { SshMachine } from './ssh-machine';
@@ -26,6 +27,7 @@ async function main(action: string | undefined): Promise<void> {
   };
   const platform: IPoolPlatform = {
     reach: ({ login }) => Promise.resolve(machineOf(login)),
+    lease: (all, kind, work) => withLease(all, kind, IO, work),
     release: async (reached) => {
       await closePorts(request as SshRequest, reached, []);
       await removeImages(reached);

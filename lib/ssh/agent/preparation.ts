@@ -5,7 +5,7 @@ import { MachineEngine } from '../../machine/agent/machine-engine';
 import { IPreparation } from '../../machine/agent/pool/actions';
 import { depart, moveObjections } from '../../machine/agent/pool/departures';
 import { Away, Pool } from '../../machine/agent/pool/pool';
-import { DeploymentRecord, PooledGroup, servicesAt } from '../../machine/agent/pool/request';
+import { DeploymentRecord, runsSame, servicesAt } from '../../machine/agent/pool/request';
 import { claim, tenancyObjections, writeRecord } from '../../machine/agent/pool/tenancy';
 import { AgentError } from '../../rollout/agent/engine';
 import { assertUsable } from '../../rollout/agent/image-check';
@@ -35,7 +35,7 @@ export class Preparation implements IPreparation {
 
   public async check(former: DeploymentRecord | undefined): Promise<void> {
     const servers = await this.examineAll(former, undefined);
-    const awaitsRules = this.setsRules(servers) && former === undefined;
+    const awaitsRules = this.withRules(servers).length > 0 && former === undefined;
     if (!awaitsRules) await this.tryNetwork(servers);
     const isFit = !this.findings.some(hasFailed);
     if (isFit) await this.tryImages(servers.filter(({ packages }) => packages.length === 0));
@@ -50,12 +50,12 @@ export class Preparation implements IPreparation {
   public async prepare(former: DeploymentRecord | undefined, state: string): Promise<void> {
     const { pool, request } = this;
     const servers = await this.examineAll(former, state);
-    const setsRules = this.setsRules(servers);
-    if (!setsRules) await this.tryNetwork(servers);
+    const guarded = this.withRules(servers);
+    if (guarded.length === 0) await this.tryNetwork(servers);
     this.assertFit('No machine is changed.');
     await sideBySide(servers, (server) => claim(pool, request, server, state));
-    if (setsRules) {
-      await sideBySide(servers, (server) => openPorts(request, server, rulesFor(request, server)));
+    if (guarded.length > 0) {
+      await sideBySide(guarded, (server) => openPorts(request, server, rulesFor(request, server)));
       await this.tryNetwork(servers);
       this.assertFit('No service is changed.');
     }
@@ -65,8 +65,7 @@ export class Preparation implements IPreparation {
     if (this.troubles.length > 0) pool.io.print(this.tableOf(this.troubles));
     if (former === undefined) this.printPorts();
     await depart(pool, request, former);
-    if (setsRules)
-      await sideBySide(servers, (server) => closePorts(request, server, rulesFor(request, server)));
+    await sideBySide(guarded, (server) => closePorts(request, server, rulesFor(request, server)));
     await writeRecord(pool, request, former);
   }
 
@@ -99,17 +98,12 @@ export class Preparation implements IPreparation {
 
   /** Whether a machine is off and keeps its services. The other hosts then still get their changed files. */
   private canWait({ address, problem }: Away, former: DeploymentRecord | undefined): boolean {
-    const namesOf = (groups: readonly PooledGroup[]): string =>
-      servicesAt(groups, address)
-        .map(({ container }) => container)
-        .join();
-    return (
-      problem.isSilent && former !== undefined && namesOf(former.groups) === namesOf(this.request.groups)
-    );
+    return problem.isSilent && former !== undefined && runsSame(former.groups, this.request.groups, address);
   }
 
-  private setsRules(servers: readonly Server[]): boolean {
-    return this.request.opensPorts && servers.some(({ facts }) => facts.firewalls.length > 0);
+  /** Lists the servers whose rules are set. A firewall that is off keeps those that it has. */
+  private withRules(servers: readonly Server[]): readonly Server[] {
+    return servers.filter(({ facts }) => this.request.opensPorts && facts.firewalls.length > 0);
   }
 
   private async tryNetwork(servers: readonly Server[]): Promise<void> {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Prints what the check needs to know of this machine, one fact a line. Changes nothing.
 # $1: the folder for data, which may not exist yet
+# $2: the name of the deployment
 set -eu
 
 has() {
@@ -51,6 +52,7 @@ if has dockerd || has docker; then
     echo "docker silent $(command -v docker || :)"
   fi
 fi
+[ ! -d "$1/$2" ] || find "$1/$2/" -mindepth 1 -maxdepth 1 -printf 'kept %f\n'
 disk data "$1"
 disk images "$store"
 disk files /etc/brokers

@@ -43,11 +43,19 @@ END
   if [ "$firewall" = ufw ]; then with_ufw "$1"; else with_firewalld "$1"; fi
 }
 
+# Tells whether the list of another deployment has the rule. A rule goes with its last user.
+is_shared() {
+  grep -lsxF "$1" "${list%/*/*}"/*/"${list##*/}" | grep -qvxF "$list"
+}
+
 action=$1 list=$2
 shift 2
 if [ "$action" = open ]; then
   for rule; do
-    ! apply has "$rule" || continue
+    if apply has "$rule"; then
+      grep -qsxF "$rule" "$list" || ! is_shared "$rule" || echo "$rule" >>"$list"
+      continue
+    fi
     grep -qsxF "$rule" "$list" || echo "$rule" >>"$list"
     apply add "$rule"
   done
@@ -55,7 +63,7 @@ elif [ -f "$list" ]; then
   while read -r rule; do
     if printf '%s\n' "$@" | grep -qxF "$rule"; then
       echo "$rule"
-    elif apply has "$rule" </dev/null; then
+    elif ! is_shared "$rule" && apply has "$rule" </dev/null; then
       apply remove "$rule" </dev/null
     fi
   done <"$list" >"$list.new"

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { must } from '../../../scripts/command';
 import { Servers } from '../../../simulator/lib';
+import { generatedSecrets } from '../contract/secrets';
 import { ThreeServers } from './three-servers';
 
 const TRACES =
@@ -118,7 +119,10 @@ it('refuses a floating address that is taken, or that the network drops', async 
 it('destroys without a machine that is off only when it is told to', async () => {
   await deployment.machine(3).powerOff();
   expect(await deployment.refusalOf({})).toContain('.13 FAILED it does not answer');
+  const secrets = generatedSecrets(deployment.directory);
+  expect(secrets.length).toBeGreaterThan(2);
   expect((await deployment.applyDestroy()).output).toContain('BROKERS_WITHOUT=172.25.3.13');
+  expect(generatedSecrets(deployment.directory)).toEqual(secrets);
   deployment.environment['BROKERS_WITHOUT'] = '172.25.3.13';
   expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });
 });

@@ -1,7 +1,9 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { deliver } from '../../../lib/machine/agent/commands';
 import { IO } from '../../../lib/rollout/agent/console';
 import { SshClient } from '../../../lib/ssh/agent/client';
+import { withLease } from '../../../lib/ssh/agent/lease';
 import { SshMachine } from '../../../lib/ssh/agent/ssh-machine';
 import { eventually } from '../../../scripts/command';
 import { Machine, Servers } from '../../../simulator/lib';
@@ -57,6 +59,26 @@ describe.each(['dash', 'bash'])('a connection to a machine with %s, whose sudo r
       false,
       false,
     ]);
+  });
+
+  it('delivers through a link to a folder, and keeps that', async () => {
+    await server.must('rmdir /opt && ln -s /srv /opt');
+    await deliver(machine, [{ to: '/opt/brokers/file', text: 'text', mode: 0o644 }]);
+    expect(await server.must('readlink /opt && cat /srv/brokers/file')).toBe('/srv\ntext');
+  });
+
+  it('lets roll-outs run together, and a reboot only after them', async () => {
+    const events: string[] = [];
+    const note = (text: string) => () => Promise.resolve(void events.push(text));
+    const io = { ...IO, print: () => void events.push('waits') };
+    let reboot = Promise.resolve();
+    await withLease([machine], 'roll-out', io, async () => {
+      reboot = withLease([machine], 'reboot', io, note('reboot'));
+      await expect.poll(() => events, { timeout: 30_000 }).toHaveLength(1);
+      await withLease([machine], 'roll-out', IO, note('roll-out'));
+    });
+    await reboot;
+    expect(events).toEqual(['waits', 'roll-out', 'reboot']);
   });
 
   it('ends a command at its time limit', async () => {

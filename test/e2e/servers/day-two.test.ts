@@ -100,6 +100,9 @@ it('refuses another state, and adopts its clusters without a restart', async () 
 
 it('has its first data after all that, a destroy and a new deploy', async () => {
   expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });
+  use(2, 4, 3);
+  expect(await deployment.refusalOf({})).toContain('orders-2 has left its data here');
+  use(4, 2, 3);
   await deployment.mustApply();
   const { orders, cache } = await loginsOf(deployment);
   expect(await ask(cache, 'GET', 'kept')).toBe('first');

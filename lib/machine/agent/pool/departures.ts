@@ -6,7 +6,7 @@ import { sideBySide } from '../../../rollout/rules/targets';
 import { IMachine } from '../machine';
 import { MachineEngine } from '../machine-engine';
 import { hostsOf } from './group-actions';
-import { Away, Pool, Reached, Survey } from './pool';
+import { Away, isGivenUp, Pool, Reached, Survey, WITHOUT_VARIABLE } from './pool';
 import { removeServices, vacate } from './removal';
 import { DeploymentRecord, PooledGroup, PooledHost, PoolMachine, PoolRequest, servicesAt } from './request';
 import { Objection } from './tenancy';
@@ -30,10 +30,19 @@ export async function moveObjections(
   const objections = await sideBySide(moved, async (host) => {
     const old = [...reached, ...away].find(({ address }) => address === host.address);
     if (old === undefined) return [];
-    const lives =
-      'machine' in old
-        ? (await old.machine.exec(`test -e ${dataDirectory}/${name}/${host.name}`)).code !== 1
-        : !old.problem.isSilent || (await isHeard(host, declared.reached));
+    if ('problem' in old && !old.problem.isSilent && !isGivenUp(old)) {
+      const cure = `if that machine is gone, deploy with ${WITHOUT_VARIABLE}=${old.address}`;
+      return [
+        { machine: old.login, text: `${host.name} may still run here, but ${old.problem.reason}`, cure },
+      ];
+    }
+    const hasData =
+      'machine' in old &&
+      (await old.machine.exec(`test -e ${dataDirectory}/${name}/${host.name}`)).code !== 1;
+    // A name may lead to the new machine by now.
+    const isAsked =
+      'machine' in old && !declared.reached.some((each) => each !== old && each.boot === old.boot);
+    const lives = hasData || (!isAsked && (await isHeard(host, declared.reached)));
     const text = `${host.name} has its data here, and would start empty on ${addresses.get(host.name) ?? ''}`;
     const cure = 'keep each machine at its place in the list. To replace this one, shut it down first';
     return lives ? [{ machine: old.login, text, cure }] : [];
@@ -81,12 +90,16 @@ export async function depart(
     pool.io.print(`${login}: is given up. Wipe it before it returns, or it starts its former hosts again`);
 }
 
-/** Lists the machines that have left the code. Leaves out one that another state has taken since. */
+/** Lists the machines that have left the code. Leaves out a login that leads elsewhere by now. */
 async function droppedMachines(pool: Pool, former: DeploymentRecord): Promise<readonly PoolMachine[]> {
   const { machines } = pool.settings;
   const { reached } = await pool.survey([...machines, ...former.machines]);
   const owner = reached.find(({ own }) => own?.record === former)?.own?.owner;
-  const others = [...machines, ...reached.filter(({ own }) => (own?.owner ?? owner) !== owner)];
+  const declared = (await pool.survey()).reached.map(({ boot }) => boot);
+  const others = [
+    ...machines,
+    ...reached.filter(({ own, boot }) => (own?.owner ?? owner) !== owner || declared.includes(boot)),
+  ];
   return former.machines.filter(({ address }) => !others.some((each) => each.address === address));
 }
 

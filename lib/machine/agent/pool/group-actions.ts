@@ -7,7 +7,7 @@ import { sideBySide } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
 import { noteDue } from './due';
 import { assertNoneAway, Pool, Reached, Survey } from './pool';
-import { homeOf, PooledGroup, servicesAt } from './request';
+import { homeOf, PooledGroup, runsSame, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
 /** The mark of a group while its roll-out lasts. Afterwards the mark is the id of that roll-out. */
@@ -24,13 +24,13 @@ export async function rollOutGroup(pool: Pool, group: PooledGroup, state: string
   const marks = reached.map((each) => each.marks.get(group.name));
   if (marks.includes(id)) return;
   assertNoneAway(away.filter(({ problem }) => !problem.isSilent));
-  const stale = reached.find((each) => each.own?.owner !== state || !isPrepared(each, group));
+  const stale = unprepared(reached, group, state);
   if (stale !== undefined)
-    throw new AgentError(`${stale.login} is not prepared for ${group.name}: deploy again`);
+    throw new AgentError(`${stale.login} is not prepared for ${group.name}: deploy again from this computer`);
   await sideBySide(reached, (each) => pool.mark(each, group.name, UNFINISHED));
   const hosts = hostsOf(group, survey);
   const control = { ...groupControlOf(group, hosts), resumed: marks.includes(UNFINISHED) };
-  await whileAtWork(hosts, () => rollOut(control, pool.io));
+  await pool.leased(reached, 'roll-out', () => whileAtWork(hosts, () => rollOut(control, pool.io)));
   await sideBySide(reached, async (each) => {
     // A power cut must not take back units and files.
     const flush = `sync --file-system ${homeOf(pool.settings.name)} /opt/brokers`;
@@ -91,14 +91,12 @@ function surveyOf(pool: Pool, { hosts }: PooledGroup): Promise<Survey> {
   );
 }
 
-/** Whether the record of a machine has the declared hosts, services and images. */
-function isPrepared({ own }: Reached, group: PooledGroup): boolean {
-  const shapeOf = (each: PooledGroup | undefined): string =>
-    JSON.stringify(
-      each?.hosts.map(({ address, services }) => [
-        address,
-        services.map(({ container, image }) => [container, image.name]),
-      ]),
-    );
-  return shapeOf(own?.record?.groups.find(({ name }) => name === group.name)) === shapeOf(group);
+/** Finds a machine that lacks its part of `group`. One that was away may have an older record of the rest. */
+function unprepared(reached: readonly Reached[], group: PooledGroup, state: string): Reached | undefined {
+  const recorded = ({ own }: Reached): readonly PooledGroup[] =>
+    own?.owner === state ? (own.record?.groups.filter(({ name }) => name === group.name) ?? []) : [];
+  const hostsIn = (groups: readonly PooledGroup[]): string =>
+    groups.flatMap(({ hosts }) => hosts.map(({ address }) => address)).join();
+  if (!reached.some((each) => hostsIn(recorded(each)) === hostsIn([group]))) return reached[0];
+  return reached.find((each) => !runsSame(recorded(each), [group], each.address));
 }

@@ -27,6 +27,12 @@ export interface IPoolPlatform {
   release?(machine: Reached): Promise<void>;
   /** Stops and starts a machine from outside. @default it reboots itself */
   restart?(machine: Reached): Promise<void>;
+  /** Keeps reboots apart from the work of other stacks. @default no other stack has the machines */
+  lease?(
+    machines: readonly IMachine[],
+    kind: 'roll-out' | 'reboot',
+    work: () => Promise<void>,
+  ): Promise<void>;
 }
 
 /** A deployment as one machine knows it. */
@@ -88,6 +94,21 @@ export class Pool {
       reached: visits.filter((visit) => 'machine' in visit),
       away: visits.filter((visit) => 'problem' in visit),
     };
+  }
+
+  /** Runs `work` under the platform's lease, if it has one. */
+  public leased(
+    all: readonly Reached[],
+    kind: 'roll-out' | 'reboot',
+    work: () => Promise<void>,
+  ): Promise<void> {
+    return (
+      this.platform.lease?.(
+        all.map(({ machine }) => machine),
+        kind,
+        work,
+      ) ?? work()
+    );
   }
 
   /** Keeps a word on a machine. A link needs no room on a full disk. */
@@ -160,4 +181,11 @@ export function assertNoneAway(away: readonly Away[], ...advice: readonly string
   throw new AgentError(
     [...away.map(({ login, problem }) => `${login}: ${problem.message}`), ...advice].join('\n'),
   );
+}
+
+/** Lists the addresses of machines that the user knows to be gone. */
+export const WITHOUT_VARIABLE = 'BROKERS_WITHOUT';
+
+export function isGivenUp({ address }: Away): boolean {
+  return (process.env[WITHOUT_VARIABLE] ?? '').split(',').includes(address);
 }

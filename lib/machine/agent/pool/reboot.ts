@@ -5,7 +5,7 @@ import { groupControlOf } from '../../../rollout/agent/group-control';
 import { withoutMachine } from '../../../rollout/rules/machine-stop';
 import { labelled } from '../../../rollout/rules/targets';
 import { must, update, UPDATE_SECONDS, withWords } from '../commands';
-import { STEPS } from './due';
+import { noteDue, STEPS } from './due';
 import { assertNoneAway, BOOT_ID, BOOT_ID_PATH, Pool, Reached } from './pool';
 import { PooledGroup, PoolRequest, servicesAt } from './request';
 import { sharedHost } from './shared-host';
@@ -63,7 +63,8 @@ export async function reboot(
   const units = servicesAt(groups, address).map(({ container }) => `${container}.service`);
   // Is one command, so that an agent that is killed leaves no service stopped.
   const command = `[ "$(${BOOT_ID})" = ${boot} ] || exit 0
-    all() { echo ${units.join(' ')} | xargs -r systemctl "$1"; }
+    all() { echo ${units.join(' ')} | xargs -r systemctl "$@"; }
+    trap 'all --no-block start; exit 1' TERM
     all stop && (\n${meanwhile}\n) && ${pool.platform.restart === undefined ? REBOOT : 'sync'} && exit
     all start
     exit 1`;
@@ -73,10 +74,13 @@ export async function reboot(
     await pool.platform.restart?.(target);
     await awaitBoot(pool, target);
   };
-  await whileAtWork(
-    residents.flatMap(({ group }) => group.hosts),
-    () => withoutMachine(residents, pool.io, outage),
+  // The next deploy restarts a host that an interrupted run has left drained or stopped.
+  const notes = (target.own?.record?.groups ?? []).map(({ name }) => noteDue(pool.settings, name));
+  const hosts = residents.flatMap(({ group }) => group.hosts);
+  await pool.leased(all, 'reboot', () =>
+    whileAtWork(hosts, () => withoutMachine(residents, pool.io, outage)),
   );
+  for (const takeBack of notes) takeBack();
   pool.io.print(`${login}: is back, and its hosts serve`);
 }
 

@@ -2,12 +2,10 @@ import { serviceFolder } from '../../../core/node/machine-folders';
 import { sideBySide } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
 import { UNITS } from '../unit-host';
-import { assertNoneAway, Pool, Reached } from './pool';
-import { homeOf, PoolRequest } from './request';
+import { assertNoneAway, isGivenUp, Pool, Reached, WITHOUT_VARIABLE } from './pool';
+import { DATA_MARK, homeOf, PoolRequest } from './request';
 import { formerRecord } from './tenancy';
 
-/** Lists the addresses of machines that a destroy leaves as they are. */
-const WITHOUT_VARIABLE = 'BROKERS_WITHOUT';
 const LIMIT = { limitSeconds: DELIVERY_SECONDS };
 
 /** The part of a deployment that stays on a machine. */
@@ -67,6 +65,7 @@ export async function vacate(pool: Pool, reached: Reached, deletesData: boolean)
   const data = `${dataDirectory}/${name}`;
   await pool.platform.release?.(reached);
   const script = `rm -rf ${deletesData ? data : ''} ${serviceFolder('/opt/brokers', name)} && rm -rf ${homeOf(name)} || exit
+    [ "$(ls -A ${data})" != ${DATA_MARK} ] || rm ${data}/${DATA_MARK}
     rmdir ${data} /etc/brokers/services /opt/brokers/services /etc/brokers /opt/brokers 2>/dev/null || :`;
   await must(reached.machine, script, `${reached.login}: the files of ${name} cannot be removed`, LIMIT);
   pool.io.print(`${reached.login}: ${name} is removed${deletesData ? ', and its data is deleted' : ''}`);
@@ -77,12 +76,11 @@ export async function vacate(pool: Pool, reached: Reached, deletesData: boolean)
  * @throws AgentError for a machine that takes no commands; nothing is removed then
  */
 export async function removePool(pool: Pool, { deletesData }: PoolRequest, state: string): Promise<void> {
-  const without = (process.env[WITHOUT_VARIABLE] ?? '').split(',');
   const known = [...((await formerRecord(pool, state))?.machines ?? []), ...pool.settings.machines];
   const machines = [...new Map(known.map((each) => [each.address, each])).values()];
   const { reached, away } = await pool.survey(machines);
   assertNoneAway(
-    away.filter(({ address }) => !without.includes(address)),
+    away.filter((each) => !isGivenUp(each)),
     `Nothing is removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${away.map(({ address }) => address).join()}`,
   );
   await sideBySide(reached, async (each) => {

@@ -71,6 +71,9 @@ export interface DeploymentRecord extends PoolSettings, Pick<PoolRequest, 'group
   readonly serial: number;
 }
 
+/** Names the file that tells the data folder of a deployment from a folder of somebody else. */
+export const DATA_MARK = '.cdktf-brokers';
+
 /** Returns the folder with the record and the configuration of the deployment `name`. */
 export function homeOf(name: string): string {
   return serviceFolder('/etc/brokers', name);
@@ -84,6 +87,20 @@ export function hostsAt(groups: readonly PooledGroup[], address: string): readon
 /** Lists the services of `groups` on the machine with `address`. */
 export function servicesAt(groups: readonly PooledGroup[], address: string): readonly PooledService[] {
   return hostsAt(groups, address).flatMap(({ services }) => services);
+}
+
+/** Tells whether the machine with `address` has the same services and images in both lists of groups. */
+export function runsSame(
+  one: readonly PooledGroup[],
+  other: readonly PooledGroup[],
+  address: string,
+): boolean {
+  const shapeOf = (groups: readonly PooledGroup[]): string =>
+    servicesAt(groups, address)
+      .map(({ container, image }) => `${container} ${image.name}`)
+      .sort()
+      .join();
+  return shapeOf(one) === shapeOf(other);
 }
 
 /** Words a port or a range, e.g. `5672`, `35672-35682` or `VRRP`. */

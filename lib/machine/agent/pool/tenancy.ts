@@ -4,7 +4,7 @@ import { sideBySide } from '../../../rollout/rules/targets';
 import { must } from '../commands';
 import { STEPS } from './due';
 import { Pool, Reached } from './pool';
-import { DeploymentRecord, homeOf, PoolMachine, PoolRequest } from './request';
+import { DATA_MARK, DeploymentRecord, homeOf, PoolMachine, PoolRequest } from './request';
 
 /** Tells why a deploy must not go on. */
 export interface Objection {
@@ -72,7 +72,8 @@ export async function claim(
   if (reached.own !== undefined) return;
   const { name, dataDirectory } = pool.settings;
   // A user of the machine may have the number of a container's user.
-  const command = `mkdir -p -m 700 ${homeOf(name)} ${dataDirectory}/${name} && ln -s ${state} ${homeOf(name)}/state.owner`;
+  const command = `mkdir -p -m 700 ${homeOf(name)} ${dataDirectory}/${name} &&
+    touch ${dataDirectory}/${name}/${DATA_MARK} && ln -s ${state} ${homeOf(name)}/state.owner`;
   await must(reached.machine, command, `${reached.login} cannot be claimed`);
   if (updates !== undefined) await pool.mark(reached, STEPS.update, updates.label);
 }

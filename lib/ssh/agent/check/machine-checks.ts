@@ -1,5 +1,5 @@
 /** Judges one machine by what it has told. */
-import { hostsAt, overlap, PooledGroup, servicesAt } from '../../../machine/agent/pool/request';
+import { DATA_MARK, hostsAt, overlap, PooledGroup, servicesAt } from '../../../machine/agent/pool/request';
 import { portsText } from '../firewall';
 import { SshRequest } from '../request';
 import { failure, Finding, hasFailed, ok, Verdict, warning } from './findings';
@@ -23,7 +23,7 @@ export function machineFindings(
   request: SshRequest,
   all: readonly Server[],
 ): readonly Finding[] {
-  const needs = { login, address, system, docker, ports, firewall, kernel, stacks };
+  const needs = { login, address, system, docker, ports, firewall, kernel, stacks, data };
   const resources = { clock, memory, disk };
   const found = (checks: Readonly<Record<string, Check>>): Finding[] =>
     Object.entries(checks).flatMap(([topic, check]) =>
@@ -166,6 +166,27 @@ const stacks: Check = ({ others, address: own }) =>
     const hosts = hostsAt(record?.groups ?? [], own).map((host) => host.name);
     return hosts.length === 0 ? [] : [ok(`${name} runs ${hosts.join(', ')} here`)];
   });
+
+/** Looks at data that no record tells of: that of strangers, and that which a destroy has kept. */
+const data: Check = (server, { groups, pool }, all) => {
+  const { kept } = server.facts;
+  const folder = `${pool.dataDirectory}/${pool.name}`;
+  if (server.own === undefined && !kept.includes(DATA_MARK) && kept.some((entry) => entry !== 'lost+found'))
+    return [failure(`${folder} has files of somebody else`, 'set another name or dataDirectory')];
+  const recorded = hostsAt(deployed(server), server.address).map(({ name }) => name);
+  return groups
+    .flatMap(({ hosts }) => hosts)
+    .filter(({ name }) => kept.includes(name) && !recorded.includes(name))
+    .filter((host) =>
+      all.some((other) => other.address === host.address && !other.facts.kept.includes(host.name)),
+    )
+    .map((host) =>
+      failure(
+        `${host.name} has left its data here, and would start empty on ${host.address}`,
+        `list the machines in their former order, or move ${folder}/${host.name} away`,
+      ),
+    );
+};
 
 const clock: Check = ({ ahead }, _, all) => {
   // This computer's clock decides between two machines.

@@ -85,6 +85,11 @@ export class NetworkCheck {
   private async floating({ floatingAddress: floating, hosts }: PooledGroup): Promise<readonly Finding[]> {
     if (floating === undefined) return [];
     if (this.servers.flatMap(deployed).some(({ floatingAddress }) => floatingAddress === floating)) return [];
+    // The pair may still hold it after a change that has failed.
+    const proxies = hosts.flatMap(({ services }) => services.map(({ container }) => container));
+    const holds = ({ facts, units }: Server): boolean =>
+      facts.interfaces.has(floating) && units.some((unit) => proxies.includes(unit));
+    if (this.servers.some(holds)) return [];
     const isOwn = (address: string): boolean => hosts.some((host) => host.address === address);
     const ways = this.rules.filter(({ protocol, address }) => protocol === 'tcp' && isOwn(address));
     const way = ways.find(({ source }) => isOwn(source)) ?? ways[0];

@@ -32,6 +32,8 @@ export interface Facts {
     readonly percent: number;
     readonly folder: string;
   }[];
+  /** Entries of the deployment's data folder. */
+  readonly kept: readonly string[];
   /** Names of interfaces by their addresses. */
   readonly interfaces: ReadonlyMap<string, string>;
   readonly listeners: readonly {
@@ -63,7 +65,7 @@ export async function examine(request: SshRequest, reached: Reached): Promise<Se
   const time = Number(await ask('date +%s%3N'));
   const ahead = { least: (time - Date.now()) / 1000, most: (time - before) / 1000 };
   const [facts, missing] = await Promise.all([
-    ask(withWords(scripts.facts, pool.dataDirectory)).then(factsIn),
+    ask(withWords(scripts.facts, pool.dataDirectory, pool.name)).then(factsIn),
     missingImages(request, reached),
   ]);
   const offered =
@@ -94,6 +96,7 @@ export function factsIn(text: string): Facts {
       percent: Number(percent),
       folder: folder.join(' '),
     })),
+    kept: lines('kept').flat(),
     interfaces: new Map(lines('address').map(([address = '', name = '']) => [address, name])),
     listeners: lines('listener').map(([protocol = '', port, ...holder]) => ({
       protocol,
