@@ -6,11 +6,11 @@ import { Machine, Servers } from '../../../simulator/lib';
 import { EmptyProject } from '../../package/empty-project';
 import { succeeding } from '../support/first-project';
 
-const HOME = '/home/ops';
 const project = new EmptyProject();
 let servers: Servers;
 /** Has neither Docker nor Node.js. */
 let deployer: Machine;
+let home: string;
 
 function online(...words: readonly string[]): Promise<string> {
   return succeeding(run('npx', ['cdktf-brokers', ...words], { cwd: project.directory }));
@@ -28,9 +28,9 @@ async function carryBundle(): Promise<void> {
     'docker',
     'cp',
     join(project.directory, 'messaging-bundle.tar.gz'),
-    `${deployer.container}:${HOME}`,
+    `${deployer.container}:${home}`,
   );
-  await deployer.must(`chown -R ops: ${HOME}`);
+  await deployer.must(`chown -R ops: ${home}`);
   await asUser('tar -xzf messaging-bundle.tar.gz');
 }
 
@@ -38,10 +38,11 @@ beforeAll(async () => {
   await project.install('.');
   servers = await Servers.start('e2e-offline', '172.25.30.0/24');
   deployer = await servers.add('plain');
+  home = await deployer.must('echo ~ops');
   for (const machine of servers.machines) await machine.must('ip route del default');
   await deployer.put({
-    [`${HOME}/.ssh/id_ed25519`]: readFileSync(join(servers.folder, 'key')),
-    [`${HOME}/.ssh/known_hosts`]: readFileSync(join(servers.folder, 'known_hosts')),
+    [`${home}/.ssh/id_ed25519`]: readFileSync(join(servers.folder, 'key')),
+    [`${home}/.ssh/known_hosts`]: readFileSync(join(servers.folder, 'known_hosts')),
   });
 });
 
