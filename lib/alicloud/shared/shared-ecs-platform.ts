@@ -110,7 +110,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     return this.#pool.reserveAddresses(request);
   }
 
-  /** @throws ValidationError always, since a floating address lives in one zone */
+  /** Refuses, since a floating address lives in one zone. @throws ValidationError always */
   public reserveFloatingAddress(group: string): FloatingAddress {
     throw new ValidationError(
       this,

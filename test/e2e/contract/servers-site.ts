@@ -14,7 +14,7 @@ const INVENTORY = `${CONTAINERS}
   docker volume ls --quiet
   systemctl list-units --all --plain --no-legend 'local.*' '*brokers*'
   ip -oneline -4 address | awk '{ print $4 }'
-  find /etc /opt /usr/local /root /home /tmp /var/tmp
+  find /etc /opt /usr/local ~root /home /tmp /var/tmp
   find /run /var/lib -maxdepth 2 -path '*brokers*' ${KEPT.map((path) => `! -path ${path}`).join(' ')}`;
 
 /** The place of a product on three simulated servers. */
