@@ -153,23 +153,7 @@ def quorum() -> Quorum:
         members = state["CurrentVoters"], state["Observers"]
         return Quorum(connection, state["LeaderId"], state["HighWatermark"], *members)
 
-    try:
-        return first_answer(CONTROLLERS, describe, "no controller is active")
-    except NoAnswer as trouble:
-        return first_answer(moved_controllers(), describe, str(trouble))
-
-
-def moved_controllers() -> list[Member]:
-    """Asks this controller for those at a new address, which a deploy has not delivered here yet."""
-    if myself() not in CONTROLLERS:
-        return []
-    try:
-        told = myself().connect().ask("DescribeCluster", EndpointType=2)["Brokers"]
-    except Trouble:
-        return []
-    addresses = {each["BrokerId"]: each["Host"] for each in told}
-    found = [each._replace(address=addresses.get(each.id, each.address)) for each in CONTROLLERS]
-    return [each for each in found if each not in CONTROLLERS]
+    return first_answer(CONTROLLERS, describe, "no controller is active")
 
 
 def cluster_id() -> str:

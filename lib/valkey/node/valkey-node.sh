@@ -61,7 +61,7 @@ server_ready() {
 }
 
 sentinel_ready() {
-  local info primary trouble quorum replicas sentinels name address id
+  local info primary trouble quorum replicas sentinels address
   assert_started
   info=$(own info sentinel) || fail 'the sentinel does not answer'
   [[ $(field sentinel_tilt "$info") == 0 ]] || fail 'was stalled, and acts again 30 s later (TILT)'
@@ -70,16 +70,12 @@ sentinel_ready() {
   [[ $quorum != "$GUESSING" ]] || fail 'its disk was empty, so it waits for others to name the primary'
   ! counts "$primary" || [[ $trouble == none ]] || fail "sees the primary $(name_of "$primary") as $trouble"
   replicas=$(view 127.0.0.1 replicas ip trouble) || fail 'the sentinel does not answer'
-  sentinels=$(view 127.0.0.1 sentinels runid ip trouble) || fail 'the sentinel does not answer'
+  sentinels=$(view 127.0.0.1 sentinels ip trouble) || fail 'the sentinel does not answer'
   for address in $(others); do
     counts "$address" || continue
-    # A sentinel's id comes from its host's name. It tells of a new address before a deploy delivers that here.
-    name=$(name_of "$address")
-    id=$(printf %s "$name" | sha256sum)
-    address=$(awk -v id="${id::40}" '$1 == id && $3 == "none" { print $2; exit }' <<<"$sentinels")
-    [[ -n $address ]] || fail "does not reach the sentinel of $name"
+    grep -qxF "$address none" <<<"$sentinels" || fail "does not reach the sentinel of $(name_of "$address")"
     [[ $address == "$primary" ]] || grep -qxF "$address none" <<<"$replicas" ||
-      fail "does not reach the replica $name"
+      fail "does not reach the replica $(name_of "$address")"
   done
 }
 
