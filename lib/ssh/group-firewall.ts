@@ -2,28 +2,40 @@ import { ISecurityGroup } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
 import { Port } from '../core/connections/port';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { GroupSpec } from '../core/model/host';
+import { TopologyFirewall, TopologyRule } from '../core/model/topology';
 import { describeValue } from '../core/model/unresolved';
 import { OpenPort } from './agent/request';
 
-/** Begins an id, which goes on with the addresses of the members. */
+/** Begins an id, which goes on with the name of the group and the addresses of its hosts. */
 const PREFIX = 'machines:';
 
 /** Gathers who may reach the hosts of one group. A machine's firewall knows addresses only. */
 export class GroupFirewall implements ISecurityGroup {
   public readonly securityGroupId: string;
+  private readonly addresses: readonly string[];
+  private readonly allowed: TopologyRule[] = [];
 
   /** @param rules takes each rule under its text, for all groups of a platform */
   public constructor(
     private readonly subject: ErrorSubject,
-    private readonly addresses: readonly string[],
+    private readonly group: GroupSpec,
     private readonly rules: Map<string, OpenPort>,
   ) {
-    this.securityGroupId = PREFIX + addresses.join();
+    this.addresses = group.hosts.map(({ address }) => address);
+    this.securityGroupId = PREFIX + [group.name, ...this.addresses].join();
+  }
+
+  public describe(): TopologyFirewall {
+    return { id: this.securityGroupId, members: this.group.hosts, rules: this.allowed };
   }
 
   /** @throws ValidationError for a security group of a cloud */
   public addIngress(peer: Peer, port: Port): void {
     const { protocol, from, to } = port;
+    const { rule } = peer;
+    const named = rule.kind === 'ipv4' ? { cidr: rule.cidr } : { firewall: rule.securityGroupId };
+    this.allowed.push({ peer: named, protocol, from, to });
     for (const source of this.sourcesOf(peer)) {
       for (const address of this.addresses.filter((own) => own !== source))
         this.rules.set(`${address} ${port.toString()} from ${source}`, {
@@ -38,7 +50,7 @@ export class GroupFirewall implements ISecurityGroup {
 
   private sourcesOf({ rule }: Peer): readonly string[] {
     if (rule.kind === 'ipv4') return [rule.cidr.replace(/\/32$/, '')];
-    if (rule.securityGroupId.startsWith(PREFIX)) return rule.securityGroupId.slice(PREFIX.length).split(',');
+    if (rule.securityGroupId.startsWith(PREFIX)) return rule.securityGroupId.split(',').slice(1);
     throw new ValidationError(
       this.subject,
       `a server's firewall knows addresses only, got the security group ${describeValue(rule.securityGroupId)}: use Peer.ipv4`,

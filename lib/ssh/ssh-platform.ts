@@ -37,6 +37,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
   /** The addresses of the machines, in their order. */
   public readonly addresses: readonly string[];
   readonly #pool: MachinePool;
+  readonly #firewalls: GroupFirewall[] = [];
 
   /** @throws ValidationError for bad input, e.g. a machine that is named twice */
   public constructor(scope: Construct, id: string, props: SshPlatformProps) {
@@ -52,12 +53,11 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
       machines,
       agent: new AgentProgram(this, 'Agent', 'ssh'),
       imageOf: ({ software }) => images.nameFor(software),
-      firewallOf: ({ hosts }) =>
-        new GroupFirewall(
-          this,
-          hosts.map(({ address }) => address),
-          rules,
-        ),
+      firewallOf: (group) => {
+        const firewall = new GroupFirewall(this, group, rules);
+        if (opensPorts) this.#firewalls.push(firewall);
+        return firewall;
+      },
       access: (): SshAccess => (sshConfig === undefined ? {} : { config: resolve(sshConfig) }),
       preparation: (): SshPreparation => ({
         ...images.described,
@@ -112,6 +112,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
     return {
       areas: [{ id: path, kind: 'network', name: id, details: ['reached by SSH'] }, ...machines],
       hosts: this.#pool.describeHosts(areaOf),
+      firewalls: this.#firewalls.map((firewall) => firewall.describe()),
     };
   }
 }

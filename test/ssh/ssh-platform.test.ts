@@ -115,6 +115,13 @@ describe('SshPlatform', () => {
     );
   });
 
+  it('lets RocketMQ see that everybody could come without a login', () => {
+    const { stack, platform, synth } = placed({ openPorts: true });
+    const cluster = new brokers.RocketMqCluster(stack, 'mq', { platform, authentication: false });
+    cluster.connections.allowDefaultPortFrom(brokers.Peer.anyIpv4());
+    expect(synth).toThrow(/port \d+ of mq-1/);
+  });
+
   it('repeats no password that stands in a login', () => {
     expect(refusalOf(() => placed({ machines: ['ops:hunter2@10.0.0.11'] }))).not.toContain('hunter2');
   });

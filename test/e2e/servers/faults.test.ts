@@ -63,7 +63,7 @@ it('answers the commands of the night', async () => {
   );
   expect(await deployment.succeeds('switch-over', 'cache')).toContain('is now led by');
   expect(await deployment.succeeds('restart', 'front')).toContain('front: is restarted, and serves');
-  expect(await deployment.succeeds('drill', 'orders')).toContain(' 0 lost');
+  expect(await deployment.succeeds('drill', 'orders', '--yes')).toContain(' 0 lost');
   expect(await deployment.succeeds('support')).toContain('.tar.gz');
   expect(await deployment.succeeds('check')).toMatch(/ports +all +ok/);
 });
