@@ -10,9 +10,9 @@ import { pictureOf } from '../../lib/diagram/picture';
 const machines = ['ops@10.0.0.11', 'ops@10.0.0.12', 'ops@10.0.0.13'];
 const floatingAddress = '10.0.0.100';
 
-function site() {
+function site(openPorts = true) {
   const stack = new TerraformStack(new App(), 'local');
-  const platform = new brokers.SshPlatform(stack, 'servers', { machines, openPorts: true });
+  const platform = new brokers.SshPlatform(stack, 'servers', { machines, openPorts });
   const place = vi.spyOn(platform, 'place');
   const servicesOf = (host: string): readonly ServiceSpec[] =>
     place.mock.calls.flatMap(([spec]) => (spec() as GroupSpec).hosts).find(({ name }) => name === host)
@@ -24,8 +24,7 @@ function site() {
   return { stack, platform, servicesOf, fileOf };
 }
 
-function everything(kafka: Partial<brokers.KafkaClusterProps> = {}) {
-  const made = site();
+function everything(kafka: Partial<brokers.KafkaClusterProps> = {}, made = site()) {
   const { stack, platform } = made;
   const clusters = [
     new brokers.RabbitMqCluster(stack, 'orders', { platform }),
@@ -63,7 +62,7 @@ describe('all products with a pair, monitoring and backups', () => {
   });
 
   it('are drawn with the proxy of a machine before its brokers', async () => {
-    const picture = pictureOf('local', topologyOf(everything().stack));
+    const picture = pictureOf('local', topologyOf(everything({}, site(false)).stack));
     const { boxes } = await layOut(renderDot(picture), picture);
     const [proxy, broker] = ['front-1', 'orders-1'].map(
       (name) => boxes[picture.nodes.findIndex(({ id }) => id === name)],
@@ -91,7 +90,7 @@ describe('all products with a pair, monitoring and backups', () => {
   });
 
   it('are drawn in the frames of their machines, with one box for all clients', () => {
-    const { nodes } = pictureOf('local', topologyOf(everything().stack));
+    const { nodes } = pictureOf('local', topologyOf(everything({}, site(false)).stack));
     expect(nodes.filter(({ kind }) => kind === 'outside').map(({ id }) => id)).toEqual([
       'clients',
       'operators',

@@ -126,7 +126,7 @@ describe('npm test', () => {
         export const provideTestImages = async () => { throw new SetupError('No mirror answers.'); };
         export const provideFrugalBroker = () => {};`,
     });
-    const { status, stdout } = checkout.test('--only', 'package/api', '--only', 'contract.test');
+    const { status, stdout } = checkout.test('--only', 'package/api', '--only', 'e2e/contract.test');
     expect(stdout).toContain('\nNo mirror answers.\n');
     expect(checkout.takeStarted()).toEqual(['test/package/api.test.ts']);
     expect([status, lastLine(stdout)]).toEqual([1, '2 passed, 1 failed']);
