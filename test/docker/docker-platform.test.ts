@@ -233,7 +233,7 @@ describe('DockerPlatform', () => {
     expect(shown(resourcesOf(s))).toMatchObject({ files: { '/etc/app.conf': 'late\n' } });
   });
 
-  it('refuses secrets that only an ECS node can fetch, also those that come later', () => {
+  it('refuses secrets that only a machine of EcsPlatform can fetch, also those that come later', () => {
     const problem =
       'secrets must have a value in a container, got KMS secret "prod/cookie" as cookie of app-1, which only an ECS ' +
       'node can fetch: use Secret.generate, Secret.fromVariable or Secret.of';

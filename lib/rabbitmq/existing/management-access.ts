@@ -49,12 +49,12 @@ export function assertManagement(subject: ErrorSubject, access: ManagementAccess
   assertInteger(subject, 'management.timeoutSeconds', timeoutSeconds, 1, 3600);
 }
 
-/** @throws ValidationError for a secret that only an ECS node can fetch */
+/** @throws ValidationError for a secret that only a machine of EcsPlatform can fetch */
 export function assertKnownToTerraform(subject: ErrorSubject, what: string, { reference }: ISecret): void {
   if (reference === undefined) return;
   throw new ValidationError(
     subject,
-    `${what} must have a value in Terraform, got a secret that only an ECS node can fetch: use Secret.generate, ` +
+    `${what} must have a value in Terraform, got a secret that only a machine of EcsPlatform can fetch: use Secret.generate, ` +
       'Secret.fromVariable or Secret.of',
   );
 }

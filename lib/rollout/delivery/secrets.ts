@@ -114,7 +114,7 @@ export function unreachableSecrets(hosts: readonly HostSpec[]): string[] {
       fetchedSecrets(secrets).map(
         (secret) =>
           `secrets must have a value in a container, got ${describeReference(secret)} as ${secret.file} of ${host.name}, ` +
-          'which only an ECS node can fetch: use Secret.generate, Secret.fromVariable or Secret.of',
+          'which only a machine of EcsPlatform can fetch: use Secret.generate, Secret.fromVariable or Secret.of',
       ),
     ),
   );

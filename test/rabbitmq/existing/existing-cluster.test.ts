@@ -209,7 +209,7 @@ describe('declarations on a cluster from attributes', () => {
     expect(() => resourcesOf(s)).toThrow('user "ops": must not be management.user');
   });
 
-  it('refuse a password that only an ECS node can fetch', () => {
+  it('refuse a password that only a machine of EcsPlatform can fetch', () => {
     const { cluster, shown } = managed();
     cluster.addUser('service', { password: Secret.fromKms('service') });
     expect(shown).toThrow('must have a value in Terraform');
