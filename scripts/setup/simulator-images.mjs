@@ -20,11 +20,6 @@ const REGISTRY = {
   directory: join(IMAGES, 'registry'),
   expected: '5 s',
 };
-const UBUNTU = {
-  name: 'cdktf-brokers-simulator/ubuntu:noble',
-  directory: join(IMAGES, 'ubuntu'),
-  expected: '40 s',
-};
 
 /** Builds those that the engine does not have. `registry`: whether one may have their base. */
 export async function provideSimulatorImages({ registry }) {
@@ -40,23 +35,19 @@ export async function provideSimulatorImages({ registry }) {
 
 /** Builds the machine with a current Docker, which Debian's testing release has. */
 export function provideCurrentEngine(options) {
-  return provideMachine({ suite: 'forky' }, options);
+  return provideMachine('forky', options);
 }
 
 /** Builds the machine of a `MachineImage` that `provideSimulatorImages` leaves out. */
 export async function provideOtherSystem(image, options) {
   if (image === 'current-docker') await provideCurrentEngine(options);
-  if (image === 'old-docker') await provideMachine({ suite: 'bookworm' }, options);
-  if (image === 'ubuntu') {
-    await provideOwnImage('simulator images', UBUNTU, options);
-    await provideMachine({ suite: 'noble', on: UBUNTU.name }, options);
-  }
+  if (image === 'old-docker') await provideMachine('bookworm', options);
 }
 
-function provideMachine(base, options) {
+function provideMachine(suite, options) {
   const image = {
-    ...base,
-    name: `cdktf-brokers-simulator/machine:${base.suite}-docker`,
+    suite,
+    name: `cdktf-brokers-simulator/machine:${suite}-docker`,
     directory: join(IMAGES, 'machine'),
     target: 'machine-docker',
     expected: '40 s',

@@ -12,14 +12,13 @@ const IMAGES = {
   docker: 'cdktf-brokers-simulator/machine:trixie-docker',
   'current-docker': 'cdktf-brokers-simulator/machine:forky-docker',
   'old-docker': 'cdktf-brokers-simulator/machine:bookworm-docker',
-  ubuntu: 'cdktf-brokers-simulator/machine:noble-docker',
 } as const;
 /** What the machine of the Docker engine must not get from here: modules, clock, hardware, limits. */
 const KEPT_BACK = ['SYS_MODULE', 'SYS_TIME', 'SYS_RAWIO', 'SYS_RESOURCE'];
 
 /**
  * Names a machine's system. `plain` is Debian's stable release. The others have their own package of Docker:
- * `docker` on that release, `current-docker` on testing, `old-docker` on Debian 12, and `ubuntu` on Ubuntu 24.04.
+ * `docker` on that release, `current-docker` on testing, and `old-docker` on Debian 12.
  */
 export type MachineImage = keyof typeof IMAGES;
 

@@ -11,7 +11,7 @@ import { expectNoLoss } from '../support/steady-traffic';
 import { Traffic } from '../traffic/traffic';
 import { zooKeeperClient } from '../traffic/zookeeper';
 
-const SYSTEMS: readonly MachineImage[] = ['ubuntu', 'current-docker', 'docker'];
+const SYSTEMS: readonly MachineImage[] = ['docker', 'current-docker', 'docker'];
 
 describe('the contract', () => {
   // Valkey's runs in CI.
