@@ -36,5 +36,5 @@ export function installedText(text: string): string {
   return lines
     .filter((line, index) => index === 0 || !/^\s*#/.test(line))
     .join('\n')
-    .replace(/^ *"""[^"]*"""\n/gm, '');
+    .replace(/^ *"""(?:(?!""").)*"""\n/gms, '');
 }
