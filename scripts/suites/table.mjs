@@ -419,6 +419,13 @@ export const TABLE = [
     suite: 'scenario',
     runs: 'alone',
     needs: 'images',
+    affectedBy: [...PRODUCTS, ...SSH, 'docs/servers.md', 'docs/environments.md'],
+    files: servers('pages'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    needs: 'images',
     affectedBy: [...PRODUCTS, ...ECS],
     files: e2e('shared-instances', 'shared-machines'),
   },
