@@ -84,7 +84,12 @@ it.each([
     mkdirSync(join(project.directory, 'environments'));
     writeFileSync(
       join(project.directory, 'environments/prod.yaml'),
-      stringify({ machines: servers.logins, sshConfig: servers.sshConfig, clusters: { events } }),
+      stringify({
+        machines: servers.logins,
+        sshConfig: servers.sshConfig,
+        clients: [`${NETWORK}0/24`],
+        clusters: { events },
+      }),
     );
     await succeeding(project.brokers('images'));
     await succeeding(project.cdktf('deploy', 'prod', '--auto-approve'));
