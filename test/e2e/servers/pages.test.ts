@@ -95,7 +95,7 @@ it.each([
     await succeeding(project.cdktf('deploy', 'prod', '--auto-approve'));
     expect(await succeeding(project.cdktf('diff', 'prod'))).toContain('No changes.');
 
-    const login = await project.login('events');
+    const login = await project.login('prod-events');
     expect(login.endpoint).toContain(`${NETWORK}100:${port}`);
     const client = (await ROWS[product]()).ROW.client(login);
     onTestFinished(() => client.close());
