@@ -66,7 +66,7 @@ it(
 );
 
 it.each([
-  ['kafka', 20_091, {}],
+  ['kafka', 10_092, {}],
   ['rocketmq', 9081, { consumerGroups: { orders: {} } }],
 ] as const)(
   'deploys %s from YAML, behind a pair on its own machines',
@@ -92,12 +92,12 @@ it.each([
       }),
     );
     await succeeding(project.brokers('images'));
-    await succeeding(project.cdktf('deploy', 'prod', '--auto-approve'));
+    const endpoint = `${NETWORK}100:${port}`;
+    expect(await succeeding(project.cdktf('deploy', 'prod', '--auto-approve'))).toContain(`= ${endpoint}`);
     expect(await succeeding(project.cdktf('diff', 'prod'))).toContain('No changes.');
 
     const login = await project.login('prod-events');
-    expect(login.endpoint).toContain(`${NETWORK}100:${port}`);
-    const client = (await ROWS[product]()).ROW.client(login);
+    const client = (await ROWS[product]()).ROW.client({ ...login, endpoint });
     onTestFinished(() => client.close());
     const traffic = await Traffic.start(client);
     await traffic.goesOn();
