@@ -94,7 +94,8 @@ describe('a Kafka cluster', () => {
     const traffic = await Traffic.start(kafkaClient(appOf(outputs), 'orders'));
     deployment.change({
       users: { stranger: [], billing: ['invoices'] },
-      brokerProperties: { ...FEW_PARTITIONS, 'num.replica.fetchers': 2 },
+      // A broker takes this property only at its start.
+      brokerProperties: { ...FEW_PARTITIONS, 'queued.max.requests': 400 },
     });
     const deployed = deploy();
     await Promise.allSettled([deployed]);
@@ -110,7 +111,7 @@ describe('a Kafka cluster', () => {
     expect(restarts).toHaveLength(3);
     const describeAll = ['--describe', '--all', '--entity-type=brokers'];
     const settings = await kafkaTool(administratorOf(outputs), 'ConfigCommand', ...describeAll);
-    expect(settings.match(/^ *num\.replica\.fetchers=2 /gm)).toHaveLength(3);
+    expect(settings.match(/^ *queued\.max\.requests=400 /gm)).toHaveLength(3);
     const billing = { ...appOf(outputs), user: 'billing', password: outputs.billing_password };
     expect(await roundTrip(billing, 'invoices', { group: 'billing' })).toEqual({ sent: 6, read: 6 });
   });
