@@ -1,9 +1,10 @@
-import { isIPv4 } from 'node:net';
 import { assertInteger } from '../core/config/values';
+import { isHostAddress } from '../core/model/addresses';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { REQUIRED_OBJECT } from '../core/model/option-kinds';
 import { assertKind, assertOptions } from '../core/model/options';
 import { describeValue } from '../core/model/unresolved';
+import { PoolMachine } from '../machine/agent/pool/request';
 import { PoolProvision } from '../machine/pool/machine-pool';
 import { parseLogin } from './agent/login';
 import { OPTIONS } from './options.generated';
@@ -36,6 +37,11 @@ export function machinesOf(
   return machines;
 }
 
+/** Goes by the login's host too, since servers of different networks may have the same address. */
+export function isSameServer(one: PoolMachine, other: PoolMachine): boolean {
+  return one.address === other.address && parseLogin(one.login)?.host === parseLogin(other.login)?.host;
+}
+
 function machineOf(
   subject: ErrorSubject,
   option: string,
@@ -58,7 +64,7 @@ function machineOf(
     );
   }
   const { address = parts.host } = machine;
-  if (!isIPv4(address) || /^(?:127|0)\./.test(address)) {
+  if (!isHostAddress(address)) {
     throw new ValidationError(
       subject,
       `${option} needs the IPv4 address at which the others reach it, got ${describeValue(address)}: ` +

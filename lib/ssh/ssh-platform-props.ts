@@ -19,7 +19,7 @@ export interface SshPlatformProps extends MachinePoolProps {
    * a password. Host n of a group runs on machine n, unless the group has `addresses`, so keep the order.
    */
   readonly machines: readonly (string | SshMachineOptions)[];
-  /** Path of a file for `ssh -F`. @default your own configuration */
+  /** Path of a file for `ssh -F`. It may begin with `~/`. @default your own configuration */
   readonly sshConfig?: string;
   /**
    * Images of your own. The machine that deploys pulls them, and sends them to servers that lack their name.

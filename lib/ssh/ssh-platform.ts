@@ -1,7 +1,9 @@
-import { ITerraformDependable } from 'cdktf';
+import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { AdvertisedAddresses } from '../core/model/advertised-addresses';
+import { ValidationError } from '../core/model/errors';
 import { GroupSpec, SingleContainerGroup } from '../core/model/host';
 import { REQUIRED_OBJECT } from '../core/model/option-kinds';
 import { assertKind, assertOptions } from '../core/model/options';
@@ -14,12 +16,13 @@ import {
   IPlatform,
   RoleAddressRequest,
 } from '../core/platform';
+import { PoolMachine } from '../machine/agent/pool/request';
 import { MachinePool } from '../machine/pool/machine-pool';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { OpenPort, SshAccess, SshPreparation } from './agent/request';
 import { CarriedImages } from './carried-images';
 import { GroupFirewall } from './group-firewall';
-import { machinesOf } from './machines';
+import { isSameServer, machinesOf } from './machines';
 import { OPTIONS } from './options.generated';
 import { SshPlatformProps } from './ssh-platform-props';
 
@@ -46,6 +49,8 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
     if (new.target === SshPlatform) assertOptions(this, props, OPTIONS.SshPlatformProps);
     const { sshConfig, openPorts: opensPorts = false } = props;
     const machines = machinesOf(this, props.machines);
+    this.#assertOnlyPlatformOf(machines);
+    const access = accessOf(this, sshConfig);
     const images = new CarriedImages(this, props);
     const rules = new Map<string, OpenPort>();
     this.addresses = machines.map(({ address }) => address);
@@ -58,7 +63,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
         if (opensPorts) this.#firewalls.push(firewall);
         return firewall;
       },
-      access: (): SshAccess => (sshConfig === undefined ? {} : { config: resolve(sshConfig) }),
+      access: () => access,
       preparation: (): SshPreparation => ({
         ...images.described,
         rules: [...rules.values()],
@@ -115,6 +120,33 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
       firewalls: this.#firewalls.map((firewall) => firewall.describe()),
     };
   }
+
+  /** Two platforms of a stack would claim a server at the same time, and see none of each other's ports. */
+  #assertOnlyPlatformOf(machines: readonly PoolMachine[]): void {
+    for (const other of TerraformStack.of(this).node.findAll()) {
+      if (other === this || !(#pool in other)) continue;
+      const both = other.#pool.settings.machines.find((one) =>
+        machines.some((own) => isSameServer(own, one)),
+      );
+      if (both === undefined) continue;
+      throw new ValidationError(
+        this,
+        `a server belongs to one platform of a stack, got ${both.address}, which ${other.node.path} has too: use that platform, or another stack`,
+      );
+    }
+  }
+}
+
+/** @throws ValidationError for an empty path */
+function accessOf(platform: Construct, sshConfig: string | undefined): SshAccess {
+  if (sshConfig === undefined) return {};
+  if (sshConfig.trim() === '')
+    throw new ValidationError(
+      platform,
+      'sshConfig must be the path of a file, got an empty text: leave it out',
+    );
+  // No shell reads this path.
+  return { config: resolve(sshConfig.replace(/^~(?=[/\\])/, homedir)) };
 }
 
 function scripts(): SshPreparation['scripts'] {

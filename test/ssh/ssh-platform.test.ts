@@ -1,5 +1,10 @@
 import { App, TerraformStack, Testing } from 'cdktf';
+import { readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import * as brokers from '../../lib';
+import { REQUEST_VARIABLE } from '../../lib/rollout/agent/request';
+import { machineAgents } from '../../lib/rollout/status/stack-agents';
 import { refusalOf } from '../refusal';
 
 const MACHINES = ['ops@10.0.0.11', 'ops@10.0.0.12:2222', { login: 'third', address: '10.0.0.13' }];
@@ -85,6 +90,8 @@ describe('SshPlatform', () => {
     [{ machines: ['10.0.0.11:70000'] }, 'must be [USER@]HOST[:PORT]'],
     [{ machines: ['ops@mq-a'] }, "write e.g. { login: 'ops@mq-a', address: '10.0.0.11' }"],
     [{ machines: ['127.0.0.1:2201'] }, 'needs the IPv4 address at which the others reach it'],
+    [{ machines: ['224.0.0.18'] }, 'needs the IPv4 address at which the others reach it'],
+    [{ sshConfig: '' }, 'sshConfig must be the path of a file'],
     [{ machines: [{ login: 'a', adress: '10.0.0.11' }] }, 'adress'],
     [{ machines: MACHINES.slice(1) }, 'needs a machine of its own, got 3 hosts on 2'],
     [{ name: 'a.b' }, 'name must be'],
@@ -109,9 +116,32 @@ describe('SshPlatform', () => {
     expect(() => placed().cache('cache', { addresses })).toThrow(message);
   });
 
-  it("refuses a machine's address as the floating one", () => {
-    expect(() => placed().platform.reserveFloatingAddress('front', '10.0.0.13')).toThrow(
-      'that no machine or other pair has',
+  it.each(['10.0.0.13', '127.0.0.1', '0.0.0.0', '224.0.0.18'])(
+    'refuses the floating address %s',
+    (address) => {
+      expect(() => placed().platform.reserveFloatingAddress('front', address)).toThrow(
+        `that no machine or other pair has, got "${address}"`,
+      );
+    },
+  );
+
+  it('refuses a second platform on a server of its stack', () => {
+    const { stack } = placed();
+    const beside = (scope: TerraformStack, login: string) =>
+      new brokers.SshPlatform(scope, login, { machines: [{ login, address: '10.0.0.12' }] });
+    beside(stack, 'of-another-network');
+    beside(new TerraformStack(App.of(stack), 'other'), '10.0.0.12');
+    expect(() => beside(stack, 'root@10.0.0.12')).toThrow('got 10.0.0.12, which messaging/servers has too');
+  });
+
+  it("finds a configuration below the user's home", () => {
+    const { stack } = placed({ sshConfig: '~/.ssh/brokers' });
+    const directory = Testing.fullSynth(stack);
+    const [agent] = machineAgents(join(directory, 'stacks/messaging'));
+    const path = join(agent?.directory ?? '', agent?.environment?.[REQUEST_VARIABLE] ?? '');
+    expect(JSON.parse(readFileSync(path, 'utf8'))).toHaveProperty(
+      'access.config',
+      join(homedir(), '.ssh/brokers'),
     );
   });
 

@@ -1,4 +1,5 @@
 import { Address4 } from 'ip-address/dist/ipv4';
+import { isIPv4 } from 'node:net';
 import { ErrorSubject, ValidationError } from './errors';
 import { describeValue } from './unresolved';
 
@@ -14,6 +15,11 @@ export const UNUSABLE_NETWORKS = [
   { network: new Address4('224.0.0.0/3'), use: 'multicast and later use' },
   { network: new Address4('0.0.0.0/8'), use: 'hosts without an address' },
 ] as const;
+
+/** Tells whether `text` is an IPv4 address at which others can reach a host. */
+export function isHostAddress(text: string): boolean {
+  return isIPv4(text) && !UNUSABLE_NETWORKS.some(({ network }) => new Address4(text).isInSubnet(network));
+}
 
 /** Tells whether the two networks share an address. */
 export function overlaps(one: Address4, other: Address4): boolean {

@@ -20,7 +20,7 @@ export function portProblems(address: string, hosts: readonly HostSpec[]): reado
       const ports = new Map(both.map((port) => [port.from, `${portText(port)} (${port.name})`]));
       const way = both.every(({ from }) => from >= first && from < first + blocks * size)
         ? 'set sidecarPorts for the newer group'
-        : 'give one of the groups other ports, or other machines by addresses';
+        : 'give one of the groups other machines by addresses, or other ports if it has an option for them';
       return `hosts of one machine must listen on different ports, got ${[...ports.values()].join(', ')} for both ${one.name} and ${other.name} on ${address}: ${way}`;
     }),
   );

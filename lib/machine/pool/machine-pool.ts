@@ -1,8 +1,8 @@
 import { ITerraformDependable, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { isIPv4 } from 'node:net';
 import { withServices } from '../../compatibility/single-container';
 import { ISecurityGroup } from '../../core/connections/connections';
+import { isHostAddress } from '../../core/model/addresses';
 import { AdvertisedAddresses } from '../../core/model/advertised-addresses';
 import { shortDigest } from '../../core/model/digest';
 import { ValidationError } from '../../core/model/errors';
@@ -105,10 +105,10 @@ export class MachinePool implements IPlatform {
 
   public reserveFloatingAddress(group: string, address = ''): FloatingAddress {
     const taken = [...this.settings.machines.map((each) => each.address), ...this.floating.values()];
-    if (!isIPv4(address) || taken.includes(address)) {
+    if (!isHostAddress(address) || taken.includes(address)) {
       throw new ValidationError(
         this.platform,
-        `floatingAddress of ${group} must be an IPv4 address that no machine or other pair has, got "${describeValue(address)}": ` +
+        `floatingAddress of ${group} must be an IPv4 address for hosts that no machine or other pair has, got "${describeValue(address)}": ` +
           "name a free one of the machines' network, or leave it out",
       );
     }
