@@ -36,6 +36,7 @@ Runs instead, with one of these:
 
 --changed and --all skip what has passed on the same code. Run them again to resume, or to repeat what failed.
 
+  --shard N/COUNT  with --all: only one of COUNT parts of about equal time, e.g. 1/4, for several machines
   --fresh          skip nothing
   --list           only say which files would run, and about how long
   --write-times    write to test/seconds.json how long each file took that passed
@@ -87,6 +88,8 @@ function assertConsistent(options) {
     );
   if (options.fresh && !options.all && !options.changed)
     throw new Error('--fresh goes with --all or --changed: other runs skip nothing.');
+  if (options.shard !== undefined && !options.all)
+    throw new Error('--shard goes with --all: other runs are not split.');
   if (options.list && options.clean)
     throw new Error('--list and --clean exclude each other: use one of them.');
 }
@@ -97,6 +100,7 @@ const chosen = readArguments(
   {
     ...Object.fromEntries(FLAGS.map((name) => [name, { type: 'boolean' }])),
     only: { type: 'string', multiple: true },
+    shard: { type: 'string' },
   },
   assertConsistent,
   ['ref'],

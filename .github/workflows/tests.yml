@@ -22,8 +22,11 @@ jobs:
     runs-on: ubuntu-24.04
     # The forge ends any job after 360 minutes.
     timeout-minutes: 355
-    env:
-      ALL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # All tests take longer than one job may.
+        shard: ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["1/4", "2/4", "3/4", "4/4"]' || '["ci"]') }}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -49,10 +52,10 @@ jobs:
 
       # Root installs what is missing. sudo would drop the PATH with the programs above.
       - name: CI
-        if: env.ALL == 'false'
+        if: matrix.shard == 'ci'
         timeout-minutes: 40
         run: sudo env "PATH=$PATH" CI=true .ci/run
       - name: All tests
-        if: env.ALL == 'true'
+        if: matrix.shard != 'ci'
         timeout-minutes: 345
-        run: sudo env "PATH=$PATH" CI=true npm test -- --all
+        run: sudo env "PATH=$PATH" CI=true npm test -- --all --shard ${{ matrix.shard }}

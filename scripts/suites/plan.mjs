@@ -4,6 +4,7 @@ import { affectedBy } from './affected.mjs';
 import { testFiles } from './files.mjs';
 import { UsageError, changesSince } from './git.mjs';
 import { roughly, secondsFor } from './schedule.mjs';
+import { filesOfShard, parseShard } from './shards.mjs';
 
 /** @import { TestFile } from './files.mjs' */
 /** @import { Journal, Result } from './journal.mjs' */
@@ -13,6 +14,7 @@ import { roughly, secondsFor } from './schedule.mjs';
  * @property {boolean} [rest]
  * @property {boolean} [long]
  * @property {boolean} [all]
+ * @property {string} [shard]
  * @property {boolean} [changed]
  * @property {string} [ref]
  * @property {string[]} [only]
@@ -33,12 +35,15 @@ const CHECKS = ['script types', 'lint', 'unit'];
 /**
  * @param {Options} options
  * @returns {Selection}
- * @throws UsageError for a commit or a name that does not exist
+ * @throws UsageError for a commit, a name or a shard that does not exist
  */
-export function select({ unit, rest, long, all, changed, ref, only }) {
+export function select({ unit, rest, long, all, shard = '1/1', changed, ref, only }) {
   if (unit) return { checks: CHECKS, files: [] };
   const files = testFiles();
-  if (all) return { checks: CHECKS, files };
+  if (all) {
+    const chosen = parseShard(shard);
+    return { checks: chosen.number === 1 ? CHECKS : [], files: filesOfShard(files, chosen) };
+  }
   if (rest) return { checks: [], files: files.filter(({ suite }) => suite === 'ci') };
   if (long) return { checks: [], files: files.filter(({ suite }) => suite === 'scenario') };
   if (only !== undefined) return { checks: [], files: named(files, only) };

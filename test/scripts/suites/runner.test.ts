@@ -55,6 +55,15 @@ describe('npm test -- --all', () => {
     expect(checkout.takeStarted()).toEqual(['unit']);
     expect(checkout.test('--all', '--list').stdout).toMatch(/^Checks: script types, lint, unit/);
   });
+
+  it('gives the checks to the first shard, and each file to one', () => {
+    const [all = '', first = '', second = ''] = ['1/1', '1/2', '2/2'].map(
+      (shard) => checkout.test('--all', '--list', '--shard', shard).stdout,
+    );
+    const filesIn = (text: string) => text.match(/\S+\.test\.ts/g)?.sort();
+    expect(filesIn(first + second)).toEqual(filesIn(all));
+    expect([first, second].map((text) => text.startsWith('Checks:'))).toEqual([true, false]);
+  });
 });
 
 describe('npm test -- --changed', () => {
@@ -113,6 +122,8 @@ describe('npm test', () => {
     [['--changed', '--all'], '--all and --changed exclude each other'],
     [['--all', 'main'], 'There is no place for main'],
     [['--fresh'], '--fresh goes with --all or --changed'],
+    [['--shard', '1/4'], '--shard goes with --all'],
+    [['--all', '--shard', '5/4'], '--shard must be N/COUNT, with N from 1 to COUNT, got "5/4"'],
   ])('refuses %j', (options, sentence) => {
     const { status, stderr } = checkout.test(...options);
     expect(stderr).toContain(sentence);
