@@ -4,11 +4,13 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { REQUIRED_OBJECT } from '../core/model/option-kinds';
 import { assertKind, assertOptions } from '../core/model/options';
 import { describeValue } from '../core/model/unresolved';
-import { PoolMachine } from '../machine/agent/pool/request';
 import { PoolProvision } from '../machine/pool/machine-pool';
 import { parseLogin } from './agent/login';
 import { OPTIONS } from './options.generated';
 import { SshMachineOptions, SshPlatformProps } from './ssh-platform-props';
+
+/** A server with its address. */
+export type SshServer = PoolProvision['machines'][number];
 
 const EXAMPLE = 'ops@10.0.0.11';
 const MOST_MIB = 2 ** 26;
@@ -17,10 +19,7 @@ const MOST_MIB = 2 ** 26;
  * Gives each machine its address.
  * @throws ValidationError for no machine, a malformed one, and one that is named twice
  */
-export function machinesOf(
-  subject: ErrorSubject,
-  given: SshPlatformProps['machines'],
-): PoolProvision['machines'] {
+export function machinesOf(subject: ErrorSubject, given: SshPlatformProps['machines']): readonly SshServer[] {
   if (given.length === 0)
     throw new ValidationError(subject, `machines must name a server, got none: write e.g. ['${EXAMPLE}']`);
   const machines = given.map((each, index) =>
@@ -38,15 +37,11 @@ export function machinesOf(
 }
 
 /** Goes by the login's host too, since servers of different networks may have the same address. */
-export function isSameServer(one: PoolMachine, other: PoolMachine): boolean {
+export function isSameServer(one: SshServer, other: SshServer): boolean {
   return one.address === other.address && parseLogin(one.login)?.host === parseLogin(other.login)?.host;
 }
 
-function machineOf(
-  subject: ErrorSubject,
-  option: string,
-  machine: SshMachineOptions,
-): PoolProvision['machines'][number] {
+function machineOf(subject: ErrorSubject, option: string, machine: SshMachineOptions): SshServer {
   assertKind(
     subject,
     option,

@@ -16,13 +16,12 @@ import {
   IPlatform,
   RoleAddressRequest,
 } from '../core/platform';
-import { PoolMachine } from '../machine/agent/pool/request';
 import { MachinePool } from '../machine/pool/machine-pool';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { OpenPort, SshAccess, SshPreparation } from './agent/request';
 import { CarriedImages } from './carried-images';
 import { GroupFirewall } from './group-firewall';
-import { isSameServer, machinesOf } from './machines';
+import { isSameServer, machinesOf, SshServer } from './machines';
 import { OPTIONS } from './options.generated';
 import { SshPlatformProps } from './ssh-platform-props';
 
@@ -122,7 +121,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
   }
 
   /** Two platforms of a stack would claim a server at the same time, and see none of each other's ports. */
-  #assertOnlyPlatformOf(machines: readonly PoolMachine[]): void {
+  #assertOnlyPlatformOf(machines: readonly SshServer[]): void {
     for (const other of TerraformStack.of(this).node.findAll()) {
       if (other === this || !(#pool in other)) continue;
       const both = other.#pool.settings.machines.find((one) =>
