@@ -81,8 +81,17 @@ public final class Clients {
         return new ZooKeeper(servers, SESSION_MILLISECONDS, event -> {});
     }
 
-    private static ZooKeeper openPatiently(String servers) throws IOException {
-        return new ZooKeeper(servers, PATIENT_SESSION_MILLISECONDS, event -> {});
+    /** Tries each server once. A session begins with any of them, and fails its waiting requests if that one is down. */
+    private static ZooKeeper openPatiently(String servers) throws IOException, KeeperException, InterruptedException {
+        ZooKeeper session = new ZooKeeper(servers, PATIENT_SESSION_MILLISECONDS, event -> {});
+        for (int untried = servers.split(",").length - 1; ; untried--) {
+            try {
+                session.exists("/any", false);
+                return session;
+            } catch (KeeperException.ConnectionLossException problem) {
+                if (untried == 0) throw problem;
+            }
+        }
     }
 
     /** Asks for each node by its name, since a list of many children exceeds the limit of an answer. */
@@ -100,8 +109,8 @@ public final class Clients {
 
     private static void exchange(String servers) throws IOException {
         byte[] data = "there and back".getBytes(StandardCharsets.UTF_8);
-        ZooKeeper session = openPatiently(servers);
         try {
+            ZooKeeper session = openPatiently(servers);
             String path = session.create("/exchange-", data, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT_SEQUENTIAL);
             byte[] read = session.getData(path, false, null);
             session.delete(path, -1);
