@@ -66,6 +66,9 @@ describe('a ZooKeeper ensemble with the default limits', () => {
     const seconds = (Date.now() - began) / 1000;
     console.log(`repaired in ${seconds} s`);
     expect(seconds).toBeLessThan(READY_SECONDS);
+    // The member that starts last sets its data aside if the others serve by then.
+    for (const name of ensemble.names(...IDS))
+      await must('docker', 'exec', name, 'rm', '-rf', '/var/lib/zookeeper/set-aside');
     await eventually('the end of the session', 60, async () =>
       (await ensemble.ask(1, 'describe')).endsWith(' 6 znodes') ? true : undefined,
     );
