@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { rowsOf } from '../../bench/figures-page';
 import { ROOT } from '../docs/repository';
-import { boundedWaits, boundOf, WAIT_BOUNDS } from '../e2e/checker/wait-bounds';
+import { boundedWaits, boundOf, ELECTION_BOUND, WAIT_BOUNDS } from '../e2e/checker/wait-bounds';
 
 const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
 const FIGURES = read('docs/figures.md');
@@ -45,11 +45,12 @@ describe('the bounds of waits', () => {
     expect(cells.filter(({ held }) => !held)).toEqual([]);
   });
 
-  it("hold README's second for a killed leader", () => {
+  it("hold README's waits for a killed leader", () => {
     expect(read('README.md').replace(/\s+/g, ' ')).toContain(
-      'leader is killed, publishers wait about a second',
+      'leader is killed, publishers wait about a second on the other nodes. One that reconnects during the election [waits about 7 s]',
     );
-    expect(boundOf('quorum', 'kill leader')).toBeLessThanOrEqual(2);
+    expect(ELECTION_BOUND).toBeLessThanOrEqual(2);
+    expect(boundOf('quorum', 'kill leader')).toBeLessThanOrEqual(9);
   });
 
   it('name only faults that were measured', () => {
@@ -71,7 +72,7 @@ describe('the bounds of waits', () => {
       waits,
     }));
     expect(boundedWaits('quorum', ['publishers', 'idle'], { faults }).waits).toEqual({
-      'kill leader': { publishers: { atMost: 2 } },
+      'kill leader': { publishers: { atMost: 9 } },
       'kill all': { publishers: { atMost: 30 } },
     });
     expect(() => boundedWaits('new', [], { faults })).toThrow('new has no row in WAIT_BOUNDS');

@@ -5,6 +5,7 @@ import { anyOf, kill, killAll, pause, stop } from '../checker/host-faults';
 import { cutOff } from '../checker/network-cut';
 import { broken } from '../checker/report';
 import { run } from '../checker/run';
+import { boundOf, ELECTION_BOUND } from '../checker/wait-bounds';
 import { pinnedPublishers, programOf, siteOf } from '../support/broker';
 import { Deployment, Outputs } from '../support/deployment';
 import { brokersOf, LocalCluster } from '../support/local-cluster';
@@ -70,6 +71,29 @@ describe('quorum queues under the checker', () => {
     },
     CHECK_TIMEOUT_MILLISECONDS,
   );
+});
+
+describe('a quorum queue', () => {
+  it('serves every client again while its killed leader stays dead', async () => {
+    const bound = boundOf('quorum', 'kill leader');
+    const pinned = await pinnedPublishers(outputs, BROKERS, QUEUE);
+    const { faults, lost } = await run({
+      publishers: [{ group: 'publishers', site: siteOf(outputs), count: 4, routingKey: QUEUE }, ...pinned],
+      consumers: [{ group: 'consumers', site: siteOf(outputs), count: 3, queue: QUEUE }],
+      faults: [kill('kill leader', () => cluster.leader(QUEUE), [bound + 2, bound + 2])],
+      whole: async () => ((await cluster.isWhole(QUEUE)) ? true : undefined),
+      seconds: 0,
+      seed: 1,
+    });
+    const [killed] = faults;
+    console.log(`waits in ms without ${killed?.target}:`, killed?.waits);
+    const others = pinned.filter(({ pinnedTo }) => pinnedTo !== killed?.target);
+    expect(others).toHaveLength(2);
+    for (const { group } of others) expect(killed?.waits.get(group)).toBeLessThan(ELECTION_BOUND * 1000);
+    for (const group of ['publishers', 'consumers'])
+      expect(killed?.waits.get(group)).toBeLessThan(bound * 1000);
+    expect(lost).toBe(0);
+  });
 });
 
 describe('the checker', () => {

@@ -25,7 +25,8 @@ const VALKEY: WaitBounds = {
  * of its client. `test/checker/wait-bounds.test.ts` holds the bounds against the figures.
  */
 export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
-  quorum: { any: 30, faults: { 'kill leader': 2 } },
+  // A channel that opens during the election waits 7 s for the dead node.
+  quorum: { any: 30, faults: { 'kill leader': 9 } },
   federation: { any: 25 },
   shovel: { any: 20 },
   warren: { any: 25 },
@@ -65,6 +66,9 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   valkey: VALKEY,
   'valkey-wait': VALKEY,
 };
+
+/** Limits in seconds how long a publisher on another node waits when a quorum queue's leader is killed. */
+export const ELECTION_BOUND = 2;
 
 /** Finds the bound of a fault. @throws Error for an architecture without bounds */
 export function boundOf(architecture: string, fault: string): number {
