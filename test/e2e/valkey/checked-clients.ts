@@ -35,6 +35,8 @@ interface Connection {
   /** Sends commands in one pipeline. The library repeats a pipeline only as a whole. */
   readonly send: (commands: readonly string[][]) => Promise<readonly unknown[]>;
   readonly destroy: () => unknown;
+  /** Returns `host:port` of the sentinel that the client listens to now. */
+  readonly sentinel?: () => string | undefined;
 }
 
 /** Clients of a run of the checker. A message is an entry of a list, and a consumer reads the whole list once. */
@@ -70,10 +72,13 @@ export class ValkeyClients implements IClientMaker {
     };
     return {
       publish: async () => {
-        for (let attempt = 0; !state.stopped; attempt++) {
-          const connection = knowsSentinels ? viaSentinels(site, this.primaryName, attempt) : direct(site);
+        for (let first = 0; !state.stopped;) {
+          const connection = knowsSentinels ? viaSentinels(site, this.primaryName, first) : direct(site);
           // Leaves the failure to the confirm that does not come.
           await write(connection).catch(() => undefined);
+          // The library may have gone on to another sentinel than the first.
+          const last = site.endpoints.indexOf(connection.sentinel?.() ?? '');
+          first = ((last < 0 ? first : last) + 1) % site.endpoints.length;
           drop(connection);
           await sleep(RETRY_MILLISECONDS);
         }
@@ -137,9 +142,8 @@ function direct({ endpoints: [endpoint = ''], username, password }: Site): Conne
   };
 }
 
-/** Each attempt begins with another sentinel: one that is cut off with the old primary still names that. */
-function viaSentinels({ endpoints, username, password }: Site, name: string, attempt: number): Connection {
-  const first = attempt % endpoints.length;
+/** Begins with the sentinel at `first`. One that is cut off with the old primary still names that. */
+function viaSentinels({ endpoints, username, password }: Site, name: string, first: number): Connection {
   const options = { username, password, socket: { connectTimeout: ANSWER_MILLISECONDS } };
   const client = createSentinel({
     name,
@@ -155,6 +159,10 @@ function viaSentinels({ endpoints, username, password }: Site, name: string, att
       return pipeline.execAsPipeline();
     },
     destroy: () => client.destroy(),
+    sentinel: () => {
+      const node = client.getSentinelNode();
+      return node && `${node.host}:${node.port}`;
+    },
   };
 }
 
