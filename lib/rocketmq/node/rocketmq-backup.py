@@ -24,6 +24,7 @@ OWN = (
     "CID_RMQ_SYS_",
     "CID_DefaultHeartBeatSyncerTopic",
     "DefaultHeartBeatSyncerTopic",
+    "InnerConsumerGroup_",
     "cdktf-brokers-",
 )
 

@@ -122,6 +122,17 @@ def topics():
     for group in DECLARED['consumerGroups'] for kind in ('%RETRY%', '%DLQ%')]
   return list(dict((topic['name'], topic) for topic in of_groups + [PROBE] + DECLARED['topics']).values())
 
+def groups_of_brokers() -> list[dict[str, str]]:
+  """
+  Lists the consumer groups as which brokers read each other's messages, one for each broker's name and id.
+  A slave that acts for its master has another group record what consumers take. That group fetches an
+  unacknowledged message to deliver it again, and is refused for ever without its consumer group.
+  """
+  if CLUSTER['controllers'] or len(CLUSTER['groups']) == 1:
+    return []
+  return [{'name': f'InnerConsumerGroup_{group}_{broker_id}'}
+    for group in CLUSTER['groups'] for broker_id in range(len(remoting.members(group)))]
+
 def provide(address, inner, entries):
   """Returns whether a user has lost a right."""
   # A broker that was about to leave, alone or with its host, takes messages again.
@@ -138,7 +149,7 @@ def complete():
   entered = rocketmq_ledger.read(brokers)
   narrowed = any(side_by_side(lambda address: provide(address, inner, entered | entries), brokers))
   provide_all(topics(), wanted_topic, TOPICS, 'topicConfigTable', PROVIDE_TOPICS, 'topicConfigList')
-  groups = [PROXIES] + DECLARED['consumerGroups']
+  groups = [PROXIES] + groups_of_brokers() + DECLARED['consumerGroups']
   provide_all(groups, wanted_group, GROUPS, 'subscriptionGroupTable', PROVIDE_GROUPS, 'groupConfigList')
   left = list(ledger.left(entered, entries))
   for entry in left:

@@ -1,4 +1,6 @@
+import { MessageView, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { consumerOptionsOf } from '../../../examples/rocketmq/clients';
 import { eventually, must } from '../../../scripts/command';
 import type { RocketMqSettings } from '../apps/products';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
@@ -8,7 +10,7 @@ import { broken } from '../checker/report';
 import { clientsOf, cutPower, fillDisk, loseDisk } from '../rocketmq/checked';
 import { allServe, roleOf, sendTo, untilAllServe } from '../rocketmq/servers';
 import { expectNoLoss } from '../support/steady-traffic';
-import { loginOf, RocketMqAccess, rocketMqClient } from '../traffic/rocketmq';
+import { loginOf, RocketMqAccess, rocketMqClient, SILENT } from '../traffic/rocketmq';
 import { Traffic } from '../traffic/traffic';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
@@ -21,6 +23,8 @@ const SERVERS = ['name-server', 'broker-a', 'broker-b', 'proxy'];
 const SECOND = SERVERS.map((service) => `${PREFIX}-rocketmq-2-${service}`);
 /** More than four publishers get confirmed in the time that a copy takes. */
 const MESSAGES_OF_A_DISK = 20;
+/** Every fault stops the one group of the publishers. So only the seconds between faults are sure to confirm. */
+const LEAST_CONFIRMED = 100;
 const deployment = new Deployment<RocketMqSettings>(
   { prefix: PREFIX, subnet: '172.30.93.0/24', hosts: 2, replication: 'async', readyTimeoutSeconds: 600 },
   'rocketmq',
@@ -60,6 +64,27 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
+  it('delivers a message again that a consumer took from the slave of a dead master, and never acknowledged', async () => {
+    const dead = broker(2, 'broker-b');
+    expect(await sendTo(dead, 'orders')).toMatchObject({ code: 0 });
+    await must('docker', 'stop', '--time=60', dead);
+    const options = consumerOptionsOf(loginOf(access), 'orders', 'orders');
+    const consumer = new SimpleConsumer({ ...options, logger: SILENT });
+    const take = (what: string): Promise<MessageView> =>
+      eventually(what, 120, async () => (await consumer.receive(1, 10_000))[0]);
+    try {
+      await consumer.startup();
+      const first = await take('the slave hands the message out');
+      const second = await take('the message comes again');
+      await consumer.ack(second);
+      expect([first.deliveryAttempt, second.deliveryAttempt]).toEqual([1, 2]);
+    } finally {
+      await consumer.shutdown();
+      await must('docker', 'start', dead);
+      await untilAllServe(BROKERS, 180);
+    }
+  }, 480_000);
+
   it('takes messages without one of them, and hands out those of its master from the slave', async () => {
     let lost = (): void => undefined;
     const traffic = await Traffic.start(
@@ -92,7 +117,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
         },
       });
       expect(broken(outcome)).toEqual([]);
-      expect(outcome.findings.confirmed).toBeGreaterThan(1000);
+      expect(outcome.findings.confirmed).toBeGreaterThan(LEAST_CONFIRMED);
     },
     CHECK_TIMEOUT_MILLISECONDS + 600_000,
   );
@@ -133,7 +158,7 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
         promises: { lost: { atMost: 0 }, unhealed: { atMost: 0 } },
       });
       expect(broken(outcome)).toEqual([]);
-      expect(outcome.findings.confirmed).toBeGreaterThan(1000);
+      expect(outcome.findings.confirmed).toBeGreaterThan(LEAST_CONFIRMED);
     },
     CHECK_TIMEOUT_MILLISECONDS + 600_000,
   );
