@@ -1,4 +1,4 @@
-import { MessageView, SimpleConsumer } from 'rocketmq-client-nodejs';
+import { SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { consumerOptionsOf } from '../../../examples/rocketmq/clients';
 import { eventually, must } from '../../../scripts/command';
@@ -25,6 +25,8 @@ const SECOND = SERVERS.map((service) => `${PREFIX}-rocketmq-2-${service}`);
 const MESSAGES_OF_A_DISK = 20;
 /** Every fault stops the one group of the publishers. So only the seconds between faults are sure to confirm. */
 const LEAST_CONFIRMED = 100;
+/** The most messages that a consumer takes at once. */
+const BATCH = 32;
 const deployment = new Deployment<RocketMqSettings>(
   { prefix: PREFIX, subnet: '172.30.93.0/24', hosts: 2, replication: 'async', readyTimeoutSeconds: 600 },
   'rocketmq',
@@ -64,26 +66,45 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     expect((await deployment.plan()).output).toContain('No changes.');
   });
 
-  it('delivers a message again that a consumer took from the slave of a dead master, and never acknowledged', async () => {
-    const dead = broker(2, 'broker-b');
-    expect(await sendTo(dead, 'orders')).toMatchObject({ code: 0 });
-    await must('docker', 'stop', '--time=60', dead);
-    const options = consumerOptionsOf(loginOf(access), 'orders', 'orders');
-    const consumer = new SimpleConsumer({ ...options, logger: SILENT });
-    const take = (what: string): Promise<MessageView> =>
-      eventually(what, 120, async () => (await consumer.receive(1, 10_000))[0]);
-    try {
-      await consumer.startup();
-      const first = await take('the slave hands the message out');
-      const second = await take('the message comes again');
-      await consumer.ack(second);
-      expect([first.deliveryAttempt, second.deliveryAttempt]).toEqual([1, 2]);
-    } finally {
-      await consumer.shutdown();
-      await must('docker', 'start', dead);
-      await untilAllServe(BROKERS, 180);
-    }
-  }, 480_000);
+  it.for([
+    ['its master', undefined],
+    ['its slave', broker(1, 'broker-a')],
+  ] as const)(
+    'lets the other group redeliver, by %s, what a consumer took from a slave and never acknowledged',
+    { timeout: 600_000 },
+    async ([, next]) => {
+      const dead = broker(2, 'broker-b');
+      const answers = await Promise.all(Array.from({ length: BATCH }, () => sendTo(dead, 'orders')));
+      expect(answers.filter(({ code }) => code !== 0)).toEqual([]);
+      await must('docker', 'stop', '--time=60', dead);
+      const options = consumerOptionsOf(loginOf(access), 'orders', 'orders');
+      const consumer = new SimpleConsumer({ ...options, logger: SILENT });
+      /** Receives until it has `count` messages. Acknowledges those that come again. */
+      const take = async (count: number, seconds: number, ids = new Set<string>()): Promise<Set<string>> =>
+        eventually(`${count} messages come`, seconds, async () => {
+          for (const message of await consumer.receive(BATCH, next === undefined ? 10_000 : 50_000)) {
+            ids.add(message.messageId);
+            if (message.deliveryAttempt !== 1) await consumer.ack(message);
+          }
+          return ids.size >= count ? ids : undefined;
+        });
+      try {
+        await consumer.startup();
+        const taken = await take(BATCH, 120);
+        if (next !== undefined) {
+          await must('docker', 'start', dead);
+          await untilAllServe([dead], 180);
+          await must('docker', 'stop', '--time=60', next);
+        }
+        // A slave without free threads would need 3 s for every two messages.
+        expect(await take(BATCH, 20, await take(1, 120))).toEqual(taken);
+      } finally {
+        await consumer.shutdown();
+        await must('docker', 'start', ...BROKERS);
+        await untilAllServe(BROKERS, 180);
+      }
+    },
+  );
 
   it('takes messages without one of them, and hands out those of its master from the slave', async () => {
     let lost = (): void => undefined;
