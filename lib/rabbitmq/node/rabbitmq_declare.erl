@@ -108,13 +108,23 @@ import(Definitions, Nodes) ->
   set_target_size(Least),
   Deadline = erlang:monotonic_time(second) + 120,
   retry(Deadline, fun() -> [too_few || not rabbit_nodes:reached_target_cluster_size()] end),
-  Imported = try rabbit_definitions:import_parsed(Definitions) catch _:Why -> Why end,
+  Imported = try import_shovels_last(Definitions) catch _:Why -> Why end,
   Reached = rabbit_nodes:reached_target_cluster_size(),
   set_target_size(length(Nodes)),
   case Imported of
     ok when Reached -> ok;
     ok -> fail(1, "queues are left out while fewer than ~b nodes run", [Least]);
     _ -> fail(1, "~ts", [reason(Imported)])
+  end.
+
+%% A broker imports parameters before queues. A shovel would make its queues first, with the default type.
+-spec import_shovels_last(rabbitmq_items:definitions()) -> term().
+import_shovels_last(Definitions) ->
+  {Shovels, Others} = lists:partition(fun(#{<<"component">> := Component}) -> Component =:= <<"shovel">> end,
+    maps:get(<<"parameters">>, Definitions, [])),
+  case rabbit_definitions:import_parsed(Definitions#{<<"parameters">> => Others}) of
+    ok when Shovels =/= [] -> rabbit_definitions:import_parsed(#{<<"parameters">> => Shovels});
+    Result -> Result
   end.
 
 -spec set_target_size(pos_integer()) -> ok.
