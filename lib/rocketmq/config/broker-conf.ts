@@ -164,7 +164,7 @@ function replication({ replication: how, directory, given = [] }: BrokerConfig):
     brokerRole: id === 0 ? master : 'SLAVE',
     totalReplicas: copies,
     inSyncReplicas: acknowledging,
-    ...(copies > 1 ? { ...acting(slaveActingMaster, given), ...copying() } : {}),
+    ...(copies > 1 ? { ...acting(slaveActingMaster), ...copying() } : {}),
   };
 }
 
@@ -172,14 +172,8 @@ function replication({ replication: how, directory, given = [] }: BrokerConfig):
  * Sets whether a slave delivers delayed messages and records deliveries while its master is gone.
  * Other groups store the slave's writes meanwhile. A returning master learns from it what was consumed.
  */
-function acting(slaveActingMaster: boolean, given: readonly GivenProperty[]): Properties {
-  return {
-    enableSlaveActingMaster: slaveActingMaster,
-    enableRemoteEscape: slaveActingMaster,
-    // A slave that redelivers another group's message holds one of these threads until a second one gets the answer.
-    // With the default of one a core, a few such messages stall its registration for minutes.
-    ...(slaveActingMaster ? unlessSet(given, { clientCallbackExecutorThreads: 128 }) : {}),
-  };
+function acting(slaveActingMaster: boolean): Properties {
+  return { enableSlaveActingMaster: slaveActingMaster, enableRemoteEscape: slaveActingMaster };
 }
 
 /** Makes a slave's log end with a whole message, so that it can refill a master's empty disk. */

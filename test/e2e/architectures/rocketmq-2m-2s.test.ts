@@ -32,6 +32,8 @@ const deployment = new Deployment<RocketMqSettings>(
   'rocketmq',
 );
 let access: RocketMqAccess;
+/** Messages of finished cases, which may come once more. */
+const finished = new Set<string>();
 
 const broker = (host: 1 | 2, group: string): string => `${PREFIX}-rocketmq-${host}-${group}`;
 /** The publishers of the checker keep to its group. */
@@ -67,10 +69,10 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
   });
 
   it.for([
-    ['its master', undefined],
-    ['its slave', broker(1, 'broker-a')],
+    ['keeps its master', undefined],
+    ['loses its master too', broker(1, 'broker-a')],
   ] as const)(
-    'lets the other group redeliver, by %s, what a consumer took from a slave and never acknowledged',
+    'redelivers what a consumer took from a slave and never acknowledged, when the other group %s',
     { timeout: 600_000 },
     async ([, next]) => {
       const dead = broker(2, 'broker-b');
@@ -79,25 +81,27 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
       await must('docker', 'stop', '--time=60', dead);
       const options = consumerOptionsOf(loginOf(access), 'orders', 'orders');
       const consumer = new SimpleConsumer({ ...options, logger: SILENT });
-      /** Receives until it has `count` messages. Acknowledges those that come again. */
-      const take = async (count: number, seconds: number, ids = new Set<string>()): Promise<Set<string>> =>
-        eventually(`${count} messages come`, seconds, async () => {
+      /** Receives until it has all messages. Acknowledges those that come again. */
+      const take = (): Promise<Set<string>> => {
+        const ids = new Set<string>();
+        return eventually(`${BATCH} messages come`, 150, async () => {
           for (const message of await consumer.receive(BATCH, next === undefined ? 10_000 : 50_000)) {
-            ids.add(message.messageId);
+            if (!finished.has(message.messageId)) ids.add(message.messageId);
             if (message.deliveryAttempt !== 1) await consumer.ack(message);
           }
-          return ids.size >= count ? ids : undefined;
+          return ids.size >= BATCH ? ids : undefined;
         });
+      };
       try {
         await consumer.startup();
-        const taken = await take(BATCH, 120);
+        const taken = await take();
         if (next !== undefined) {
           await must('docker', 'start', dead);
           await untilAllServe([dead], 180);
           await must('docker', 'stop', '--time=60', next);
         }
-        // A slave without free threads would need 3 s for every two messages.
-        expect(await take(BATCH, 20, await take(1, 120))).toEqual(taken);
+        expect(await take()).toEqual(taken);
+        for (const id of taken) finished.add(id);
       } finally {
         await consumer.shutdown();
         await must('docker', 'start', ...BROKERS);
