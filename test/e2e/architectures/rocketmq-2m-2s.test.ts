@@ -197,8 +197,9 @@ describe('a RocketMQ cluster with fixed masters on two hosts', () => {
     deployment.change({ groups: 1 });
     const refused = await deployment.apply();
     expect(refused.code).not.toBe(0);
+    // Messages whose acknowledgement was lost in an earlier fault may wait for a retry besides.
     expect(refused.output.replace(/[\s│]+/g, ' ')).toMatch(
-      /cannot do without .*: broker-b takes no more messages, and has \d+ of topic orders for consumer group orders: consume them/,
+      /cannot do without .*: broker-b takes no more messages, and has (?:[^:]*, )?\d+ of topic orders for consumer group orders: consume them/,
     );
     await traffic.goesOn();
     consume();
