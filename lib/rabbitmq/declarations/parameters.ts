@@ -12,11 +12,16 @@ import { globalParameterDefinition } from './global-parameter';
 import { patternMatches } from './pattern';
 import { ShovelledQueue } from './shovel-wait';
 
+interface ImportedParameter {
+  readonly parameter: ParameterDefinition;
+  /** Is empty for all but a shovel. */
+  readonly queues: readonly ShovelledQueue[];
+}
+
 /** Collects global parameters, the runtime parameters of imported files, and the secrets within both. */
 export class Parameters {
   private readonly globals = new Map<string, GlobalParameterDefinition>();
-  private readonly imported = new Map<string, ParameterDefinition>();
-  private readonly shovelled = new Map<ParameterDefinition, readonly ShovelledQueue[]>();
+  private readonly imported = new Map<string, ImportedParameter>();
   private readonly named: NamedSecret[] = [];
 
   public constructor(private readonly subjectOf: (kind: string, name: string) => string) {}
@@ -38,8 +43,7 @@ export class Parameters {
     secrets: readonly NamedSecret[],
     queues: readonly ShovelledQueue[] = [],
   ): void {
-    this.addTo(this.imported, parameter);
-    this.shovelled.set(parameter, queues);
+    this.addTo(this.imported, parameter, { parameter, queues });
     this.named.push(...secrets);
   }
 
@@ -49,7 +53,7 @@ export class Parameters {
     const pattern = definition['federation-upstream-pattern'];
     const matches = (name: string): boolean =>
       typeof pattern === 'string' && !isUnresolved(pattern) && patternMatches(pattern, name);
-    return [...this.imported.values()]
+    return this.list()
       .filter((parameter) => parameter.vhost === vhost)
       .some(({ component, name }) =>
         component === 'federation-upstream'
@@ -60,7 +64,7 @@ export class Parameters {
 
   /** Lists the runtime parameters of imported files. */
   public list(): readonly ParameterDefinition[] {
-    return [...this.imported.values()];
+    return [...this.imported.values()].map(({ parameter }) => parameter);
   }
 
   public secrets(): readonly NamedSecret[] {
@@ -78,20 +82,18 @@ export class Parameters {
     waitFor: (queue: ShovelledQueue) => object,
   ): Pick<DefinitionsDocument, 'parameters' | 'global_parameters'> {
     const all = new Map<string, ParameterDefinition>();
-    for (const [id, parameter] of this.imported) {
-      const queues = this.shovelled.get(parameter) ?? [];
+    for (const [id, { parameter, queues }] of this.imported) {
       const value = queues.reduce((its, queue) => Object.assign({}, its, waitFor(queue)), parameter.value);
       all.set(id, { ...parameter, value });
     }
-    for (const link of links) this.addTo(all, link);
+    for (const link of links) this.addTo(all, link, link);
     return {
       ...(all.size === 0 ? {} : { parameters: [...all.values()] }),
       ...(this.globals.size === 0 ? {} : { global_parameters: [...this.globals.values()] }),
     };
   }
 
-  private addTo(parameters: Map<string, ParameterDefinition>, parameter: ParameterDefinition): void {
-    const { vhost, component, name } = parameter;
-    add(this.subjectOf(component, name), parameters, key(vhost, component, name), parameter);
+  private addTo<T>(items: Map<string, T>, { vhost, component, name }: ParameterDefinition, item: T): void {
+    add(this.subjectOf(component, name), items, key(vhost, component, name), item);
   }
 }

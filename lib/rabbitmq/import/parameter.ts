@@ -1,5 +1,4 @@
 /** Imports runtime parameters and global parameters. */
-import { unescape } from 'node:querystring';
 import { ValidationError } from '../../core/model/errors';
 import { OBJECT } from '../../core/model/option-kinds';
 import { JsonValue, ParameterValue } from '../config/definitions';
@@ -8,10 +7,10 @@ import { BROKER_PARAMETERS } from '../declarations/global-parameter';
 import { isReadable } from '../declarations/pattern';
 import { OPERATOR_POLICY, operatorPolicies } from '../declarations/policy-entries';
 import { ShovelledQueue } from '../declarations/shovel-wait';
-import { DEFAULT_VHOST } from '../declarations/vhost';
 import { RabbitMqPlugin } from '../plugins';
 import { filtered, Table, tableOf, textOf } from './fields';
 import { Item } from './item';
+import { ownUri } from './own-uri';
 import { availableKeys } from './policy';
 
 type Plugins = readonly [plugin: RabbitMqPlugin, pages: RabbitMqPlugin];
@@ -23,10 +22,7 @@ const PLUGINS: ReadonlyMap<string, Plugins> = new Map([
   ['federation-upstream-set', FEDERATION],
 ]);
 
-/** Matches a URI of the broker's own host, with its user. Without a user it logs in as `guest`. */
-const LOCAL_URI = /"amqps?:\/\/(?:([^:@"/]+)(?::[^@"]*)?@)?(?:localhost|127\.0\.0\.1)[:/?"]/g;
-/** Captures the vhost of a URI that names no host, or the broker's own. */
-const OWN_VHOST = /^amqps?:\/\/(?:[^/]*@)?(?:localhost|127\.0\.0\.1)?(?::\d+)?(?:\/([^?]*))?(?:\?|$)/;
+const URI = /(?<=")amqps?:[^"]*/g;
 const FILE_IN_URI = /[?&](?:cacertfile|certfile|keyfile)=([^&"]+)/g;
 
 export function importParameter(item: Item): void {
@@ -77,11 +73,9 @@ function ownQueuesOf({ entry, builder }: Item): readonly ShovelledQueue[] {
   return (['src', 'dest'] as const).flatMap((side) => {
     const name = value[`${side}-queue`];
     const [uri] = [value[`${side}-uri`]].flat();
-    const found = typeof uri === 'string' ? OWN_VHOST.exec(uri) : null;
+    const vhost = ownUri(uri)?.vhost;
     const makesIt = `${side}-queue-args` in value && !builder.host().version.predeclaredShovels;
-    if (typeof name !== 'string' || found === null || makesIt) return [];
-    const [, vhost = ''] = found;
-    return [{ side, name, vhost: vhost === '' ? DEFAULT_VHOST : unescape(vhost) }];
+    return typeof name !== 'string' || vhost === undefined || makesIt ? [] : [{ side, name, vhost }];
   });
 }
 
@@ -100,7 +94,7 @@ function withoutMirroring(item: Item, value: JsonValue): JsonValue {
 /** Warns of logins and files that a link had on its former brokers. Quotes no URI, which has a password. */
 function warnOfUris({ entry, label, builder, report }: Item): void {
   const text = JSON.stringify(entry['value']);
-  const users = [...text.matchAll(LOCAL_URI)].map(([, user = 'guest']) => user);
+  const users = [...text.matchAll(URI)].flatMap(([uri]) => ownUri(uri)?.user ?? []);
   for (const user of new Set(users)) {
     if (builder.users.has(user)) continue;
     report.warnings.push(

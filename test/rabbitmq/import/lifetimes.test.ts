@@ -248,6 +248,17 @@ describe('the export of a live broker passes', () => {
     expect(warnings).not.toContain('hunter2');
   });
 
+  it.each([
+    ['amqp://localhost:5672', ['guest']],
+    ['amqp://me%40shop:hunter2@127.0.0.1/%2F', ['me@shop']],
+    ['amqp://me:hunter2@/%2F', []],
+    ['amqp://me:hunter2@localhost.example.com', []],
+  ])('with an upstream at %s, and tells that it logs in here as %j', (uri, users) => {
+    const parameters = [{ name: 'u', component: 'federation-upstream', value: { uri: [uri] } }];
+    const { warnings } = imported({ parameters });
+    expect(warnings.match(/(?<=logs in here as ")[^"]*/g) ?? []).toEqual(users);
+  });
+
   it('of one vhost, and tells of its name and its default type', () => {
     const metadata = { default_queue_type: 'quorum' };
     const { warnings, leftOut } = imported({ original_vhost_name: 'shop', metadata, queues: [] });
