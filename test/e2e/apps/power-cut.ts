@@ -14,7 +14,9 @@ export interface PowerCutSettings extends ContractSettings {
 export async function declare(app: App, settings: PowerCutSettings): Promise<void> {
   const { ROW } = await RECOVERY_ROWS[settings.product]();
   const { flushed } = settings;
-  declareRow(app, settings, { declare: (stack, wanted) => ROW.declare(stack, { ...wanted, flushed }) });
+  declareRow(app, settings, {
+    declare: (stack, wanted) => ROW.declare(stack, { ...wanted, flushed, confirmsAlone: true }),
+  });
   const volumes = app.node.findAll().filter((each) => each instanceof Volume);
   for (const [index, volume] of volumes.entries())
     volume.driverOpts = { type: 'ext4', device: settings.devices[index] ?? 'none', o: 'noinit_itable' };

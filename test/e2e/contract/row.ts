@@ -24,6 +24,8 @@ export interface Wanted {
   readonly tls?: ServerTlsOptions;
   /** Whether each message of `orders` is flushed before it is acknowledged. @default the product's way */
   readonly flushed?: boolean;
+  /** Whether a new master may confirm before a copy has found it, where that is the product's way. @default false */
+  readonly confirmsAlone?: boolean;
 }
 
 /** Says where a client connects, and as whom. */

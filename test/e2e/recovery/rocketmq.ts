@@ -6,7 +6,7 @@ import { RecoveryRow } from './row';
 export const ROW: RecoveryRow = {
   ...CONTRACT,
   value: 10_000,
-  declare: (stack, { common, users, value, flushed = false }) => {
+  declare: (stack, { common, users, value, flushed = false, confirmsAlone = false }) => {
     const product = new RocketMqCluster(stack, 'rocketmq', {
       ...common,
       hosts: 3,
@@ -14,8 +14,7 @@ export const ROW: RecoveryRow = {
       copies: 3,
       brokerProperties: {
         registerNameServerPeriod: value,
-        // A new master would confirm alone until a copy has found it.
-        minInSyncReplicas: 2,
+        minInSyncReplicas: confirmsAlone ? undefined : 2,
         flushDiskType: flushed ? 'SYNC_FLUSH' : undefined,
       },
     });
