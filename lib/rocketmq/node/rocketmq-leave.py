@@ -24,7 +24,7 @@ TAKEN, TAKEN_PATIENCE = 'messages that consumers have taken and may give back', 
 # A broker redelivers a message some seconds after dropping its record.
 SETTLED = 30
 
-def timed_in(address: str) -> dict[str, int]:
+def timed_in(address: str, settings: list[bytes]) -> dict[str, int]:
   """
   Counts the messages that a broker's timer holds, by kind.
   The timer's counts by topic stay too high or too low after a kill. So they only name what its wheel holds.
@@ -38,10 +38,9 @@ def timed_in(address: str) -> dict[str, int]:
   if held > 0:
     return counts or {'that are delayed or unacknowledged': held}
   # A timer in RocksDB leaves the wheel empty.
-  _, settings = remoting.ask(address, SETTINGS, signed=True, seconds=30)
-  return {} if b'timerRocksDBEnable=false' in settings.splitlines() else counts
+  return {} if b'timerRocksDBEnable=false' in settings else counts
 
-def left_in(address):
+def left_in(address, settings):
   """Counts the messages that consumers have yet to get from a broker, by kind."""
   def ask(kind, topic, queue):
     return int(remoting.told(address, kind, {'topic': topic, 'queueId': queue}, signed=True)['offset'])
@@ -58,15 +57,19 @@ def left_in(address):
       left['of topic %s, which nobody consumes' % topic] = sum(behind(topic, queue, 0) for queue in range(its['readQueueNums']))
   left['that wait for a retry or a delay'] = sum(
     behind(WAITING, int(level) - 1, next_one) for level, next_one in remoting.told(address, LEVELS, signed=True).get('offsetTable', {}).items())
-  left.update(timed_in(address))
+  left.update(timed_in(address, settings))
   return dict((what, count) for what, count in left.items() if count > 0)
 
 def empty(group):
   master = remoting.master_of(group)
+  settings = remoting.ask(master, SETTINGS, signed=True, seconds=30)[1].splitlines()
+  if b'popConsumerKVServiceEnable=true' in settings:
+    raise Trouble(f'{group} cannot count unacknowledged messages with popConsumerKVServiceEnable: deploy the former '
+      'groups without it, keep popConsumerKVServiceInit, wait out the longest invisible time, and lower groups then', STAYS)
   remoting.configure(master, 'brokerPermission=4')
   left, since = None, time.monotonic()
   while True:
-    now = left_in(master)
+    now = left_in(master, settings)
     if now != left:
       left, since = now, time.monotonic()
     if not left and time.monotonic() - since > SETTLED:

@@ -54,6 +54,18 @@ async function miscount(timingCount: Record<string, { count: number }>): Promise
   await untilAllServe([BROKER], 180);
 }
 
+it('a group whose broker cannot count unacknowledged messages stays, and goes on taking messages', async () => {
+  const keepInRocksDb = (on: boolean): Promise<unknown> =>
+    request(BROKER, 25, {}, `popConsumerKVServiceEnable=${String(on)}`);
+  await keepInRocksDb(true);
+  const { code, output } = await leave();
+  const [, settings] = await request(BROKER, 26, {});
+  await keepInRocksDb(false);
+  expect(code).toBe(3);
+  expect(output).toContain('broker-a cannot count unacknowledged messages with popConsumerKVServiceEnable');
+  expect(settings).toContain('brokerPermission=6');
+});
+
 it('an empty group may go, although its timer still counts messages', async () => {
   await miscount({ gone: { count: 2 } });
   const [, counted] = await request(BROKER, 61, {});
