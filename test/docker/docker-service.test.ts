@@ -82,7 +82,13 @@ describe('a service that is asked whether it serves', () => {
     expect(await serviceOn(engine).ready({ without: [] })).toBe('is starting');
   });
 
-  it('says what its script says once they are', async () => {
+  it('says that it is starting if its container was made only after the question', async () => {
+    const stderr = 'Error response from daemon: No such container: app-1\n';
+    const engine = running((line) => (line.startsWith('exec app-1 ready') ? { code: 1, stderr } : undefined));
+    expect(await serviceOn(engine).ready({ without: [] })).toBe('is starting');
+  });
+
+  it('says what its script says once its files are in place', async () => {
     const engine = running((line) =>
       line.startsWith('exec app-1 ready') ? { code: 1, stderr: 'too early\n' } : undefined,
     );

@@ -191,6 +191,8 @@ export abstract class ContainerService implements IServiceControl {
     if (answer.code === 0) return undefined;
     const down = await this.downReason();
     if (down !== undefined) return down;
+    // A unit is active a moment before it has made its container.
+    if (answer.stderr.includes(`No such container: ${this.container}`)) return 'is starting';
     // The scripts may be in place before the files that they read.
     return (await this.isStarted()) ? lastLine(answer.stderr) : 'is starting';
   }
