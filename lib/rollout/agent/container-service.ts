@@ -1,14 +1,9 @@
 import { defined } from '../../core/model/options';
-import {
-  NODE_PAIR_PATH,
-  SCRIPTS_DIRECTORY,
-  SECRETS_DIRECTORY,
-  ServiceCommand,
-} from '../../core/model/service';
-import { MANIFEST_PATH } from '../../core/node/bundle';
+import { NODE_PAIR_PATH, SCRIPTS_DIRECTORY, ServiceCommand } from '../../core/model/service';
 import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '../rules/control';
 import { changeIn, COMPARE, Difference, differenceIn, digestOfText, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
+import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
 import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from './engine';
 import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
 import { ServiceStatus } from './service-status';
@@ -27,7 +22,6 @@ const MAY_STOP_ANSWERS: Readonly<Record<number, 'not-yet' | 'unknown'>> = {
   124: 'unknown',
 };
 
-const MARKER = '@@secret';
 /** Exists once the entry point has put the first files in place. */
 const STARTED = '/run/brokers/started';
 /** Waits 2 s for `STARTED` inside the container, which is cheaper than polling through the engine. */
@@ -46,6 +40,8 @@ export abstract class ContainerService implements IServiceControl {
   protected readonly copies: readonly Copy[];
   /** Whether the image changes. The running software cannot check files for another image. */
   protected imageDiffers = false;
+  /** State and start time of a container that awaits a full stop, as `inspect` found them. */
+  private beforeFullStop: string | undefined;
 
   /** @param ofPlatform scripts that the platform adds to those of the service */
   protected constructor(
@@ -55,21 +51,9 @@ export abstract class ContainerService implements IServiceControl {
     ofPlatform: readonly Copy[] = [],
   ) {
     this.name = declared.name;
-    this.delivered = declared.files.map(({ deliveredTo: to, text }) => ({ to, text, mode: 0o644 }));
-    this.scripts = [
-      ...declared.scripts.map(({ name, text }) => ({
-        to: `${SCRIPTS_DIRECTORY}/${name}`,
-        text,
-        mode: 0o755,
-      })),
-      ...ofPlatform,
-    ];
-    this.secrets = declared.secrets.map((secret) => ({
-      ...secret,
-      to: `${SECRETS_DIRECTORY}/${secret.name}`,
-      text: secret.value,
-      mode: 0o400,
-    }));
+    this.delivered = fileCopies(declared);
+    this.scripts = [...scriptCopies(declared), ...ofPlatform];
+    this.secrets = secretCopies(declared);
     this.copies = [...this.scripts, ...this.delivered, ...this.secrets];
   }
 
@@ -83,8 +67,25 @@ export abstract class ContainerService implements IServiceControl {
     const command = stagedCheck(this.declared.operations, name);
     if (command === undefined) return '';
     const staged = this.copies.map((copy) => ({ ...copy, to: STAGED + copy.to }));
-    await copyInto(this.engine, this.container, staged);
-    return this.requireAnswer(command, this.limit(name));
+    return this.unlessEnded(async () => {
+      await copyInto(this.engine, this.container, staged);
+      return this.requireAnswer(command, this.limit(name));
+    });
+  }
+
+  /**
+   * Runs `check`. Passes if the container awaits a full stop and ends meanwhile, as one that was down would.
+   * Software can crash on peers that have changed already, such as a Kafka broker on controllers with TLS.
+   */
+  public async unlessEnded(check: () => Promise<string>): Promise<string> {
+    try {
+      return await check();
+    } catch (error) {
+      if (!(error instanceof AgentError) || this.beforeFullStop === undefined) throw error;
+      const now = await this.engine.runOf(this.container);
+      if (now === this.beforeFullStop && now.startsWith('running ')) throw error;
+      return `container ${this.container} has ended during a check, and is replaced without it`;
+    }
   }
 
   public async put(): Promise<readonly PutChange[]> {
@@ -295,6 +296,7 @@ export abstract class ContainerService implements IServiceControl {
       .map(({ name }) => name);
     if (found.hasNodePair !== this.declared.files.some(({ path }) => path === NODE_PAIR_PATH))
       fullStop.push('tls.betweenNodes');
+    this.beforeFullStop = fullStop.length > 0 ? await this.engine.runOf(this.container) : undefined;
     return {
       presence: 'running',
       settings,
@@ -345,14 +347,7 @@ export abstract class ContainerService implements IServiceControl {
    */
   private async putQuietly(found: Difference): Promise<Difference> {
     const { paths } = found;
-    const manifest = this.declared.files.find(({ path }) => path === MANIFEST_PATH)?.text ?? '';
-    const traits = new Set(manifest.split('\n'));
-    const quiet = this.declared.files.flatMap(({ path, deliveredTo, text }) => {
-      // Only `install-files` fills in secrets, and sets other owners and modes.
-      const asItIs = traits.has(`0644 root none ${path}`) && !text.includes(MARKER);
-      if (!asItIs || !paths.has(deliveredTo)) return [];
-      return [path, deliveredTo].map((to) => ({ to, text, mode: 0o644 }));
-    });
+    const quiet = quietCopies(this.declared, paths);
     const scripts = this.scripts.filter(({ to }) => paths.has(to));
     const copies = [...scripts, ...quiet];
     const { remember } = this.declared.operations;

@@ -135,6 +135,11 @@ export abstract class Engine {
     throw new AgentError(`the Docker engine does not answer: ${engineReason(again.stderr)}`);
   }
 
+  /** Returns the state and the start time of `container`, which differ once it has ended. */
+  public async runOf(container: string): Promise<string> {
+    return (await this.inspect(container, '{{.State.Status}} {{.State.StartedAt}}')) ?? 'gone';
+  }
+
   /**
    * Whether the engine has a container of this name, running or not.
    * @throws AgentError when the engine does not answer

@@ -31,7 +31,7 @@ export function groupControlOf(
     const { checkCommand, commandService, limitSeconds } = group;
     const own = hosts.find(({ name }) => name === host)?.services.find(({ name }) => name === commandService);
     if (checkCommand === undefined || own === undefined) return '';
-    return own.requireAnswer(checkCommand, limitSeconds?.check ?? ASK_SECONDS);
+    return own.unlessEnded(() => own.requireAnswer(checkCommand, limitSeconds?.check ?? ASK_SECONDS));
   };
   return {
     commandService: group.commandService,
