@@ -40,7 +40,7 @@ export abstract class ContainerService implements IServiceControl {
   protected readonly copies: readonly Copy[];
   /** Whether the image changes. The running software cannot check files for another image. */
   protected imageDiffers = false;
-  /** State and start time of a container that awaits a full stop, as `inspect` found them. */
+  /** Start time of a container that awaits a full stop, as `inspect` found it. */
   private beforeFullStop: string | undefined;
 
   /** @param ofPlatform scripts that the platform adds to those of the service */
@@ -82,8 +82,9 @@ export abstract class ContainerService implements IServiceControl {
       return await check();
     } catch (error) {
       if (!(error instanceof AgentError) || this.beforeFullStop === undefined) throw error;
-      const now = await this.engine.runOf(this.container);
-      if (now === this.beforeFullStop && now.startsWith('running ')) throw error;
+      // Asks the container first. The engine still calls it running for a moment after its end.
+      const answers = await this.isStarted();
+      if ((await this.engine.startedAt(this.container)) === this.beforeFullStop && answers) throw error;
       return `container ${this.container} has ended during a check, and is replaced without it`;
     }
   }
@@ -237,7 +238,7 @@ export abstract class ContainerService implements IServiceControl {
   public async status(without: readonly string[]): Promise<ServiceStatus> {
     const [problem, since] = await Promise.all([
       this.ready({ without, explain: true }),
-      this.engine.inspect(this.container, '{{.State.StartedAt}}').catch(() => undefined),
+      this.engine.startedAt(this.container).catch(() => undefined),
     ]);
     const { describe } = this.declared.operations;
     const described = describe === undefined ? undefined : await this.told(describe);
@@ -296,7 +297,7 @@ export abstract class ContainerService implements IServiceControl {
       .map(({ name }) => name);
     if (found.hasNodePair !== this.declared.files.some(({ path }) => path === NODE_PAIR_PATH))
       fullStop.push('tls.betweenNodes');
-    this.beforeFullStop = fullStop.length > 0 ? await this.engine.runOf(this.container) : undefined;
+    this.beforeFullStop = fullStop.length > 0 ? await this.engine.startedAt(this.container) : undefined;
     return {
       presence: 'running',
       settings,

@@ -135,9 +135,9 @@ export abstract class Engine {
     throw new AgentError(`the Docker engine does not answer: ${engineReason(again.stderr)}`);
   }
 
-  /** Returns the state and the start time of `container`, which differ once it has ended. */
-  public async runOf(container: string): Promise<string> {
-    return (await this.inspect(container, '{{.State.Status}} {{.State.StartedAt}}')) ?? 'gone';
+  /** Returns the time of the last start of `container`, or undefined when there is none. */
+  public startedAt(container: string): Promise<string | undefined> {
+    return this.inspect(container, '{{.State.StartedAt}}');
   }
 
   /**
