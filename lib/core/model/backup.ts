@@ -7,6 +7,17 @@ export const BACKUP_FORMAT = 1;
 /** Name of the secret from which the users' passwords are derived, on the hosts of a saved group. */
 export const USER_SEED = 'user--seed';
 
+/**
+ * Changes what a restore does.
+ * - `trial`: starts nothing that reaches other servers.
+ * - `saved-offsets`: sets offsets as they were, although consumers may skip messages.
+ * - `no-offsets`: leaves offsets alone.
+ * - `without-logs`: accepts a snapshot of ZooKeeper without its transaction logs.
+ * - `undo`: the file is this cluster's safety backup from before a restore. Also removes what the file does
+ *   not have, unless the code declares it or it holds messages.
+ */
+export type RestoreFlag = 'trial' | 'saved-offsets' | 'no-offsets' | 'without-logs' | 'undo';
+
 /** Declares what a product saves, and how that comes back. */
 export interface ProductBackup {
   /** Name of the one file in a backup, e.g. `dump.rdb`. */
@@ -17,9 +28,13 @@ export interface ProductBackup {
    * Runs as root in the service of the group's commands. A failure prints one sentence on standard error.
    * - `take` prints the file. Exit code 75 leaves it to another host.
    * - `count` prints a line `NUMBER WHAT` for each kind of saved thing. `writes` may count all changes.
-   * - `check FILE` exits 0 if the file can be restored. Changes no data.
+   *   A WHAT that begins with `expiring` counts things that the server deletes by itself after some time.
+   * - `check FILE [FLAG...]` exits 0 if the file can be restored. Changes no data.
+   * - `preview FILE [FLAG...]` prints what a restore would change, as plain lines without secrets. Changes no
+   *   data. The number of lines is limited, and may be zero.
    * - `restore FILE MINUTE [FLAG...]` brings it back, and may be repeated. MINUTE counts from 1970.
-   *   The flag `trial` forbids all that reaches other servers. `saved-offsets` sets offsets as they were.
+   *
+   * Each FLAG is a `RestoreFlag`. A program ignores those that do not apply to its product.
    */
   readonly program: Command;
   /** The program and what it needs. */
