@@ -1,6 +1,6 @@
 import { programs } from '../core/model/image-needs';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
-import { sidecarService } from '../core/model/sidecar';
+import { ADDRESS_GUARD, sidecarService } from '../core/model/sidecar';
 import { nodeScript } from '../core/node/script';
 
 /**
@@ -9,7 +9,7 @@ import { nodeScript } from '../core/node/script';
  */
 export function addressGuard({ software, environment }: ServiceSpec): ServiceSpec {
   return sidecarService({
-    name: 'address-guard',
+    name: ADDRESS_GUARD,
     software: { ...software, label: 'Address guard' },
     imageNeeds: programs('bash', 'ip'),
     command: [`${SCRIPTS_DIRECTORY}/proxy-address-guard`],

@@ -18,6 +18,9 @@ export interface Sidecar extends Pick<ServiceSpec, Given>, Partial<Pick<ServiceS
   readonly ready: ServiceSpec['command'];
 }
 
+/** Name of the sidecar that takes the virtual IP off a host whose proxy was killed. */
+export const ADDRESS_GUARD = 'address-guard';
+
 /** Describes a small service beside a server. It keeps no data, and may stop at any time. */
 export function sidecarService({ ready, ...given }: Sidecar): ServiceSpec {
   return {
@@ -42,4 +45,9 @@ export function sidecarService({ ready, ...given }: Sidecar): ServiceSpec {
 /** Tells whether a service is one that `watch` or a `Backup` has added. No cluster needs it. */
 export function isAdded(service: string): boolean {
   return isExporter(service) || service.split('/').at(-1) === KEEPER;
+}
+
+/** Tells whether a service serves no client and holds no data, so that its state says nothing of its host. */
+export function isSidecar(service: string): boolean {
+  return isAdded(service) || service === ADDRESS_GUARD;
 }

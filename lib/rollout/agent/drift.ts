@@ -1,5 +1,6 @@
 /** Compares a running group with its declarations, and mends it. Needs no state, and delivers nothing. */
 import { defined } from '../../core/model/options';
+import { isSidecar } from '../../core/model/sidecar';
 import { RollOutError, RollOutIo } from '../rules/control';
 import { labelled } from '../rules/targets';
 import { ContainerService, WORK_SECONDS } from './container-service';
@@ -63,7 +64,9 @@ export function repair(group: DeclaredGroup, seen: SeenHosts, io: RollOutIo): Pr
   return labelled(group.name, async () => {
     const command = group.repairCommand ?? group.joinedCommand;
     if (group.driftCommand === undefined || command === undefined) return;
-    assertDeployed(seen.statuses);
+    assertDeployed(seen.statuses.filter(({ service }) => !isSidecar(service)));
+    // Nothing can be compared while no host serves.
+    if (speakersOf(group, seen).length === 0) return;
     if ((await driftOf(group, seen)).length === 0) {
       io.print(`${group.name}: is as declared`);
       return;

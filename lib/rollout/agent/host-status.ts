@@ -1,3 +1,4 @@
+import { isSidecar } from '../../core/model/sidecar';
 import { ServiceStatus } from './service-status';
 import { AgentError } from './engine';
 import { ContainerHost } from './group-control';
@@ -6,6 +7,8 @@ import { ContainerHost } from './group-control';
 export interface HostStatus extends ServiceStatus {
   readonly host: string;
   readonly service: string;
+  /** Is set when the service has ended, or keeps ending, on a host that takes commands. */
+  readonly isStopped?: true;
 }
 
 /**
@@ -28,12 +31,15 @@ export async function hostStatuses(
   );
   const down = [
     ...gone,
-    ...services.flatMap(({ host }, index) => (asked[index]?.down === true ? [host] : [])),
+    ...services.flatMap(({ host, service }, index) =>
+      asked[index]?.down === true && !isSidecar(service.name) ? [host] : [],
+    ),
   ];
   return Promise.all(
     services.map(async ({ host, service }, index) => ({
       host,
       service: service.name,
+      ...(asked[index]?.down === true && asked[index].silent === undefined ? { isStopped: true } : {}),
       ...(asked[index]?.silent ??
         (await service.status(down.filter((other) => other !== host)).catch(silentStatus))),
     })),

@@ -1,6 +1,5 @@
 import { whileAtWork } from '../agent/at-work';
 import { IO } from '../agent/console';
-import { repair } from '../agent/drift';
 import { AgentError } from '../agent/engine';
 import { DeclaredGroup, variable } from '../agent/request';
 import { admitOlderDisks } from '../rules/older-disks';
@@ -11,7 +10,8 @@ import { heldSecrets } from './held-secrets';
 import { printLogs } from './logs';
 import { CliOperation, Operation, OPERATION_VARIABLE } from './operation';
 import { FoundHosts, ReachedGroup } from './reached-group';
-import { restartHosts, switchOver } from './restart';
+import { repairGroup } from './repair';
+import { restartGroup, switchOver } from './restart';
 import { Restore } from './restore';
 import { wholeStatus } from './status';
 import { supportFiles } from './support';
@@ -38,9 +38,9 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
     case 'connect':
       return printLogin(group, operation);
     case 'repair':
-      return alone(async () => repair(declared, { ...hosts, statuses: await group.statuses() }, IO));
+      return alone(() => repairGroup(group, IO));
     case 'restart':
-      return alone(() => restartHosts(group, operation.host, IO));
+      return alone(() => restartGroup(group, operation.host, IO));
     case 'switch-over':
       return alone(() => switchOver(group, IO));
     case 'drill':

@@ -35,6 +35,17 @@ export class ReachedGroup {
     this.control = groupControlOf(declared, hosts.reached);
   }
 
+  /** Presents all hosts to the rules, also those that take no commands. */
+  public get wholeControl(): IGroupControl {
+    const away = new Map(this.hosts.gone.map(({ host, problem }) => [host, problem ?? 'takes no commands']));
+    const hosts = [...away].map(([name, problem]) => ({
+      name,
+      services: [],
+      unreachable: `${name}: ${problem}`,
+    }));
+    return { ...this.control, hosts: [...this.control.hosts, ...hosts] };
+  }
+
   /** Asks for the status of all services, in the declared order. */
   public async statuses(): Promise<readonly HostStatus[]> {
     const { reached, gone } = this.hosts;

@@ -1,42 +1,39 @@
 import { AgentError } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
-import { restart } from '../rules/restart';
-import { labelled } from '../rules/targets';
+import { restart, restartHosts } from '../rules/restart';
 import { PlacedService, ReachedGroup } from './reached-group';
 
 /**
  * Restarts one host, or all one after the other, and then spreads the work over them again.
- * @throws RollOutError when a host is away, must not stop, or does not come back
+ * @throws RollOutError when a host must not stop, or any service of the group does not serve in the end
  */
-export async function restartHosts(
+export async function restartGroup(
   group: ReachedGroup,
   only: string | undefined,
   io: RollOutIo,
 ): Promise<void> {
-  group.assertReached();
-  const { control } = group;
-  await restart(control, ({ host }) => host === (only ?? host), 'by command', io);
-  const told = await labelled(control.name, async () => (await control.settle?.()) ?? '');
-  for (const line of told.split('\n').filter(Boolean)) io.print(`${control.name}: ${line}`);
-  io.print(`${only ?? control.name}: is restarted, and serves`);
+  await restartHosts({ group: group.wholeControl, io }, group.declared.stack, only);
+  io.print(`${only ?? group.declared.name}: is restarted, and serves`);
 }
 
 /**
  * Has the services that lead hand over, by a restart through the gates.
- * @throws RollOutError when none leads or none could follow, and as `restartHosts`
+ * @throws RollOutError when none leads or none could follow, and as `restart`
  */
 export async function switchOver(group: ReachedGroup, io: RollOutIo): Promise<void> {
   group.assertReached();
-  const { name, hosts } = group.declared;
+  const { name, hosts, stack } = group.declared;
   if (hosts.length < 2) throw new AgentError(`${name} has one host, so none could take over`);
   const before = await leadersOf(group);
   if (before.length === 0) throw new AgentError(`no host of ${name} leads anything now: see its status`);
   io.print(`${name}: is led by ${namesOf(before)}`);
   await restart(
-    group.control,
-    (target) => before.some(({ service }) => service === target.service),
-    'it leads',
-    io,
+    { group: group.control, io },
+    {
+      chosen: (target) => before.some(({ service }) => service === target.service),
+      reason: 'it leads',
+      stack,
+    },
   );
   const after = await leadersOf(group);
   if (namesOf(after) === namesOf(before))

@@ -1,7 +1,7 @@
 import { Effect, PutChange } from './control';
-import { passGates } from './gates';
+import { awaitGates, handOver } from './gates';
 import { Found } from './making';
-import { Run, Target, ask } from './targets';
+import { Run, Target, ask, isServer } from './targets';
 
 /** From the weakest to the strongest. */
 const EFFECTS: readonly Effect[] = ['none', 'reload', 'restart'];
@@ -40,14 +40,18 @@ export async function changeHost(
   const steps: Step[] = [];
   for (const target of own) steps.push(await prepare(run, target));
   const stops = steps.filter(({ effect }) => effect === 'restart' || effect === 'replace');
-  if (stops.length > 0) {
-    const targets = stops.map(({ target }) => target);
-    const others = all.filter((target) => target.host !== host && counted(target));
-    await passGates(run, others, host, targets, counted);
-  }
+  const targets = stops.map(({ target }) => target);
+  const beside = all.filter((target) => target.host === host && isServer(target) && !own.includes(target));
+  // A setting that differs for several services may be one of their machine, whose restart stops them all.
+  const settings = targets.flatMap(({ state }) => state.settings);
+  const along = beside.filter(({ state }) => state.settings.some((name) => settings.includes(name)));
+  const others = all.filter((target) => target.host !== host && counted(target));
+  await awaitGates(run, others, host, [...targets, ...along], counted);
+  for (const target of targets) await handOver(run, target, counted(target));
   for (const step of steps) await act(run, step);
+  const awaited = [...own, ...(own.some(isServer) ? beside : along)];
   return {
-    services: all.filter((target) => target.host === host),
+    services: all.filter((target) => awaited.includes(target)),
     noting: steps.filter(({ effect }) => effect !== 'replace').map(({ target }) => target),
     stopped: stops.length > 0,
   };

@@ -1,19 +1,13 @@
 import { MayStop, RollOutError } from './control';
 import { lines, stillOpen } from './readiness';
-import { Run, Target, ask } from './targets';
+import { Run, Target, ask, hostsOf, isServer, targetsOf } from './targets';
 
 /** Least time for which `mayStop` may say `not-yet`. Replicas of a large queue take minutes to catch up. */
 const MAY_STOP_SECONDS = 300;
 /** Pause before a service is asked again whether it may stop. */
 const POLL_MILLISECONDS = 1000;
 
-/**
- * Waits until `stops`, services of one host, may stop. Then makes them hand over their work.
- * @param others services of the other hosts that must serve meanwhile
- * @param serves whether a service serves now. A broken service neither waits for others nor must hand over,
- *   so that a bad setting can be reverted.
- * @throws RollOutError when a service must not stop, or still objects after the timeout
- */
+/** Waits as `awaitGates` does. Then makes `stops` hand over their work. */
 export async function passGates(
   run: Run,
   others: readonly Target[],
@@ -25,7 +19,13 @@ export async function passGates(
   for (const target of stops) await handOver(run, target, serves(target));
 }
 
-/** Waits as `passGates` does, and hands nothing over. */
+/**
+ * Waits until `stops`, services of one host, may stop. Sidecars neither wait nor are waited for.
+ * @param others services of the other hosts that must serve meanwhile. The absence of the rest is ignored
+ * @param serves whether a service serves now. A broken service does not wait for others, so that a bad
+ *   setting can be reverted.
+ * @throws RollOutError when a service must not stop, or still objects after the timeout
+ */
 export async function awaitGates(
   run: Run,
   others: readonly Target[],
@@ -34,11 +34,15 @@ export async function awaitGates(
   serves: (target: Target) => boolean,
 ): Promise<void> {
   const waits = announcer(run, host);
-  if (stops.some(serves)) {
+  if (stops.filter(isServer).some(serves)) {
+    const servers = others.filter(isServer);
+    const ignored = targetsOf(run.group).filter(
+      (target) => isServer(target) && !servers.some(({ label }) => label === target.label),
+    );
     const absent = (run.absent ?? []).filter((other) => other !== host);
-    if (others.length === 0 && absent.length > 0)
+    if (servers.length === 0 && absent.length > 0)
       throw new RollOutError(`${host}: not stopped, since it serves alone without ${absent.join(', ')}`);
-    const open = await stillOpen(run, others, [host], ({ sentence }) => {
+    const open = await stillOpen(run, servers, hostsOf(ignored), ({ sentence }) => {
       waits(sentence);
     });
     if (open.length > 0) {

@@ -1,35 +1,73 @@
-import { IGroupControl, IServiceControl, RollOutIo } from './control';
+import { IServiceControl, RollOutError } from './control';
 import { Found } from './making';
 import { brokenOf } from './order';
+import { lines } from './readiness';
+import { settle } from './roll-out';
 import { RollOver } from './roll-over';
-import { Target, targetsOf } from './targets';
+import { adviceOf, assertHealthy, startStopped } from './stopped';
+import { Run, Target, hostsOf, isServer, targetsOf } from './targets';
 
 const UNCHANGED = { presence: 'running', settings: [], current: true, fullStop: [] } as const;
 
+/** Says what to restart. */
+export interface RestartRequest {
+  readonly chosen: (target: Target) => boolean;
+  /** Is printed with each restart. */
+  readonly reason: string;
+  /** Names the stack in the advice. */
+  readonly stack: string;
+}
+
 /**
- * Restarts the `chosen` services through the gates of a roll-out, host by host. Delivers nothing.
- * @param reason is printed with each restart
+ * Restarts one host, or all of them, rebalances the group, and waits until all of it serves.
+ * @throws RollOutError as `restart`, and when any service of the group does not serve in the end
+ */
+export async function restartHosts(run: Run, stack: string, only?: string): Promise<void> {
+  await restart(run, { chosen: ({ host }) => host === (only ?? host), reason: 'by command', stack });
+  await settle(run);
+  await assertHealthy(run, stack);
+}
+
+/**
+ * Restarts the chosen services. Delivers nothing. Starts those that have ended first, without a safety check.
+ * Then restarts those that run but do not serve, and last those that serve, each host by host.
  * @throws RollOutError at the first host that must not stop, or does not serve again in time
  */
-export async function restart(
-  group: IGroupControl,
-  chosen: (target: Target) => boolean,
-  reason: string,
-  io: RollOutIo,
-): Promise<void> {
+export async function restart(given: Run, { chosen, reason, stack }: RestartRequest): Promise<void> {
   const print = (line: string): void => {
     // No file has changed.
-    if (!line.endsWith(`: changed ${reason}`)) io.print(line);
+    if (!line.endsWith(`: changed ${reason}`)) given.io.print(line);
   };
-  const run = { group, io: { ...io, print } };
-  const targets = targetsOf(group);
+  const targets = targetsOf(given.group);
+  const { started, run, down } = await startStopped(
+    { ...given, io: { ...given.io, print } },
+    targets,
+    chosen,
+  );
+  const running = labelsOf(targets.filter((target) => chosen(target) && !started.includes(target)));
   const all = targets.map((target): Found => ({
     ...target,
     service: due(target.service, reason),
     state: UNCHANGED,
   }));
-  const rolled = all.filter((_, index) => targets.slice(index, index + 1).some(chosen));
-  await new RollOver(run, all, rolled, await brokenOf(run, all)).roll([]);
+  const rolled = all.filter(({ label }) => running.has(label));
+  const broken = await brokenOf(run, all);
+  const failing = rolled.filter((found) => broken.includes(found));
+  const serving = rolled.filter((found) => !broken.includes(found));
+  await new RollOver(run, all, failing, broken).roll([]);
+  if (down.length > 0) {
+    const kept = hostsOf(serving.filter(isServer)).join(', ');
+    const heading =
+      started.length + failing.length > 0 || kept === ''
+        ? `${run.group.name} is not healthy:`
+        : `${kept}: not stopped, since others do not serve:`;
+    throw new RollOutError(`${lines(heading, down)}\n${adviceOf(run, stack, down)}`);
+  }
+  await new RollOver(run, all, serving, []).roll([]);
+}
+
+function labelsOf(targets: readonly Target[]): ReadonlySet<string> {
+  return new Set(targets.map(({ label }) => label));
 }
 
 /** Presents `service` as one whose only change is a restart. */

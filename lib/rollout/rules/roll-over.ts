@@ -3,13 +3,13 @@ import { RollOutError } from './control';
 import { Found } from './making';
 import { nextHost } from './order';
 import { complaintsOf, notServing } from './readiness';
-import { Run, Target, ask, hostsOf, verify } from './targets';
+import { Run, Target, ask, hostsOf, isServer, verify } from './targets';
 
 /** Changes the running hosts of a group, one after the other. */
 export class RollOver {
   /** Hosts that are still to be changed. */
   private readonly open: Set<string>;
-  /** Names of the services that did not serve when the run began. */
+  /** Names of the services that did not serve when the run began, without sidecars. */
   private readonly broken: ReadonlySet<string>;
   /** Hosts that are not counted on: broken, or changed and not seen serving since. */
   private readonly troubled: Set<string>;
@@ -30,8 +30,8 @@ export class RollOver {
     broken: readonly Target[],
   ) {
     this.open = new Set(hostsOf(rolled));
-    this.broken = new Set(broken.map(({ label }) => label));
-    this.troubled = new Set(hostsOf(broken));
+    this.broken = new Set(broken.filter(isServer).map(({ label }) => label));
+    this.troubled = new Set(hostsOf(broken.filter(isServer)));
     this.stranded = strandedAmong(all, this.broken);
   }
 
@@ -62,8 +62,8 @@ export class RollOver {
     const serving = own.filter((target) => !this.isBroken(target)).map(({ service }) => service.name);
     const waiting = this.late.flatMap(({ services }) => services);
     const counted = (target: Target): boolean =>
-      !this.isBroken(target) &&
-      (serving.includes(target.service.name) ||
+      serving.includes(target.service.name) ||
+      (!this.isBroken(target) &&
         !waiting.some(({ label }) => label === target.label && this.stranded.has(label)));
     try {
       return await changeHost(this.run, this.all, host, own, counted);
@@ -143,7 +143,7 @@ export class RollOver {
   private troubleOf(host: string): number {
     const own = this.all.filter((target) => target.host === host);
     if (!own.some((target) => this.isBroken(target))) return 0;
-    const changed = this.rolled.filter((target) => target.host === host);
+    const changed = this.rolled.filter((target) => target.host === host && isServer(target));
     return changed.every((target) => this.isBroken(target)) ? 2 : 1;
   }
 }

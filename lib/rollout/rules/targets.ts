@@ -1,3 +1,4 @@
+import { isSidecar } from '../../core/model/sidecar';
 import { IGroupControl, IServiceControl, RollOutError, RollOutIo } from './control';
 
 /** One run of the rules. */
@@ -25,6 +26,11 @@ export function targetsOf(group: IGroupControl): readonly Target[] {
       label: services.length === 1 ? host : `${host}, ${service.name}`,
     })),
   );
+}
+
+/** Whether the group needs `target`. A sidecar, such as an exporter, never counts as its host. */
+export function isServer({ service }: Target): boolean {
+  return !isSidecar(service.name);
 }
 
 /** Names the hosts of `targets`, each once, in order. */

@@ -1,6 +1,8 @@
+import { isSidecar } from '../../core/model/sidecar';
 import { BackupStatus, GroupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
 import { Usage } from '../agent/service-status';
+import { recoveryAdvice } from './recovery-advice';
 
 /** A longer text, such as a reason, widens no column. */
 const MOST_WIDTH = 48;
@@ -20,7 +22,7 @@ export function statusText(groups: readonly GroupStatus[]): string {
     .join('\n');
 }
 
-/** Returns the exit code of `status`, and the commands that end the differences. */
+/** Returns the exit code of `status`, and the commands that help. The most urgent one comes last. */
 export function verdictOf(
   groups: readonly GroupStatus[],
   stack: string,
@@ -33,6 +35,7 @@ export function verdictOf(
       : [];
   if (groups.some(({ backup }) => backup?.problem !== undefined))
     advice.push(`A backup is missing: npx cdktf-brokers backup now ${stack}`);
+  advice.push(...recoveryAdvice(groups, stack));
   const fails =
     hosts.some(({ problem }) => problem !== undefined) ||
     groups.some(({ uncompared }) => uncompared !== undefined);
@@ -41,9 +44,15 @@ export function verdictOf(
 
 function headline(name: string, services: readonly HostStatus[]): string {
   const count = (some: readonly HostStatus[]): number => new Set(some.map(({ host }) => host)).size;
-  const [all, failing] = [count(services), count(services.filter(({ problem }) => problem !== undefined))];
+  const failing = services.filter(({ problem }) => problem !== undefined);
+  const servers = failing.filter(({ service }) => !isSidecar(service));
+  const sidecars = failing.filter(({ host }) => !servers.some((server) => server.host === host)).length;
   const needed = count(services.filter(({ mayStop }) => mayStop === false));
-  return `${name}: ${all - failing} of ${all} serve${needed === 0 ? '' : `, ${needed} must not stop`}`;
+  return [
+    `${name}: ${count(services) - count(servers)} of ${count(services)} serve`,
+    ...(needed === 0 ? [] : [`${needed} must not stop`]),
+    ...(sidecars === 0 ? [] : [sidecars === 1 ? '1 sidecar fails' : `${sidecars} sidecars fail`]),
+  ].join(', ');
 }
 
 function backupLine({ newest, problem }: BackupStatus): string {

@@ -161,6 +161,26 @@ describe('a running replication that speaks only TLS', () => {
     await watched.calm();
   });
 
+  it('starts two dead servers with restart, and both dead proxies with repair, beside running sidecars', async () => {
+    const [, second, third] = await roles();
+    await must('docker', 'kill', `${second.name}-server`, `${third.name}-server`);
+    const status = await watched.command('status');
+    expect(status.output.trimEnd()).toMatch(new RegExp(`npx cdktf-brokers restart local ${NAME}$`));
+    const one = await watched.brokers('restart', third.name);
+    expect(one.output).toContain(`${NAME} is not healthy:\n  ${second.name}, server: `);
+    expect([one.code, await tell(third, 'PING')]).toEqual([1, 'PONG']);
+    await must('docker', 'kill', `${third.name}-server`);
+    const all = await watched.brokers('restart', NAME);
+    expect(all.code, all.output).toBe(0);
+
+    await must('docker', 'kill', `${PREFIX}-front-1`, `${PREFIX}-front-2`, `${second.name}-node-exporter`);
+    expect((await watched.command('status')).output.trimEnd()).toMatch(/npx cdktf-brokers repair local$/);
+    const repaired = await watched.command('repair');
+    expect(repaired.code, repaired.output).toBe(0);
+    expect((await watched.command('status')).code).toBe(0);
+    expect(await ask(at(FLOATING), 'SET', 'recovered', 'yes')).toBe('OK');
+  });
+
   it('logs JSON, into no file, and tells no secret', async () => {
     for (const container of [`${NAME}-1-server`, `${NAME}-1-sentinel`]) {
       expect((await logOf(container)).objects).toContainEqual(expect.objectContaining({ level: 'notice' }));

@@ -51,7 +51,13 @@ describe('the drift of a group', () => {
     ['nothing differs', {}, '', 0, undefined],
     ['a queue is missing', {}, 'queue a is missing', 3, 'npx cdktf-brokers repair prod'],
     ['a deploy is due', { differing: ['/a'] }, '', 3, 'npx cdktf deploy prod'],
-    ['a host is down', { problem: 'is stopped' }, '', 1, undefined],
+    [
+      'a host is down',
+      { problem: 'is stopped', isStopped: true },
+      '',
+      1,
+      'npx cdktf-brokers restart prod mq-1',
+    ],
     ['the comparison fails', {}, new RollOutError('no answer'), 1, undefined],
   ])('decides the exit code of status where %s', async (_, change, answer, code, command) => {
     const verdict = verdictOf([await groupStatus(GROUP, hosts([change], answer).seen)], 'prod');
@@ -74,6 +80,10 @@ describe('a repair', () => {
   it('fails with what it could not mend', async () => {
     const { seen } = hosts([{}], 'queue a is classic', '', 'queue a is classic');
     await expect(repaired(seen)).rejects.toThrow('mq: still differs:\n  queue a is classic');
+  });
+
+  it('does not call a group that serves nowhere as declared', async () => {
+    expect(await repaired(hosts([{ problem: 'has no majority' }]).seen)).toEqual([]);
   });
 
   it('asks nothing while a host has other declarations than the code', async () => {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { IGroupControl, IHostControl, RollOutError } from '../../../lib/rollout/rules/control';
-import { restart } from '../../../lib/rollout/rules/restart';
+import { restartHosts } from '../../../lib/rollout/rules/restart';
 import { rollOut } from '../../../lib/rollout/rules/roll-out';
 import { FakeClock } from './fake-clock';
 import { BOOT_MILLISECONDS, Declared, FakeService } from './fake-service';
@@ -16,6 +16,8 @@ export interface FakeOptions {
   readonly waves?: readonly (readonly string[])[];
   /** Whether each host has, beside a member of the group, an exporter that stands alone. */
   readonly exporters?: boolean;
+  /** Whether each host also has a `node-exporter`, which the rules know as a sidecar. */
+  readonly sidecars?: boolean;
 }
 
 /** A group of hosts in memory that needs a majority to serve, and a clock that costs no time. */
@@ -54,6 +56,8 @@ export class FakeGroup {
     for (const host of hosts) {
       this.services.push(new FakeService(this, host, 'member', true));
       if (this.options.exporters === true) this.services.push(new FakeService(this, host, 'exporter', false));
+      if (this.options.sidecars === true)
+        this.services.push(new FakeService(this, host, 'node-exporter', false));
     }
     return this;
   }
@@ -111,14 +115,14 @@ export class FakeGroup {
     }
   }
 
-  /** Restarts the members of `hosts` as the command does. */
-  public restart(...hosts: readonly string[]): Promise<void> {
+  /** Restarts one host, or all, as the command does. */
+  public restart(only?: string): Promise<void> {
     const io = {
       print: () => undefined,
       now: () => this.clock.now(),
       pause: (time: number) => this.clock.pause(time),
     };
-    return restart(this.control(), ({ host }) => hosts.includes(host), 'by command', io);
+    return restartHosts({ group: this.control(), io }, 'prod', only);
   }
 
   /** What a run fails with. */

@@ -158,6 +158,48 @@ describe('gate before a stop', () => {
     ]);
   });
 
+  describe('and sidecars', () => {
+    const withSidecars = (files: Record<string, string>): Promise<FakeGroup> =>
+      new FakeGroup(['a', 'b', 'c'], { exporters: true, sidecars: true }).declare({ files }).deployed();
+
+    it('lets all exporters change while no majority serves, and the deploy still fails', async () => {
+      const group = await withSidecars({ '/b/x.conf': 'hang', '/c/x.conf': 'hang' });
+      for (const host of ['b', 'c'])
+        for (const name of ['exporter', 'node-exporter'])
+          group.service(host, name).instead['ready'] = () => undefined;
+      expect(await group.declare({ files: { '/node-exporter/x.conf': '2' } }).failure()).toContain(
+        'group does not serve',
+      );
+      expect(group.actions.filter((call) => call.endsWith(' restart'))).toEqual(
+        ['a', 'b', 'c'].map((host) => `${host}/node-exporter restart`),
+      );
+    });
+
+    it('waits for no sidecar of another host', async () => {
+      const group = await withSidecars({ '/node-exporter/x.conf': 'hang' });
+      expect(await group.declare({ files: { '/member/x.conf': '2' } }).failure()).toContain(
+        'node-exporter: it is not up',
+      );
+      expect([group.stopped, group.violations]).toEqual([['a', 'b', 'c'], []]);
+    });
+
+    it('lets broken members change together with other services of their hosts that serve', async () => {
+      const group = await withSidecars({ '/member/x.conf': 'hang' });
+      await group
+        .declare({ files: { '/member/x.conf': '', '/exporter/x.conf': '2', '/node-exporter/x.conf': '2' } })
+        .run();
+      expect(group.remains).toEqual([]);
+    });
+
+    it('asks the member before a sidecar takes a setting of their whole machine', async () => {
+      const group = await new FakeGroup(['a'], { sidecars: true }).deployed();
+      await group.service('a').stop();
+      group.service('a').instead['mayStop'] = () => ({ answer: 'no', reason: 'q1 has one replica' });
+      group.declare({ settings: { 'instance type': 'larger' } });
+      expect(await group.failure()).toBe('a, member: must not stop: q1 has one replica');
+    });
+  });
+
   describe('of a host that does not serve', () => {
     /** The first of three hosts hangs; what made it hang is taken back. */
     async function hanging(): Promise<FakeGroup> {

@@ -42,6 +42,11 @@ describe('the text of a status', () => {
     expect(first).toContain('memory 130 of 1024 MiB, disk 20 of 100 GiB, must not stop: a member is not up');
   });
 
+  it('counts a host by its servers, and sidecars apart', () => {
+    const hosts = [BROKER, { ...BROKER, service: 'node-exporter', problem: 'is exited' }];
+    expect(statusText([{ name: 'rabbitmq', hosts }])).toMatch(/^rabbitmq: 1 of 1 serve, 1 sidecar fails\n/);
+  });
+
   it('names the service where a host has several', () => {
     const hosts = ['page', 'store'].map((service) => ({ ...BROKER, service }));
     expect(statusText([{ name: 'two', hosts }])).toMatch(/rabbitmq-1, page .*\n {2}rabbitmq-1, store /);

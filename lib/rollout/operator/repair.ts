@@ -1,0 +1,20 @@
+import { repair } from '../agent/drift';
+import { RollOutIo } from '../rules/control';
+import { assertHealthy, startStopped } from '../rules/stopped';
+import { targetsOf } from '../rules/targets';
+import { ReachedGroup } from './reached-group';
+
+/** How long to wait for services that ran all along, such as a proxy whose servers have just started. */
+const HEALTHY_SECONDS = 15;
+
+/**
+ * Starts the services that have ended, and reverts the drift. Restarts nothing that runs.
+ * @throws RollOutError for what still differs, and when any service does not serve in the end
+ */
+export async function repairGroup(group: ReachedGroup, io: RollOutIo): Promise<void> {
+  const { declared, hosts, wholeControl: control } = group;
+  const { started } = await startStopped({ group: control, io }, targetsOf(control), () => true);
+  await repair(declared, { ...hosts, statuses: await group.statuses() }, io);
+  const readyTimeoutSeconds = started.length > 0 ? control.readyTimeoutSeconds : HEALTHY_SECONDS;
+  await assertHealthy({ group: { ...control, readyTimeoutSeconds }, io }, declared.stack);
+}

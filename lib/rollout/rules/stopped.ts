@@ -1,0 +1,90 @@
+/** Starts services that have ended. That stops nothing, so it needs no safety check. */
+import { RollOutError } from './control';
+import { complaintsOf, lines } from './readiness';
+import { Run, Target, ask, isServer, sideBySide, targetsOf } from './targets';
+
+/** How long to wait for services while other hosts stay down, without which they may never serve. */
+const DEGRADED_SECONDS = 30;
+
+/** What `startStopped` has done, and what it leaves. */
+export interface Started {
+  readonly started: readonly Target[];
+  /** The run for the following steps. It waits only briefly if hosts stay down, and not for them. */
+  readonly run: Run;
+  /** One sentence for each unreachable host, and for each server that stays down. */
+  readonly down: readonly string[];
+}
+
+/**
+ * Starts those of the `chosen` services that have ended, all at once, since each may need the others.
+ * Gives them time to serve, and does not fail if they do not.
+ * @param all every service of the group
+ * @throws RollOutError when one cannot be started, after all have been tried
+ */
+export async function startStopped(
+  run: Run,
+  all: readonly Target[],
+  chosen: (target: Target) => boolean,
+): Promise<Started> {
+  const stopped = await stoppedOf(run, all);
+  const started = [...stopped.keys()].filter(chosen);
+  await sideBySide(started, async (target) => {
+    run.io.print(`${target.label}: starting, since ${stopped.get(target)}`);
+    await ask(target, (service) => service.restart());
+  });
+  const { group } = run;
+  const away = group.hosts.filter(({ unreachable }) => unreachable !== undefined);
+  const left = [...stopped].filter(([target]) => !chosen(target) && isServer(target));
+  const absent = [...away.map(({ name }) => name), ...left.map(([{ host }]) => host)];
+  const readyTimeoutSeconds = Math.min(group.readyTimeoutSeconds, DEGRADED_SECONDS);
+  const next = absent.length === 0 ? run : { ...run, absent, group: { ...group, readyTimeoutSeconds } };
+  const everyHost = group.hosts.map(({ name }) => name);
+  await complaintsOf(next, started, everyHost, true);
+  const down = [...away.flatMap(({ unreachable }) => unreachable ?? []), ...left.map(sentenceOf)];
+  return { started, run: next, down };
+}
+
+/**
+ * Ends a command: waits until every service of the group serves, but not for one that is down.
+ * @throws RollOutError with the services that do not serve, and the command that helps
+ */
+export async function assertHealthy(run: Run, stack: string): Promise<void> {
+  const all = targetsOf(run.group);
+  const stopped = await stoppedOf(run, all);
+  const down = [
+    ...run.group.hosts.flatMap(({ unreachable }) => unreachable ?? []),
+    ...[...stopped].map(sentenceOf),
+  ];
+  const complaints = down.length > 0 ? down : await complaintsOf(run, all, [], true);
+  if (complaints.length > 0)
+    throw new RollOutError(
+      `${lines(`${run.group.name} is not healthy:`, complaints)}\n${adviceOf(run, stack, down)}`,
+    );
+}
+
+/** Names the command that helps a group that is not healthy. @param down what is unreachable or has ended */
+export function adviceOf({ group }: Run, stack: string, down: readonly string[]): string {
+  if (group.hosts.some(({ unreachable }) => unreachable !== undefined))
+    return `Bring the missing machines back, then: npx cdktf deploy ${stack}`;
+  return down.length > 0
+    ? `To start all stopped services: npx cdktf-brokers restart ${stack} ${group.name}`
+    : `For details: npx cdktf-brokers status ${stack}`;
+}
+
+/** Finds the services that have ended or keep ending, with the reasons. */
+async function stoppedOf(run: Run, targets: readonly Target[]): Promise<ReadonlyMap<Target, string>> {
+  const found = await sideBySide(targets, (target) =>
+    ask(target, async (service): Promise<[Target, string][]> => {
+      const reason = await service.whyDown();
+      if (reason === undefined) return [];
+      // A service is reported as ending again and again for a while after it has recovered.
+      const without = run.group.hosts.map(({ name }) => name).filter((name) => name !== target.host);
+      return (await service.ready({ without })) === undefined ? [] : [[target, reason]];
+    }),
+  );
+  return new Map(found.flat());
+}
+
+function sentenceOf([{ label }, reason]: readonly [Target, string]): string {
+  return `${label}: ${reason}`;
+}

@@ -1,0 +1,47 @@
+import { isSidecar } from '../../core/model/sidecar';
+import { GroupStatus } from '../agent/drift';
+import { HostStatus } from '../agent/host-status';
+
+/** Matches a reason that names a command of its own, as that of an interrupted restore does. */
+const NAMES_COMMAND = /\bcdktf-brokers [a-z]/;
+/** Matches a reason that only a deploy fixes, since it has the secrets and the images. */
+const NEEDS_DEPLOY = /^there is no container |(?::|cdktf) deploy\b/;
+
+/** Names the commands that help the services that do not serve. Causes hide their consequences. */
+export function recoveryAdvice(groups: readonly GroupStatus[], stack: string): readonly string[] {
+  const failing = groups.flatMap(({ name: group, hosts }) =>
+    hosts.flatMap((status) =>
+      status.problem === undefined ? [] : { ...status, problem: status.problem, group },
+    ),
+  );
+  const ordinary = failing.filter(({ problem }) => !NAMES_COMMAND.test(problem));
+  const missing = ordinary.filter(
+    ({ problem, isStopped, configuration }) =>
+      NEEDS_DEPLOY.test(problem) || (isStopped !== true && configuration === undefined),
+  );
+  if (missing.length > 0)
+    return [
+      `No answer from ${namesOf(missing).join(', ')}. Check the machines. To start or recreate what is missing: npx cdktf deploy ${stack}`,
+    ];
+  const stopped = ordinary.filter(({ isStopped }) => isStopped === true);
+  const servers = stopped.filter(({ service }) => !isSidecar(service));
+  const [first] = servers;
+  if (first !== undefined && stopped.every(({ group }) => group === first.group)) {
+    const name = namesOf(stopped).length === 1 ? first.host : first.group;
+    return [`To start the stopped services: npx cdktf-brokers restart ${stack} ${name}`];
+  }
+  // Takes the groups in the right order, and restarts no server for the sake of a sidecar.
+  if (stopped.length > 0) return [`To start the stopped services: npx cdktf-brokers repair ${stack}`];
+  const special = failing.find((status) => !ordinary.includes(status));
+  if (special !== undefined) return [`${special.host}: ${special.problem}`];
+  return groups.flatMap(({ name }) => {
+    const [host, ...more] = namesOf(failing.filter(({ group }) => group === name));
+    if (host === undefined) return [];
+    const restart = `npx cdktf-brokers restart ${stack} ${more.length === 0 ? host : name}`;
+    return `${host} runs but does not serve: read npx cdktf-brokers logs ${stack} ${host}. If it hangs: ${restart}`;
+  });
+}
+
+function namesOf(statuses: readonly HostStatus[]): readonly string[] {
+  return [...new Set(statuses.map(({ host }) => host))];
+}
