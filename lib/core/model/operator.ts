@@ -33,9 +33,12 @@ export interface ProductCommands {
   readonly tools: Readonly<Record<string, Command>>;
   /**
    * Sends messages through a scratch queue, topic or key. Gets one of these actions:
-   * - `prepare` makes it, and prints the host and the service that lead it.
-   * - `send` reads one message a line, tries it once, and answers `ok` when it is confirmed, or else `no`.
-   * - `read` prints all its messages. Other words may surround them.
+   * - `prepare` makes it, and prints the host and the service that lead it. Further words on that line name
+   *   kinds of messages that wait inside the broker, such as `dead-lettered`.
+   * - `send` reads one message a line, and tries once to send it, and `MESSAGE:KIND` for each kind. Answers
+   *   `ok` when all are confirmed, or else `no`.
+   * - `read` waits for those that are still due, and prints all messages. Other words may surround them. A
+   *   message of a kind that `prepare` has not named, such as `aborted`, fails the drill.
    * - `remove` deletes it.
    * @default the product carries no messages
    */

@@ -6,6 +6,7 @@ import { AgentError, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
 import { awaitServing } from '../rules/readiness';
 import { targetsOf } from '../rules/targets';
+import { drillReport } from './drill-report';
 import { ReachedGroup } from './reached-group';
 import { withVitals } from './status';
 
@@ -15,12 +16,6 @@ const CALM_MILLISECONDS = 2000;
 const AWAY_MILLISECONDS = 15_000;
 /** Is more than the sender takes at most. */
 const LIMIT_SECONDS = 1100;
-
-/** Counts of the messages that a sender has had confirmed. */
-export interface Tally {
-  readonly lost: number;
-  readonly duplicates: number;
-}
 
 /**
  * Kills the leader of a scratch queue under traffic, starts it again, and prints what that has cost.
@@ -33,7 +28,7 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
   await assertSpareCopies(group);
   const first = await group.running(commandService);
   try {
-    const [host, service] = lastLine(await answerOf(first, [...program, 'prepare'])).split(' ');
+    const [host, service, ...kinds] = lastLine(await answerOf(first, [...program, 'prepare'])).split(' ');
     const leader = group.services.find((each) => each.host === host && each.service.name === service);
     if (leader === undefined) throw new AgentError(`no host of ${name} leads the scratch messages`);
     const sender = await group.running(commandService, (other) => other !== host);
@@ -48,23 +43,16 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
     });
     const [confirmed = 0, wait = 0] = lastLine(sent).split(' ').map(Number);
     // Only the messages come back: a tool may print much around each, and a platform may cut a long answer.
-    const reading = ['bash', '-o', 'pipefail', '-c', `"$@" | { grep -o '${id}-[0-9]*' || true; }`, 'read'];
-    const { lost, duplicates } = tallyOf(confirmed, await answerOf(sender, [...reading, ...program, 'read']));
-    const report = `${name}: ${confirmed} confirmed, ${lost} lost, ${duplicates} duplicates, longest wait ${(wait / 1000).toFixed(1)} s`;
-    if (lost > 0) throw new AgentError(report);
-    io.print(report);
+    const filter = `"$@" | { grep -oE '${id}-[0-9]+(:[a-z-]+)?' || true; }`;
+    const read = await answerOf(sender, ['bash', '-o', 'pipefail', '-c', filter, 'read', ...program, 'read']);
+    const { text, hasFailed } = drillReport({ confirmed, waitMilliseconds: wait, kinds, read });
+    if (hasFailed) throw new AgentError(`${name}: ${text}`);
+    for (const line of `${name}: ${text}`.split('\n')) io.print(line);
   } finally {
     await answerOf(first, [...program, 'remove']).catch((error: unknown) => {
       io.print(`${name}: cdktf-brokers-drill stays: ${(error as Error).message}`);
     });
   }
-}
-
-/** Compares the messages 1 to `confirmed` with the lines that were read, each of which ends with a number. */
-export function tallyOf(confirmed: number, read: string): Tally {
-  const numbers = (read.match(/\d+$/gm) ?? []).map(Number).filter((number) => number <= confirmed);
-  const { size } = new Set(numbers);
-  return { lost: confirmed - size, duplicates: numbers.length - size };
 }
 
 async function assertSpareCopies(group: ReachedGroup): Promise<void> {

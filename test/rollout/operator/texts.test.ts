@@ -3,7 +3,7 @@ import { clientTexts } from '../../../lib/kafka/client-properties';
 import { amqpTexts } from '../../../lib/rabbitmq/commands';
 import { ClientFormat, ClientTexts } from '../../../lib/core/model/operator';
 import { loginText } from '../../../lib/rollout/operator/connect';
-import { tallyOf } from '../../../lib/rollout/operator/drill';
+import { drillReport } from '../../../lib/rollout/operator/drill-report';
 import { withoutSecrets } from '../../../lib/rollout/operator/support';
 
 const PASSWORD = `p@ss "w\\ö' $(id) {user}`;
@@ -32,8 +32,38 @@ describe('a login keeps its password as text', () => {
   });
 });
 
-it('a drill counts what is missing and what came twice, and no message that was never confirmed', () => {
-  expect(tallyOf(5, 'd1-1\nd1-2\nd1-2\nd1-5\nd1-6\n')).toEqual({ lost: 2, duplicates: 1 });
+describe('a drill', () => {
+  const report = (confirmed: number, kinds: readonly string[], read: string) =>
+    drillReport({ confirmed, waitMilliseconds: 1200, kinds, read: read.replaceAll(' ', '\n') });
+
+  it('counts what is missing and what came twice, and no message that was never confirmed', () => {
+    expect(report(5, [], 'd1-1 d1-2 d1-2 d1-5 d1-6 ')).toEqual({
+      text: '5 confirmed, 2 lost, 1 duplicates, longest wait 1.2 s',
+      hasFailed: true,
+    });
+  });
+
+  it('counts each kind of message that waits in the broker, also one of which nothing came back', () => {
+    expect(
+      report(2, ['delayed', 'unacknowledged'], 'd1-1 d1-2 d1-2:delayed d1-1:delayed d1-1:delayed'),
+    ).toEqual({
+      text: [
+        '6 confirmed, 2 lost, 1 duplicates, longest wait 1.2 s',
+        '  plain: 2 confirmed, 0 lost, 0 duplicates',
+        '  delayed: 2 confirmed, 0 lost, 1 duplicates',
+        '  unacknowledged: 2 confirmed, 2 lost, 0 duplicates',
+      ].join('\n'),
+      hasFailed: true,
+    });
+  });
+
+  it('fails for a message that nobody should have got', () => {
+    expect(report(1, [], 'd1-1').hasFailed).toBe(false);
+    expect(report(1, [], 'd1-1 d1-1:aborted')).toMatchObject({
+      text: expect.stringContaining('aborted: 1 delivered') as string,
+      hasFailed: true,
+    });
+  });
 });
 
 it('an archive for support has no secret in any form', () => {
