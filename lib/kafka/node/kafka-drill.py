@@ -1,19 +1,37 @@
 #!/usr/bin/env python3
 # kafka-drill prepare | send | read | remove | tool CLASS WORD...
-# Uses a topic with one partition. `tool` runs a class below org.apache.kafka.tools, with all rights.
+# Uses a topic with one partition. Each message is also sent in a transaction, and committed as the offset of
+# a group of its own. `tool` runs a class below org.apache.kafka.tools, with all rights.
+import functools
 import struct
 import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
+from typing import NamedTuple
 
 import kafka_cluster as cluster
 import kafka_protocol as protocol
 from node_command import Trouble, main, until
 
+# Also the transactional id, and the beginning of the groups' names.
 TOPIC = "cdktf-brokers-drill"
 TOPIC_ALREADY_EXISTS = 36
+GROUP, TRANSACTION = 0, 1
+TRANSACTIONAL_BATCH = 0x10
+# One transaction in so many follows another that is aborted on purpose.
+ABORT_EVERY = 4
 CASTAGNOLI = 0x82F63B78
+
+protocol.VERSIONS.update(AddPartitionsToTxn=3, EndTxn=3, InitProducerId=4, Produce=9)
+protocol.VERSIONS.update(DeleteGroups=2, FindCoordinator=4, ListGroups=4, OffsetCommit=8, OffsetFetch=8)
+
+
+class Producer(NamedTuple):
+    id: int = -1
+    epoch: int = -1
+    sequence: int = -1
 
 
 def client_properties() -> str:
@@ -49,11 +67,21 @@ def leader() -> cluster.Member:
     raise Trouble(f"no broker leads {TOPIC}")
 
 
+def coordinator(key: str, kind: int) -> cluster.Member:
+    answer = cluster.myself().connect().ask("FindCoordinator", KeyType=kind, CoordinatorKeys=[key])
+    return next(each for each in cluster.BROKERS if each.id == answer["Coordinators"][0]["NodeId"])
+
+
 def prepare() -> None:
-    copies = min(3, len(cluster.BROKERS))
-    topic = {"Name": TOPIC, "NumPartitions": 1, "ReplicationFactor": copies, "Assignments": [], "Configs": []}
+    """Lets the coordinator of the transactions lead the topic, so that the kill hits both."""
+    # The first question makes Kafka create its own topic for that kind.
+    until(60, lambda: coordinator(TOPIC, GROUP))
+    first = until(60, lambda: coordinator(TOPIC, TRANSACTION))
+    replicas = [first.id, *(each.id for each in cluster.BROKERS if each != first)][:3]
+    placed = {"Assignments": [{"PartitionIndex": 0, "BrokerIds": replicas}], "Configs": []}
+    topic = {"Name": TOPIC, "NumPartitions": -1, "ReplicationFactor": -1, **placed}
     cluster.myself().connect().ask("CreateTopics", (TOPIC_ALREADY_EXISTS,), Topics=[topic], timeoutMs=30_000)
-    print(until(30, leader).host, "broker")
+    print(until(30, leader).host, "broker transactional committed-offset")
 
 
 def checksum(data: bytes) -> int:
@@ -65,38 +93,130 @@ def checksum(data: bytes) -> int:
     return value ^ 0xFFFFFFFF
 
 
-def batch_of(value: bytes) -> bytes:
-    """Writes one record without key or producer; see "Record Batch" in Kafka's documentation."""
+def batch_of(value: bytes, producer: Producer) -> bytes:
+    """Writes one record without key; see "Record Batch" in Kafka's documentation."""
     record = b"\0\0\0\1" + protocol.varint(2 * len(value)) + value + b"\0"
     now = int(time.time() * 1000)
-    head = struct.pack(">hiqqqhii", 0, 0, now, now, -1, -1, -1, 1)
+    attributes = 0 if producer.id < 0 else TRANSACTIONAL_BATCH
+    head = struct.pack(">hiqqqhii", attributes, 0, now, now, *producer, 1)
     checked = head + protocol.varint(2 * len(record)) + record
     return struct.pack(">qiibI", 0, len(checked) + 9, -1, 2, checksum(checked)) + checked
 
 
+class Session:
+    """The connections of the sender, and its producer. A new one aborts the open transaction of the last."""
+
+    def __init__(self) -> None:
+        self.leader = leader().connect()
+        self.coordinator = coordinator(TOPIC, TRANSACTION).connect()
+        new = {"TransactionTimeoutMs": 60_000, "ProducerId": -1, "ProducerEpoch": -1}
+        answer = self.coordinator.ask("InitProducerId", (), TransactionalId=TOPIC, **new)
+        self.producer = Producer(answer["ProducerId"], answer["ProducerEpoch"], 0)
+
+    def produce(self, text: str, producer: Producer) -> None:
+        records = batch_of(text.encode(), producer)
+        data = [{"Name": TOPIC, "PartitionData": [{"Index": 0, "Records": records}]}]
+        name = None if producer.id < 0 else TOPIC
+        self.leader.ask("Produce", TransactionalId=name, Acks=-1, TimeoutMs=3000, TopicData=data)
+
+    def transact(self, text: str, commits: bool) -> None:
+        who = {"TransactionalId": TOPIC, "ProducerId": self.producer.id, "ProducerEpoch": self.producer.epoch}
+        added = who | {"Topics": [{"Name": TOPIC, "Partitions": [0]}]}
+
+        def begin() -> None:
+            request = {f"V3AndBelow{name}": value for name, value in added.items()}
+            answer = self.coordinator.ask("AddPartitionsToTxn", (), **request)
+            if code := answer["ResultsByTopicV3AndBelow"][0]["ResultsByPartition"][0]["PartitionErrorCode"]:
+                raise Trouble(f"the coordinator begins no transaction: error {code}")
+
+        # The coordinator refuses until the markers of the last transaction are written.
+        until(3, begin)
+        self.produce(text, self.producer)
+        self.producer = self.producer._replace(sequence=self.producer.sequence + 1)
+        self.coordinator.ask("EndTxn", (), Committed=commits, **who)
+
+
+Step = Callable[[Session], None]
+
+
+def number_of(message: str) -> int:
+    return int(message.rpartition("-")[2])
+
+
+def commit_offset(message: str) -> None:
+    group = f"{TOPIC}-{message}"
+    offset = {"PartitionIndex": 0, "CommittedOffset": number_of(message), "CommittedLeaderEpoch": -1}
+    request = {"GroupId": group, "MemberId": "", "Topics": [{"Name": TOPIC, "Partitions": [offset]}]}
+    coordinator(group, GROUP).connect().ask("OffsetCommit", (), GenerationIdOrMemberEpoch=-1, **request)
+
+
+def steps_of(message: str) -> list[Step]:
+    steps: list[Step] = [
+        lambda session: session.transact(f"{message}:aborted", commits=False),
+        lambda session: session.produce(message, Producer()),
+        lambda session: session.transact(f"{message}:transactional", commits=True),
+        lambda _: commit_offset(message),
+    ]
+    return steps[1:] if number_of(message) % ABORT_EVERY else steps
+
+
 def send() -> None:
-    protocol.VERSIONS["Produce"] = 9
     # Records travel as bytes.
     topics = next(each for each in protocol.schema("ProduceRequest")["fields"] if each["name"] == "TopicData")
     topics["fields"][-1]["fields"][-1]["type"] = "bytes"
-    connection = None
+    session = None
+    steps: list[Step] = []
     for line in sys.stdin:
-        data = [{"Name": TOPIC, "PartitionData": [{"Index": 0, "Records": batch_of(line.strip().encode())}]}]
+        # A message that comes again goes on with the step that failed.
+        steps = steps or steps_of(line.strip())
         try:
-            connection = connection or leader().connect()
-            connection.ask("Produce", Acks=-1, TimeoutMs=3000, TopicData=data)
+            session = session or Session()
+            while steps:
+                steps[0](session)
+                del steps[0]
         except Trouble:
-            connection = None
-        print("ok" if connection else "no", flush=True)
+            session = None
+        print("no" if steps else "ok", flush=True)
+
+
+def groups_of(broker: protocol.Connection) -> list[str]:
+    groups = broker.ask("ListGroups", StatesFilter=[])["Groups"]
+    return [each["GroupId"] for each in groups if each["GroupId"].startswith(f"{TOPIC}-")]
+
+
+def kept_offsets() -> set[str]:
+    """Lists the groups that still have their offset. Asks twice, since a group may move meanwhile."""
+    kept = set()
+    for broker in (each.connect() for each in cluster.BROKERS * 2):
+        asked = [{"GroupId": name} for name in groups_of(broker)]
+        for group in broker.ask("OffsetFetch", Groups=asked)["Groups"] if asked else []:
+            offsets = [each["CommittedOffset"] for topic in group["Topics"] for each in topic["Partitions"]]
+            if offsets == [number_of(group["GroupId"])]:
+                kept.add(group["GroupId"])
+    return kept
 
 
 def read() -> None:
+    for group in until(60, kept_offsets):
+        print(f"{group}:committed-offset", flush=True)
+    # An open transaction would hide all later messages.
+    until(60, Session)
     place = ["--topic", TOPIC, "--partition", "0", "--offset", "earliest"]
-    tool("consumer.ConsoleConsumer", *place, "--timeout-ms", "10000")
+    tool("consumer.ConsoleConsumer", *place, "--isolation-level", "read_committed", "--timeout-ms", "10000")
+
+
+def remove_groups(member: cluster.Member) -> None:
+    broker = member.connect()
+    if groups := groups_of(broker):
+        broker.ask("DeleteGroups", GroupsNames=groups)
 
 
 def remove() -> None:
-    cluster.myself().connect().ask("DeleteTopics", TopicNames=[TOPIC], TimeoutMs=30_000)
+    try:
+        for member in cluster.BROKERS:
+            until(10, functools.partial(remove_groups, member))
+    finally:
+        cluster.myself().connect().ask("DeleteTopics", TopicNames=[TOPIC], TimeoutMs=30_000)
 
 
 main({"prepare": prepare, "send": send, "read": read, "remove": remove, "tool": tool})

@@ -35,7 +35,7 @@ afterAll(() => takeAway(deployment));
 
 describe('Kafka under the checker', () => {
   it(
-    'loses nothing that it acknowledged, keeps transactions whole, and heals by itself, whatever fails',
+    'loses nothing that it acknowledged, keeps transactions and offsets, and heals by itself, whatever fails',
     async ({ onTestFinished }) => {
       onTestFinished(async () => {
         await Promise.all([kafka.admin.close(), releaseDisk()]);
@@ -69,6 +69,8 @@ describe('Kafka under the checker', () => {
       });
       expect([...broken(outcome), ...clients.transactions.broken]).toEqual([]);
       expect(clients.transactions.whole).toBeGreaterThan(100);
+      expect(clients.offsets.rewound).toEqual([]);
+      expect(clients.offsets.kept).toBeGreaterThan(100);
       expect(outcome.findings.confirmed).toBeGreaterThan(1000);
       expect((await deployment.plan()).output).toContain('No changes.');
     },

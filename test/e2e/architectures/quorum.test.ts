@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
 import { diskAlarm } from '../checker/disk-alarm';
+import { Findings } from '../checker/findings';
 import { anyOf, kill, killAll, pause, stop } from '../checker/host-faults';
 import { cutOff } from '../checker/network-cut';
 import { broken } from '../checker/report';
@@ -93,6 +94,71 @@ describe('a quorum queue', () => {
     for (const group of ['publishers', 'consumers'])
       expect(killed?.waits.get(group)).toBeLessThan(bound * 1000);
     expect(lost).toBe(0);
+  });
+});
+
+describe('messages that wait inside the brokers', () => {
+  /** Lets messages expire into a second queue, whose consumers hold each for a while, and kills brokers meanwhile. */
+  async function expiringUnderFaults(strategy: 'at-least-once' | 'at-most-once'): Promise<Findings> {
+    const [waiting, due] = [`waiting-${strategy}`, `due-${strategy}`];
+    const connection = connect(outputs);
+    const quorum = { 'x-queue-type': 'quorum', 'x-queue-leader-locator': 'balanced' } as const;
+    await connection.queueDeclare({ queue: due, durable: true, arguments: quorum });
+    await connection.queueDeclare({
+      queue: waiting,
+      durable: true,
+      arguments: {
+        ...quorum,
+        'x-message-ttl': 3000,
+        'x-dead-letter-exchange': '',
+        'x-dead-letter-routing-key': due,
+        'x-dead-letter-strategy': strategy,
+        'x-overflow': 'reject-publish',
+      },
+    });
+    await connection.close();
+    const site = siteOf(outputs);
+    const findings = await run({
+      publishers: [{ group: 'publishers', site, count: 2, routingKey: waiting }],
+      consumers: [{ group: 'consumers', site, count: 3, queue: due, holdSeconds: 1 }],
+      faults: [
+        kill('kill leader of the expiring messages', () => cluster.leader(waiting)),
+        kill('kill leader of the dead letters', () => cluster.leader(due)),
+        killAll(BROKERS, [3, 4]),
+      ],
+      whole: async () =>
+        (await cluster.isWhole(waiting)) && (await cluster.isWhole(due)) ? true : undefined,
+      // A queue sends an unconfirmed dead letter again after three minutes, and holds back the later ones.
+      healSeconds: 240,
+      quietSeconds: strategy === 'at-least-once' ? 200 : 10,
+      seconds: 0,
+      seed: 1,
+      say: console.log,
+    });
+    console.log(
+      `${strategy}: ${findings.confirmed} confirmed, ${findings.lost} lost`,
+      findings.duplicates,
+      findings.faults,
+    );
+    return findings;
+  }
+
+  it('all arrive with at-least-once dead-lettering, also those that were unacknowledged', async () => {
+    const { confirmed, lost, faults } = await expiringUnderFaults('at-least-once');
+    expect([lost, faults.flatMap(({ notHealed }) => notHealed ?? [])]).toEqual([0, []]);
+    expect(confirmed).toBeGreaterThan(1000);
+  });
+
+  it('get lost with at-most-once dead-lettering, the default of RabbitMQ', async () => {
+    expect((await expiringUnderFaults('at-most-once')).lost).toBeGreaterThan(0);
+  });
+
+  it('are counted by a drill', async () => {
+    const { code, output } = await deployment.brokers('drill', `${PREFIX}-rabbitmq`, '--yes');
+    console.log(output);
+    expect(code, output).toBe(0);
+    for (const kind of ['plain', 'dead-lettered', 'unacknowledged'])
+      expect(output).toMatch(new RegExp(`${kind}: [1-9]\\d* confirmed, 0 lost`));
   });
 });
 

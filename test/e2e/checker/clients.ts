@@ -38,6 +38,12 @@ export interface ConsumerGroup {
   readonly audience?: string;
   /** Unacknowledged messages that a consumer may have. @default 100 */
   readonly prefetch?: number;
+  /**
+   * How long a consumer of RabbitMQ leaves each message unacknowledged. A message counts as received only then, so
+   * the broker has to deliver again all that a consumer held when its connection ended.
+   * @default it acknowledges at once
+   */
+  readonly holdSeconds?: number;
   /** `after publishing`: a backlog grows first. @default 'at once' */
   readonly start?: 'at once' | 'after publishing';
 }

@@ -35,17 +35,21 @@ export class Consumer implements IConsumer {
 
   /** Resolves, once messages may come, to what tells whether no more will. */
   private async subscribe(channel: Channel): Promise<() => boolean> {
-    const { queue, prefetch = 100 } = this.group;
+    const { queue, prefetch = 100, holdSeconds } = this.group;
     const broker = { cancelled: false };
     const ended = (): boolean => this.stopped || broker.cancelled || !channel.active;
     channel.once('basic.cancel', () => (broker.cancelled = true));
     await channel.basicQos({ prefetchCount: prefetch });
     await channel.basicConsume({ queue }, ({ deliveryTag, messageId, redelivered }) => {
-      // What comes after the end cannot be acknowledged, so it has not come: the broker will deliver it again.
-      if (ended()) return;
-      const id = parseId(this.run, messageId);
-      if (id !== undefined) this.observer.delivered(this.number, id, redelivered);
-      channel.basicAck({ deliveryTag });
+      const acknowledge = (): void => {
+        // What comes after the end cannot be acknowledged, so it has not come: the broker will deliver it again.
+        if (ended()) return;
+        const id = parseId(this.run, messageId);
+        if (id !== undefined) this.observer.delivered(this.number, id, redelivered);
+        channel.basicAck({ deliveryTag });
+      };
+      if (holdSeconds === undefined) acknowledge();
+      else setTimeout(acknowledge, holdSeconds * 1000);
     });
     return ended;
   }

@@ -161,10 +161,11 @@ class Run {
     const { quietSeconds: most = QUIET_SECONDS, settled = () => Promise.resolve(true) } = this.props;
     await eventually('all messages where consumers are', this.healSeconds, settled);
     const began = this.now();
+    const limitSeconds = Math.max(DRAIN_SECONDS, most);
     for (;;) {
       const quietSeconds = (this.now() - Math.max(began, ...this.ledger.lastDeliveries)) / 1000;
       const enough = this.ledger.missing === 0 ? SETTLED_SECONDS : most;
-      if (quietSeconds > enough || this.now() - began > DRAIN_SECONDS * 1000) return;
+      if (quietSeconds > enough || this.now() - began > limitSeconds * 1000) return;
       await sleep(0.25);
     }
   }

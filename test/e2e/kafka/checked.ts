@@ -69,7 +69,7 @@ export class CheckedKafka {
     this.hosts = NUMBERS.map((number) => `${name}-${number}`);
     this.brokers = this.hosts.map((host) => `${host}-broker`);
     this.controllers = this.hosts.map((host) => `${host}-controller`);
-    this.clients = new KafkaClients(appOf(access));
+    this.clients = new KafkaClients(appOf(access), TOPIC);
     this.admin = new KafkaAdmin(administratorOf(access));
   }
 

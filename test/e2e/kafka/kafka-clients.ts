@@ -1,10 +1,14 @@
+import { randomUUID } from 'node:crypto';
 import { ConsumerGroup, Observer, PublisherGroup } from '../checker/clients';
 import { JavaClients, passOn } from '../checker/java-clients';
 import { Words } from '../support/java-process';
 import { ClientProcess, KafkaLogin } from './client-process';
+import { CommittedOffsets } from './committed-offsets';
 import { Transactions } from './transactions';
 
 const MESSAGES_PER_SECOND = 50;
+/** Names that differ in their last digit go to consecutive partitions, and so to different coordinators. */
+const COMMITTING_GROUPS = [0, 1, 2, 3, 4, 5];
 
 /** The publishers of this group send transactions. Each transaction counts as one message. */
 export const TRANSACTIONS = 'transactions';
@@ -12,14 +16,22 @@ export const TRANSACTIONS = 'transactions';
 /** Lets each publisher keep to one partition. Consumers read committed messages, and each audience is a consumer group. */
 export class KafkaClients extends JavaClients {
   public readonly transactions = new Transactions();
+  public readonly offsets = new CommittedOffsets();
   private readonly audiences = new Map<number, string>();
 
-  public constructor(private readonly login: KafkaLogin) {
+  /** @param topic for which further groups commit offsets all along, and fetch them again */
+  public constructor(
+    private readonly login: KafkaLogin,
+    private readonly topic: string,
+  ) {
     super();
   }
 
   protected open(hear: (line: string) => void): ClientProcess {
-    return new ClientProcess(this.login, { hear });
+    const clients = new ClientProcess(this.login, { hear });
+    const name = randomUUID();
+    clients.tell('commit', this.topic, ...COMMITTING_GROUPS.map((number) => `${name}-${number}`));
+    return clients;
   }
 
   protected publishing(run: string, number: number, group: PublisherGroup): Words {
@@ -34,6 +46,7 @@ export class KafkaClients extends JavaClients {
   }
 
   protected override hear(line: string, observer: Observer): void {
+    this.offsets.hear(line);
     const [what, consumer] = line.split(' ');
     if (what !== 'delivered' || this.isWhole(Number(consumer), line)) passOnKafka(line, observer);
   }

@@ -66,7 +66,7 @@ describe('a Kafka cluster', () => {
     expect(error).toContain('TopicAuthorizationException');
   });
 
-  it('loses nothing acknowledged and keeps transactions whole when a leader dies or a host is cut off', async () => {
+  it('loses nothing acknowledged and keeps transactions and offsets when a leader dies or a host is cut off', async () => {
     const outcome = await check({
       ...kafka.workload(10),
       architecture: 'kafka',
@@ -84,6 +84,18 @@ describe('a Kafka cluster', () => {
     });
     expect([...broken(outcome), ...kafka.clients.transactions.broken]).toEqual([]);
     expect(kafka.clients.transactions.whole).toBeGreaterThan(0);
+    expect(kafka.clients.offsets.rewound).toEqual([]);
+    expect(kafka.clients.offsets.kept).toBeGreaterThan(50);
+  });
+
+  it('loses no transaction and no committed offset in a drill, which leaves no group behind', async () => {
+    const { code, output } = await deployment.brokers('drill', `${PREFIX}-kafka`, '--yes');
+    console.log(output);
+    expect(code, output).toBe(0);
+    for (const kind of ['plain', 'transactional', 'committed-offset'])
+      expect(output).toMatch(new RegExp(`${kind}: [1-9]\\d* confirmed, 0 lost`));
+    const groups = await kafkaTool(administratorOf(outputs), 'consumer.group.ConsumerGroupCommand', '--list');
+    expect(groups).not.toContain('cdktf-brokers-drill');
   });
 
   it('takes a setting, a user and a topic more under traffic, and restarts only the brokers', async () => {

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
+import org.apache.kafka.clients.admin.Admin;
 
 /**
  * Kafka's own clients. Standard input tells them what to do, a line of URL-encoded words each. Standard output tells what happens.
@@ -14,6 +15,7 @@ import java.util.Properties;
  * publish NUMBER RUN TOPIC PER_SECOND      tells "sent NUMBER SEQUENCE" and "confirmed NUMBER SEQUENCE"
  * transact NUMBER RUN TOPIC PER_SECOND ID  tells the same of transactions, each with a part in every partition
  * consume NUMBER RUN TOPIC GROUP           tells "delivered NUMBER AGAIN PARTITION BODY", the body without the run
+ * commit TOPIC GROUP...                    tells "fetched GROUP OFFSET" and "committed GROUP OFFSET" in turn
  * finish                                   sends nothing new
  * </pre>
  *
@@ -54,6 +56,7 @@ public final class Clients {
             case "publish" -> start(() -> publisherOf(now, words).publish());
             case "transact" -> start(() -> publisherOf(now, words).transact(words.get(5)));
             case "consume" -> start(() -> readerOf(now, words).consume(words.get(4)));
+            case "commit" -> commit(Admin.create(now), words.get(1), words.subList(2, words.size()));
             case "finish" -> Publisher.finishing = true;
             case "read" -> job(() -> readerOf(now, words).readAll());
             case "exchange" -> job(() -> exchange(now, words));
@@ -70,6 +73,10 @@ public final class Clients {
 
     private static Reader readerOf(Properties settings, List<String> words) {
         return new Reader(settings, words.get(1), words.get(2), words.get(3));
+    }
+
+    private static void commit(Admin admin, String topic, List<String> groups) {
+        for (String group : groups) start(() -> new Committer(admin, group, topic).commit());
     }
 
     private static void exchange(Properties settings, List<String> words) throws Exception {
