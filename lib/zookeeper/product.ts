@@ -2,6 +2,7 @@ import { userNameCheck } from '../core/model/login';
 import { Product } from '../core/model/product';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { pythonProgram } from '../core/node/program';
+import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
 import { OPTIONS } from './options.generated';
 import { ZOOKEEPER_PORTS } from './ports';
@@ -21,9 +22,9 @@ export const ZOOKEEPER: Product<ZooKeeperVersion> = {
   }),
   backup: () => ({
     file: 'data.tar',
-    overwrites: 'All members stop, and all their znodes and sessions are replaced.',
+    overwrites: 'All members stop, and all their znodes are replaced. All sessions expire.',
     program: [`${SCRIPTS_DIRECTORY}/zookeeper-backup`],
-    scripts: [pythonScript('zookeeper-backup')],
+    scripts: [pythonScript('zookeeper-backup'), pythonModule('zookeeper_backup_files')],
     restoresOn: 'all',
     trial: { classes: { cluster: 'ZooKeeperEnsemble', version: 'ZooKeeperVersion' }, props: {} },
   }),

@@ -1,7 +1,7 @@
-import { rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { must } from '../../../scripts/command';
+import { eventually, must } from '../../../scripts/command';
 import { installKazoo, Kazoo } from '../zookeeper/kazoo';
 import { Saved } from './saved';
 import { SmallFolder } from './small-folder';
@@ -63,7 +63,20 @@ describe('the backups of ZooKeeper', () => {
     expect([await version(1), await version(2), await version(3)]).toEqual(['52', '53', '54']);
   });
 
-  it('take a data folder, and refuse a folder without a snapshot', async () => {
+  it('end the session of a connected client, and delete its ephemeral znode', async () => {
+    const client = kazoo([2], 'await-expiry', join(own, 'locked'));
+    await eventually('the lock', 60, () => Promise.resolve(readFileSync(join(own, 'locked'))));
+    await saved.type('backup now');
+    expect(await saved.type('restore GROUP --yes')).toContain('which expire with their ephemeral znodes: 1');
+    expect(await client).toBe('expired\nreleased');
+  });
+
+  it('take a data folder, and refuse a folder without a snapshot or without logs', async () => {
+    const bare = join(own, 'snapshots');
+    cpSync(join(own, 'data'), bare, { recursive: true, filter: (path) => !/log\.\w+$/.test(path) });
+    expect(await saved.refusal('restore GROUP --yes --from', bare)).toMatch(
+      /no transaction logs.*--without-logs/,
+    );
     expect(
       await saved.refusal(
         'restore GROUP --yes --from',

@@ -2,7 +2,9 @@
 
 import os
 import sys
+import threading
 import time
+from pathlib import Path
 
 from kazoo.client import KazooClient  # type: ignore[import-not-found]
 from kazoo.handlers.threading import SequentialThreadingHandler  # type: ignore[import-not-found]
@@ -44,8 +46,20 @@ def hold(seconds: str) -> None:
     print(*dict.fromkeys(states), client.retry(client.exists, "/held") is not None)
 
 
+def await_expiry(marker: str) -> None:
+    """Creates an ephemeral znode and then the file `marker`. Tells whether the znode outlives its session."""
+    is_lost = threading.Event()
+    client.add_listener(lambda state: is_lost.set() if state == "LOST" else None)
+    client.create("/lock", ephemeral=True)
+    Path(marker).touch()
+    print("expired" if is_lost.wait(280) else "alive", flush=True)
+    while not client.connected:
+        time.sleep(0.1)
+    print("held" if client.exists("/lock") else "released")
+
+
 if sys.argv[1] == "rewrite":
     rewrite(*sys.argv[2:])
 else:
-    {"register": register, "hold": hold}[sys.argv[1]](sys.argv[2])
+    {"register": register, "hold": hold, "await-expiry": await_expiry}[sys.argv[1]](sys.argv[2])
 client.stop()
