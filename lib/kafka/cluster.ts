@@ -241,6 +241,11 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     return [...super.exposeMetrics(scraper), ...(this.#dedicated?.exposeMetrics(scraper) ?? [])];
   }
 
+  /** One broker holds all partitions of the backup. */
+  protected override trialProps(): object {
+    return { memoryMiB: this.#servers.settings.memoryMiB };
+  }
+
   protected override productMetrics(): ProductMetrics {
     const { brokers, controllers } = this.#servers;
     return {

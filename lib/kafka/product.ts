@@ -23,7 +23,10 @@ export const KAFKA: Product<KafkaVersion> = {
       'Quotas, and the offsets of groups without members, are replaced. Missing topics and rights are added. ' +
       'No message comes back.',
     program: [`${SCRIPTS_DIRECTORY}/kafka-backup`],
-    scripts: [pythonScript('kafka-backup'), pythonModule('kafka_offsets')],
+    scripts: [
+      pythonScript('kafka-backup'),
+      ...['kafka_backup_plan', 'kafka_offsets', 'restore_report'].map(pythonModule),
+    ],
     restoresOn: 'live',
     trial: { classes: { cluster: 'KafkaCluster', version: 'KafkaVersion' }, props: { hosts: 1 } },
   }),

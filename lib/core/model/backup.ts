@@ -14,7 +14,7 @@ export const USER_SEED = 'user--seed';
  * - `no-offsets`: leaves offsets alone.
  * - `without-logs`: accepts a snapshot of ZooKeeper without its transaction logs.
  * - `undo`: the file is this cluster's safety backup from before a restore. Also removes what the file does
- *   not have, unless the code declares it or it holds messages.
+ *   not have, unless the code declares it or it may hold messages.
  */
 export type RestoreFlag = 'trial' | 'saved-offsets' | 'no-offsets' | 'without-logs' | 'undo';
 
@@ -28,7 +28,7 @@ export interface ProductBackup {
    * Runs as root in the service of the group's commands. A failure prints one sentence on standard error.
    * - `take` prints the file. Exit code 75 leaves it to another host.
    * - `count` prints a line `NUMBER WHAT` for each kind of saved thing. `writes` may count all changes.
-   *   A WHAT that begins with `expiring` counts things that the server deletes by itself after some time.
+   *   `count restored` follows a restore, and also counts the restored things that have expired since.
    * - `check FILE [FLAG...]` exits 0 if the file can be restored. Changes no data.
    * - `preview FILE [FLAG...]` prints what a restore would change, as plain lines without secrets. Changes no
    *   data. The number of lines is limited, and may be zero.

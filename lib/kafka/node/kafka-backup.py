@@ -1,16 +1,18 @@
 #!/usr/bin/env python3
-# kafka-backup take | count | check FILE | restore FILE MINUTE [saved-offsets]
+# kafka-backup take | count | check FILE | preview FILE [FLAG...] | restore FILE MINUTE [FLAG...]
 # Saves topics with their configs, rights, quotas and consumer offsets. Saves no message and no password.
 import functools
 import json
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from pathlib import Path
 
 import kafka_acls
+import kafka_backup_plan
 import kafka_cluster as cluster
 import kafka_offsets
-import ledger
-from kafka_acls import MARK_PREFIX, Acl
+import restore_report
+from kafka_acls import MARK_PREFIX
+from kafka_backup_plan import Plan
 from kafka_offsets import Key
 from kafka_overrides import is_operation
 from kafka_protocol import Connection, Message, Refusal
@@ -42,14 +44,17 @@ def topics_of(broker: Connection) -> dict[str, Message]:
     }
 
 
-def offsets_of(broker: Connection) -> dict[str, dict[Key, int]]:
-    """Asks every coordinator. Raises trouble while a group has none."""
+def coordinators(broker: Connection) -> list[Connection]:
+    """Raises trouble while a group has no coordinator."""
     parts = [each for each in cluster.partitions(broker) if each.topic == "__consumer_offsets"]
     if any(each.leader < 0 for each in parts):
         raise Trouble("some consumer groups have no coordinator")
-    coordinators = [each for each in cluster.BROKERS if any(part.leader == each.id for part in parts)]
+    return [each.connect() for each in cluster.BROKERS if any(part.leader == each.id for part in parts)]
+
+
+def offsets_of(broker: Connection) -> dict[str, dict[Key, int]]:
     # Share groups and streams groups have no such offsets.
-    answers = [kafka_offsets.committed(each.connect(), (GROUP_ID_NOT_FOUND,)) for each in coordinators]
+    answers = [kafka_offsets.committed(each, (GROUP_ID_NOT_FOUND,)) for each in coordinators(broker)]
     return {group: positions for answer in answers for group, positions in answer.items() if positions}
 
 
@@ -81,7 +86,7 @@ def read() -> Message:
         raise Trouble(str(trouble), NOT_YET) from None
 
 
-def count() -> None:
+def count(*_flags: str) -> None:
     now = read()
     print(sum(each["partitions"] for each in now["topics"].values()), "partitions")
     for part in ("topics", "rights", "quotas"):
@@ -89,7 +94,7 @@ def count() -> None:
     print(len(now["offsets"]), "consumer groups")
 
 
-def check(path: str) -> Message:
+def check(path: str, *_flags: str) -> Message:
     try:
         saved = json.loads(Path(path).read_bytes())
         return {part: saved[part] for part in PARTS}
@@ -97,11 +102,32 @@ def check(path: str) -> Message:
         raise Trouble("it is no metadata.json of a backup of Kafka") from None
 
 
-def add_topics(broker: Connection, saved: dict[str, Message]) -> Iterator[str]:
-    """Leaves a topic alone that exists: an older config might delete its messages."""
-    present = topics_of(broker)
-    missing = {name: topic for name, topic in saved.items() if name not in present}
-    for name, topic in missing.items():
+def cluster_for(saved: Message) -> kafka_backup_plan.Cluster:
+    state, broker = read(), cluster.connect_to_own()
+    shared = saved["topics"].keys() & state["topics"].keys()
+    keys = {(name, number) for name in shared for number in range(state["topics"][name]["partitions"])}
+    bounds = kafka_offsets.bounds(broker, keys)
+    if silent := sorted(keys - bounds.keys()):
+        raise Trouble(f"no leader of {cluster.some(f'{topic}-{number}' for topic, number in silent)} answers")
+    groups = [
+        each for own in coordinators(broker) for each in own.ask("ListGroups", StatesFilter=[])["Groups"]
+    ]
+    busy = {each["GroupId"] for each in groups if each["GroupState"] not in ("Empty", "Dead")}
+    return kafka_backup_plan.Cluster(state, DECLARED, bounds, busy)
+
+
+def plan_for(saved: Message, flags: Collection[str]) -> tuple[Plan, list[str]]:
+    """Returns the plan, and a line about the users that no restore brings back."""
+    present = until(60, lambda: cluster_for(saved))
+    missing = sorted({*saved["users"]} - {*present.state["users"]})
+    note = restore_report.printable(
+        f"Kafka exports no password: make the users {cluster.some(missing)} again"
+    )
+    return kafka_backup_plan.plan(saved, present, flags), [note] if missing else []
+
+
+def apply_topics(broker: Connection, plan: Plan) -> None:
+    for name, topic in plan.new_topics.items():
         creation = {
             "Name": name,
             "NumPartitions": topic["partitions"],
@@ -110,42 +136,41 @@ def add_topics(broker: Connection, saved: dict[str, Message]) -> Iterator[str]:
             "Configs": [{"Name": key, "Value": value} for key, value in topic["config"].items()],
         }
         broker.ask("CreateTopics", (TOPIC_ALREADY_EXISTS,), Topics=[creation], timeoutMs=TIMEOUT_MILLISECONDS)
-    yield f"topics added: {len(missing)}, left as they are: {len(saved) - len(missing)}"
+    for name, (partitions, config, _) in plan.topic_changes.items():
+        if config:
+            broker.ask(
+                "IncrementalAlterConfigs", Resources=[cluster.config_change(cluster.TOPIC, name, config)]
+            )
+        if partitions:
+            growth = {"Name": name, "Count": partitions}
+            broker.ask("CreatePartitions", Topics=[growth], TimeoutMs=TIMEOUT_MILLISECONDS)
 
 
-def add_rights(broker: Connection, saved: Message) -> Iterator[str]:
-    """Leaves alone the users and the default quota that the code declares."""
-    declared = {each["name"] for each in DECLARED["users"]}
-    rights = [
-        Acl(**each) for each in saved["rights"] if each["Principal"].removeprefix("User:") not in declared
-    ]
-    kafka_acls.create(broker, rights)
-    owned = [[{"EntityType": "user", "EntityName": name}] for name in declared]
-    owned += [[{"EntityType": "user", "EntityName": None}]] if DECLARED.get("defaultQuota") else []
+def apply_access(broker: Connection, plan: Plan) -> None:
+    kafka_acls.create(broker, plan.new_acls)
+    kafka_acls.delete(broker, plan.surplus_acls)
     quotas = [
-        {"Entity": each["Entity"], "Ops": each["Values"]}
-        for each in saved["quotas"]
-        if each["Entity"] not in owned
+        {
+            "Entity": [{"EntityType": kind, "EntityName": name} for kind, name in entity],
+            "Ops": [{"Key": key, "Value": value, "Remove": value is None} for key, value in limits.items()],
+        }
+        for entity, limits in plan.quotas.items()
     ]
     for batch in kafka_acls.batches(quotas):
         broker.ask("AlterClientQuotas", Entries=batch)
-    yield f"rights set: {len(rights)}, quotas set: {len(quotas)}"
-    if lacking := sorted({*saved["users"]} - {*users_of(broker)}):
-        yield f"Kafka exports no password: make the users {cluster.some(lacking)} again"
 
 
-def bounds_of(broker: Connection, keys: set[Key]) -> dict[Key, tuple[int, int]]:
-    found = kafka_offsets.bounds(broker, keys)
-    if silent := sorted(keys - found.keys()):
-        raise Trouble(f"no leader of {cluster.some(f'{topic}-{number}' for topic, number in silent)} answers")
-    return found
-
-
-def await_topics(broker: Connection, names: set[str]) -> dict[str, Message]:
-    topics = topics_of(broker)
-    if unknown := sorted(names - topics.keys()):
+def assert_known(broker: Connection, plan: Plan) -> None:
+    """A broker learns of a change some moments after the controller has confirmed it."""
+    topics, acls = topics_of(broker), kafka_acls.existing_acls(broker)
+    wanted = {name: topic["partitions"] for name, topic in plan.new_topics.items()}
+    wanted |= {name: change.partitions for name, change in plan.topic_changes.items()}
+    if unknown := [
+        name for name, count in wanted.items() if topics.get(name, {}).get("partitions", 0) < count
+    ]:
         raise Trouble(f"the broker does not know {cluster.some(unknown)} yet")
-    return topics
+    if {*plan.new_acls} - acls or acls & {*plan.surplus_acls}:
+        raise Trouble("the broker does not have the restored ACLs yet")
 
 
 def commit(broker: Connection, group: str, positions: dict[Key, int]) -> bool:
@@ -159,40 +184,32 @@ def commit(broker: Connection, group: str, positions: dict[Key, int]) -> bool:
     return True
 
 
-def set_offsets(broker: Connection, saved: Message, as_saved: bool) -> Iterator[str]:
-    """Lets no group skip a message. An offset of one topic means nothing in a new topic of its name."""
-    topics = until(60, lambda: await_topics(broker, {*saved["topics"]}))
-    groups = {
-        group: {
-            (topic, number): offset for topic, number, offset in each if number < topics[topic]["partitions"]
-        }
-        for group, each in saved["offsets"].items()
-    }
-    bounds = until(120, lambda: bounds_of(broker, {key for each in groups.values() for key in each}))
-    present = until(60, lambda: offsets_of(broker))
-    renewed = {name for name, topic in saved["topics"].items() if topic["id"] != topics[name]["id"]}
-    busy = []
-    for group, positions in groups.items():
-        safe = {
-            key: present.get(group, {}).get(key, bounds[key][0])
-            if key[0] in renewed
-            else max(bounds[key][0], min(offset, bounds[key][1]))
-            for key, offset in positions.items()
-        }
-        if not until(120, functools.partial(commit, broker, group, positions if as_saved else safe)):
-            busy.append(group)
-    yield f"consumer groups with their offsets set: {len(groups) - len(busy)}"
-    if busy:
-        yield f"groups with members keep their offsets: {cluster.some(busy)}"
-    if not as_saved and (anew := sorted(renewed & {key[0] for each in groups.values() for key in each})):
-        yield f"topics without the saved messages are read from their beginning: {cluster.some(anew)}"
+def apply_offsets(broker: Connection, plan: Plan) -> Iterator[str]:
+    for group, positions in plan.offsets.items():
+        if not until(120, functools.partial(commit, broker, group, positions)):
+            yield restore_report.printable(f"group {group} has got members meanwhile, and keeps its offsets")
+
+
+def preview(path: str, *flags: str) -> None:
+    plan, notes = plan_for(check(path), flags)
+    print(*restore_report.preview(plan.sections), *notes, sep="\n")
 
 
 def restore(path: str, _minute: str, *flags: str) -> None:
-    saved, broker = check(path), cluster.connect_to_own()
-    ledger.tell(add_topics(broker, saved["topics"]))
-    ledger.tell(add_rights(broker, saved))
-    ledger.tell(set_offsets(broker, saved, "saved-offsets" in flags))
+    plan, notes = plan_for(check(path), flags)
+    broker = cluster.connect_to_own()
+    apply_topics(broker, plan)
+    apply_access(broker, plan)
+    until(60, lambda: assert_known(broker, plan))
+    print(*restore_report.summary(plan.sections), *apply_offsets(broker, plan), *notes, sep="\n")
 
 
-main({"take": lambda: print(json.dumps(read())), "count": count, "check": check, "restore": restore})
+main(
+    {
+        "take": lambda: print(json.dumps(read())),
+        "count": count,
+        "check": check,
+        "preview": preview,
+        "restore": restore,
+    }
+)

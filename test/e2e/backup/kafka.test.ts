@@ -35,6 +35,8 @@ beforeAll(async () => {
   await tool('AclCommand', '--add --allow-principal User:night --operation Read --topic orders');
   await tool('ConfigCommand', '--alter --user night --add-config producer_byte_rate=4096');
   await tool('ConfigCommand', '--alter --user night --add-config SCRAM-SHA-512=[password=by-hand]');
+  await tool('TopicCommand', '--alter --topic declared --partitions 12');
+  await tool('ConfigCommand', '--alter --topic declared --add-config max.message.bytes=3000000');
   expect(await roundTrip(await login(), 'orders')).toEqual({ sent: 6, read: 6 });
   await setOffset(4);
 });
@@ -52,13 +54,29 @@ describe('the backups of Kafka', () => {
     );
   });
 
-  it('set a group back, and leave the config of a topic alone', async () => {
+  it('list the ACLs and offsets before they change them, and leave the config of a topic alone', async () => {
     await setOffset(6);
+    await tool('AclCommand', '--remove --force --allow-principal User:night --operation Read --topic orders');
+    await tool('ConfigCommand', '--alter --user night --delete-config producer_byte_rate');
     await tool('ConfigCommand', '--alter --topic orders --add-config retention.ms=999999999');
+    const asked = await saved.refusal('restore GROUP');
+    expect(asked).toMatch(/ACLs to add: 1\n.*allow User:night Read on topic orders\n/);
+    expect(asked).toMatch(/offsets to rewind: 1\n.*group billing on topic orders: by 2,/);
+    expect(asked).toContain('retention.ms is 999999999, 123456789 in the backup');
     await saved.type('restore GROUP --yes');
     expect(await offset()).toBe('4');
+    expect(await tool('AclCommand', '--list --topic orders')).toContain('User:night');
     expect(await tool('TopicCommand', '--describe --topic orders')).toContain('retention.ms=999999999');
     await saved.type('status');
+  });
+
+  it('are undone with the ACLs and quotas that they have added', async () => {
+    await saved.undo();
+    expect(await offset()).toBe('6');
+    expect(await tool('AclCommand', '--list --topic orders')).not.toContain('User:night');
+    expect(await tool('ConfigCommand', '--describe --user night')).not.toContain('producer_byte_rate');
+    expect(await saved.type('restore GROUP --yes --no-offsets')).toContain('ACLs added: 1');
+    expect(await offset()).toBe('6');
   });
 
   it('restore into one broker of another name, where no group skips a message', async () => {
@@ -68,6 +86,9 @@ describe('the backups of Kafka', () => {
     await saved.mustApply();
     expect(await tool('TopicCommand', '--describe --topic orders')).toMatch(
       /ReplicationFactor: 1.*retention.ms=123456789/,
+    );
+    expect(await tool('TopicCommand', '--describe --topic declared')).toMatch(
+      /PartitionCount: 12.*max.message.bytes=3000000/,
     );
     expect(await tool('AclCommand', '--list --topic orders')).toContain('User:night');
     expect(await tool('ConfigCommand', '--describe --user night')).toContain('producer_byte_rate=4096');

@@ -43,6 +43,12 @@ export class Saved extends Deployment<SavedSettings> {
     return (JSON.parse(await this.type('backup list --json')) as { backups: StoredBackup[] }).backups;
   }
 
+  /** Restores the safety backup of the last restore. */
+  public async undo(): Promise<string> {
+    const safety = (await this.backups()).filter(({ reason }) => reason === 'restore').at(-1);
+    return this.type('restore GROUP --yes --at', safety?.id ?? '');
+  }
+
   /** Tells when each container has started. */
   public async starts(): Promise<string> {
     const names = await must('docker', 'ps', '--format={{.Names}}', `--filter=name=^${this.group}-`);
