@@ -311,6 +311,10 @@ export class RocketMqCluster
     };
   }
 
+  protected override trialProps(): object {
+    return { memoryMiB: this.memory() };
+  }
+
   protected override productMetrics(): ProductMetrics {
     const cluster = { name: this.hostGroupName, alarms: this.declared.alarms, ...this.#replicas };
     return {

@@ -1,6 +1,7 @@
 import { Product } from '../core/model/product';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { pythonProgram } from '../core/node/program';
+import { pythonModule } from '../core/node/python-module';
 import { pythonScript } from '../core/node/script';
 import { assertUserName } from './declarations/names';
 import { OPTIONS } from './options.generated';
@@ -28,7 +29,10 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
       'Offsets are replaced, and so are users and rules that the code does not declare. ' +
       'Missing topics and groups are added. No message comes back.',
     program: [`${SCRIPTS_DIRECTORY}/rocketmq-backup`],
-    scripts: [pythonScript('rocketmq-backup')],
+    scripts: [
+      pythonScript('rocketmq-backup'),
+      ...['restore_report', 'rocketmq_backup_plan'].map(pythonModule),
+    ],
     restoresOn: 'live',
     trial: {
       classes: { cluster: 'RocketMqCluster', version: 'RocketMqVersion' },

@@ -1,22 +1,27 @@
 #!/usr/bin/env -S python3 -B
-# rocketmq-backup take | count | check FILE | restore FILE MINUTE [saved-offsets]
+# rocketmq-backup take | count | check FILE | preview FILE [FLAG...] | restore FILE MINUTE [FLAG...]
 # Saves topics, consumer groups, users, rules and offsets. Saves no message.
 import contextlib
+import functools
 import json
 import sys
 import time
 from collections.abc import Callable, Collection, Iterator
 from pathlib import Path
 
-import ledger
+import restore_report
+import rocketmq_backup_plan
 import rocketmq_remoting as remoting
 import rocketmq_users as users
+from rocketmq_backup_plan import TYPE, Plan, Queue
 from rocketmq_ledger import DECLARED, OWNER
 from rocketmq_remoting import CLUSTER, Told, Trouble, command, found
 
-SET_OFFSET, OFFSET_AT, OFFSETS = 15, 29, 43
+SET_OFFSET, OFFSET_AT, END_OFFSET, OFFSETS = 15, 29, 30, 43
 TOPICS, ADD_TOPICS, SYSTEM_TOPICS, GROUPS, ADD_GROUPS = 21, 18, 305, 201, 225
 ANOTHER = 75
+# Proxies cache users and their ACLs for this long.
+CACHE_SECONDS = 12
 PARTS = "time", "topics", "groups", "users", "offsets"
 # Names of what the servers and the commands keep for themselves begin like this.
 OWN = (
@@ -78,13 +83,13 @@ def read() -> Told:
     return saved
 
 
-def count() -> None:
+def count(*_flags: str) -> None:
     now = read()
     for part in ("topics", "groups", "users"):
         print(len(now[part]), part)
 
 
-def check(path: str) -> Told:
+def check(path: str, *_flags: str) -> Told:
     try:
         saved = json.loads(Path(path).read_bytes())
         parts = {part: saved[part] for part in PARTS}
@@ -96,32 +101,55 @@ def check(path: str) -> Told:
     return parts
 
 
-def add_missing(saved: Told, present_on: Callable[[str], Told], code: int, listed: str) -> int:
-    """Begins with the masters, since a slave copies its master's entries. Returns how many were missing."""
-    added: set[str] = set()
+def plan_for(saved: Told, flags: Collection[str]) -> Plan:
+    state, masters = read(), {group: remoting.master_of(group) for group in CLUSTER["groups"]}
+    # An interrupted restore may have removed a user from some brokers only.
+    for address in remoting.brokers():
+        state["users"] = users_on(address) | state["users"]
+
+    def offset_of(code: int, queue: Queue) -> int:
+        group, topic, number = queue
+        fields = {"topic": topic, "queueId": number, "timestamp": saved["time"]}
+        return int(command(masters[group], code, fields)["offset"])
+
+    @functools.cache
+    def is_used(topic: str) -> bool:
+        count = max(state["topics"][topic][field] for field in ("readQueueNums", "writeQueueNums"))
+        return any(
+            offset_of(END_OFFSET, (group, topic, each)) > 0 for group in masters for each in range(count)
+        )
+
+    end_at_backup = functools.cache(functools.partial(offset_of, OFFSET_AT))
+    cluster = rocketmq_backup_plan.Cluster(state, json.loads(DECLARED.read_text()), is_used, end_at_backup)
+    return rocketmq_backup_plan.plan(saved, cluster, flags)
+
+
+def request_for(entry: Told, attributes: Told) -> Told:
+    return {**entry, "attributes": {f"+{key}": value for key, value in attributes.items()}}
+
+
+def changed(entry: Told, changes: Told) -> Told:
+    """Names no attribute but a topic's type. A broker keeps the others, and refuses some even unchanged."""
+    fields = rocketmq_backup_plan.fields_of(entry) | changes
+    return request_for(
+        {key: fields.get(key) for key in entry}, {TYPE: fields[TYPE]} if TYPE in fields else {}
+    )
+
+
+def provide(saved: Told, changes: Told, present_on: Callable[[str], Told], code: int, listed: str) -> None:
+    """Begins with the masters, since a slave copies its master's entries."""
     for address in dict.fromkeys([*map(remoting.master_of, CLUSTER["groups"]), *remoting.brokers()]):
-        missing = sorted(saved.keys() - present_on(address).keys())
-        entries = [
-            {
-                **saved[name],
-                "attributes": {
-                    f"+{key}": value for key, value in (saved[name].get("attributes") or {}).items()
-                },
-            }
-            for name in missing
-        ]
+        present = present_on(address)
+        missing = [saved[name] for name in sorted(saved.keys() - present.keys())]
+        entries = [request_for(entry, entry.get("attributes") or {}) for entry in missing]
+        entries += [changed(present[name], each) for name, each in changes.items() if name in present]
         if entries:
             command(address, code, {}, {listed: entries})
-        added.update(missing)
-    return len(added)
 
 
-def set_users(saved: Told) -> int:
-    """Leaves alone the users that the code declares. Returns how many it has set."""
-    declared = {each["name"] for each in json.loads(DECLARED.read_text())["users"]}
-    others = {name: user for name, user in saved.items() if name not in declared}
+def set_users(plan: Plan) -> None:
     for address in remoting.brokers():
-        for name, user in others.items():
+        for name, user in plan.users.items():
             remoting.provide_user(address, name, user["info"]["password"], user["info"]["userType"])
             command(address, remoting.UPDATE_USER, {"username": name}, user["info"])
             held, rules = (
@@ -130,44 +158,38 @@ def set_users(saved: Told) -> int:
             )
             users.add_rules(address, name, rules, held)
             users.drop_rules(address, name, held.keys() - rules.keys())
-    return len(others)
+        for name in plan.surplus_users:
+            users.remove(address, name)
+    if any(each.items and each.things in ("users", "ACLs") and each.verb != "add" for each in plan.sections):
+        time.sleep(CACHE_SECONDS)
 
 
-def set_offsets(saved: Told, as_saved: bool) -> Iterator[str]:
-    """Lets no group skip a message that was stored after the backup."""
-    done = earlier = 0
-    for broker_group in sorted(saved["offsets"].keys() & CLUSTER["groups"].keys()):
-        address = remoting.master_of(broker_group)
-        topics = topics_on(address)
-        for key, offsets in saved["offsets"][broker_group].items():
-            topic, _, group = key.partition("@")
-            if topic not in saved["topics"] or group not in saved["groups"]:
-                continue
-            for queue, offset in offsets.items():
-                if int(queue) >= topics[topic]["readQueueNums"]:
-                    continue
-                place = {"topic": topic, "queueId": queue}
-                then = int(command(address, OFFSET_AT, {**place, "timestamp": saved["time"]})["offset"])
-                chosen = offset if as_saved else min(offset, then)
-                command(address, SET_OFFSET, {**place, "consumerGroup": group, "commitOffset": chosen})
-                done, earlier = done + 1, earlier + (chosen < offset)
-    yield f"offsets set: {done}"
-    if earlier:
-        yield f"offsets set back, since their queues lack the saved messages: {earlier}"
+def set_offsets(plan: Plan) -> None:
+    master_of = functools.cache(remoting.master_of)
+    for ((brokers, topic, queue), group), offset in plan.offsets.items():
+        fields = {"topic": topic, "queueId": queue, "consumerGroup": group, "commitOffset": offset}
+        command(master_of(brokers), SET_OFFSET, fields)
+
+
+def preview(path: str, *flags: str) -> None:
+    print(*restore_report.preview(plan_for(check(path), flags).sections), sep="\n")
 
 
 def restore(path: str, _minute: str, *flags: str) -> None:
     saved = check(path)
-    topics = add_missing(saved["topics"], topics_on, ADD_TOPICS, "topicConfigList")
-    groups = add_missing(saved["groups"], groups_on, ADD_GROUPS, "groupConfigList")
-    print(f"topics added: {topics}, consumer groups added: {groups}, users set: {set_users(saved['users'])}")
-    ledger.tell(set_offsets(saved, "saved-offsets" in flags))
+    plan = plan_for(saved, flags)
+    provide(saved["topics"], plan.topic_changes, topics_on, ADD_TOPICS, "topicConfigList")
+    provide(saved["groups"], plan.group_changes, groups_on, ADD_GROUPS, "groupConfigList")
+    set_offsets(plan)
+    set_users(plan)
+    print(*restore_report.summary(plan.sections), sep="\n")
 
 
 ACTIONS: dict[str, Callable[..., object]] = {
     "take": lambda: print(json.dumps(read())),
     "count": count,
     "check": check,
+    "preview": preview,
     "restore": restore,
 }
 remoting.main(lambda: ACTIONS[sys.argv[1]](*sys.argv[2:]))

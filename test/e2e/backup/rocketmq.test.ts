@@ -42,16 +42,30 @@ describe('the backups of RocketMQ', () => {
     expect(await saved.type('backup verify')).toContain('users: 3 restored, 3 recorded');
   });
 
-  it('set a group back', async () => {
+  it('list the users and offsets before they change them', async () => {
     await setOffset(2);
-    await saved.type('restore GROUP --yes');
+    await mqadmin('deleteUser CLUSTER -u night');
+    const told = await saved.type('restore GROUP --yes');
+    expect(told).toMatch(
+      /users to add: 1\n.*night \(Normal\)\n.*ACLs to add: 1\n.*night Get,Pub on Topic:orders/,
+    );
+    expect(told).toMatch(/offsets to rewind: 1\n.*group billing on topic orders: by 1,/);
+    expect(told).not.toContain('made-by-hand');
     expect(await offset()).toBe('1');
     await saved.type('status');
+  });
+
+  it('are undone with the users that they have added', async () => {
+    expect(await saved.undo()).toContain('users removed: 1');
+    expect(await offset()).toBe('2');
+    expect(await mqadmin('listUser CLUSTER')).not.toContain('night');
   });
 
   it('restore into one broker of another name, where no group skips a message', async () => {
     const [former, { password }] = [saved.group, await saved.access()];
     saved = await saved.successor({ hosts: 1 });
+    await mqadmin('updateTopic CLUSTER -t orders -r 1 -w 1');
+    await mqadmin('updateSubGroup CLUSTER -g billing');
     await saved.type('restore GROUP --yes --of', former);
     await saved.mustApply();
     expect(await mqadmin('topicRoute -t orders')).toContain('"readQueueNums":2');
