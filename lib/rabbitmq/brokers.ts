@@ -273,7 +273,11 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
   }
 
   protected override trialProps(): object {
-    return { plugins: this.plugins };
+    const { memoryMiB, defaultQueueType } = this.settings;
+    const extraLines = [...settingsOf(this.#setup.lines)]
+      .filter(([key]) => /^(?:deprecated_features\.permit\.|default_queue_type$)/.test(key))
+      .map((pair) => pair.join(' = '));
+    return { plugins: this.plugins, extraLines, ...defined({ memoryMiB, defaultQueueType }) };
   }
 
   /** Tells whether `plugin` is enabled, directly or as a dependency. */

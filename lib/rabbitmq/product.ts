@@ -25,7 +25,11 @@ export const RABBITMQ = {
       'Users, rights, policies and links of the same names are replaced, unless the code declares them. ' +
       'Its policies apply to present messages at once, and its links start. No message comes back.',
     program: [`${SCRIPTS_DIRECTORY}/rabbitmq-backup`],
-    scripts: [nodeScript('rabbitmq-backup'), erlangScript('rabbitmq_import')],
+    scripts: [
+      nodeScript('rabbitmq-backup'),
+      erlangScript('rabbitmq_import'),
+      erlangScript('rabbitmq_backup_plan'),
+    ],
     restoresOn: 'live',
     trial: { classes: { cluster: 'RabbitMqCluster', version: 'RabbitMqVersion' }, props: { hosts: 1 } },
   }),

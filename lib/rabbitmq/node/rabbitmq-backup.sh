@@ -1,5 +1,5 @@
 #!/bin/bash
-# rabbitmq-backup take | count | check FILE | restore FILE MINUTE [trial]
+# rabbitmq-backup take | count | check FILE | preview FILE [FLAG...] | restore FILE MINUTE [FLAG...]
 # Saves the definitions, with the hashes of users' passwords. Saves no message.
 set -euo pipefail
 bin=/opt/brokers/bin
@@ -10,14 +10,13 @@ case $1 in
     [[ $1 == take ]] || exec $bin/rabbitmq-node import count
     file=$(mktemp)
     trap 'rm -f "$file"' EXIT
-    LIMIT=600 $bin/rabbitmq-cli rabbitmqctl --silent export_definitions - >"$file"
     chown rabbitmq "$file"
-    $bin/rabbitmq-node import complete "$file" >&2
+    $bin/rabbitmq-node import export "$file" >&2
     cat "$file"
     ;;
-  check | restore)
+  check | preview | restore)
     chown rabbitmq "$2"
     # A refusal may quote the URI of a link.
-    { $bin/rabbitmq-node import "$1" "$2" "${@:4}" 2>&1 >&3 | $bin/rabbitmq-redact >&2; } 3>&1
+    { $bin/rabbitmq-node import "$@" 2>&1 >&3 | $bin/rabbitmq-redact >&2; } 3>&1
     ;;
 esac
