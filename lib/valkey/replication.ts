@@ -4,7 +4,7 @@ import { endpointAt, IFrontEnd, Listener, ListenerTarget } from '../core/listene
 import { GroupSpec, HostAlias } from '../core/model/host';
 import { Login } from '../core/model/login';
 import { ProductMetrics } from '../core/model/metrics';
-import { defined, withDefaults } from '../core/model/options';
+import { withDefaults } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { ClientAccess } from '../core/operator-spec';
@@ -15,7 +15,7 @@ import { WatchedGroup } from '../core/watching/watchable';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { ListenerOptions } from '../proxy/listener-options';
 import { IListenerTarget } from '../proxy/listener-target';
-import { numberIn } from './config/directives';
+import { linesForData } from './config/limits';
 import { relianceWarnings } from './config/reliance';
 import { renderSentinelConf } from './config/sentinel-conf';
 import { renderValkeyConf } from './config/valkey-conf';
@@ -78,8 +78,7 @@ export class ValkeyReplication
     );
     const settings = settingsOf(this, props, this.commonSettings);
     this.#settings = settings;
-    const databases = numberIn(settings.directives, 'databases');
-    this.#trialProps = defined({ memoryMiB: props.memoryMiB, settings: defined({ databases }) });
+    this.#trialProps = { memoryMiB: settings.memoryMiB, extraLines: linesForData(settings) };
     this.addWarnings(relianceWarnings(settings.directives, settings));
     const protocol = settings.tls === undefined ? 'plain' : 'tls';
     this.port = VALKEY_PORTS.server[protocol];

@@ -141,7 +141,7 @@ export const TABLE = [
       ...e2e('clients', 'existing', 'failure', 'open-files', 'ownership', 'plugins', 'publish', 'telemetry'),
       ...parsers('broker-scripts', 'cluster-scripts', 'community-plugins'),
       ...parsers('configuration-check', 'entry-point', 'install-files', 'leftovers', 'links'),
-      ...parsers('network-waits', 'proxy-protocol', 'rabbitmq-node', 'upgrade-check'),
+      ...parsers('network-waits', 'proxy-protocol', 'rabbitmq-backup', 'rabbitmq-node', 'upgrade-check'),
     ],
   },
   {
@@ -217,7 +217,7 @@ export const TABLE = [
     suite: 'extended',
     runs: 'beside',
     affectedBy: [...VALKEY, ...DOCKER],
-    files: e2e('contract-valkey', 'valkey/valkey'),
+    files: [...e2e('contract-valkey', 'valkey/valkey'), ...parsers('valkey-backup')],
   },
   {
     suite: 'extended',

@@ -3,6 +3,9 @@ import { numberIn, valueIn } from './directives';
 
 /** Valkey's own default. */
 const DATABASES = 16;
+/** Directives that decide whether a dump loads, and how much memory its data takes. */
+const FOR_DATA =
+  /^(?:databases|maxmemory(?:-policy)?|\w+-max-(?:listpack|ziplist|intset)-\w+|list-compress-depth)$/;
 
 /** Returns the default `maxmemory` in MiB. The rest is for buffers, and for the copy of a rewrite. */
 export function dataMiBOf({ memoryMiB }: ReplicationSettings): number {
@@ -20,4 +23,9 @@ export function renderLimits(settings: ReplicationSettings): string {
   const bytes = given ?? dataMiBOf(settings) * 2 ** 20;
   const databases = numberIn(directives, 'databases') ?? DATABASES;
   return `${bytes} ${databases} ${evicts && given !== undefined ? 'yes' : 'no'}\n`;
+}
+
+/** Lists the user's lines that another replication needs to hold this one's data. */
+export function linesForData({ directives }: ReplicationSettings): readonly string[] {
+  return directives.filter(({ name }) => FOR_DATA.test(name)).map(({ name, value }) => `${name} ${value}`);
 }

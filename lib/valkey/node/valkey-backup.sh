@@ -1,5 +1,5 @@
 #!/bin/bash
-# valkey-backup take | count | check FILE | restore FILE
+# valkey-backup take | count [restored] | check FILE | preview FILE | restore FILE
 # Saves all keys as of one moment in an RDB file, and starts a replication anew from one.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
@@ -25,26 +25,54 @@ take() {
     "${over_tls[@]}" ${over_tls[@]:+--insecure} --rdb - 2>"$told" | head -c "-$mark" || fail "$(tail -n 1 "$told")"
 }
 
-# Leaves out the keys that may expire before a restore.
+# A restore restarts all servers, so the keys that the primary has expired since then were all restored.
 count() {
-  local info
-  info=$(ask 127.0.0.1 "$SERVER" info keyspace persistence) || fail 'the server does not answer' "$ANOTHER"
+  local info server=127.0.0.1 expired=0
+  [[ $1 != restored ]] || server=$(elected) || fail 'the sentinels name no primary' "$ANOTHER"
+  info=$(ask "${server/#"$ADDRESS"/127.0.0.1}" "$SERVER" info keyspace persistence stats) ||
+    fail 'the server does not answer' "$ANOTHER"
   [[ $(field loading "$info") == 0 ]] || fail 'does not have the data yet' "$ANOTHER"
-  awk -F '[=,]' '/^db[0-9]+:/ { keys += $2 - $4 } END { printf "%d lasting keys\n", keys }' <<<"$info"
+  [[ $1 != restored ]] || expired=$(field expired_keys "$info")
+  awk -F '[=,]' -v expiring="$expired" '/^db[0-9]+:/ { lasting += $2 - $4; expiring += $4 }
+    END { printf "%.0f lasting keys\n%.0f keys with an expiry\n", lasting, expiring }' <<<"$info"
   echo "$(field rdb_changes_since_last_save "$info") writes"
 }
 
-check() {
-  local report limit databases last needed
+# Sets `report`, and the memory in bytes that the dump's server has used and that this server allows.
+examine() {
   report=$("$brand-check-rdb" "$1" 2>&1 | tr -d '\0') ||
     fail "it is no RDB file that this server reads: $(grep -a -A 1 'ERROR DETECTED' <<<"$report" | sed -n '2s/^\[[^]]*\] //p')"
+  needed=$(sed -n "s/.* AUX FIELD used-mem = '\([0-9]*\)'/\1/p" <<<"$report")
   read -r limit databases _ </etc/valkey/limits
+  policy=$(awk '$1 == "maxmemory-policy" { gsub(/["\047]/, "", $2); print tolower($2) }' "$CONF" | tail -n 1)
+  sizes="its server has used $((${needed:-0} >> 20)) MiB, and maxmemory is $((limit >> 20)) MiB"
+}
+
+check() {
+  local last
+  examine "$1"
   last=$(sed -n 's/.* Selecting DB ID //p' <<<"$report" | sort -n | tail -n 1)
   ((${last:-0} < databases)) || fail "it has keys in database $last: deploy databases: $((last + 1)) in settings"
-  needed=$(sed -n "s/.* AUX FIELD used-mem = '\([0-9]*\)'/\1/p" <<<"$report")
-  # That figure counts buffers too. Twice the limit is all the memory that the server has.
-  ((limit == 0 || ${needed:-0} <= 2 * limit)) ||
-    fail "its server has used $((needed >> 20)) MiB, and maxmemory is $((limit >> 20)) MiB: deploy more memoryMiB"
+  ((limit > 0)) || return 0
+  # The dump's figure counts buffers too, so that of a full cache is slightly above its own limit.
+  [[ $policy == noeviction ]] || ((${needed:-0} <= limit + limit / 20)) ||
+    fail "$sizes, so $policy would evict keys: deploy more memoryMiB, or a higher maxmemory if settings have one"
+  # Twice the limit is all the memory that the server has.
+  ((${needed:-0} <= 2 * limit)) || fail "$sizes: deploy more memoryMiB, or a higher maxmemory if settings have one"
+}
+
+preview() {
+  examine "$1"
+  awk '$1 == "[info]" { count[$3] = $2 } END {
+    if (count["already"] > 0) printf "keys in the backup that have expired since: %s of %s\n", count["already"], count["keys"]
+  }' <<<"$report"
+  if ((limit == 0 || ${needed:-0} <= limit)); then
+    return
+  elif [[ $policy == noeviction ]]; then
+    echo "$sizes: writes may be refused until you deploy more memory"
+  else
+    echo "$sizes: $policy may evict up to 5% of the data"
+  fi
 }
 
 # Leaves the disk as that of a new host. Empty sentinels name the first host, which loads a dump that it finds.
