@@ -1,4 +1,4 @@
-import { Annotations } from 'cdktf';
+import { Annotations, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { assertInteger } from '../core/config/values';
 import { ValidationError } from '../core/model/errors';
@@ -97,7 +97,8 @@ export class Backup extends Construct {
     });
     if (key === undefined) setSummaryEntry(this, () => ({ notice: KEY_NOTICE }));
     const link = Secret.generate(this, 'link');
-    const settings: KeeperSettings = { target, everySeconds, keep, key: this.key, link };
+    const stack = TerraformStack.of(this).node.id;
+    const settings: KeeperSettings = { target, stack, everySeconds, keep, key: this.key, link };
     const keeping: Keeping = {
       withKeepers: (spec, cluster) => withKeepers(spec, cluster, settings),
       ...(target.oss && { roleAccess: { ...target.oss, id: this.node.addr } }),

@@ -18,11 +18,13 @@ const NODE = `${SCRIPTS_DIRECTORY}/backup-node`;
 const COURIER = `${SCRIPTS_DIRECTORY}/backup-courier`;
 /** Opening a repository takes restic 64 MiB, and its packs as much again. */
 const KEEPER_MIB = 128;
-const MODULES = ['access', 'link', 'record', 'repository', 'schedule', 'settings'];
+const MODULES = 'access catalog history identity link record repair repository schedule settings state take';
 
 /** The checked options of a `Backup`. */
 export interface KeeperSettings {
   readonly target: BackupTarget;
+  /** Is recorded with each backup, as its origin. */
+  readonly stack: string;
   /** Is 0 for keepers that only read. */
   readonly everySeconds: number;
   readonly keep: number;
@@ -102,11 +104,12 @@ function keeper(
   link: ServiceSecret,
   ports: SidecarPorts,
 ): ServiceSpec {
-  const { target, everySeconds, keep, key } = settings;
+  const { target, stack, everySeconds, keep, key } = settings;
   const { repositories, options, credentials, machineFolders } = target;
   const variables = Object.fromEntries(Object.entries(credentials).map(([name, each]) => [name, each.name]));
   const access = { repositories, options, variables, byRole: target.oss !== undefined };
-  const file = { ...facts, format: BACKUP_FORMAT, everySeconds, keep, ...access };
+  const [folder = ''] = Object.keys(machineFolders);
+  const file = { ...facts, stack, format: BACKUP_FORMAT, everySeconds, keep, folder, ...access };
   return sidecarService({
     name: KEEPER,
     software: { ...KEEPER_SOFTWARE, label: 'restic', look: 'proxy', versionIsChecked: false },
@@ -122,7 +125,7 @@ function keeper(
     scripts: [
       ...['install-files', 'run-as'].map(nodeScript),
       pythonScript('backup-node'),
-      ...['node_command', ...MODULES.map((name) => `backup_${name}`)].map(pythonModule),
+      ...['node_command', ...MODULES.split(' ').map((name) => `backup_${name}`)].map(pythonModule),
     ],
     secrets: [{ name: 'backup-key', secret: key }, ...Object.values(credentials)]
       .map((secret): ServiceSecret => ({ ...secret, onChange: 'restart' }))

@@ -69,7 +69,7 @@ export function synthesiseTrial(
     version,
   }).keepBackups({
     withKeepers: (spec, cluster) =>
-      withKeepers(spec, cluster, { target, everySeconds: 0, keep: 1, ...secrets }),
+      withKeepers(spec, cluster, { target, stack: name, everySeconds: 0, keep: 1, ...secrets }),
   });
   app.synth();
   return { directory: join(outdir, 'stacks', name), variables };

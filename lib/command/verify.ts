@@ -6,33 +6,29 @@ import { join } from 'node:path';
 import { KEEPER } from '../core/model/backup';
 import { STACK_LABEL } from '../docker/agent/labels';
 import { DockerCommand } from '../rollout/agent/docker-command';
-import { BackupRecord, Counts, TargetAccess } from '../rollout/operator/backups';
+import { Counts, TargetAccess } from '../rollout/operator/backups';
+import { Preview } from '../rollout/operator/restore';
 import { StackTurn } from '../rollout/operator/turn';
 import { askAgent, GroupAgent, groupAgents, tellAgent } from '../rollout/status/stack-agents';
-import { assertReadable, backupsOf, timeOf } from './stored-backups';
+import { comparisonLines, whyUnverified } from './backup-counts';
+import { At } from './backup-time';
+import { chosenBackup } from './chosen-backup';
+import { timeOf } from './stored-backups';
 import { Terraform } from './terraform';
 
-/** The share of the counted things that must come back where clients were writing during the backup. */
-const BUSY_SHARE = 0.9;
-/** So many more may be missing then, since small numbers jump. */
-const BUSY_SLACK = 10;
-
 /**
- * Restores the newest backup of a group on this machine's engine, and compares. Resolves to an exit code.
- * @throws Error when there is no backup, and when the throw-away cluster cannot be deployed
+ * Restores on this machine's engine what `restore` would take, and compares. Resolves to an exit code.
+ * @throws Error when no backup or several fit, and when the throw-away cluster cannot be deployed
  */
-export async function verify(agent: GroupAgent): Promise<number> {
+export async function verify(agent: GroupAgent, at: At | undefined): Promise<number> {
   const { name: group, stack, hosts, backup } = agent.request;
-  const newest = (await backupsOf(agent, group)).at(-1);
-  if (newest === undefined || backup === undefined)
-    throw new Error(`${group} has no backup yet: npx cdktf-brokers backup now ${stack}`);
-  assertReadable(newest, backup.product);
-  const source = { group, id: newest.id };
-  const record = (await askAgent(agent, { command: 'backup-record', ...source, names: [] })) as BackupRecord;
+  if (backup === undefined) throw new Error(`${group} is in no Backup: add it to one, and deploy`);
+  const { chosen, record } = await chosenBackup(agent, { group, product: backup.product, at });
+  const request = { source: { group, id: chosen.id }, flags: ['trial'] } as const;
   const access = (await askAgent(agent, { command: 'backup-access' })) as TargetAccess;
   const keeper = hosts.flatMap(({ services }) => services).find(({ name }) => name === KEEPER);
   const name = `verify-${createHash('sha256').update(`${stack} ${group}`).digest('hex').slice(0, 8)}`;
-  const title = `${group}: the backup of ${timeOf(newest)}`;
+  const title = `${group}: the backup of ${timeOf(chosen)}`;
   let missing: readonly string[] = ['its restore has failed'];
   await asThrowAway(name, async (folder) => {
     console.log(`${title} goes into the throw-away cluster ${name}`);
@@ -47,28 +43,20 @@ export async function verify(agent: GroupAgent): Promise<number> {
     });
     await (await Terraform.initialised(trial.directory, trial.variables)).run(['apply', '-auto-approve']);
     for (const each of groupAgents(trial.directory)) {
-      if ((await tellAgent(each, { command: 'restore', source, savesFirst: false, flags: ['trial'] })) !== 0)
+      const preview = askAgent(each, { command: 'restore-preview', ...request }) as Promise<Preview>;
+      const { digest, counts: before } = await preview.catch((error: unknown) => {
+        throw new Error(`${title} is NOT verified: ${(error as Error).message}`);
+      });
+      if ((await tellAgent(each, { command: 'restore', ...request, digest, savesFirst: false })) !== 0)
         return;
-      const counts = (await askAgent(each, { command: 'count' })) as Counts;
-      for (const [what, count] of Object.entries(record.counts ?? {}))
-        console.log(`  ${what}: ${counts[what] ?? 0} restored, ${count} recorded`);
-      missing = shortfalls(record, counts);
+      const after = (await askAgent(each, { command: 'restore-count' })) as Counts;
+      for (const line of comparisonLines({ ...record, before, after })) console.log(line);
+      missing = whyUnverified({ ...record, before, after });
     }
   });
   if (missing.length === 0) console.log(`${title} restores`);
   else console.error(`${title} is NOT verified: ${missing.join(', ')}`);
   return Math.min(missing.length, 1);
-}
-
-/** Says what a restored cluster lacks. It may have more than was counted, such as its own users. */
-export function shortfalls({ counts, wasBusy }: BackupRecord, restored: Counts): readonly string[] {
-  if (counts === undefined) return ['nothing was recorded with it'];
-  return Object.entries(counts).flatMap(([what, count]) => {
-    const has = restored[what] ?? 0;
-    return has >= (wasBusy === true ? count * BUSY_SHARE - BUSY_SLACK : count)
-      ? []
-      : `${count - has} of ${count} ${what} are missing`;
-  });
 }
 
 /** Removes all of the stack `name` after `work`, and before it what a killed run has left. */

@@ -1,77 +1,121 @@
-import { chooseBackup, secondsAt } from '../../lib/command/stored-backups';
-import { shortfalls } from '../../lib/command/verify';
-import { backupStatusOf, StoredBackup } from '../../lib/rollout/operator/backups';
+import { chooseBackup } from '../../lib/command/backup-choice';
+import { parseAt } from '../../lib/command/backup-time';
+import { backupLines } from '../../lib/command/stored-backups';
+import { StoredBackup } from '../../lib/rollout/operator/backups';
 
-const WISH = { group: 'cache', product: 'valkey' };
+const NOW = 1000;
+const OTHER = { isOwn: false, cluster: 'b'.repeat(32) };
+const SAFETY = { reason: 'restore' };
+
+const idOf = (time: number): string => String(time).padStart(8, '0');
 
 function backup(time: number, others: Partial<StoredBackup> = {}): StoredBackup {
-  return {
-    id: `at-${time}`,
-    time,
-    bytes: 1,
-    isOwn: true,
-    format: '1',
-    product: 'valkey',
-    reason: 'schedule',
-    ...others,
-  };
+  const own = { isOwn: true, cluster: 'a'.repeat(32), format: '1', product: 'valkey', reason: 'schedule' };
+  return { id: idOf(time), time, bytes: 1, ...own, ...others };
 }
 
-describe('the backup that a restore takes', () => {
-  it('is the newest, but not the state that an interrupted restore has saved', () => {
-    expect(chooseBackup([backup(1), backup(2), backup(3, { reason: 'restore' })], WISH).time).toBe(2);
+/** As a host of an earlier release lists it. */
+function unidentified(time: number, others: Partial<StoredBackup> = {}): StoredBackup {
+  const { cluster: _, ...rest } = backup(time, others);
+  return rest;
+}
+
+function choose(backups: readonly StoredBackup[], at?: string): number {
+  const wish = { group: 'cache', product: 'valkey', now: NOW };
+  return chooseBackup(backups, { ...wish, at: at === undefined ? at : parseAt(at) }).time;
+}
+
+const COLLAPSED = [backup(1), backup(2, { collapsedFrom: idOf(1) }), backup(3, { collapsedFrom: idOf(1) })];
+const TWO = [backup(1), backup(61, OTHER), backup(62)];
+
+describe('the backup that restore and verify take', () => {
+  it.each<[string, StoredBackup[], string | undefined, number]>([
+    ['the newest', [backup(1), backup(2)], undefined, 2],
+    ['no safety backup', [backup(1), backup(2), backup(3, SAFETY)], undefined, 2],
+    ['none from the future', [backup(1), backup(NOW + 301)], undefined, 1],
+    ['one of a clock that is a little ahead', [backup(1), backup(NOW + 300)], undefined, NOW + 300],
+    ['that of the lost cluster, while the new one has none', [backup(1, OTHER)], undefined, 1],
+    ['the same again', [backup(1, OTHER), backup(2, { ...SAFETY, precedes: idOf(1) })], undefined, 1],
+    [
+      'the newest after an older was restored',
+      [backup(2, { ...SAFETY, precedes: 'file' }), backup(3)],
+      undefined,
+      3,
+    ],
+    [
+      'that of the cluster that went on',
+      [backup(1, { ...OTHER, isSuperseded: true }), backup(2)],
+      undefined,
+      2,
+    ],
+    ['the one before a collapse, by id', COLLAPSED, idOf(1), 1],
+    ['a collapsed one, as the latest', COLLAPSED, 'latest', 3],
+    ['the latest of this cluster', [backup(1), backup(2, OTHER), backup(3, SAFETY)], 'latest', 1],
+    ['one from the future, by id', [backup(1), backup(9999)], idOf(9999), 9999],
+    ["another cluster's, by its listed time", TWO, '1970-01-01T00:01:01Z', 61],
+    ['the newest up to a time with one cluster', TWO, '1970-01-01T00:00Z', 1],
+    [
+      'a safety backup, by its minute',
+      [backup(60), backup(119, SAFETY), backup(120)],
+      '1970-01-01T00:01Z',
+      119,
+    ],
+    ['the newest on hosts of an earlier release', [unidentified(1), unidentified(2)], undefined, 2],
+  ])('is %s', (_, backups, at, time) => {
+    expect(choose(backups, at)).toBe(time);
   });
 
-  it('is the newest up to a time, whose minute has all its seconds', () => {
-    const at = secondsAt('1970-01-01T00:01Z');
-    expect(
-      chooseBackup([backup(60), backup(119, { reason: 'restore' }), backup(120)], { ...WISH, at }).time,
-    ).toBe(119);
-  });
-
-  it.each<[string, StoredBackup[]]>([
-    ['there is no backup of cache', []],
-    ['has format 2, and this release reads up to 1', [backup(1, { format: '2' })]],
-    ['is of kafka, not of valkey', [backup(1, { product: 'kafka' })]],
-    ['has backups of two clusters', [backup(1, { isOwn: false }), backup(2)]],
-  ])('is refused: %s', (words, backups) => {
-    expect(() => chooseBackup(backups, WISH)).toThrow(words);
-  });
-
-  it.each(['yesterday', '2026-12-24', '2026-13-24 18:00'])('is not named by %s', (text) => {
-    expect(() => secondsAt(text)).toThrow('Write e.g.');
+  it.each<[string, StoredBackup[], string | undefined, RegExp]>([
+    ['without any', [], undefined, /there is no backup of cache/],
+    [
+      'of a newer format',
+      [backup(1, { format: '2' })],
+      undefined,
+      /has format 2, and this release reads up to 1/,
+    ],
+    ['of another product', [backup(1, { product: 'kafka' })], undefined, /is of kafka, not of valkey/],
+    [
+      'beside that of an empty cluster',
+      [backup(1, OTHER), backup(2)],
+      undefined,
+      /2 clusters.*\n.*01 .*\n.*02 /,
+    ],
+    ["beside a neighbour's newer one", [backup(1), backup(2, OTHER)], undefined, /backups of 2 clusters/],
+    ['after a first restore', [backup(1, OTHER), backup(2), backup(3, SAFETY)], undefined, /of 2 clusters/],
+    ['of two clusters up to a minute', TWO, '1970-01-01T00:01Z', /backups of 2 clusters/],
+    ['on hosts of an earlier release', [unidentified(1), unidentified(2, OTHER)], undefined, /of 2 clusters/],
+    ['after a collapse', COLLAPSED, undefined, /less than half.*--at latest:\n.*00000001 .*\n.*00000003 .*$/],
+    [
+      'when a restore is repeated without its --at',
+      [backup(1), backup(2), backup(3, { ...SAFETY, precedes: idOf(1) })],
+      undefined,
+      /last restore of cache had --at 00000001.*\n.*00000001 .*\n.*00000002 /,
+    ],
+    [
+      'when a restore is repeated without its --of',
+      [backup(2), backup(3, { ...SAFETY, precedes: `old/${idOf(1)}` })],
+      undefined,
+      /had --of old --at 00000001/,
+    ],
+    ['without its --from', [backup(2), backup(3, { ...SAFETY, precedes: 'file' })], undefined, /had --from/],
+    ['among safety backups', [backup(1, SAFETY)], undefined, /no backup of cache fits.*\n.*before a restore/],
+    ['before the oldest', [backup(60)], '1970-01-01T00:00Z', /no backup of cache fits/],
+    ['as the latest of a cluster without one', [backup(1, OTHER)], 'latest', /no backup of cache fits/],
+    ['by an unknown id', [backup(1)], 'abcdef12', /no backup with the id abcdef12/],
+  ])('is not guessed %s', (_, backups, at, message) => {
+    expect(() => choose(backups, at)).toThrow(message);
   });
 });
 
-describe('the status of backups', () => {
-  const well = { newest: 100, overdue: 300, failed: 0, failure: '' };
-
-  it('has a failure until any host has taken a backup after it', () => {
-    const failing = { ...well, failed: 150, failure: 'no room' };
-    expect(backupStatusOf([well, failing], 200).problem).toBe('no room');
-    expect(backupStatusOf([{ ...well, newest: 160 }, failing], 200).problem).toBeUndefined();
-  });
-
-  it('is overdue once every host says so', () => {
-    expect(backupStatusOf([well, { ...well, overdue: 500 }], 400).problem).toBeUndefined();
-    expect(backupStatusOf([well, well], 400).problem).toBe('the next is overdue');
-  });
-});
-
-describe('a verified backup', () => {
-  const record = { counts: { keys: 1000 }, passwords: {} };
-
-  it('lacks nothing of a quiet cluster', () => {
-    expect(shortfalls(record, { keys: 1001 })).toEqual([]);
-    expect(shortfalls(record, { keys: 999 })).toEqual(['1 of 1000 keys are missing']);
-  });
-
-  it('may lack a little of a busy one', () => {
-    expect(shortfalls({ ...record, wasBusy: true }, { keys: 890 })).toEqual([]);
-    expect(shortfalls({ ...record, wasBusy: true }, {})).toEqual(['1000 of 1000 keys are missing']);
-  });
-
-  it('has a record', () => {
-    expect(shortfalls({ passwords: {} }, { keys: 5 })).toEqual(['nothing was recorded with it']);
-  });
+it('the list of backups has their origin, age and counts', () => {
+  const backups = [
+    backup(0, { ...OTHER, stack: 'prod', bytes: 55_000, counts: { keys: 500, users: 2 } }),
+    backup(3 * 86_400 - 600, { cluster: 'deployment:0a', collapsedFrom: idOf(0), ...SAFETY }),
+    backup(60 * 86_400),
+  ];
+  expect(backupLines(backups, 3 * 86_400)).toEqual([
+    '1970-01-01T00:00:00Z  00000000     55 kB     3 d ago  by schedule, of another cluster bbbbbbbb in stack prod  500 keys, 2 users  (kept: the last before a collapse)',
+    '1970-01-03T23:50:00Z  00258600      1 kB  10 min ago  before a restore, of this cluster',
+    '1970-03-02T00:00:00Z  05184000      1 kB  IN THE FUTURE  by schedule, of this cluster aaaaaaaa',
+  ]);
 });

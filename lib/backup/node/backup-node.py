@@ -2,76 +2,126 @@
 # backup-node ACTION
 # Keeps the backups of this host's cluster. A failure prints one sentence on standard error.
 #   serve             takes a backup whenever one is due and no other host does
-#   yield             waits for the end of a backup, and begins none of its own for two minutes
-#   take REASON       takes one now; exits 75 when its server leaves that to another host
+#   yield             waits for the end of a backup, begins none of its own for two minutes, and removes
+#                     stale locks. Prints {"cluster": ID}, where earlier releases print nothing
+#   take REASON [SOURCE]   takes one now, and prints its id. Exits 75 when its server leaves that to another
+#                     host. SOURCE is what a restore is about to bring
 #   list GROUP        prints a line of JSON for each backup of GROUP, the oldest first
 #   stage GROUP ID    hands that backup to the server
 #   record GROUP ID [NAME...]   prints the counts of that backup, and the passwords with these names
+#   restored CLUSTER  records that this cluster now has the data of the cluster with that id
+#   delete ID...      deletes these backups
+#   salvage, drop-unreadable   repair the repository. A backup between the two may heal older ones
+#   look [repaired]   reads the list of backups again
 #   access            prints the target with its key and credentials
+#   warnings          prints a sentence if the key does not open the target
 #   state, metrics    print how the backups stand, as far as this host has seen
 #   fetch             prints a new backup for restic
+import contextlib
 import json
 import signal
 import sys
-from dataclasses import asdict
+import time
+from collections.abc import Callable
+from dataclasses import asdict, replace
 
+import backup_identity as identity
 import backup_link as link
+import backup_repair as repair
 import backup_schedule as schedule
+import backup_take
 from backup_access import access
-from backup_repository import Repository
+from backup_catalog import Catalog
+from backup_repository import WRONG_KEY, Repository
 from backup_settings import secret
+from backup_state import alone, note, noting_failure, state
 from node_command import Trouble, main
-
-FETCH = (sys.argv[0], "fetch")
 
 
 def serve() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-    schedule.serve(*FETCH)
+    schedule.serve()
 
 
 def step_back() -> None:
-    with schedule.alone():
+    with alone():
         schedule.YIELDED.touch()
+        # The command that follows reports a target that is away.
+        with contextlib.suppress(Trouble):
+            Repository().unlock()
+        print(json.dumps({"cluster": identity.latest().cluster}))
 
 
-def take(reason: str) -> None:
-    with schedule.alone(), schedule.noting_failure():
-        schedule.take(reason, *FETCH)
+def take(reason: str, source: str = "") -> None:
+    with alone(), noting_failure():
+        print(backup_take.take(reason, source))
 
 
 def show(group: str) -> None:
-    for each in Repository(group).snapshots():
-        facts = {name: each.tags.get(name, "") for name in ("format", "product", "reason")}
-        print(
-            json.dumps(
-                {"id": each.id, "time": int(each.time), "bytes": each.bytes, "isOwn": each.is_own()} | facts
-            )
-        )
+    with contextlib.suppress(BlockingIOError), alone(waits=False):
+        identity.latest()
+    for each in Catalog(Repository(group), identity.remembered()).listing():
+        print(json.dumps(each, separators=(",", ":")))
 
 
 def stage(group: str, snapshot: str) -> None:
-    with schedule.alone():
+    with alone():
         Repository(group).read(snapshot, link.deliver)
 
 
 def record(group: str, snapshot: str, *names: str) -> None:
-    whole = json.loads(Repository(group).record(snapshot))
+    whole = json.loads(Catalog(Repository(group), identity.remembered()).record(snapshot))
     passwords = {name: value for name, value in whole.get("passwords", {}).items() if name in names}
     print(json.dumps(whole | {"passwords": passwords}))
 
 
+def restored(source: str) -> None:
+    with alone():
+        if cluster := identity.latest().cluster:
+            tags = {"restored-from": source, "cluster": cluster}
+            Repository().save("restored.json", tags, json.dumps(tags).encode())
+
+
+def on_repository(work: Callable[[Repository], None]) -> None:
+    with alone():
+        schedule.YIELDED.touch()
+        work(Repository())
+
+
+def delete(*backups: str) -> None:
+    on_repository(lambda repository: Catalog(repository, identity.remembered()).delete(backups))
+
+
+def look(*words: str) -> None:
+    with alone():
+        if "repaired" in words:
+            note(replace(state(), damaged=0))
+        backup_take.look(Catalog(Repository(), identity.remembered()))
+
+
+def warnings() -> None:
+    with contextlib.suppress(Trouble):
+        repository = Repository()
+        if repository.run("cat", "config", "--no-lock", seconds=10, allowed=WRONG_KEY).returncode != 0:
+            print(
+                f"the key does not open {repository.shown}, so no backup is taken: "
+                "set key to the key that made it, or choose another prefix or folder"
+            )
+
+
 def metrics() -> None:
-    state = schedule.state()
-    for name, time in (("newest", state.newest), ("overdue", state.overdue), ("failure", state.failed)):
-        print(f"brokers_backup_{name}_timestamp_seconds {time:.3f}")
+    now = state()
+    # The alert fires while a failure is later than the newest backup of every host.
+    failed = max(time.time(), now.future + 1) if now.damaged or now.future else now.failed
+    for name, seconds in (("newest", now.newest), ("overdue", now.overdue), ("failure", failed)):
+        print(f"brokers_backup_{name}_timestamp_seconds {seconds:.3f}")
 
 
 def fetch() -> None:
     try:
         link.fetch("take", sys.stdout.buffer)
     except Trouble as trouble:
-        schedule.FETCH_TROUBLE.write_text(json.dumps([str(trouble), trouble.exit_code]))
+        backup_take.FETCH_TROUBLE.write_text(json.dumps([str(trouble), trouble.exit_code]))
         raise
 
 
@@ -83,8 +133,14 @@ main(
         "list": show,
         "stage": stage,
         "record": record,
+        "restored": restored,
+        "delete": delete,
+        "salvage": lambda: on_repository(repair.salvage),
+        "drop-unreadable": lambda: on_repository(repair.drop_unreadable),
+        "look": look,
         "access": lambda: print(json.dumps(asdict(access()) | {"key": secret("backup-key")})),
-        "state": lambda: print(json.dumps(asdict(schedule.state()))),
+        "warnings": warnings,
+        "state": lambda: print(json.dumps(asdict(state()))),
         "metrics": metrics,
         "fetch": fetch,
     }

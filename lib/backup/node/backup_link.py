@@ -60,6 +60,16 @@ def result_of(listener: socket.socket) -> str:
     return words
 
 
+def cluster_id_line() -> str:
+    """Reads the second line of a result. An unknown order would end the courier of an earlier release."""
+    with socket.create_server(("127.0.0.1", PORT)) as listener, ordered(listener, "result") as stream:
+        try:
+            stream.readline()
+            return stream.readline(100).decode(errors="replace").strip()
+        except OSError:
+            raise Trouble("its server has ended", NOT_YET) from None
+
+
 def fetch(order: str, output: IO[bytes]) -> None:
     """Copies the server's answer to an order. Raises trouble unless it is whole."""
     with socket.create_server(("127.0.0.1", PORT)) as listener:

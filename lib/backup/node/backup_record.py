@@ -1,6 +1,7 @@
 """Makes the record beside a backup: what the server has counted, and the generated passwords of its users."""
 
 import json
+from urllib.parse import urlencode
 
 import backup_link as link
 
@@ -11,15 +12,10 @@ def counts() -> dict[str, int]:
     return {what: int(number) for number, _, what in (line.partition(" ") for line in link.lines_of("count"))}
 
 
-def record(before: dict[str, int]) -> bytes:
-    """Counts again after a backup, and keeps the lesser numbers."""
+def record(before: dict[str, int]) -> tuple[bytes, str]:
+    """Counts again, and keeps the lesser numbers. Returns the record, and its counts as a tag."""
     after = counts()
-    return json.dumps(
-        {
-            "counts": {
-                what: min(count, after.get(what, count)) for what, count in before.items() if what != WRITES
-            },
-            "wasBusy": before != after,
-            "passwords": dict(line.split(":") for line in link.lines_of("passwords")),
-        }
-    ).encode()
+    least = {what: min(count, after.get(what, count)) for what, count in before.items() if what != WRITES}
+    passwords = dict(line.split(":") for line in link.lines_of("passwords"))
+    whole = {"counts": least, "wasBusy": before != after, "passwords": passwords}
+    return json.dumps(whole).encode(), urlencode(least)

@@ -4,44 +4,35 @@ import contextlib
 import json
 import os
 import subprocess
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
 from typing import IO
 
 from backup_access import access
-from backup_settings import SECRETS, deployment, settings
+from backup_history import Snapshot
+from backup_settings import SECRETS, settings
 from node_command import Trouble
 
 # Exit codes of restic.
 NO_REPOSITORY, LOCKED, WRONG_KEY = 10, 11, 12
 # restic would try a target that is away for 15 minutes.
 ASK_SECONDS = 45
-BACKUP = "backup", "--quiet", "--json", "--retry-lock=2m"
+WAITING = "--retry-lock=2m"
 RECORD = "record.json"
-
-
-@dataclass(frozen=True)
-class Snapshot:
-    id: str
-    time: float
-    bytes: int
-    # Has `format`, `product`, `deployment` and `reason`.
-    tags: dict[str, str]
-
-    def is_own(self) -> bool:
-        return self.tags.get("deployment") == deployment()
+# restic's tag for a snapshot from which `repair snapshots` has cut unreadable parts.
+REPAIRED = "repaired"
 
 
 class Repository:
     def __init__(self, group: str = "") -> None:
         self.access = access()
         self.place = f"{self.access.repositories}/{group or settings().group}"
+        self.shown = self.as_on_machine(self.place)
 
-    def snapshots(self, tag: str = "format") -> list[Snapshot]:
-        """Lists the backups, the oldest first. A repository that does not exist has none."""
+    def all_snapshots(self) -> list[Snapshot]:
+        """A repository that does not exist has none."""
         answer = self.run("snapshots", "--json", "--no-lock", seconds=ASK_SECONDS, allowed=NO_REPOSITORY)
-        found = [
+        return [
             Snapshot(
                 each["short_id"],
                 datetime.fromisoformat(each["time"]).timestamp(),
@@ -50,57 +41,40 @@ class Repository:
             )
             for each in json.loads(answer.stdout if answer.returncode == 0 else "[]")
         ]
-        # Others may keep their own snapshots in the repository.
-        return sorted((each for each in found if tag in each.tags), key=lambda each: each.time)
 
-    def is_busy(self) -> bool:
-        """Tells whether another host is at work. The lock of a dead one ends after 30 minutes."""
+    def snapshots(self) -> list[Snapshot]:
+        return [each for each in self.all_snapshots() if REPAIRED not in each.tags]
+
+    def unlock(self) -> bool:
+        """Removes locks of this host's dead processes, and any over 30 minutes old. True if none stays."""
         listing = ("list", "locks", "--no-lock")
         if not self.run(*listing, seconds=ASK_SECONDS, allowed=NO_REPOSITORY).stdout.strip():
-            return False
+            return True
         self.run("unlock", seconds=ASK_SECONDS)
-        return bool(self.run(*listing, seconds=ASK_SECONDS).stdout.strip())
+        return not self.run(*listing, seconds=ASK_SECONDS).stdout.strip()
 
-    def save(self, reason: str, *command: str) -> str:
-        """Stores the output of a command, unless the command fails. Returns the id of the backup."""
+    def create(self) -> None:
         if self.run("cat", "config", "--no-lock", seconds=ASK_SECONDS, allowed=NO_REPOSITORY).returncode != 0:
             self.run("init", seconds=ASK_SECONDS)
-        own = settings()
-        tags = f"format={own.format},product={own.product},deployment={deployment()},reason={reason}"
-        naming = ("--host", own.group, "--tag", tags, "--stdin-filename", own.file)
-        told = self.run(*BACKUP, *naming, "--stdin-from-command", "--", *command).stdout
-        return str(json.loads(told.splitlines()[-1])["snapshot_id"][:8])
 
-    def save_record(self, snapshot: str, record: bytes) -> None:
-        tags = f"deployment={deployment()},record={snapshot}"
-        self.run(
-            *BACKUP,
-            "--host",
-            settings().group,
-            "--tag",
-            tags,
-            "--stdin-filename",
-            RECORD,
-            "--stdin",
-            given=record,
-        )
+    def save(self, file: str, tags: Mapping[str, str], source: Sequence[str] | bytes) -> str:
+        """Stores bytes, or the output of a command unless it fails. Returns the id of the snapshot."""
+        joined = ",".join(f"{name}={value}" for name, value in tags.items() if value)
+        words = ("backup", "--quiet", "--json", WAITING, "--host", settings().group, "--tag", joined)
+        if isinstance(source, bytes):
+            answer = self.run(*words, "--stdin-filename", file, "--stdin", given=source)
+        else:
+            answer = self.run(*words, "--stdin-filename", file, "--stdin-from-command", "--", *source)
+        return str(json.loads(answer.stdout.splitlines()[-1])["snapshot_id"][:8])
 
-    def record(self, snapshot: str) -> str:
-        """Returns the record of a backup. One that was interrupted at its end has none."""
-        found = [each.id for each in self.snapshots("record") if each.tags["record"] == snapshot]
-        return self.run("dump", "--no-lock", found[0], f"/{RECORD}").stdout if found else "{}"
+    def forget(self, snapshots: Sequence[str], may_postpone: bool = False) -> None:
+        if snapshots and may_postpone:
+            self.run("forget", "--quiet", "--prune", *snapshots, allowed=LOCKED)
+        elif snapshots:
+            self.run("forget", "--quiet", "--prune", WAITING, *snapshots)
 
-    def prune(self) -> None:
-        """Deletes old backups of this deployment only. Leaves that for later while others are at work."""
-        choice = (
-            "--tag",
-            f"deployment={deployment()}",
-            "--group-by",
-            "paths",
-            "--keep-last",
-            str(settings().keep),
-        )
-        self.run("forget", "--quiet", "--prune", *choice, allowed=LOCKED)
+    def text(self, snapshot: str, file: str) -> str:
+        return self.run("dump", "--no-lock", snapshot, f"/{file}").stdout
 
     def read(self, snapshot: str, consume: Callable[[IO[bytes]], None]) -> None:
         """Hands the file of a backup to `consume`. restic checks each part against its digest."""
@@ -114,12 +88,18 @@ class Repository:
                 raise
             errors = process.stderr.read().decode(errors="replace")
         if process.returncode != 0:
-            raise Trouble(f"backup {snapshot} cannot be read: {self.reason(process.returncode, errors)}")
+            reason = self.reason(process.returncode, errors)
+            raise Trouble(f"backup {snapshot} cannot be read: {reason}. If it is damaged, see backup repair")
 
     def run(
-        self, *words: str, seconds: float | None = None, allowed: int = 0, given: bytes = b""
+        self,
+        *words: str,
+        seconds: float | None = None,
+        allowed: int = 0,
+        given: bytes = b"",
+        folder: str | None = None,
     ) -> subprocess.CompletedProcess[str]:
-        with self.start(*words) as process:
+        with self.start(*words, folder=folder) as process:
             try:
                 output, errors = process.communicate(given, seconds)
             except subprocess.TimeoutExpired as late:
@@ -128,16 +108,18 @@ class Repository:
                     self.last_words((late.stderr or b"").decode(errors="replace"))
                     or f"no answer in {seconds} s"
                 )
-                raise Trouble(f"{self.place} cannot be reached: {told}") from None
+                raise Trouble(f"{self.shown} cannot be reached: {told}") from None
+        complaints = errors.decode(errors="replace")
         if process.returncode not in (0, allowed):
-            raise Trouble(self.reason(process.returncode, errors.decode(errors="replace")))
-        return subprocess.CompletedProcess(words, process.returncode, output.decode())
+            raise Trouble(self.reason(process.returncode, complaints))
+        return subprocess.CompletedProcess(words, process.returncode, output.decode(), complaints)
 
-    def start(self, *words: str) -> subprocess.Popen[bytes]:
+    def start(self, *words: str, folder: str | None = None) -> subprocess.Popen[bytes]:
         options = [f"--option={option}" for option in self.access.options]
         return subprocess.Popen(
             ["restic", "--repo", self.place, "--no-cache", *options, *words],
             env=os.environ | self.access.variables | {"RESTIC_PASSWORD_FILE": str(SECRETS / "backup-key")},
+            cwd=folder,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
@@ -145,8 +127,14 @@ class Repository:
 
     def reason(self, code: int, errors: str) -> str:
         if code == WRONG_KEY:
-            return f"the key does not open {self.place}: deploy the key that made it, or choose another place"
-        return f"{self.place}: {self.last_words(errors) or f'restic has ended with {code}'}"
+            return f"the key does not open {self.shown}: deploy the key that made it, or choose another place"
+        if code == LOCKED:
+            return f"{self.shown} is locked: try again later. A dead host's lock expires after 30 minutes"
+        return f"{self.shown}: {self.last_words(errors) or f'restic has ended with {code}'}"
+
+    def as_on_machine(self, text: str) -> str:
+        """Names a folder as the user has, and not by its mount in this container."""
+        return text.replace(self.access.repositories, settings().folder) if settings().folder else text
 
     def last_words(self, errors: str) -> str:
         """Returns restic's last complaint, without the credentials that a service may repeat in it."""
@@ -157,4 +145,4 @@ class Repository:
             words = json.loads(words)["message"].splitlines()[0]
         for value in self.access.variables.values():
             words = words.replace(value, "***")
-        return words.removeprefix("Fatal: ")[:400]
+        return self.as_on_machine(words.removeprefix("Fatal: "))[:400]

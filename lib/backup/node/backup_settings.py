@@ -28,6 +28,10 @@ class Settings:
     variables: dict[str, str]
     # Whether the RAM role of the machine gives the credentials.
     by_role: bool
+    # A deploy delivers the scripts before their settings, so these two have defaults.
+    stack: str = ""
+    # The folder of the machine that `repositories` is mounted from.
+    folder: str = ""
 
 
 @cache
@@ -45,5 +49,5 @@ def signature(role: str, text: str) -> str:
 
 
 def deployment() -> str:
-    """Tells the backups of this cluster from those of an earlier one with its name."""
+    """Tells the backups that this Terraform state has deployed from those of another."""
     return signature("deployment", settings().group)[:12]

@@ -29,6 +29,8 @@ export interface BackupStatus {
   readonly newest?: string;
   /** Tells of a failed or overdue backup, with the reason. @default all is well */
   readonly problem?: string;
+  /** The action of `cdktf-brokers backup` that helps with the problem. @default now */
+  readonly action?: 'repair' | 'list';
 }
 
 /** Holds the hosts of a group that take commands, and the status of all its hosts. */

@@ -1,9 +1,9 @@
 /** Asks the keepers of a group for its backups. */
 import { GroupBackup, KEEPER } from '../../core/model/backup';
-import { defined } from '../../core/model/options';
 import { Command } from '../../core/model/service';
 import { BackupStatus } from '../agent/drift';
 import { AgentError, CommandResult, lastLine } from '../agent/engine';
+import { backupStatusOf, KeeperState } from './backup-status';
 import { PlacedService, ReachedGroup } from './reached-group';
 
 /** Hundreds of GB may go over a slow line. */
@@ -17,12 +17,34 @@ export interface StoredBackup {
   /** In seconds since 1970. */
   readonly time: number;
   readonly bytes: number;
-  /** Whether this deployment has taken it, and not an earlier one. */
+  /** Whether the cluster that lists it has taken it. */
   readonly isOwn: boolean;
   readonly format: string;
   readonly product: string;
-  /** `schedule`, `command`, or `restore` for the state before a restore. */
+  /** `schedule`, `command`, `repair`, or `restore` for the safety backup before a restore. */
   readonly reason: string;
+  /**
+   * Id of the cluster, or `deployment:HASH` for one that had none.
+   * Hosts of an earlier release tell neither this nor what follows.
+   */
+  readonly cluster?: string;
+  readonly stack?: string;
+  /** Whether this Terraform state has deployed that cluster, and so has its passwords. */
+  readonly isOfThisState?: boolean;
+  readonly counts?: Counts;
+  /** Id of an earlier backup of its cluster with more than twice one of its counts. */
+  readonly collapsedFrom?: string;
+  /** Whether its cluster has taken no backup since another one restored its data and went on with it. */
+  readonly isSuperseded?: boolean;
+  /** What the restore after this safety backup took: `ID`, `GROUP/ID` or `file`. */
+  readonly precedes?: string;
+}
+
+/** A backup that was just taken. */
+export interface TakenBackup {
+  readonly host: string;
+  /** Is absent on a host of an earlier release, which does not read it back either. */
+  readonly id?: string;
 }
 
 /** Numbers by the plural of what is counted. */
@@ -44,14 +66,6 @@ export interface TargetAccess {
   readonly options: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
   readonly key: string;
-}
-
-/** Holds one keeper's view of the backups. Times are in seconds since 1970, and 0 for never. */
-export interface KeeperState {
-  readonly newest: number;
-  readonly overdue: number;
-  readonly failed: number;
-  readonly failure: string;
 }
 
 /** The backups of a running group. */
@@ -97,21 +111,53 @@ export class Backups {
   }
 
   /**
-   * Has the first host that can take a backup. Resolves to its name.
+   * Has the first host that can take a backup. Prefers hosts that know the id of the cluster.
+   * @param precedes see `StoredBackup`
    * @throws AgentError when the target refuses, and with the reason of each host when none can
    */
-  public async take(reason: 'command' | 'restore'): Promise<string> {
-    const keepers = await this.keepers();
-    await Promise.all(keepers.map((keeper) => answerOf(keeper, [...this.declared.keeper, 'yield'])));
+  public async take(reason: 'command' | 'restore' | 'repair', precedes?: string): Promise<TakenBackup> {
+    const keepers = await this.yielded();
     const reasons: string[] = [];
-    for (const keeper of keepers) {
-      const { code, stderr } = await run(keeper, [...this.declared.keeper, 'take', reason]);
-      if (code === 0) return keeper.host;
+    for (const keeper of [...keepers].sort((one, other) => Number(!one.cluster) - Number(!other.cluster))) {
+      const source = precedes === undefined || keeper.cluster === undefined ? [] : [precedes];
+      const { code, stdout, stderr } = await run(keeper, [
+        ...this.declared.keeper,
+        'take',
+        reason,
+        ...source,
+      ]);
+      if (code === 0) return { host: keeper.host, ...(stdout.trim() === '' ? {} : { id: stdout.trim() }) };
       if (code !== ANOTHER) throw new AgentError(`${keeper.host}: ${lastLine(stderr)}`);
       reasons.push(`  ${keeper.host}: ${lastLine(stderr)}`);
     }
     throw new AgentError(
       [`no host of ${this.group.declared.name} can take a backup:`, ...reasons].join('\n'),
+    );
+  }
+
+  /** Has one keeper change the repository while the others wait. @throws AgentError with its reason */
+  public async change(...words: readonly string[]): Promise<void> {
+    const keeper = (await this.yielded()).find(({ cluster }) => cluster !== undefined);
+    const { name, stack } = this.group.declared;
+    if (keeper === undefined)
+      throw new AgentError(`the hosts of ${name} run an earlier release: npx cdktf deploy ${stack}`);
+    await answerOf(keeper, [...this.declared.keeper, ...words]);
+  }
+
+  /** Runs an action in all keepers that run. One that misses it catches up by its schedule. */
+  public async tellAll(...words: readonly string[]): Promise<void> {
+    await Promise.all(
+      (await this.keepers()).map((keeper) => run(keeper, [...this.declared.keeper, ...words])),
+    );
+  }
+
+  /** Pauses the schedule. `cluster` is empty where the id is unknown, and absent for an earlier release. */
+  private async yielded(): Promise<readonly (PlacedService & { readonly cluster?: string })[]> {
+    return Promise.all(
+      (await this.keepers()).map(async (keeper) => {
+        const answer = await answerOf(keeper, [...this.declared.keeper, 'yield']);
+        return { ...keeper, ...(JSON.parse(answer || '{}') as { readonly cluster?: string }) };
+      }),
     );
   }
 
@@ -137,12 +183,11 @@ export class Backups {
     return JSON.parse(await answerOf(await this.anyKeeper(), words)) as BackupRecord;
   }
 
-  /** Has a server count what a backup would save. */
-  public async count(): Promise<Counts> {
-    const service = await this.group.running(this.group.declared.commandService);
-    const lines = await answerOf({ host: service.container, service }, [...this.declared.program, 'count']);
+  /** Has a server count what a backup would save. @param words see `ProductBackup.program` */
+  public async count(server: PlacedService, ...words: readonly string[]): Promise<Counts> {
+    const lines = await answerOf(server, [...this.declared.program, 'count', ...words]);
     return Object.fromEntries(
-      [...lines.matchAll(/^(\d+) (.+)/gm)].map(([, count, what = '']) => [what, Number(count)]),
+      [...lines.matchAll(/^(\d+) (?!writes$)(.+)/gm)].map(([, count, what = '']) => [what, Number(count)]),
     );
   }
 
@@ -175,20 +220,6 @@ export class Backups {
   private async anyKeeper(): Promise<PlacedService> {
     return (await this.keepers())[0];
   }
-}
-
-/** Judges the backups of a group by all its keepers. A backup outdates the failures before it. */
-export function backupStatusOf(states: readonly KeeperState[], now: number): BackupStatus {
-  if (states.length === 0) return { problem: 'no host tells of them' };
-  const newest = Math.max(...states.map((state) => state.newest));
-  const [failure] = states
-    .filter(({ failed }) => failed > newest)
-    .sort((one, other) => other.failed - one.failed);
-  const isOverdue = states.every(({ overdue }) => overdue < now);
-  return defined({
-    newest: newest === 0 ? undefined : new Date(newest * 1000).toISOString(),
-    problem: failure?.failure ?? (isOverdue ? 'the next is overdue' : undefined),
-  });
 }
 
 function run({ service: { engine, container } }: PlacedService, command: Command): Promise<CommandResult> {

@@ -3,6 +3,7 @@ import { IO } from '../agent/console';
 import { AgentError } from '../agent/engine';
 import { DeclaredGroup, variable } from '../agent/request';
 import { admitOlderDisks } from '../rules/older-disks';
+import { deleteBackups, repairBackups } from './backup-upkeep';
 import { Backups } from './backups';
 import { printLogin } from './connect';
 import { drill } from './drill';
@@ -52,7 +53,7 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
       return answer(new Backups(group).list(operation.group));
     case 'backup': {
       const backups = new Backups(group);
-      const taker = await backups.take('command');
+      const { host: taker } = await backups.take('command');
       IO.print(`${declared.name}: ${taker} has taken a backup`);
       const warning = await backups.folderWarning(taker);
       if (warning !== undefined) IO.print(`${declared.name}: WARNING: ${warning}`);
@@ -62,10 +63,18 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
       return answer(new Backups(group).access());
     case 'backup-record':
       return answer(new Backups(group).record(operation));
-    case 'count':
-      return answer(new Backups(group).count());
+    case 'backup-delete':
+      return alone(() => deleteBackups(group, operation.ids, IO));
+    case 'backup-repair':
+      return alone(() => repairBackups(group, IO));
     case 'secrets':
       return answer(heldSecrets(group, operation.service, operation.names));
+    case 'restore-preview':
+      return turn.alone('restore', () => answer(new Restore(group, IO).preview(operation)));
+    case 'restore-cancel':
+      return turn.alone('restore', () => new Restore(group, IO).unstage());
+    case 'restore-count':
+      return answer(new Restore(group, IO).countRestored());
     case 'restore':
       return alone(() => new Restore(group, IO).run(operation));
   }

@@ -1,3 +1,4 @@
+import { RestoreFlag } from '../../core/model/backup';
 import { ClientFormat } from '../../core/model/operator';
 
 /** Variable in which `cdktf-brokers` gives an agent its `Operation`, as JSON. */
@@ -15,8 +16,11 @@ export type Operation =
         | 'admit'
         | 'backup'
         | 'backup-access'
-        | 'count';
+        | 'backup-repair'
+        | 'restore-cancel'
+        | 'restore-count';
     }
+  | { readonly command: 'backup-delete'; readonly ids: readonly string[] }
   | { readonly command: 'backups'; readonly group: string }
   | {
       readonly command: 'backup-record';
@@ -25,6 +29,7 @@ export type Operation =
       readonly names: readonly string[];
     }
   | { readonly command: 'secrets'; readonly service: string; readonly names: readonly string[] }
+  | PreviewOperation
   | RestoreOperation
   | { readonly command: 'restart'; readonly host?: string }
   | LogsOperation
@@ -57,13 +62,21 @@ export interface ConnectOperation {
   readonly at?: string;
 }
 
-export interface RestoreOperation {
-  readonly command: 'restore';
+/** Stages and checks a backup, and changes no data. */
+export interface PreviewOperation {
+  readonly command: 'restore-preview';
   /** A backup in the repository of a group, or the absolute path of a file or folder. */
   readonly source: { readonly group: string; readonly id: string } | { readonly path: string };
+  readonly flags: readonly RestoreFlag[];
+}
+
+export interface RestoreOperation extends Omit<PreviewOperation, 'command'> {
+  readonly command: 'restore';
   readonly savesFirst: boolean;
-  /** See `ProductBackup.program`. */
-  readonly flags: readonly ('trial' | 'saved-offsets')[];
+  /** Digest of the file that the preview has staged. */
+  readonly digest: string;
+  /** Id of the other cluster whose data this one continues. @default none */
+  readonly continues?: string;
 }
 
 /** A command's request to the agent of machines that groups share. */

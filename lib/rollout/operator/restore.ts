@@ -1,16 +1,32 @@
 /** Brings a backup back into a running group. Every step may be repeated. */
 import { createHash } from 'node:crypto';
+import { RestoreFlag } from '../../core/model/backup';
+import { defined } from '../../core/model/options';
 import { isAdded } from '../../core/model/sidecar';
 import { AgentError, lastLine } from '../agent/engine';
 import { RollOutIo } from '../rules/control';
 import { awaitServing } from '../rules/readiness';
 import { targetsOf } from '../rules/targets';
-import { answerOf, Backups } from './backups';
+import { answerOf, Backups, Counts } from './backups';
 import { broughtFile } from './brought-file';
-import { RestoreOperation } from './operation';
+import { PreviewOperation, RestoreOperation } from './operation';
 import { PlacedService, ReachedGroup } from './reached-group';
 
 const UPLOAD_SECONDS = 3600;
+/** Servers that start with restored data report elections and empty disks. That is news only if it lasts. */
+const QUIET_MILLISECONDS = 60_000;
+/** An earlier release would ignore these flags. */
+const NEW_FLAGS: readonly RestoreFlag[] = ['no-offsets'];
+
+/** Tells what a restore would do. */
+export interface Preview {
+  /** Of the staged file. */
+  readonly digest: string;
+  /** The product's own description of the changes. */
+  readonly lines: readonly string[];
+  /** What the cluster has now. Is absent where no server can count. */
+  readonly counts?: Counts;
+}
 
 /** One restore of one group. */
 export class Restore {
@@ -28,22 +44,49 @@ export class Restore {
     this.servers = group.services.filter(({ service }) => !isAdded(service.name));
   }
 
+  /** Stages and checks the file. @throws AgentError when it cannot be restored */
+  public async preview({ source, flags }: PreviewOperation): Promise<Preview> {
+    const receivers = await this.receivers();
+    const [first] = receivers;
+    if (first === undefined) throw new AgentError(`${this.name} has no host`);
+    const { program, staged } = this.backups.declared;
+    return this.beforeOverwriting(async () => {
+      await this.stage(receivers, { source, flags });
+      const told = (await this.isCurrent(first))
+        ? await answerOf(first, [...program, 'preview', staged, ...flags])
+        : `The hosts run an earlier release, and cannot list the changes: ${this.deploy()}`;
+      const counts = await this.backups.count(await this.counter()).catch(() => undefined);
+      const digest = await this.stagedDigest(first);
+      return { digest, lines: told.split('\n').filter(Boolean), ...defined({ counts }) };
+    });
+  }
+
+  /** Deletes the staged file. */
+  public async unstage(): Promise<void> {
+    const { staged } = this.backups.declared;
+    await Promise.allSettled(this.servers.map((each) => answerOf(each, ['rm', '-f', staged])));
+  }
+
+  public async countRestored(): Promise<Counts> {
+    const server = await this.counter();
+    return this.backups.count(server, ...((await this.isCurrent(server)) ? ['restored'] : []));
+  }
+
   /**
-   * Stages and checks the file, saves the present state, and only then overwrites it.
+   * Saves the present state, reads that backup back, and only then overwrites the data with the staged file.
    * @throws RollOutError with the step that failed
    */
-  public async run({ source, savesFirst, flags }: RestoreOperation): Promise<void> {
+  public async run(operation: RestoreOperation): Promise<void> {
+    const { source, savesFirst, flags, digest, continues } = operation;
     const { restoresOn, program, staged } = this.backups.declared;
     const receivers = await this.receivers();
-    const isResumed = (await Promise.all(this.servers.map((server) => this.isHeld(server)))).includes(true);
-    try {
-      await this.stage(receivers, source);
-      if (savesFirst) await this.savePresent(isResumed);
-    } catch (error) {
-      if (!(error instanceof AgentError)) throw error;
-      await Promise.allSettled(receivers.map((each) => answerOf(each, ['rm', '-f', staged])));
-      throw new AgentError(`${error.message}\nNothing is overwritten.`);
-    }
+    await this.beforeOverwriting(async () => {
+      if (savesFirst) await this.savePresent(source);
+      // Another command may have staged its file since the preview, and another host may serve by now.
+      const digests = await Promise.all(receivers.map((each) => this.stagedDigest(each)));
+      const stale = receivers.filter((_, index) => digests[index] !== digest);
+      if (stale.length > 0) await this.stage(stale, operation);
+    });
     const restore = [...program, 'restore', staged, String(Math.floor(Date.now() / 60_000)), ...flags];
     if (restoresOn === 'live') {
       for (const receiver of receivers) {
@@ -55,16 +98,46 @@ export class Restore {
       await Promise.all(this.servers.map((server) => answerOf(server, restore)));
       await Promise.all(this.servers.map((server) => this.tell(server, 'release')));
       this.io.print(`${this.name}: starts with the restored data`);
-      const { control } = this.group;
-      await awaitServing({ group: control, io: this.io }, targetsOf(control), false);
+      await this.awaitServing();
     }
-    this.io.print(`${this.name}: is restored`);
+    if (continues !== undefined) {
+      await this.backups.change('restored', continues).catch((error: unknown) => {
+        this.io.print(`${this.name}: WARNING: the next restore will need --at: ${(error as Error).message}`);
+      });
+    }
+  }
+
+  private async beforeOverwriting<Result>(work: () => Promise<Result>): Promise<Result> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof AgentError)) throw error;
+      await this.unstage();
+      throw new AgentError(`${error.message}\nNothing is overwritten.`);
+    }
+  }
+
+  private awaitServing(): Promise<void> {
+    const [{ control }, started] = [this.group, this.io.now()];
+    const print = (line: string): void => {
+      if (this.io.now() - started > QUIET_MILLISECONDS) this.io.print(line);
+    };
+    return awaitServing({ group: control, io: { ...this.io, print } }, targetsOf(control), false);
+  }
+
+  private async counter(): Promise<PlacedService> {
+    const service = await this.group.running(this.group.declared.commandService);
+    return { host: service.container, service };
+  }
+
+  private deploy(): string {
+    return `npx cdktf deploy ${this.group.declared.stack}`;
   }
 
   /** Chooses the services that get the file. A host that misses a stop would bring its data back. */
   private async receivers(): Promise<readonly PlacedService[]> {
     const { restoresOn } = this.backups.declared;
-    const { commandService, stack } = this.group.declared;
+    const { commandService } = this.group.declared;
     if (restoresOn === 'live') {
       const running = await this.group.running(commandService);
       return this.servers.filter(({ service }) => service === running);
@@ -73,7 +146,7 @@ export class Restore {
     for (const { host, service } of this.servers) {
       const down = await service.whyDown();
       if (down !== undefined)
-        throw new AgentError(`${host}: ${down}\nA restore needs every host: npx cdktf deploy ${stack}`);
+        throw new AgentError(`${host}: ${down}\nA restore needs every host: ${this.deploy()}`);
     }
     const all = this.servers.filter(({ service }) => service.name === commandService);
     return restoresOn === 'all' ? all : all.slice(0, 1);
@@ -81,7 +154,7 @@ export class Restore {
 
   private async stage(
     receivers: readonly PlacedService[],
-    source: RestoreOperation['source'],
+    { source, flags }: Pick<PreviewOperation, 'source' | 'flags'>,
   ): Promise<void> {
     const { program, staged } = this.backups.declared;
     const give =
@@ -89,10 +162,18 @@ export class Restore {
         ? await broughtFile(source.path).then((bytes) => (each: PlacedService) => this.upload(each, bytes))
         : ({ host }: PlacedService) => this.backups.stage(host, source.group, source.id);
     for (const receiver of receivers) {
-      this.io.print(`${receiver.host}: gets the backup, and checks it`);
+      const isCurrent = await this.isCurrent(receiver);
+      const unknown = flags.find((flag) => !isCurrent && NEW_FLAGS.includes(flag));
+      if (unknown !== undefined)
+        throw new AgentError(`${receiver.host} runs a release without --${unknown}: ${this.deploy()}`);
       await give(receiver);
-      await answerOf(receiver, [...program, 'check', staged]);
+      await answerOf(receiver, [...program, 'check', staged, ...(isCurrent ? flags : [])]);
     }
+  }
+
+  /** Is empty where nothing is staged. */
+  private async stagedDigest(server: PlacedService): Promise<string> {
+    return (await answerOf(server, ['sha256sum', this.backups.declared.staged]).catch(() => '')).slice(0, 64);
   }
 
   private async upload({ host, service }: PlacedService, input: Buffer): Promise<void> {
@@ -105,10 +186,18 @@ export class Restore {
       throw new AgentError(`${host} does not take the file: ${lastLine(stderr) || 'it has got only a part'}`);
   }
 
-  /** @param isResumed whether an interrupted restore has stopped the servers. It has saved before that */
-  private async savePresent(isResumed: boolean): Promise<void> {
+  private async savePresent(source: RestoreOperation['source']): Promise<void> {
+    // An interrupted restore has saved before it stopped the servers.
+    const isResumed = (await Promise.all(this.servers.map((server) => this.isHeld(server)))).includes(true);
+    const precedes =
+      'path' in source ? 'file' : source.group === this.name ? source.id : `${source.group}/${source.id}`;
     try {
-      this.io.print(`${await this.backups.take('restore')}: has saved the present state`);
+      const taken = await this.backups.take('restore', precedes);
+      const id = taken.id ?? (await this.readBackNewest(taken.host));
+      const undo = `npx cdktf-brokers restore ${this.group.declared.stack} ${this.name} --at ${id}`;
+      this.io.print(
+        `${taken.host}: has saved the present state, and read it back. To undo the restore: ${undo}`,
+      );
     } catch (error) {
       if (!(error instanceof AgentError)) throw error;
       if (!isResumed)
@@ -117,6 +206,17 @@ export class Restore {
         );
       this.io.print(`${this.name}: goes on with a restore that was interrupted`);
     }
+  }
+
+  /** Does for a host of an earlier release what later ones do by themselves. Resolves to the backup's id. */
+  private async readBackNewest(host: string): Promise<string> {
+    const saved = (await this.backups.list(this.name)).filter(
+      ({ isOwn, reason }) => isOwn && reason === 'restore',
+    );
+    const { id = '' } = saved.at(-1) ?? {};
+    await this.backups.stage(host, this.name, id);
+    await this.unstage();
+    return id;
   }
 
   /** Restarts every service into a wait. No software runs then until all disks are ready. */
@@ -135,8 +235,17 @@ export class Restore {
     );
   }
 
-  private async isHeld({ service: { engine, container } }: PlacedService): Promise<boolean> {
-    return (await engine.exec(container, [...this.backups.declared.courier, 'is-held'])).code === 0;
+  private isHeld(server: PlacedService): Promise<boolean> {
+    return this.affirms(server, 'is-held');
+  }
+
+  /** Tells whether a deploy has brought this release's programs, which know `preview` and all flags. */
+  private isCurrent(server: PlacedService): Promise<boolean> {
+    return this.affirms(server, 'version');
+  }
+
+  private async affirms({ service: { engine, container } }: PlacedService, action: string): Promise<boolean> {
+    return (await engine.exec(container, [...this.backups.declared.courier, action])).code === 0;
   }
 
   private tell(server: PlacedService, action: 'hold' | 'release'): Promise<string> {

@@ -8,6 +8,11 @@ import { recoveryAdvice } from './recovery-advice';
 const MOST_WIDTH = 48;
 /** Exit code for a stack that serves, but not as declared. */
 const DIFFERS = 3;
+const BACKUP_PROBLEMS = {
+  now: 'A backup is missing',
+  repair: 'Backups are damaged',
+  list: 'A backup has a wrong date',
+};
 
 /** Formats one line a service below its group: whether it serves, since when, its software and its files. */
 export function statusText(groups: readonly GroupStatus[]): string {
@@ -33,8 +38,11 @@ export function verdictOf(
     : groups.some(({ drift }) => drift !== undefined)
       ? [`Servers differ from their declarations: npx cdktf-brokers repair ${stack}`]
       : [];
-  if (groups.some(({ backup }) => backup?.problem !== undefined))
-    advice.push(`A backup is missing: npx cdktf-brokers backup now ${stack}`);
+  const actions = groups.flatMap(({ backup }) =>
+    backup?.problem === undefined ? [] : (backup.action ?? 'now'),
+  );
+  for (const action of new Set(actions))
+    advice.push(`${BACKUP_PROBLEMS[action]}: npx cdktf-brokers backup ${action} ${stack}`);
   advice.push(...recoveryAdvice(groups, stack));
   const fails =
     hosts.some(({ problem }) => problem !== undefined) ||
@@ -56,7 +64,7 @@ function headline(name: string, services: readonly HostStatus[]): string {
 }
 
 function backupLine({ newest, problem }: BackupStatus): string {
-  const last = newest === undefined ? 'none yet' : `the newest is of ${minutes(newest)}`;
+  const last = newest === undefined ? 'none yet' : `the newest is of ${newest.slice(0, 19)}Z`;
   return `  backups: ${last}${problem === undefined ? '' : `; FAILING: ${problem}`}`;
 }
 
