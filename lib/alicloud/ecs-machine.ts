@@ -132,7 +132,8 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
       : new EcsDiskAttachment(scope, `${host.name}-data-attachment`, {
           diskId: disk.id,
           instanceId: instance.id,
-          ...keptWhen(deletionProtection),
+          // The provider never reads `bootable`, so after an import it would detach the disk to set it.
+          lifecycle: { ...keptWhen(deletionProtection).lifecycle, ignoreChanges: ['bootable'] },
         });
   applyOverrides(machine.overrides, [instance, disk, role, diskAttachment]);
   // Each read of `id` gives another token, and front ends are found by this one.

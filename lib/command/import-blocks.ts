@@ -25,6 +25,14 @@ const COMPOSED: Readonly<Record<string, string>> = {
   slb_acl_entry_attachment: '{acl_id}:{entry}',
   slb_listener: '{load_balancer_id}:{protocol}:{frontend_port}',
   slb_server_group_server_attachment: '{server_group_id}:{server_id}:{port}',
+  vpc_peer_connection_accepter: '{instance_id}',
+};
+/** The forms of ids that have more parts than the one that the console shows. */
+const FORMS: Readonly<Record<string, string>> = {
+  nlb_listener: 'LISTENER_ID@PORT',
+  pvtz_zone_record: 'RECORD_ID:ZONE_ID',
+  route_entry: 'ROUTE_TABLE_ID:ROUTER_ID:DESTINATION_CIDR:NEXT_HOP_TYPE:NEXT_HOP_ID',
+  snat_entry: 'SNAT_TABLE_ID:SNAT_ENTRY_ID',
 };
 /** The provider's defaults of arguments that are a part of an id. */
 const DEFAULTS: Readonly<Record<string, unknown>> = { priority: 1 };
@@ -71,7 +79,9 @@ function idOf(resource: StackResource, all: readonly StackResource[]): string {
   const { values } = resource;
   const kind = kindOf(resource);
   const [source] = LOOKUPS[kind] ?? [];
-  if (source !== undefined) return `one(data.alicloud_${source}.${localOf(resource)}.ids)`;
+  const found = `data.alicloud_${source}.${localOf(resource)}.ids`;
+  const candidates = kind === 'security_group' ? withoutNamesakes(found, resource, all) : found;
+  if (source !== undefined && candidates !== undefined) return `one(${candidates})`;
   const form = COMPOSED[kind]?.replace(/\{([\w|]+)\}/g, (_, names: string) =>
     templateOf(
       names
@@ -83,18 +93,54 @@ function idOf(resource: StackResource, all: readonly StackResource[]): string {
   if (form !== undefined) return quoted(form);
   const machine = kind === 'ecs_disk' ? machineOf(resource, all) : undefined;
   if (machine !== undefined) {
-    const disks = `one(data.alicloud_instances.${localOf(machine)}.instances).disk_device_mappings`;
+    const disks = `${foundInstance(machine)}.disk_device_mappings`;
     return `one([for disk in ${disks} : disk.disk_id if disk.type == "data"])`;
   }
-  const title = Object.entries(values).find(([argument]) => /name$|^description$/.test(argument))?.[1];
+  const title = Object.entries(values).find(([argument]) => /name$|^(?:description|rr)$/.test(argument))?.[1];
   const words = typeof title === 'string' && /^[\w .-]+$/.test(title) ? title : resource.name;
-  return `"${FILL_IN} the id of the ${kind.replaceAll('_', ' ')} ${words}"`;
+  const hint = kind in FORMS ? `, as ${FORMS[kind]}` : '';
+  return `"${FILL_IN} the id of the ${kind.replaceAll('_', ' ')} ${words}${hint}"`;
+}
+
+/**
+ * Tells security groups of one name apart by the machines in them, e.g. those of a cluster and of its NLB.
+ * @param ids an expression for the ids of all groups with that name
+ * @returns such an expression for `group` alone, unless nothing tells it from another
+ */
+function withoutNamesakes(
+  ids: string,
+  group: StackResource,
+  all: readonly StackResource[],
+): string | undefined {
+  const isNamesake = ({ type, values }: StackResource): boolean =>
+    type === group.type &&
+    ['security_group_name', 'vpc_id'].every((name) => values[name] === group.values[name]);
+  const others = all.filter((each) => each !== group && isNamesake(each));
+  if (others.length === 0) return ids;
+  const groupsBeside = (each: StackResource): string | undefined => {
+    const member = all.find(
+      (machine) =>
+        kindOf(machine) === 'instance' &&
+        [machine.values['security_groups']].flat().some((value) => refers(value, each)),
+    );
+    return member && `${foundInstance(member)}.security_groups`;
+  };
+  const own = groupsBeside(group);
+  if (own !== undefined) return `setintersection(${ids}, ${own})`;
+  const taken = others.map(groupsBeside);
+  return taken.includes(undefined) ? undefined : `setsubtract(${ids}, concat(${taken.join(', ')}))`;
+}
+
+function foundInstance(machine: StackResource): string {
+  return `one(data.alicloud_instances.${localOf(machine)}.instances)`;
+}
+
+function refers(value: unknown, { type, name }: StackResource): boolean {
+  return value === `\${${type}.${name}.id}`;
 }
 
 /** Finds the instance that a disk is attached to. */
 function machineOf(disk: StackResource, all: readonly StackResource[]): StackResource | undefined {
-  const refers = (value: unknown, { type, name }: StackResource): boolean =>
-    value === `\${${type}.${name}.id}`;
   const attachment = all.find(
     (each) => kindOf(each) === 'ecs_disk_attachment' && refers(each.values['disk_id'], disk),
   );

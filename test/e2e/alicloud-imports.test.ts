@@ -1,7 +1,9 @@
-import { App } from 'cdktf';
+import { App, TerraformStack } from 'cdktf';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { ValkeyReplication } from '../../lib';
+import { AlibabaCloudProvider, MachineImage, Network, SharedEcsPlatform } from '../../lib/alicloud';
 import { importBlocks } from '../../lib/command/import-blocks';
 import { resourcesIn } from '../../lib/rollout/status/stack-resources';
 import { parseSettings } from '../../lib/environments/settings';
@@ -11,10 +13,11 @@ import { ProdStack } from '../../stacks/prod';
 import { resourcesAlone } from './support/resources-alone';
 import { TerraformFolder } from './support/terraform';
 
-const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as object;
+const FILE = parse(readFileSync(join(ROOT, 'environments', 'prod.yaml'), 'utf8')) as Record<string, unknown>;
 
 interface State {
   readonly resources: readonly {
+    readonly mode: string;
     readonly type: string;
     readonly name: string;
     readonly instances: readonly { readonly attributes: { readonly id: string } }[];
@@ -29,16 +32,48 @@ function filledIn(blocks: string, { resources }: State): string {
   });
 }
 
+const backup = { to: { kind: 'oss', bucket: 'backups' }, snapshots: {} };
+const { hosts: _, frontEnd: __, ...NETWORK } = FILE;
+
+function environment(settings: object): TerraformStack {
+  return new ProdStack(new App(), 'prod', parseSettings('test', settings));
+}
+
+function sharedMachines(): TerraformStack {
+  const stack = new TerraformStack(new App(), 'prod');
+  new AlibabaCloudProvider(stack, 'alicloud', { region: 'cn-hangzhou' });
+  const zones = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
+  const platform = new SharedEcsPlatform(stack, 'ecs', {
+    network: new Network(stack, 'network', { cidr: '10.0.0.0/16', zones }),
+    machineImage: MachineImage.of('debian_13_x64_20G_alibase_20260815.vhd', 'debian-13'),
+    machines: { instanceType: 'ecs.g8i.xlarge' },
+    deletionProtection: false,
+  });
+  new ValkeyReplication(stack, 'cache', { platform });
+  return stack;
+}
+
+const STACKS: Readonly<Record<string, () => TerraformStack>> = {
+  'a classic load balancer and monitoring': () => environment({ ...FILE, backup, monitoring: {} }),
+  'a pair': () => environment({ ...FILE, frontEnd: 'haproxy-keepalived', backup }),
+  'a network load balancer whose firewall has the name of its cluster, NAT and DNS': () =>
+    environment({
+      ...NETWORK,
+      natGateway: true,
+      dnsZone: 'mq.internal',
+      clusters: { orders: { product: 'rabbitmq', slot: 1, frontEnd: 'nlb' } },
+    }),
+  'shared machines without protection': sharedMachines,
+};
+
 describe('the import blocks of a lost state', () => {
-  it.each(['slb', 'nlb', 'haproxy-keepalived'])('find all resources behind %s', async (frontEnd) => {
+  it.each(Object.entries(STACKS))('find all resources of %s, and disturb none', async (_name, stackOf) => {
     const [provider, folder] = [await startAlicloudProvider(), new TerraformFolder()];
     onTestFinished(() => {
       folder.remove();
       provider.stop();
     });
-    const backup = { to: { kind: 'oss', bucket: 'backups' }, snapshots: {} };
-    const settings = parseSettings('test', { ...FILE, frontEnd, backup });
-    folder.write(resourcesAlone(new ProdStack(new App(), 'prod', settings)));
+    folder.write(resourcesAlone(stackOf()));
     const apply = async (): Promise<void> => {
       const { code, output } = await folder.apply(provider.environment);
       expect(code, output.slice(-4000)).toBe(0);
@@ -51,6 +86,17 @@ describe('the import blocks of a lost state', () => {
     writeFileSync(path('imports.tf'), filledIn(importBlocks(resourcesIn(folder.directory)), state));
     provider.journal.length = 0;
     await apply();
-    expect(provider.journal.map(({ operation, type }) => `${operation} ${type}`)).toEqual([]);
+    // An update only writes the arguments into the state that the provider does not read.
+    const disturbing = provider.journal.filter(
+      ({ operation, interruption }) => operation !== 'update' || interruption !== undefined,
+    );
+    expect(disturbing.map(({ operation, type }) => `${operation} ${type}`)).toEqual([]);
+    expect(idsIn(JSON.parse(folder.state()) as State)).toEqual(idsIn(state));
   });
 });
+
+function idsIn({ resources }: State): readonly string[] {
+  return resources
+    .filter(({ mode, type }) => mode === 'managed' && type.startsWith('alicloud_'))
+    .map(({ name, instances }) => `${name} ${instances[0]?.attributes.id}`);
+}

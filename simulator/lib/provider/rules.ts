@@ -76,24 +76,24 @@ const RULES: Readonly<Record<string, Rule>> = {
   alicloud_ecs_disk: ({ cloud, values, id }) => [
     isSmaller(cloud.get('alicloud_ecs_disk', id ?? '')?.values, values, 'size') && TOO_SMALL,
   ],
-  alicloud_ecs_disk_attachment: ({ cloud, values }) => {
+  alicloud_ecs_disk_attachment: ({ cloud, values, id }) => {
     const disk = cloud.get('alicloud_ecs_disk', spelled(values['disk_id']));
     const instance = cloud.get('alicloud_instance', spelled(values['instance_id']));
     const attached = cloud
       .all('alicloud_ecs_disk_attachment')
-      .find((other) => other.values['disk_id'] === values['disk_id']);
+      .find((other) => other.id !== id && other.values['disk_id'] === values['disk_id']);
     return [
       disk?.values['zone_id'] !== instance?.values['availability_zone'] &&
         'ResourcesNotInSameZone: the disk and the instance are in different zones',
       attached !== undefined && `IncorrectDiskStatus: the disk is attached as ${attached.id}`,
     ];
   },
-  alicloud_havip_attachment: ({ cloud, values }) => {
+  alicloud_havip_attachment: ({ cloud, values, id }) => {
     const havip = cloud.get('alicloud_vpc_ha_vip', spelled(values['ha_vip_id']));
     const instance = cloud.get('alicloud_instance', spelled(values['instance_id']));
     const attached = cloud
       .all('alicloud_havip_attachment')
-      .filter((other) => other.values['ha_vip_id'] === values['ha_vip_id']);
+      .filter((other) => other.id !== id && other.values['ha_vip_id'] === values['ha_vip_id']);
     return [
       havip?.values['vswitch_id'] !== instance?.values['vswitch_id'] &&
         'InvalidVSwitchId: the HaVip and the instance are in different vSwitches',

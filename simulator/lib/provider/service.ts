@@ -7,6 +7,7 @@ import { planResource } from './plan';
 import { configurationProblems } from './rules';
 import { Block, ProviderSchema, conform } from './schema';
 import { schemaMessage } from './schema-message';
+import { unreadOf } from './unread';
 import { validateBlock } from './validate';
 import { DynamicValue, ObjectValue, decodeObject, encodeValue, isObject, spelled, textOf } from './values';
 
@@ -107,11 +108,8 @@ export class ProviderService {
     const values = decodeObject(current);
     const stored = this.cloud.get(type, textOf(values?.['id']) ?? '');
     if (stored === undefined) return { new_state: encodeValue(null) };
-    // Timeouts are Terraform's own and never the cloud's.
-    const timeouts = values?.['timeouts'] ?? null;
-    return {
-      new_state: encodeValue(conform(block, { ...stored.values, ...gathered(this.cloud, stored), timeouts })),
-    };
+    const found = { ...stored.values, ...gathered(this.cloud, stored), ...unreadOf(type, values) };
+    return { new_state: encodeValue(conform(block, found)) };
   }
 
   private plan({ type_name: type, prior_state, proposed_new_state }: Proposal): Answer {
