@@ -1,4 +1,4 @@
-import { EnvironmentStack } from 'cdktf-brokers/environments';
+import { ProdStack } from './prod';
 
-/** Clusters of several regions with links between them. The package builds them from `sites` of an environment. */
-export class ProdSitesStack extends EnvironmentStack {}
+/** @deprecated Use `ProdStack`, which also builds `sites`. */
+export const ProdSitesStack = ProdStack;

@@ -1,120 +1,78 @@
-import { TerraformOutput, TerraformStack } from 'cdktf';
-import { HaproxyListener, HaproxyPair, Peer, Port, RabbitMqCluster, RabbitMqVersion } from 'cdktf-brokers';
+import { TerraformStack } from 'cdktf';
+import { HaproxyPair, RabbitMqCluster, RabbitMqVersion, SshPlatform } from 'cdktf-brokers';
 import {
   AlibabaCloudProvider,
   EcsPlatform,
   LoadBalancer,
-  LoadBalancerListener,
-  MachineImage,
   Network,
+  NetworkLoadBalancer,
 } from 'cdktf-brokers/alicloud';
-import {
-  asksForMore,
-  buildEnvironment,
-  environmentImages,
-  EnvironmentSettings,
-} from 'cdktf-brokers/environments';
+import * as environment from 'cdktf-brokers/environments';
+import { EcsSite, EnvironmentSettings, ServerSite, SitesSettings } from 'cdktf-brokers/environments';
 import { Construct } from 'constructs';
 
-/** Lists the settings that this program reads. Add a name here when you make it read one more. */
-const READ = [
-  ...(['region', 'zones', 'cidr', 'natGateway', 'tags', 'deletionProtection'] as const),
-  ...(['instanceType', 'image', 'os', 'dataDiskGiB', 'registry', 'images'] as const),
-  ...(['hosts', 'queues', 'frontEnd', 'clients', 'operators'] as const),
-];
-
-/** RabbitMQ with quorum queues on Alibaba Cloud ECS, with the values of `environments/prod.yaml`. */
+/**
+ * The topology of every file in `environments`, whatever settings it has. Each `…Props` function turns settings
+ * into the props of one construct: spread its result to add your own.
+ */
 export class ProdStack extends TerraformStack {
-  public constructor(scope: Construct, id: string, settings: EnvironmentSettings) {
+  public constructor(scope: Construct, id: string, settings: EnvironmentSettings | SitesSettings) {
     super(scope, id);
-    // The package builds an environment that asks for more. Nothing below runs for it, your changes included.
-    if (asksForMore(settings, READ) || settings.frontEnd === 'nlb') {
-      buildEnvironment(this, settings);
-      return;
-    }
-    const { region, zones, cidr, natGateway, instanceType, deletionProtection, tags } = settings;
 
-    // Network: a VPC with one vSwitch in each zone.
-    new AlibabaCloudProvider(this, 'alicloud', { region });
-    const network = new Network(this, 'network', {
-      name: id,
-      cidr,
-      zones,
-      natGateway,
-      deletionProtection,
-      tags,
-    });
-
-    // Machines: one instance for each host. Brokers are spread over three zones; a floating address lives in one.
-    const platform = new EcsPlatform(this, 'ecs', {
-      network,
-      ...environmentImages(settings),
-      machineImage: MachineImage.of(settings.image, settings.os),
-      machines: {
-        rabbitmq: { instanceType, dataDisk: { sizeGiB: settings.dataDiskGiB } },
-        proxy: { instanceType, zoneSpread: 1 },
-      },
-      deletionProtection,
-      tags,
-    });
-
-    // Security groups: each group of hosts gets one that admits its own members. These networks get in below.
-    const clients = settings.clients.map((each) => Peer.ipv4(each));
-    const operators = settings.operators.map((each) => Peer.ipv4(each));
-
-    // Cluster: every queue has a copy on each host.
-    const cluster = new RabbitMqCluster(this, 'rabbitmq', {
-      platform,
-      name: `${id}-rabbitmq`,
-      hosts: settings.hosts ?? 3,
-      version: RabbitMqVersion.V4_3,
-      // Refuses to deploy over another series until the environment names a `version`.
-      versionSetting: 'version',
-      openFiles: settings.openFiles,
-    });
-    for (const queue of settings.queues) cluster.addQueue(queue, { type: 'quorum' });
-
-    // Front end: one address for clients, on a load balancer or on a pair of HAProxy and Keepalived.
-    let address: string;
-    if (settings.frontEnd === 'slb') {
-      const listeners = [LoadBalancerListener.amqp(cluster)];
-      if (operators.length > 0)
-        listeners.push(LoadBalancerListener.management(cluster, { allowFrom: operators }));
-      const [reserved = ''] = Object.values(platform.reserveBalancerAddresses(`${id}-rabbitmq`));
-      address = new LoadBalancer(this, 'load-balancer', {
-        network,
-        servers: platform,
-        name: id,
-        address: reserved,
-        listeners,
-        allowFrom: clients,
-        deletionProtection,
-        tags,
-      }).address;
+    if ('sites' in settings) {
+      // Several regions: each gets a network and machines as below, and a RabbitMQ cluster with links to the others.
+      environment.addLinkedSites(this, settings, onEcs);
     } else {
-      const pair = new HaproxyPair(this, 'proxy', {
-        platform,
-        name: `${id}-proxy`,
-        listeners: [HaproxyListener.amqp(cluster), HaproxyListener.management(cluster)],
-      });
-      for (const peer of clients) pair.connections.allowFrom(peer, Port.amqp, 'clients');
-      for (const peer of operators) {
-        pair.connections.allowFrom(peer, Port.management, 'operators');
-        pair.connections.allowFrom(peer, Port.tcp(pair.statisticsPort), 'operators');
+      // Platform: Alibaba Cloud ECS, or the servers in `machines`.
+      const isInCloud = settings.machines === undefined;
+      if (isInCloud) new AlibabaCloudProvider(this, 'alicloud', environment.providerProps(settings));
+      environment.keepState(this, settings);
+      const site = isInCloud ? onEcs(this, settings, { name: id }) : onServers(this, settings);
+
+      // Clusters, each with its front end, the firewall rules for `clients` and `operators`, and its outputs.
+      if (settings.clusters === undefined && settings.architecture === 'quorum') {
+        const cluster = new RabbitMqCluster(this, 'rabbitmq', {
+          // Refuses to deploy over another series until the environment names a `version`.
+          version: RabbitMqVersion.V4_3,
+          ...environment.rabbitMqProps(site),
+        });
+        // Every queue has a replica on each host.
+        for (const queue of [...settings.queues, ...settings.quorumQueues])
+          cluster.addQueue(queue, { type: 'quorum' });
+        environment.serveRabbitMq(site, cluster);
+      } else {
+        // Another `architecture`, or several `clusters`.
+        environment.addClusters(this, site);
       }
-      this.output('statistics_url', pair.statisticsUrl);
-      this.output('statistics_password', pair.statisticsPassword.value, true);
-      address = pair.floatingAddress;
+
+      // With `backup` and `monitoring`, these cover all clusters above, including those that you add.
+      environment.addBackup(this, site);
+      environment.addMonitoring(this, site);
     }
 
-    // Outputs: `cdktf output prod` prints them.
-    this.output('amqp_endpoint', `${address}:${cluster.amqpPort}`);
-    this.output('administrator_name', cluster.administratorName);
-    this.output('administrator_password', cluster.administratorPassword.value, true);
-    this.output('management_urls', cluster.managementUrls);
-  }
-
-  private output(name: string, value: unknown, sensitive = false): void {
-    new TerraformOutput(this, name, { value, sensitive, staticId: true });
+    // Add your own resources here.
   }
 }
+
+/** A VPC with one vSwitch in each zone, and one instance for each host. Brokers are spread over the zones. */
+function onEcs(scope: Construct, settings: EnvironmentSettings, names: environment.NetworkNames): EcsSite {
+  const network = new Network(scope, 'network', environment.networkProps(settings, names));
+  const platform = new EcsPlatform(scope, 'ecs', {
+    network,
+    ...environment.ecsPlatformProps(scope, settings, names),
+  });
+  return EcsSite.of(scope, settings, names, { network, platform, frontEnds: FRONT_ENDS });
+}
+
+/** Servers that you have. All clusters share them. */
+function onServers(stack: TerraformStack, settings: EnvironmentSettings): ServerSite {
+  const platform = new SshPlatform(stack, 'Servers', environment.sshPlatformProps(settings));
+  return ServerSite.of(stack, settings, { platform, frontEnds: FRONT_ENDS });
+}
+
+/** One address for the clients of a cluster, by its `frontEnd`. The props have the cluster's listeners. */
+const FRONT_ENDS: environment.FrontEnds = {
+  slb: (scope, props) => new LoadBalancer(scope, 'load-balancer', props),
+  nlb: (scope, props) => new NetworkLoadBalancer(scope, 'load-balancer', props),
+  'haproxy-keepalived': (scope, props) => new HaproxyPair(scope, 'proxy', props),
+};

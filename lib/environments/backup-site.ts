@@ -7,11 +7,16 @@ import { Site } from './site';
 
 /**
  * Adds backups if the settings ask for them. Call it after the clusters, and before `addMonitoring`.
- * @param built all constructs of the network, among which it saves the clusters
+ * @param built constructs among which it saves the clusters. By default all in `scope`
  */
-export function addBackup(scope: Construct, site: Site, built: readonly IConstruct[]): void {
-  const { backup: own } = site.settings;
+export function addBackup(
+  scope: Construct,
+  clusters: Site,
+  built: readonly IConstruct[] = scope.node.findAll(),
+): void {
+  const { backup: own } = clusters.settings;
   if (own === undefined) return;
+  const site = clusters.beside('backup');
   new Backup(scope, 'backup', {
     of: built.filter((each) => each instanceof ServerGroup),
     to: targetOf(site, own.to),

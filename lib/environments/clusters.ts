@@ -1,33 +1,43 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
-import { EcsPlatform } from '../alicloud/ecs-platform';
 import { defined } from '../core/model/options';
 import { ServerTlsOptions } from '../core/model/tls';
 import { Secret } from '../core/secret';
 import { ServerGroup } from '../core/server-group';
+import { RABBITMQ_ARCHITECTURES } from './architectures/index';
 import { ClusterSettings } from './cluster-schema';
 import { clustersOf, NamedCluster } from './cluster-settings';
-import { EcsSite } from './ecs-site';
-import { addKafka } from './kafka-site';
-import { addBackup } from './backup-site';
-import { addMonitoring } from './monitoring-site';
-import { addRabbitMq } from './rabbitmq-site';
-import { addRocketMq } from './rocketmq-site';
-import { ServerSite } from './server-site';
-import { EnvironmentSettings } from './settings-schema';
+import { addKafka, serveKafka } from './kafka-site';
+import { ProductName } from './products';
+import { addRabbitMq, rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
+import { addRocketMq, serveRocketMq } from './rocketmq-site';
+import { isRabbitMq } from './settings';
 import { ClusterPlace, Site } from './site';
-import { SiteMachines } from './site-machines';
 import { existingFile, readText } from './text-file';
-import { addValkey } from './valkey-site';
-import { addZooKeeper } from './zookeeper-site';
+import { addValkey, serveValkey } from './valkey-site';
+import { addZooKeeper, serveZooKeeper } from './zookeeper-site';
 
-/** Builds the `clusters` of an environment in one network. */
-export function buildClusters(stack: TerraformStack, environment: EnvironmentSettings): void {
-  const clusters = clustersOf(environment);
-  const shared = ServerSite.of(stack, environment) ?? inCloud(stack, environment, clusters);
-  for (const cluster of clusters) {
+const SERVE: Readonly<Record<ProductName, (scope: Construct, site: Site) => void>> = {
+  rocketmq: serveRocketMq,
+  kafka: serveKafka,
+  zookeeper: serveZooKeeper,
+  valkey: serveValkey,
+};
+
+/** Adds the cluster of the site's `architecture`, or all its `clusters`, with their front ends and outputs. */
+export function addClusters(stack: TerraformStack, site: Site): void {
+  const { clusters, architecture, queues, quorumQueues } = site.settings;
+  if (clusters !== undefined) addNamedClusters(stack, site);
+  else if (isRabbitMq(architecture)) {
+    const { create } = RABBITMQ_ARCHITECTURES[architecture];
+    serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));
+  } else SERVE[architecture](stack, site);
+}
+
+function addNamedClusters(stack: TerraformStack, shared: Site): void {
+  for (const cluster of clustersOf(shared.settings)) {
     const { name: id, own, settings } = cluster;
-    const name = groupOf(stack, cluster);
+    const name = `${stack.node.id}-${id}`;
     const front = new Construct(stack, `${id}-front`);
     const site = shared.another(front, settings, {
       name,
@@ -55,38 +65,6 @@ export function buildClusters(stack: TerraformStack, environment: EnvironmentSet
     const servers = addCluster({ scope: stack, id, site, props }, own);
     site.output('administrator_name', servers.administratorName);
     site.outputSecret('administrator_password', servers.administratorPassword);
-  }
-  addBackup(stack, shared.beside('backup'), stack.node.findAll());
-  addMonitoring(stack, shared.beside('monitoring'), stack.node.findAll());
-}
-
-function groupOf(stack: TerraformStack, { name }: NamedCluster): string {
-  return `${stack.node.id}-${name}`;
-}
-
-/** Creates the network and the machines of all clusters. */
-function inCloud(
-  stack: TerraformStack,
-  environment: EnvironmentSettings,
-  clusters: readonly NamedCluster[],
-): Site {
-  const { id: name } = stack.node;
-  const brokers = Object.fromEntries(clusters.map((each) => [groupOf(stack, each), each.settings]));
-  const machines = new SiteMachines(stack, environment, { name, brokers });
-  reserveSlots(machines.platform, new Map(clusters.map((each) => [each.slot, groupOf(stack, each)])));
-  return new EcsSite(stack, machines, environment, { name, brokersName: name });
-}
-
-/**
- * Gives each slot two blocks of addresses, for a cluster and for its pair.
- * Neither then moves another cluster.
- */
-function reserveSlots(platform: EcsPlatform, groups: ReadonlyMap<number, string>): void {
-  const last = Math.max(...groups.keys());
-  for (let slot = 1; slot <= last; slot += 1) {
-    const name = groups.get(slot) ?? `free slot ${slot}`;
-    for (const group of [name, `${name}-proxy`])
-      platform.reserveAddresses({ group, count: 0, kinds: ['proxy'] });
   }
 }
 

@@ -1,46 +1,67 @@
 import { Construct } from 'constructs';
 import { EcsPlatform } from '../alicloud/ecs-platform';
-import { LoadBalancer, LoadBalancerProps } from '../alicloud/load-balancer';
+import { LoadBalancerProps } from '../alicloud/load-balancer';
 import { LoadBalancerListener } from '../alicloud/load-balancer-listener';
 import { Network } from '../alicloud/network';
-import { NetworkLoadBalancer, NetworkLoadBalancerProps } from '../alicloud/network-load-balancer';
+import { NetworkLoadBalancerProps } from '../alicloud/network-load-balancer';
 import { PrivateDns } from '../alicloud/private-dns';
 import { Peer } from '../core/connections/peer';
 import { Listener } from '../core/listener';
 import { ValidationError } from '../core/model/errors';
+import { clustersOf } from './cluster-settings';
+import { NetworkNames } from './ecs-props';
 import { kindOf } from './settings';
 import { EnvironmentSettings } from './settings-schema';
-import { FrontEnd, Site, SiteListeners, SiteNames } from './site';
-import { SiteMachines } from './site-machines';
+import { FrontEnd, Site, SiteListeners, SiteNames, SiteParts } from './site';
 
 type BalancerProps = LoadBalancerProps<LoadBalancerListener | Listener> &
   NetworkLoadBalancerProps<LoadBalancerListener | Listener>;
 
 type Target = { readonly address: string } | { readonly name: string };
 
+/** What all clusters of a network on Alibaba Cloud share. */
+export interface EcsSiteParts extends SiteParts<EcsPlatform> {
+  readonly network: Network;
+}
+
 /** The place of one cluster on Alibaba Cloud. */
 export class EcsSite extends Site<EcsPlatform> {
+  /** Returns the place of the clusters that `settings` describe, on a platform that has no hosts yet. */
+  public static of(
+    scope: Construct,
+    settings: EnvironmentSettings,
+    names: NetworkNames,
+    parts: EcsSiteParts,
+  ): EcsSite {
+    const { dnsZone: zoneName, tags } = settings;
+    let dns: PrivateDns | undefined;
+    const zone = (): PrivateDns | undefined =>
+      zoneName === undefined
+        ? undefined
+        : (dns ??= new PrivateDns(scope, 'names', { zoneName, networks: [parts.network], tags }));
+    reserveSlots(
+      parts.platform,
+      new Map(clustersOf(settings).map(({ slot, name }) => [slot, `${names.name}-${name}`])),
+    );
+    const brokersName = `${names.name}-${kindOf(settings.architecture)}`;
+    return new EcsSite(scope, { ...parts, zone }, settings, { ...names, brokersName });
+  }
+
   public readonly network: Network;
 
-  public constructor(
+  /** @param shared its `zone` returns the zone of private DNS, if the settings name one */
+  private constructor(
     scope: Construct,
-    private readonly machines: SiteMachines,
+    private readonly shared: EcsSiteParts & { readonly zone: () => PrivateDns | undefined },
     settings: EnvironmentSettings,
     names: SiteNames,
   ) {
-    super(scope, machines.platform, settings, names);
-    this.network = machines.network;
-  }
-
-  /** Creates a network and machines for the one cluster that `settings` describe. */
-  public static alone(scope: Construct, settings: EnvironmentSettings, name: string, idPrefix = ''): EcsSite {
-    const kind = kindOf(settings.architecture);
-    const machines = new SiteMachines(scope, settings, { name, idPrefix, brokers: { [kind]: settings } });
-    return new EcsSite(scope, machines, settings, { name, brokersName: `${name}-${kind}`, idPrefix });
+    super(scope, shared, settings, names);
+    this.network = shared.network;
   }
 
   public override another(scope: Construct, settings: EnvironmentSettings, names: SiteNames): Site {
-    return new EcsSite(scope, this.machines, settings, names);
+    return new EcsSite(scope, this.shared, settings, names);
   }
 
   public override createFrontEnd(listeners: SiteListeners): FrontEnd {
@@ -49,7 +70,7 @@ export class EcsSite extends Site<EcsPlatform> {
   }
 
   public override nameHosts(nodes: SiteListeners['nodes']): PrivateDns | undefined {
-    const dns = this.machines.names();
+    const dns = this.shared.zone();
     dns?.addHosts(nodes);
     return dns;
   }
@@ -60,11 +81,11 @@ export class EcsSite extends Site<EcsPlatform> {
       case 'slb': {
         const [address = ''] = Object.values(this.balancerAddresses());
         const props = { ...this.balancerProps(listeners), address };
-        return { address: new LoadBalancer(this.scope, 'load-balancer', props).address };
+        return { address: this.parts.frontEnds.slb(this.scope, props).address };
       }
       case 'nlb': {
         const props = { ...this.balancerProps(listeners), addresses: this.balancerAddresses() };
-        return { name: new NetworkLoadBalancer(this.scope, 'load-balancer', props).dnsName };
+        return { name: this.parts.frontEnds.nlb(this.scope, props).dnsName };
       }
       case 'haproxy-keepalived':
         return { address: this.createPair(listeners).host };
@@ -96,5 +117,18 @@ export class EcsSite extends Site<EcsPlatform> {
       deletionProtection: settings.deletionProtection,
       tags: settings.tags,
     };
+  }
+}
+
+/**
+ * Gives each slot two blocks of addresses, for a cluster and for its pair.
+ * Neither then moves another cluster.
+ */
+function reserveSlots(platform: EcsPlatform, groups: ReadonlyMap<number, string>): void {
+  const last = Math.max(0, ...groups.keys());
+  for (let slot = 1; slot <= last; slot += 1) {
+    const name = groups.get(slot) ?? `free slot ${slot}`;
+    for (const group of [name, `${name}-proxy`])
+      platform.reserveAddresses({ group, count: 0, kinds: ['proxy'] });
   }
 }

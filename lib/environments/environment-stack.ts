@@ -1,32 +1,24 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { EcsPlatform } from '../alicloud/ecs-platform';
+import { Network } from '../alicloud/network';
+import { AlibabaCloudProvider } from '../alicloud/provider';
 import { ValidationError } from '../core/model/errors';
-import { RABBITMQ_ARCHITECTURES } from './architectures/index';
-import { buildClusters } from './clusters';
+import { SshPlatform } from '../ssh/ssh-platform';
+import { addBackup } from './backup-site';
+import { addClusters } from './clusters';
+import { ecsPlatformProps, NetworkNames, networkProps } from './ecs-props';
 import { EcsSite } from './ecs-site';
 import { Environment } from './environments';
-import { serveKafka } from './kafka-site';
-import { buildLinkedSites } from './linked-sites';
-import { addBackup } from './backup-site';
+import { PLAIN_FRONT_ENDS } from './front-ends';
+import { addLinkedSites } from './linked-sites';
 import { addMonitoring } from './monitoring-site';
-import { ProductName } from './products';
-import { createProvider, keepState } from './provider';
-import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
-import { serveRocketMq } from './rocketmq-site';
-import { ServerSite } from './server-site';
-import { isRabbitMq } from './settings';
+import { keepState, providerProps } from './provider';
+import { ServerSite, sshPlatformProps } from './server-site';
 import { EnvironmentSettings } from './settings-schema';
-import { Site } from './site';
 import { SitesSettings } from './site-settings';
-import { serveValkey } from './valkey-site';
-import { serveZooKeeper } from './zookeeper-site';
 
-const SERVE: Readonly<Record<ProductName, (scope: Construct, site: Site) => void>> = {
-  rocketmq: serveRocketMq,
-  kafka: serveKafka,
-  zookeeper: serveZooKeeper,
-  valkey: serveValkey,
-};
+type StackOf<Settings> = new (scope: Construct, id: string, settings: Settings) => TerraformStack;
 
 /** Runs whatever the settings of an environment ask for, on Alibaba Cloud ECS or on its `machines`. */
 export class EnvironmentStack extends TerraformStack {
@@ -39,21 +31,19 @@ export class EnvironmentStack extends TerraformStack {
 /**
  * Adds the stack of an environment under its name.
  * @param Stack takes the place of `EnvironmentStack` for an environment of one network
+ * @param SitesStack does so for an environment with `sites`
  * @throws ValidationError with the environment's file, for settings that a construct refuses
  */
 export function addEnvironment(
   scope: Construct,
   environment: Environment,
-  Stack: new (
-    scope: Construct,
-    id: string,
-    settings: EnvironmentSettings,
-  ) => TerraformStack = EnvironmentStack,
+  Stack: StackOf<EnvironmentSettings> = EnvironmentStack,
+  SitesStack: StackOf<SitesSettings> = EnvironmentStack,
 ): TerraformStack {
   const { name, source } = environment;
   try {
     return 'sites' in environment
-      ? new EnvironmentStack(scope, name, environment.sites)
+      ? new SitesStack(scope, name, environment.sites)
       : new Stack(scope, name, environment.settings);
   } catch (error) {
     throw error instanceof ValidationError ? new ValidationError(source, error.message) : error;
@@ -63,22 +53,26 @@ export function addEnvironment(
 /** Builds an environment in an empty stack. The stack's id begins all names in the cloud. */
 export function buildEnvironment(stack: TerraformStack, settings: EnvironmentSettings | SitesSettings): void {
   if ('sites' in settings) {
-    buildLinkedSites(stack, settings);
+    addLinkedSites(stack, settings, onEcs);
     return;
   }
-  if (settings.machines === undefined) createProvider(stack, 'alicloud', settings);
+  const isInCloud = settings.machines === undefined;
+  if (isInCloud) new AlibabaCloudProvider(stack, 'alicloud', providerProps(settings));
   keepState(stack, settings);
-  if (settings.clusters === undefined) buildCluster(stack, settings);
-  else buildClusters(stack, settings);
+  const site = isInCloud ? onEcs(stack, settings, { name: stack.node.id }) : onServers(stack, settings);
+  addClusters(stack, site);
+  addBackup(stack, site);
+  addMonitoring(stack, site);
 }
 
-function buildCluster(stack: TerraformStack, settings: EnvironmentSettings): void {
-  const { architecture, queues, quorumQueues } = settings;
-  const site = ServerSite.of(stack, settings) ?? EcsSite.alone(stack, settings, stack.node.id);
-  if (isRabbitMq(architecture)) {
-    const { create } = RABBITMQ_ARCHITECTURES[architecture];
-    serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));
-  } else SERVE[architecture](stack, site);
-  addBackup(stack, site.beside('backup'), stack.node.findAll());
-  addMonitoring(stack, site.beside('monitoring'), stack.node.findAll());
+function onEcs(scope: Construct, settings: EnvironmentSettings, names: NetworkNames): EcsSite {
+  const network = new Network(scope, 'network', networkProps(settings, names));
+  const platform = new EcsPlatform(scope, 'ecs', { network, ...ecsPlatformProps(scope, settings, names) });
+  return EcsSite.of(scope, settings, names, { network, platform, frontEnds: PLAIN_FRONT_ENDS });
+}
+
+function onServers(stack: TerraformStack, settings: EnvironmentSettings): ServerSite {
+  // No cluster can have this id.
+  const platform = new SshPlatform(stack, 'Servers', sshPlatformProps(settings));
+  return ServerSite.of(stack, settings, { platform, frontEnds: PLAIN_FRONT_ENDS });
 }

@@ -7,10 +7,11 @@ import { RabbitMqCluster } from '../rabbitmq/cluster';
 import { createFederatedSites } from './architectures/federation';
 import { createShovelSites } from './architectures/shovel';
 import { SiteProps } from './architectures/site';
+import { NetworkNames } from './ecs-props';
 import { EcsSite } from './ecs-site';
 import { addBackup } from './backup-site';
 import { addMonitoring } from './monitoring-site';
-import { createProvider, keepState } from './provider';
+import { keepState, providerProps } from './provider';
 import { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
 import { fetchedSecret } from './secrets';
 import { EnvironmentSettings } from './settings-schema';
@@ -27,9 +28,12 @@ interface Site {
   readonly tags: Readonly<Record<string, string>>;
 }
 
-/** Builds clusters in several regions, with links between them over peerings of their networks. */
-export function buildLinkedSites(stack: TerraformStack, settings: SitesSettings): void {
-  const sites = [...settings.sites].map(([name, each]) => createSite(stack, name, each));
+/** Creates the network and the platform of one site. */
+export type PlaceSite = (scope: Construct, settings: EnvironmentSettings, names: NetworkNames) => EcsSite;
+
+/** Adds clusters in several regions, with links between them over peerings of their networks. */
+export function addLinkedSites(stack: TerraformStack, settings: SitesSettings, place: PlaceSite): void {
+  const sites = [...settings.sites].map(([name, each]) => createSite(stack, name, each, place));
   connect(stack, sites);
   const [first] = settings.sites.values();
   if (first !== undefined) keepState(stack, first);
@@ -39,16 +43,24 @@ export function buildLinkedSites(stack: TerraformStack, settings: SitesSettings)
     const cluster = clusters.get(name);
     if (cluster === undefined) continue;
     serveRabbitMq(ecs, cluster);
-    addBackup(scope, ecs.beside('backup'), [cluster]);
-    addMonitoring(scope, ecs.beside('monitoring'), [cluster, ...scope.node.findAll()]);
+    addBackup(scope, ecs, [cluster]);
+    addMonitoring(scope, ecs, [cluster, ...scope.node.findAll()]);
   }
 }
 
-function createSite(stack: TerraformStack, name: string, settings: EnvironmentSettings): Site {
-  const provider = createProvider(stack, `alicloud-${name}`, settings, name);
+function createSite(
+  stack: TerraformStack,
+  name: string,
+  settings: EnvironmentSettings,
+  place: PlaceSite,
+): Site {
+  const provider = new AlibabaCloudProvider(stack, `alicloud-${name}`, {
+    ...providerProps(settings),
+    alias: name,
+  });
   const scope = new Construct(stack, `${name}-site`);
   useProvider(scope, provider);
-  const ecs = EcsSite.alone(scope, settings, `${stack.node.id}-${name}`, `${name}_`);
+  const ecs = place(scope, settings, { name: `${stack.node.id}-${name}`, idPrefix: `${name}_` });
   return { name, scope, provider, ecs, tags: settings.tags };
 }
 

@@ -21,10 +21,14 @@ const PUBLIC_KINDS = ['dingTalk', 'feishu', 'weCom', 'slack'];
 
 /**
  * Adds the monitoring host if the settings ask for one. Call it last.
- * @param site the place beside the clusters
- * @param built all constructs of the network, among which it watches the clusters, pairs and load balancers
+ * @param built constructs among which it watches the clusters, pairs and load balancers. By default all in `scope`
  */
-export function addMonitoring(scope: Construct, site: Site, built: readonly IConstruct[]): void {
+export function addMonitoring(
+  scope: Construct,
+  clusters: Site,
+  built: readonly IConstruct[] = scope.node.findAll(),
+): void {
+  const site = clusters.beside('monitoring');
   const { monitoring: own, operators, logFormat } = site.settings;
   if (own === undefined) return;
   const { notify = {}, language, manualUrl, retentionDays } = own;

@@ -1,21 +1,12 @@
 import { TerraformStack } from 'cdktf';
 import { keepStateInOss } from '../alicloud/oss-backend';
-import { AlibabaCloudProvider, AssumeRoleOptions } from '../alicloud/provider';
+import { AlibabaCloudProviderProps, AssumeRoleOptions } from '../alicloud/provider';
 import { EnvironmentSettings } from './settings-schema';
 import { defined } from '../core/model/options';
 
-/** Creates the provider for the region and account of the settings. Several in a stack need an `alias`. */
-export function createProvider(
-  stack: TerraformStack,
-  id: string,
-  settings: EnvironmentSettings,
-  alias?: string,
-): AlibabaCloudProvider {
-  return new AlibabaCloudProvider(stack, id, {
-    region: settings.region,
-    ...roleOf(settings),
-    ...defined({ version: settings.providerVersion, alias }),
-  });
+/** Returns the props of the provider for the region and account of the settings. */
+export function providerProps(settings: EnvironmentSettings): AlibabaCloudProviderProps {
+  return { region: settings.region, ...roleOf(settings), ...defined({ version: settings.providerVersion }) };
 }
 
 /** Keeps the state where the settings say so. */

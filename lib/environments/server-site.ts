@@ -2,10 +2,11 @@ import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { SshPlatform } from '../ssh/ssh-platform';
+import { SshPlatformProps } from '../ssh/ssh-platform-props';
 import { environmentImages } from './images';
 import { kindOf } from './settings';
 import { EnvironmentSettings } from './settings-schema';
-import { FrontEnd, Site, SiteListeners, SiteNames } from './site';
+import { FrontEnd, Site, SiteListeners, SiteNames, SiteParts } from './site';
 
 /**
  * The first of three ports that the pair of a product has for itself: statistics, health and metrics.
@@ -14,42 +15,48 @@ import { FrontEnd, Site, SiteListeners, SiteNames } from './site';
 const PAIR_PORTS = { rabbitmq: 1080, rocketmq: 1180, kafka: 1280, valkey: 1380, zookeeper: 1480 } as const;
 const PAIR_HOSTS = 2;
 
+/** Returns the props of the `SshPlatform` that the settings describe. */
+export function sshPlatformProps(settings: EnvironmentSettings): SshPlatformProps {
+  const {
+    machines = [],
+    mirrors,
+    sshConfig,
+    dataDirectory,
+    removalPolicy,
+    systemUpdates,
+    openPorts,
+    sidecarPorts,
+  } = settings;
+  return {
+    machines: machines.map((each) =>
+      typeof each === 'string' ? each : { ...defined(each), login: each.login },
+    ),
+    ...environmentImages(settings),
+    ...defined({ sshConfig, dataDirectory, removalPolicy, systemUpdates, openPorts, sidecarPorts }),
+    ...defined({
+      name: settings.deploymentName,
+      mirrors: typeof mirrors === 'object' ? defined(mirrors) : mirrors,
+    }),
+  };
+}
+
 /** The place of one cluster on servers that the user has. */
-export class ServerSite extends Site {
-  /** Creates the platform of an environment, if that names `machines`. */
-  public static of(stack: TerraformStack, settings: EnvironmentSettings): Site | undefined {
-    const {
-      machines,
-      mirrors,
-      sshConfig,
-      dataDirectory,
-      removalPolicy,
-      systemUpdates,
-      openPorts,
-      sidecarPorts,
-    } = settings;
-    if (machines === undefined) return undefined;
-    // No cluster can have this id.
-    const platform = new SshPlatform(stack, 'Servers', {
-      machines: machines.map((each) =>
-        typeof each === 'string' ? each : { ...defined(each), login: each.login },
-      ),
-      ...environmentImages(settings),
-      ...defined({ sshConfig, dataDirectory, removalPolicy, systemUpdates, openPorts, sidecarPorts }),
-      ...defined({
-        name: settings.deploymentName,
-        mirrors: typeof mirrors === 'object' ? defined(mirrors) : mirrors,
-      }),
-    });
+export class ServerSite extends Site<SshPlatform> {
+  /** Returns the place of the clusters that `settings` describe. */
+  public static of(
+    stack: TerraformStack,
+    settings: EnvironmentSettings,
+    parts: SiteParts<SshPlatform>,
+  ): ServerSite {
     const { id: name } = stack.node;
-    return new ServerSite(stack, platform, settings, {
+    return new ServerSite(stack, parts, settings, {
       name,
       brokersName: `${name}-${kindOf(settings.architecture)}`,
     });
   }
 
   public override another(scope: Construct, settings: EnvironmentSettings, names: SiteNames): Site {
-    return new ServerSite(scope, this.platform, settings, names);
+    return new ServerSite(scope, this.parts, settings, names);
   }
 
   public override createFrontEnd(listeners: SiteListeners): FrontEnd {

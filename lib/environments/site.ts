@@ -14,8 +14,8 @@ import { IPlatform } from '../core/platform';
 import { Secret } from '../core/secret';
 import { ServerGroupProps } from '../core/server-group';
 import { HaproxyListener } from '../proxy/haproxy-listener';
-import { HaproxyPair } from '../proxy/haproxy-pair';
 import { HaproxyPairProps } from '../proxy/haproxy-pair-props';
+import { FrontEnds } from './front-ends';
 import { IOutputs } from './logins';
 import { fetchedSecret } from './secrets';
 import { hostsOf } from './settings';
@@ -79,17 +79,25 @@ export interface FrontEnd {
   readonly endpoint: (port: number) => string;
 }
 
+/** What all clusters of a network share. */
+export interface SiteParts<Platform extends IPlatform> {
+  readonly platform: Platform;
+  readonly frontEnds: FrontEnds;
+}
+
 /** The place of one cluster in a network: its secrets, its outputs, and what its clients connect to. */
 export abstract class Site<Platform extends IPlatform = IPlatform> implements IOutputs {
   public readonly brokersName: string;
+  public readonly platform: Platform;
 
-  public constructor(
+  protected constructor(
     protected readonly scope: Construct,
-    public readonly platform: Platform,
+    protected readonly parts: SiteParts<Platform>,
     public readonly settings: EnvironmentSettings,
     protected readonly props: SiteNames,
   ) {
     this.brokersName = props.brokersName;
+    this.platform = parts.platform;
   }
 
   /** Returns another place on the same platform. */
@@ -184,7 +192,7 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
   protected createPair({ proxy, ports }: SiteListeners, options: Partial<HaproxyPairProps> = {}): FrontEnd {
     const { settings, platform } = this;
     const listeners = proxy();
-    const pair = new HaproxyPair(this.scope, 'proxy', {
+    const pair = this.parts.frontEnds['haproxy-keepalived'](this.scope, {
       ...options,
       platform,
       name: `${this.props.name}-proxy`,

@@ -7,7 +7,7 @@ import { useProvider } from '../../lib/alicloud/provider-scope';
 import { createFederatedSites } from '../../lib/environments/architectures/federation';
 import { SiteProps } from '../../lib/environments/architectures/site';
 import { BROKER, platformIn, PROXY } from '../alicloud/ecs-fixture';
-import { ProdSitesStack } from '../../stacks/prod-sites';
+import { ProdStack } from '../../stacks/prod';
 import { parseSitesSettings } from '../../lib/environments/site-settings';
 import { FEWEST } from '../stacks/fewest-settings';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
@@ -74,7 +74,7 @@ it('two sites with a shovel between them are applied, settle, and go away again'
     deletionProtection: false,
     sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } },
   });
-  folder.write(resourcesAlone(new ProdSitesStack(new App(), 'links', settings)));
+  folder.write(resourcesAlone(new ProdStack(new App(), 'links', settings)));
   const applied = await folder.apply(provider.environment);
   expect(applied.code, applied.output).toBe(0);
   expect(provider.resources('alicloud_vpc_peer_connection')).toHaveLength(1);

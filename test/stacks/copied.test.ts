@@ -1,14 +1,17 @@
 import { App, TerraformStack, Testing } from 'cdktf';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import * as sources from '../../lib';
 import * as environments from '../../lib/environments';
 import { ProdStack } from '../../stacks/prod';
 import { ShopStack } from '../../stacks/shop';
 import { ROOT } from '../docs/repository';
+import { EVERY_KIND } from './every-kind';
 import { FEWEST } from './fewest-settings';
 import { all, synthesised } from './synthesised';
 
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- copies of an earlier program use it
 const { asksForMore, EnvironmentStack, parseSettings } = environments;
 
 it('the files in stacks import only entries of the package, its peers and each other', () => {
@@ -31,36 +34,36 @@ it('the files in stacks import only entries of the package, its peers and each o
 });
 
 describe('the program of prod', () => {
-  const EVERY = {
-    cidr: '10.8.0.0/16',
-    natGateway: true,
-    tags: { team: 'shop' },
-    deletionProtection: false,
-    dataDiskGiB: 200,
-    images: { rabbitmq: 'own:1', proxy: 'front:1' },
-    hosts: 5,
-    queues: ['orders'],
-    operators: ['10.9.0.0/24'],
-  };
   const textOf = (stack: TerraformStack): string => Testing.synth(stack, true);
 
-  it.each([{ frontEnd: 'slb' }, { frontEnd: 'slb', ...EVERY }, { frontEnd: 'haproxy-keepalived', ...EVERY }])(
-    'synthesises the bytes of the reader by itself: %j',
-    (given) => {
-      const settings = parseSettings('test', { ...FEWEST, ...given });
-      const reader = vi.spyOn(environments, 'buildEnvironment');
-      onTestFinished(() => {
-        reader.mockRestore();
-      });
-      const own = new ProdStack(new App(), 'prod', settings);
-      expect(textOf(own)).toBe(textOf(new EnvironmentStack(new App(), 'prod', settings)));
-      expect(reader).not.toHaveBeenCalled();
-      new ProdStack(new App(), 'prod', { ...settings, keyPair: 'ops' });
-      expect(reader).toHaveBeenCalledOnce();
-    },
-  );
+  it.each(Object.entries(EVERY_KIND))('synthesises the bytes of the package for %s', (_, settings) => {
+    expect(textOf(new ProdStack(new App(), 'prod', settings))).toBe(
+      textOf(new EnvironmentStack(new App(), 'prod', settings)),
+    );
+  });
 
-  it('asks for more only with a value that is not the default', () => {
+  it("applies a user's changes to every kind of environment", async () => {
+    const copy = join(mkdtempSync(join(tmpdir(), 'brokers-edited-')), 'prod.ts');
+    onTestFinished(() => {
+      rmSync(dirname(copy), { recursive: true });
+    });
+    const edited = readFileSync(join(ROOT, 'stacks', 'prod.ts'), 'utf8')
+      .replace('// Add your own resources here.', "new Construct(this, 'own');")
+      .replaceAll(/'(ecs|Servers|load-balancer|proxy)'/g, "'own-$1'");
+    writeFileSync(copy, edited);
+    symlinkSync(join(ROOT, 'node_modules'), join(dirname(copy), 'node_modules'));
+    const { ProdStack: Edited } = (await import(copy)) as { ProdStack: typeof ProdStack };
+    for (const [kind, settings] of Object.entries(EVERY_KIND)) {
+      const ids = new Edited(new App(), 'prod', settings).node.findAll().map(({ node }) => node.id);
+      const own = ['own', /^own-(ecs|Servers)$/, /^own-(load-balancer|proxy)$/];
+      expect(
+        own.filter((id) => !ids.some((each) => each.match(id)?.[0] === each)),
+        kind,
+      ).toEqual([]);
+    }
+  });
+
+  it('of an earlier release asks for more only with a value that is not the default', () => {
     const known = Object.keys(FEWEST) as (keyof typeof FEWEST)[];
     const asks = (given: object) => asksForMore(parseSettings('test', { ...FEWEST, ...given }), known);
     expect([{}, { zoneSpread: 3, tags: {} }, { zoneSpread: 2 }, { keyPair: 'ops' }].map(asks)).toEqual([

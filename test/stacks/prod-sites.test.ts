@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { ValidationError } from '../../lib/core/model/errors';
-import { ProdSitesStack } from '../../stacks/prod-sites';
+import { ProdStack } from '../../stacks/prod';
 import { parseSitesSettings } from '../../lib/environments/site-settings';
 import { checkAgainstSchema, checkValues } from '../../simulator/lib';
 import { ROOT } from '../docs/repository';
@@ -38,10 +38,7 @@ interface Synthesised {
 }
 
 function synthesise(settings: object): { readonly text: string; readonly stack: Synthesised } {
-  const text = Testing.synth(
-    new ProdSitesStack(new App(), 'links', parseSitesSettings('test', settings)),
-    true,
-  );
+  const text = Testing.synth(new ProdStack(new App(), 'links', parseSitesSettings('test', settings)), true);
   return { text, stack: JSON.parse(text) as Synthesised };
 }
 

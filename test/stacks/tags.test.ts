@@ -1,6 +1,5 @@
 import { App, Testing } from 'cdktf';
 import { ProdStack } from '../../stacks/prod';
-import { ProdSitesStack } from '../../stacks/prod-sites';
 import { parseSettings } from '../../lib/environments/settings';
 import { parseSitesSettings } from '../../lib/environments/site-settings';
 import { blockOf } from '../../simulator/lib';
@@ -11,7 +10,7 @@ const TAGS = { team: 'mq' };
 const MORE = { natGateway: true, operators: ['10.9.0.0/16'], dnsZone: 'brokers.internal', tags: TAGS };
 
 /** Resources that could have the tags of the settings and do not. */
-function untagged(stack: ProdStack | ProdSitesStack): { readonly tagged: number; readonly others: string[] } {
+function untagged(stack: ProdStack): { readonly tagged: number; readonly others: string[] } {
   const { resource } = JSON.parse(Testing.synth(stack, true)) as {
     resource: Record<string, Record<string, { tags?: object }>>;
   };
@@ -44,7 +43,7 @@ describe('tags of the settings', () => {
       queues: ['orders'],
       sites: { near: { cidr: '10.1.0.0/16' }, far: { cidr: '10.2.0.0/16' } },
     });
-    const { tagged, others } = untagged(new ProdSitesStack(new App(), 'links', settings));
+    const { tagged, others } = untagged(new ProdStack(new App(), 'links', settings));
     expect(others).toEqual([]);
     expect(tagged).toBeGreaterThanOrEqual(30);
   });

@@ -1,0 +1,124 @@
+import { TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { DockerInstallation } from '../alicloud/docker-installation';
+import { EcsPlatformProps } from '../alicloud/ecs-platform-props';
+import { MachineOptions } from '../alicloud/machine';
+import { MachineImage } from '../alicloud/machine-image';
+import { NetworkProps } from '../alicloud/network';
+import { defined } from '../core/model/options';
+import { Secret } from '../core/secret';
+import { clustersOf } from './cluster-settings';
+import { environmentImages } from './images';
+import { kindOf } from './settings';
+import { EnvironmentSettings } from './settings-schema';
+
+/** Holds the metrics of 30 days. */
+const METRICS_GIB = 40;
+
+/** Tells one network and its machines from those of other sites. */
+export interface NetworkNames {
+  /** Prefix of its names in the cloud. */
+  readonly name: string;
+  /** Comes before the names of its variables and outputs, e.g. `near_`. @default none */
+  readonly idPrefix?: string;
+}
+
+/** Returns the props of the `Network` that the settings describe. */
+export function networkProps(settings: EnvironmentSettings, { name }: NetworkNames): NetworkProps {
+  const { cidr, zones, natGateway, deletionProtection, tags } = settings;
+  return { name, cidr, zones, natGateway, deletionProtection, tags };
+}
+
+/** Returns the props of the `EcsPlatform` that the settings describe. May declare a variable in the stack. */
+export function ecsPlatformProps(
+  scope: Construct,
+  settings: EnvironmentSettings,
+  { name: network, idPrefix = '' }: NetworkNames,
+): Omit<EcsPlatformProps, 'network'> {
+  const { docker } = settings;
+  const key = settings.kmsKey === undefined ? {} : { kmsKeyId: settings.kmsKey };
+  const systemDisk = { sizeGiB: settings.systemDiskGiB, ...key };
+  const { snapshots } = settings.backup ?? {};
+  const brokers = brokersOf(settings, network).map(([name, own]): [string, MachineOptions] => [
+    name,
+    {
+      instanceType: own.instanceType,
+      systemDisk,
+      dataDisk: { sizeGiB: own.dataDiskGiB, ...key },
+      ...(snapshots && { snapshots: defined(snapshots) }),
+      zoneSpread: own.zoneSpread,
+      deploymentSet: own.deploymentSet,
+    },
+  ]);
+  return {
+    ...environmentImages(settings),
+    machineImage: MachineImage.of(
+      settings.image,
+      settings.os,
+      settings.cloudInit === undefined ? {} : { cloudInit: settings.cloudInit },
+    ),
+    httpTokens: settings.httpTokens,
+    rollOut: settings.rollOut,
+    renewSystemDisks: settings.renewSystemDisks,
+    machines: {
+      ...Object.fromEntries(brokers),
+      monitoring: {
+        instanceType: settings.monitoring?.instanceType ?? settings.instanceType,
+        systemDisk,
+        dataDisk: { sizeGiB: settings.monitoring?.dataDiskGiB ?? METRICS_GIB, ...key },
+        // It has one machine.
+        deploymentSet: false,
+      },
+      // A floating address lives in one zone.
+      proxy: {
+        instanceType: settings.proxyInstanceType ?? settings.instanceType,
+        systemDisk,
+        zoneSpread: 1,
+        deploymentSet: settings.deploymentSet,
+      },
+    },
+    docker: installation(docker),
+    engine: { insecureRegistries: settings.insecureRegistries },
+    deletionProtection: settings.deletionProtection,
+    deleteDisks: settings.deleteDisks,
+    tags: settings.tags,
+    ...defined({
+      keyPair: settings.keyPair,
+      ramRole: settings.ramRole,
+      mayStop: settings.mayStop,
+      systemUpdates: settings.systemUpdates,
+    }),
+    ...(settings.registryUser === undefined
+      ? {}
+      : {
+          registryLogin: {
+            server: settings.registry?.split('/')[0] ?? '',
+            username: settings.registryUser,
+            password: Secret.fromVariable(
+              TerraformStack.of(scope),
+              `${idPrefix}registry_password`,
+              `Password of ${settings.registryUser}`,
+            ),
+          },
+        }),
+  };
+}
+
+/** Lists the settings of the brokers' machines, by a kind of software or by the name of a group. */
+function brokersOf(settings: EnvironmentSettings, network: string): readonly [string, EnvironmentSettings][] {
+  if (settings.clusters === undefined) return [[kindOf(settings.architecture), settings]];
+  return clustersOf(settings).map((each) => [`${network}-${each.name}`, each.settings]);
+}
+
+function installation(docker: EnvironmentSettings['docker']): DockerInstallation {
+  switch (docker) {
+    case 'mirror':
+      return DockerInstallation.fromMirror();
+    case 'distribution':
+      return DockerInstallation.fromDistribution();
+    case 'image':
+      return DockerInstallation.inImage();
+    default:
+      return DockerInstallation.fromMirror(docker);
+  }
+}
