@@ -12,15 +12,15 @@ import { EcsSite, EnvironmentSettings, ServerSite, SitesSettings } from 'cdktf-b
 import { Construct } from 'constructs';
 
 /**
- * The topology of every file in `environments`, whatever settings it has. Each `…Props` function turns settings
- * into the props of one construct: spread its result to add your own.
+ * The topology of every file in `environments`, whatever settings it has. Each `…Props` function turns
+ * settings into the props of one construct: spread its result to add your own.
  */
 export class ProdStack extends TerraformStack {
   public constructor(scope: Construct, id: string, settings: EnvironmentSettings | SitesSettings) {
     super(scope, id);
 
     if ('sites' in settings) {
-      // Several regions: each gets a network and machines as below, and a RabbitMQ cluster with links to the others.
+      // Several regions: each gets a network, machines, and a RabbitMQ cluster with links to the others.
       environment.addLinkedSites(this, settings, onEcs);
     } else {
       // Platform: Alibaba Cloud ECS, or the servers in `machines`.

@@ -15,6 +15,7 @@ import {
   IPlatform,
   RoleAddressRequest,
 } from '../core/platform';
+import { guardPlatform } from '../core/terraform/guards';
 import { EcsGroup } from './ecs-group';
 import { EcsPlatformProps } from './ecs-platform-props';
 import { assertFormerHosts, possibleHosts } from './former-disks';
@@ -67,6 +68,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     this.machines = new MachineChoice(this, props.machines);
     this.#supply = new MachineSupply(this, props, 'agent');
     assertRollOutOptions(this, props);
+    guardPlatform(this);
     this.node.addValidation({
       validate: () => {
         this.assertMayStop();

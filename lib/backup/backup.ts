@@ -7,10 +7,10 @@ import { assertOptions } from '../core/model/options';
 import { assertSecret, ISecret } from '../core/model/secret';
 import { describeValue } from '../core/model/unresolved';
 import { ISavable, Keeping } from '../core/savable';
-import { Secret } from '../core/secret';
-import { setSummaryEntry } from '../core/summary-entries';
-import { TerraformData } from '../core/terraform/terraform-data';
+import { generatorOf, Secret } from '../core/secret';
+import { KeyGuard } from '../core/terraform/key-guard';
 import { KeeperSettings, withKeepers } from './keepers';
+import { KeyNotice } from './key-notice';
 import { OPTIONS } from './options.generated';
 import { BackupTarget, folderTarget, OssOptions, ossTarget, S3Options, s3Target } from './target';
 
@@ -18,10 +18,6 @@ const UNIT_SECONDS: Readonly<Record<string, number>> = { m: 60, h: 3600, d: 86_4
 const MOST_KEPT = 1000;
 /** Matches a repository in OSS that is reached without TLS. */
 const PLAIN_OSS = /^s3:http:\/\/([^/]+\.aliyuncs\.com(?::\d+)?)\//i;
-/** Has no character that a shell of Linux or Windows would read. */
-const KEY_NOTICE =
-  'No backup opens without its key, and a lost state takes the key with it. ' +
-  'Keep a copy elsewhere: npx cdktf-brokers backup key';
 
 /** Settings of a `Backup`. */
 export interface BackupProps {
@@ -33,7 +29,11 @@ export interface BackupProps {
   readonly every?: `${number}${'m' | 'h' | 'd'}`;
   /** How many backups of each cluster stay, 1 to 1,000. @default 28 */
   readonly keep?: number;
-  /** Encrypts the backups. Keep a copy outside the state. @default a generated one */
+  /**
+   * Encrypts the backups. Keep a copy outside the state. Terraform rejects a plan that deletes or replaces a
+   * generated key, until the variable `BROKERS_KEY_COPIED` names it.
+   * @default a generated one
+   */
   readonly key?: ISecret;
 }
 
@@ -92,10 +92,7 @@ export class Backup extends Construct {
     const everySeconds = this.secondsOf(every);
     if (key !== undefined) assertSecret(this, 'key', key);
     this.key = key ?? Secret.generate(this, 'key');
-    new TerraformData(this, 'key-notice', {
-      provisioners: [{ type: 'local-exec', command: `echo ${KEY_NOTICE}` }],
-    });
-    if (key === undefined) setSummaryEntry(this, () => ({ notice: KEY_NOTICE }));
+    this.guardKey();
     const link = Secret.generate(this, 'link');
     const stack = TerraformStack.of(this).node.id;
     const settings: KeeperSettings = { target, stack, everySeconds, keep, key: this.key, link };
@@ -104,6 +101,15 @@ export class Backup extends Construct {
       ...(target.oss && { roleAccess: { ...target.oss, id: this.node.addr } }),
     };
     for (const cluster of new Set(clusters)) cluster.keepBackups(keeping);
+  }
+
+  private guardKey(): void {
+    const guard = KeyGuard.of(this);
+    guard.expectBackup(this.node.scope ?? this, this.node.id);
+    const generator = generatorOf(this.key);
+    if (generator === undefined) return;
+    KeyGuard.of(generator.resource).add(generator.resource, !generator.isDerived);
+    new KeyNotice(this, 'notice');
   }
 
   private assertClusters(clusters: readonly unknown[] = []): void {

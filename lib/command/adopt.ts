@@ -12,7 +12,7 @@ import {
 } from '../rollout/status/stack-agents';
 import { resourcesIn, StackResource } from '../rollout/status/stack-resources';
 import { confirm } from './confirm';
-import { generatedSecretsOf, valuesOf } from './generated-secrets';
+import { derivedSecretsOf, GeneratedSecret, generatedSecretsOf, valuesOf } from './generated-secrets';
 import { FILL_IN, importBlocks } from './import-blocks';
 import { Project } from './project';
 import { Terraform } from './terraform';
@@ -41,10 +41,11 @@ export function adoptCommand(): Command {
         throw new Error(
           `the state of ${stack.name} has its clusters already: npx cdktf deploy ${stack.name}`,
         );
-      const secrets = await heldSecrets(agents);
-      const lost = resources.filter((each) => generates(each) && !secrets.has(each.name));
+      const secrets = await heldSecrets(agents, generatedSecretsOf);
+      const absent = resources.filter((each) => generates(each) && !secrets.has(each.name));
+      const lost = await lostSecrets(absent, state, agents);
       if (lost.length > 0) {
-        const warning = `No host has these secrets, so the next deploy generates others: ${lost.map((each) => each.name).join(', ')}.`;
+        const warning = `No host has these secrets, so the next deploy gives the hosts others: ${lost.join(', ')}.`;
         if (yes) console.error(warning);
         else await confirm(warning, stack.name, 'the state is unchanged');
       }
@@ -59,12 +60,17 @@ export function adoptCommand(): Command {
       for (const { owner, ownerId } of networks) state.setId(owner, ownerId);
       for (const agent of machineAgents(stack.directory))
         state.setId(agent.owner, String(await askAgent(agent, { command: 'owner' })));
+      // Only on servers does a renamed platform leave no resource behind that the next deploy would delete.
+      if (!resources.some(({ type }) => /^(?:docker|alicloud)_/.test(type))) state.forgetNames();
       await state.push();
       for (const { address, id } of networks)
         if (!state.has(address)) await terraform.run(['import', address, id]);
       console.error(`${stack.name}: the state has the ${secrets.size} generated secrets of its hosts again`);
       if (resources.some(({ type }) => type.startsWith('alicloud_'))) printImports(stack.name, resources);
-      console.error(`Read the plan, which must replace nothing: npx cdktf deploy ${stack.name}`);
+      console.error(
+        'The plan may replace resources of type terraform_data, which are steps of the deploy. ' +
+          `Check that it replaces or destroys no others: npx cdktf deploy ${stack.name}`,
+      );
     });
 }
 
@@ -72,11 +78,41 @@ function generates({ values }: StackResource): boolean {
   return values['triggers_replace'] === '${sensitive(sha256(uuid()))}';
 }
 
-/** Resolves to the generated secrets on the hosts, by their resource. */
-async function heldSecrets(agents: readonly GroupAgent[]): Promise<ReadonlyMap<string, string>> {
+/**
+ * Names those of the `absent` secrets that the next deploy would change. The state may still have the right
+ * value, or one that a refused deploy has just generated. What the hosts have derived from it tells which.
+ */
+async function lostSecrets(
+  absent: readonly StackResource[],
+  state: TerraformState,
+  agents: readonly GroupAgent[],
+): Promise<readonly string[]> {
+  const lost: string[] = [];
+  for (const { name } of absent) {
+    const value = state.secret(name);
+    if (value === undefined || !(await fitsHosts(name, value, agents))) lost.push(name);
+  }
+  return lost;
+}
+
+/** Compares one secret that is derived from `resource` with its value on the hosts. */
+async function fitsHosts(resource: string, value: string, agents: readonly GroupAgent[]): Promise<boolean> {
+  for (const agent of agents) {
+    const derived = derivedSecretsOf(agent).find((each) => each.resource === resource);
+    if (derived !== undefined)
+      return (await heldSecrets([agent], () => [derived])).get(resource) === derived.derive(value);
+  }
+  return true;
+}
+
+/** Resolves to the values that the hosts have of the listed secrets, by their resource. */
+async function heldSecrets(
+  agents: readonly GroupAgent[],
+  secretsOf: (agent: GroupAgent) => readonly GeneratedSecret[],
+): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   for (const agent of agents) {
-    const secrets = generatedSecretsOf(agent);
+    const secrets = secretsOf(agent);
     for (const service of new Set(secrets.map((each) => each.service))) {
       const wanted = secrets.filter((each) => each.service === service && !found.has(each.resource));
       const values = await valuesOf(wanted, (names) =>

@@ -1,6 +1,6 @@
 import { Argument, Command } from 'commander';
-import { TargetAccess } from '../rollout/operator/backups';
-import { askAgent, GroupAgent, tellAgent } from '../rollout/status/stack-agents';
+import { GroupAgent, tellAgent } from '../rollout/status/stack-agents';
+import { printKey } from './backup-key';
 import { At } from './backup-time';
 import { deleteBackups, repairBackups } from './backup-upkeep';
 import { atOption } from './chosen-backup';
@@ -44,6 +44,7 @@ export function backupCommand(): Command {
       if ((id !== undefined) !== (action === 'delete')) throw new UsageError('delete and --id go together');
       const project = Project.synthesise();
       const stack = project.stack(name);
+      if (action === 'key') return printKey(stack, only);
       const saved = project.groups(stack).filter(({ request }) => request.backup !== undefined);
       if (saved.length === 0) throw new UsageError(`stack ${stack.name} has no Backup: add one, and deploy`);
       if (only !== undefined)
@@ -53,7 +54,6 @@ export function backupCommand(): Command {
           saved.map(({ request }) => request.name),
         );
       const agents = saved.filter(({ request }) => request.name === (only ?? request.name));
-      if (action === 'key') return printKeys(agents);
       if (agents.length > 1 && (id !== undefined || (typeof at === 'object' && 'id' in at)))
         throw new UsageError('an id belongs to one cluster: name it with --only');
       // One cluster that fails must not cost the others their backup.
@@ -86,12 +86,4 @@ async function act(
       : [head, ...backupLines(backups, Date.now() / 1000)].join('\n  '),
   );
   return 0;
-}
-
-/** Prints one key alone, so that it can go into a file. */
-async function printKeys(agents: readonly GroupAgent[]): Promise<void> {
-  const told = await Promise.all(agents.map((agent) => askAgent(agent, { command: 'backup-access' })));
-  const keys = (told as TargetAccess[]).map(({ key }) => key);
-  if (new Set(keys).size > 1) throw new UsageError('the clusters have several keys: name one with --only');
-  console.log(keys[0]);
 }

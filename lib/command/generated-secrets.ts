@@ -1,9 +1,13 @@
 /** Finds out which resources of a stack generate the secrets that its hosts have. */
+import { createHash } from 'node:crypto';
 import { Marker, REQUEST_VARIABLE, VALUE_VARIABLE } from '../rollout/agent/request';
 import { GroupAgent, isRollOut, provisionersIn } from '../rollout/status/stack-agents';
 
 /** Matches a value that is a generated secret itself, and not derived from one. */
-const GENERATED = /^\$\{[\w(]+\(terraform_data\.([\w-]+)\.triggers_replace\)+\}$/;
+const GENERATED = /^\$\{[\w(]+\(terraform_data\.(?<resource>[\w-]+)\.triggers_replace\)+\}$/;
+/** Matches a value that is derived from a generated secret in one step. */
+const DERIVED =
+  /^\$\{(?:\w+\()+sha256\(join\("", \["(?<prefix>\w+)", sensitive\(terraform_data\.(?<resource>[\w-]+)\.triggers_replace\)\]\)+\}$/;
 /** An answer through a cloud may have 24 kB, and a secret takes up to 160 bytes. */
 const AT_ONCE = 100;
 
@@ -16,21 +20,46 @@ export interface GeneratedSecret {
   readonly resource: string;
 }
 
+interface Match extends Omit<GeneratedSecret, 'resource'> {
+  readonly groups: Readonly<Record<string, string>>;
+}
+
+/** A secret on the hosts that is derived from a generated one. */
+export interface DerivedSecret extends GeneratedSecret {
+  /** Computes it from the value of the resource. */
+  readonly derive: (value: string) => string;
+}
+
 /** Lists each generated secret of a group once. */
-export function generatedSecretsOf({
-  request,
-  directory,
-  environment,
-}: GroupAgent): readonly GeneratedSecret[] {
+export function generatedSecretsOf(agent: GroupAgent): readonly GeneratedSecret[] {
+  return secretsMatching(agent, GENERATED).map(({ service, name, groups }) => ({
+    service,
+    name,
+    resource: groups['resource'] ?? '',
+  }));
+}
+
+/** Lists each secret of a group once that `Secret.derive` has made of a generated one. */
+export function derivedSecretsOf(agent: GroupAgent): readonly DerivedSecret[] {
+  return secretsMatching(agent, DERIVED).map(({ service, name, groups: { prefix = '', resource = '' } }) => ({
+    service,
+    name,
+    resource,
+    derive: (value) => createHash('sha256').update(`${prefix}${value}`).digest('hex'),
+  }));
+}
+
+/** Lists the secrets whose Terraform expression matches `pattern`, with the groups of the match. */
+function secretsMatching({ request, directory, environment }: GroupAgent, pattern: RegExp): readonly Match[] {
   const values = provisionersIn(directory).find(
     (each) => isRollOut(each) && each.environment?.[REQUEST_VARIABLE] === environment?.[REQUEST_VARIABLE],
   )?.environment;
-  const found = new Map<string, GeneratedSecret>();
+  const found = new Map<string, Match>();
   for (const { name: service, secrets } of request.hosts.flatMap(({ services }) => services)) {
     for (const { name, value } of secrets) {
       const [number] = (value as Marker)['@secret'] ?? [];
-      const [, resource] = GENERATED.exec(values?.[`${VALUE_VARIABLE}${number}`] ?? '') ?? [];
-      if (resource !== undefined && !found.has(name)) found.set(name, { service, name, resource });
+      const groups = pattern.exec(values?.[`${VALUE_VARIABLE}${number}`] ?? '')?.groups;
+      if (groups !== undefined && !found.has(name)) found.set(name, { service, name, groups });
     }
   }
   return [...found.values()];

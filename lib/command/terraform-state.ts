@@ -1,8 +1,11 @@
 /** Reads and changes the resources of type `terraform_data` in a state. */
 import { randomUUID } from 'node:crypto';
+import { KEY_GUARD, RENAME_GUARDS } from '../core/terraform/guard-names';
 import { Terraform } from './terraform';
 
 const TYPE = 'terraform_data';
+/** Matches the name of a secret with a construct id that a `Backup` gives to its own. */
+const OF_BACKUP = /^(.+)_(key|link)_[0-9A-F]{8}$/;
 
 interface Resource {
   readonly mode: string;
@@ -10,7 +13,7 @@ interface Resource {
   readonly name: string;
   readonly module?: string;
   readonly instances: readonly {
-    readonly attributes: { readonly triggers_replace?: { value: unknown } | null };
+    readonly attributes: Readonly<Partial<Record<'input' | 'triggers_replace', { value: unknown } | null>>>;
   }[];
 }
 
@@ -53,10 +56,33 @@ export class TerraformState {
     return (this.resources.get(address)?.instances.length ?? 0) > 0;
   }
 
+  /** Returns the value of the generated secret `name`. */
+  public secret(name: string): string | undefined {
+    const value = this.resources.get(`${TYPE}.${name}`)?.instances[0]?.attributes.triggers_replace?.value;
+    return typeof value === 'string' ? value : undefined;
+  }
+
+  /** Returns the generated keys of backups, by their resource. A state of an earlier release has no guard. */
+  public backupKeys(): ReadonlyMap<string, string> {
+    const guarded = this.resources.get(`${TYPE}.${KEY_GUARD}`)?.instances ?? [];
+    const secrets = [...this.resources.values()].map(({ name }) => OF_BACKUP.exec(name) ?? []);
+    const linked = secrets.filter(([, , id]) => id === 'link').map(([, scope]) => scope);
+    const names = [
+      ...guarded.map(({ attributes }) => String(attributes.input?.value)),
+      ...secrets.filter(([, scope, id]) => id === 'key' && linked.includes(scope)).map(([name = '']) => name),
+    ];
+    return new Map(names.flatMap((name) => [this.secret(name) ?? []].flat().map((key) => [name, key])));
+  }
+
+  /** Makes the next plan take the declared platforms and clusters as they are, and not as renamed ones. */
+  public forgetNames(): void {
+    for (const { names, count } of Object.values(RENAME_GUARDS))
+      for (const name of [names, count]) this.resources.delete(`${TYPE}.${name}`);
+  }
+
   /** Gives the generated secret `name` a value. Returns whether it had another one, or none. */
   public setSecret(name: string, value: string): boolean {
-    if (this.resources.get(`${TYPE}.${name}`)?.instances[0]?.attributes.triggers_replace?.value === value)
-      return false;
+    if (this.secret(name) === value) return false;
     this.set(name, {
       attributes: { id: randomUUID(), triggers_replace: { value, type: 'string' } },
       sensitive_attributes: [[{ type: 'get_attr', value: 'triggers_replace' }]],
@@ -83,6 +109,6 @@ export class TerraformState {
     };
     const provider = 'provider["terraform.io/builtin/terraform"]';
     const resource = { mode: 'managed', type: TYPE, name, provider, instances: [instance] };
-    this.resources.set(`${TYPE}.${name}`, resource as Resource);
+    this.resources.set(`${TYPE}.${name}`, resource);
   }
 }

@@ -1,5 +1,6 @@
-import { TerraformElement, TerraformResource, TerraformStack } from 'cdktf';
-import { Construct, RootConstruct } from 'constructs';
+import { TerraformElement, TerraformResource } from 'cdktf';
+import { Construct } from 'constructs';
+import { idsOf, logicalId } from '../core/terraform/addresses';
 
 const ID = 'former-name';
 
@@ -64,16 +65,4 @@ export class FormerName extends TerraformElement {
 
 function resourcesIn(scope: Construct): TerraformResource[] {
   return scope.node.findAll().filter((construct) => construct instanceof TerraformResource);
-}
-
-/** Lists the construct ids from the stack down to `construct`. */
-function idsOf(construct: Construct): string[] {
-  const { scopes } = construct.node;
-  return scopes.slice(scopes.indexOf(TerraformStack.of(construct)) + 1).map(({ node }) => node.id);
-}
-
-/** Returns the name that Terraform has for a construct with these ids in `stack`. */
-function logicalId(stack: TerraformStack, [first, ...ids]: readonly string[]): string {
-  const leaf = ids.reduce<Construct>((scope, id) => new Construct(scope, id), new RootConstruct(first));
-  return stack.getLogicalId(leaf.node);
 }

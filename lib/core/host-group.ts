@@ -5,7 +5,7 @@ import { Connections } from './connections/connections';
 import { Peer } from './connections/peer';
 import { Port } from './connections/port';
 import { ValidationError } from './model/errors';
-import { GroupSpec, HostAlias } from './model/host';
+import { GroupSpec, HostAlias, volumesOf } from './model/host';
 import { keepingLast } from './model/last-answer';
 import { GroupMetrics, ProductMetrics } from './model/metrics';
 import { assertHostName } from './model/names';
@@ -18,6 +18,7 @@ import { AddressRequest, IPlacedGroup, IPlatform } from './platform';
 import { RoleAccess } from './savable';
 import { Secret } from './secret';
 import { noteMachines } from './shared-machines';
+import { guardCluster } from './terraform/guards';
 import { allowProviderMirrors } from './terraform/provider-lock';
 import { shortenSynthErrors } from './terraform/synth-errors';
 import { AdvertisedAddresses } from './model/advertised-addresses';
@@ -205,6 +206,8 @@ export abstract class HostGroup extends Construct implements IPlacedGroup, IWatc
   protected place(after = this.#props.after): void {
     const spec = (): GroupSpec => this.#spec();
     this.#placed = this.#props.platform.place(spec, after);
+    if (spec().hosts.flatMap(volumesOf).length > 0)
+      guardCluster(this, this.hostGroupName, this.#props.platform);
     // Declarations may refer to later ones, so they are checked at synth.
     this.node.addValidation({ validate: () => problemsIn(spec) });
   }

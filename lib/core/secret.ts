@@ -33,6 +33,20 @@ const RESERVED_NAMES = [
   'locals',
 ];
 
+/** The resource whose loss takes a generated secret with it. */
+interface Generator {
+  readonly resource: TerraformData;
+  /** Whether the secret is derived from the resource's value, and not that value itself. */
+  readonly isDerived: boolean;
+}
+
+const generators = new WeakMap<ISecret, Generator>();
+
+/** Finds the resource of a secret from `Secret.generate`, or of one that is derived from such a secret. */
+export function generatorOf(secret: ISecret): Generator | undefined {
+  return generators.get(secret);
+}
+
 /**
  * A password, cookie or key. Its value never shows in `cdktf.out` or in a diff. The value is on the
  * nodes, and in the Terraform state, marked sensitive. A value that the nodes fetch is not in the state.
@@ -48,7 +62,9 @@ export class Secret implements ISecret {
       triggersReplace: '${sensitive(sha256(uuid()))}',
       lifecycle: { ignoreChanges: ['triggers_replace'] },
     });
-    return Secret.known(stored.triggersReplace, true);
+    const secret = Secret.known(stored.triggersReplace, true);
+    generators.set(secret, { resource: stored, isDerived: false });
+    return secret;
   }
 
   /**
@@ -187,6 +203,9 @@ export class Secret implements ISecret {
       throw new ValidationError('Secret.derive', `label must be known at synth, got ${describeValue(label)}`);
     // A prefix of fixed length needs no escaping, and no value can be extended to that of another label.
     const prefix = createHash('sha256').update(label).digest('hex').slice(0, 32);
-    return Secret.known(Fn.sha256(Fn.join('', [prefix, this.value])), true);
+    const derived = Secret.known(Fn.sha256(Fn.join('', [prefix, this.value])), true);
+    const generator = generators.get(this);
+    if (generator !== undefined) generators.set(derived, { ...generator, isDerived: true });
+    return derived;
   }
 }

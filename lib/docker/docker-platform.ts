@@ -19,6 +19,7 @@ import {
   IPlatform,
   RoleAddressRequest,
 } from '../core/platform';
+import { guardPlatform } from '../core/terraform/guards';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 import { RemovalGuard } from '../core/terraform/removal-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
@@ -100,6 +101,7 @@ export class DockerPlatform extends Construct implements IPlatform, ITopologySou
     this.assertApart();
     this.beginning = this.createBeginning();
     this.preflight = this.createPreflight();
+    guardPlatform(this, { network: this.networkName, claim: this.preflight });
     if (props.subnet === undefined) this.beginning.addDependency(pinSubnet(this, this.plan.cidr));
     this.network = this.createNetwork();
     this.declaredGroups = this.createDeclaredGroups();

@@ -24,7 +24,7 @@ const SERVE: Readonly<Record<ProductName, (scope: Construct, site: Site) => void
   valkey: serveValkey,
 };
 
-/** Adds the cluster of the site's `architecture`, or all its `clusters`, with their front ends and outputs. */
+/** Adds the cluster of the site's `architecture`, or its `clusters`, with front ends and outputs. */
 export function addClusters(stack: TerraformStack, site: Site): void {
   const { clusters, architecture, queues, quorumQueues } = site.settings;
   if (clusters !== undefined) addNamedClusters(stack, site);

@@ -21,7 +21,7 @@ const PUBLIC_KINDS = ['dingTalk', 'feishu', 'weCom', 'slack'];
 
 /**
  * Adds the monitoring host if the settings ask for one. Call it last.
- * @param built constructs among which it watches the clusters, pairs and load balancers. By default all in `scope`
+ * @param built holds the clusters, pairs and load balancers to watch. By default all in `scope`
  */
 export function addMonitoring(
   scope: Construct,

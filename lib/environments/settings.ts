@@ -71,7 +71,8 @@ function refusal(source: string, chosen: VariableSettings, problems: readonly st
 
 /**
  * Tells whether an environment sets anything beyond the settings `known` to another value than its default.
- * @deprecated A program that hands over to `buildEnvironment` skips its own changes. Copy `stacks/prod.ts` again.
+ * @deprecated A program that hands over to `buildEnvironment` skips its own changes.
+ * Copy `stacks/prod.ts` again.
  */
 export function asksForMore(
   settings: EnvironmentSettings,

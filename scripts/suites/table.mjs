@@ -440,6 +440,13 @@ export const TABLE = [
     suite: 'scenario',
     runs: 'alone',
     needs: 'images',
+    affectedBy: [...VALKEY, ...BACKUP, ...SSH],
+    files: servers('renames'),
+  },
+  {
+    suite: 'scenario',
+    runs: 'alone',
+    needs: 'images',
     affectedBy: [...PRODUCTS, ...MONITORING, ...BACKUP, ...SSH],
     files: servers('products', 'watched'),
   },

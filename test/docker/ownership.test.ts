@@ -41,6 +41,22 @@ describe('the beginning of a state', () => {
     print.mockRestore();
   });
 
+  it('removes no container with the key of the backups until a copy is confirmed', async () => {
+    const print = vi.spyOn(console, 'log').mockReturnValue();
+    onTestFinished(() => {
+      print.mockRestore();
+      vi.unstubAllEnvs();
+    });
+    const engine = new FakeEngine((line) =>
+      line.startsWith('ps ') ? { stdout: 'cache-1-backup cache-1 cache\n' } : undefined,
+    );
+    await expect(begin(engine, REQUEST, 'brokers')).rejects.toThrow('BROKERS_KEY_COPIED=backup/key');
+    expect(engine.with('rm')).toEqual([]);
+    vi.stubEnv('BROKERS_KEY_COPIED', 'backup/key');
+    await begin(engine, REQUEST, 'brokers');
+    expect(engine.with('rm')).toEqual(['rm --force --volumes cache-1-backup']);
+  });
+
   it('does not take an engine that does not answer for an empty one', async () => {
     const engine = new FakeEngine((line) =>
       line.startsWith('volume') ? { code: 1, stderr: 'Cannot connect' } : undefined,

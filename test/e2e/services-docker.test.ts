@@ -98,6 +98,7 @@ describe('a host with two services on an engine', () => {
 
   it('goes with all that it had when the stack has its group no more, before another one takes its address', async () => {
     deployment.change({ group: 'renamed' });
+    deployment.environment = { ...deployment.environment, BROKERS_NEW: `${PREFIX}-renamed` };
     const { code, output } = await deployment.apply();
     expect(code, output).toBe(0);
     expect(output).toContain(`${PREFIX}-two: is not declared any more, its containers are removed`);

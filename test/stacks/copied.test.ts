@@ -11,8 +11,7 @@ import { EVERY_KIND } from './every-kind';
 import { FEWEST } from './fewest-settings';
 import { all, synthesised } from './synthesised';
 
-// eslint-disable-next-line @typescript-eslint/no-deprecated -- copies of an earlier program use it
-const { asksForMore, EnvironmentStack, parseSettings } = environments;
+const { EnvironmentStack, parseSettings } = environments;
 
 it('the files in stacks import only entries of the package, its peers and each other', () => {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { exports: object };
@@ -65,7 +64,9 @@ describe('the program of prod', () => {
 
   it('of an earlier release asks for more only with a value that is not the default', () => {
     const known = Object.keys(FEWEST) as (keyof typeof FEWEST)[];
-    const asks = (given: object) => asksForMore(parseSettings('test', { ...FEWEST, ...given }), known);
+    const asks = (given: object) =>
+      // eslint-disable-next-line @typescript-eslint/no-deprecated -- copies of an earlier program use it
+      environments.asksForMore(parseSettings('test', { ...FEWEST, ...given }), known);
     expect([{}, { zoneSpread: 3, tags: {} }, { zoneSpread: 2 }, { keyPair: 'ops' }].map(asks)).toEqual([
       false,
       false,

@@ -1,5 +1,6 @@
 import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
+import { instanceOf } from './addresses';
 import { terraformText } from './text';
 
 /** Named after the setting that lifts the guard, since Terraform's error shows this id. */
@@ -67,10 +68,6 @@ export class RemovalGuard extends TerraformElement {
       ],
     };
   }
-}
-
-function instanceOf(block: string, name: string): string {
-  return `terraform_data.${block}[${terraformText(JSON.stringify(name))}]`;
 }
 
 /** Returns arguments that forbid replacing or destroying a resource while its block exists. */

@@ -1,3 +1,5 @@
+import { KEEPER } from '../../core/model/backup';
+import { confirmedIn, KEY_COPIED_VARIABLE } from '../../core/terraform/confirmation';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { labelFilters, labelled, removeContainers } from './docker-hosts';
 import { STATE_LABEL } from './labels';
@@ -34,8 +36,15 @@ export async function begin(
     throw new AgentError(
       `${found.join(', ')} of ${network} are on this engine, and no deploy from this state has made them: another checkout runs them, ` +
         'or their state is lost. Deploy from there, or give this stack another network name. After a lost state, run ' +
-        'npx cdktf-brokers adopt. To replace them on purpose, with their data and new passwords, ' +
+        'npx cdktf-brokers adopt. To replace them on purpose, with their data, new passwords and a new backup key, ' +
         `deploy with BROKERS_TAKE_OVER=${network} in the environment`,
+    );
+  }
+  const holder = containers.find(({ name, host }) => name === `${host}-${KEEPER}`);
+  if (holder !== undefined && confirmedIn(KEY_COPIED_VARIABLE).length === 0) {
+    throw new AgentError(
+      `${holder.name} may have the last copy of the backup key, and no backup opens without it. Run npx cdktf-brokers adopt ` +
+        `to keep the key. Or copy it with npx cdktf-brokers backup key, then repeat with ${KEY_COPIED_VARIABLE}=backup/key`,
     );
   }
   await removeContainers(engine, containers);

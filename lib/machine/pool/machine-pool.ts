@@ -13,10 +13,12 @@ import { describeValue } from '../../core/model/unresolved';
 import { DATA_DIRECTORY } from '../../core/node/machine-folders';
 import { nodeScript } from '../../core/node/script';
 import { AddressRequest, FloatingAddress, IPlatform, RoleAddressRequest } from '../../core/platform';
+import { guardPlatform } from '../../core/terraform/guards';
 import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
 import { unreachableSecrets } from '../../rollout/delivery/secrets';
 import { PoolMachine, PoolRequest, PoolSettings } from '../agent/pool/request';
+import { DestroyGuard } from './destroy-guard';
 import { memoryProblems, portProblems, SIDECAR_PORTS } from './fit';
 import { PoolGroup } from './pool-group';
 import { assertPoolProps, MachinePoolProps } from './pool-props';
@@ -72,6 +74,8 @@ export class MachinePool implements IPlatform {
       request: () => this.request(),
       systemUpdates,
     });
+    guardPlatform(platform, { claim: this.steps.prepare });
+    DestroyGuard.add(platform, this.steps.prepare);
     platform.node.addValidation({ validate: () => this.problems() });
   }
 

@@ -1,3 +1,4 @@
+import { KEEPER } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { IGroupControl, IHostControl } from '../rules/control';
 import { ASK_SECONDS, ContainerService, WORK_SECONDS } from './container-service';
@@ -33,7 +34,18 @@ export function groupControlOf(
     if (checkCommand === undefined || own === undefined) return '';
     return own.unlessEnded(() => own.requireAnswer(checkCommand, limitSeconds?.check ?? ASK_SECONDS));
   };
+  const warnings = async (): Promise<string> => {
+    const command = [...(group.backup?.keeper ?? []), 'warnings'];
+    const sidecars = hosts.flatMap(({ services }) => services).filter(({ name }) => name === KEEPER);
+    const told = await Promise.all(
+      (group.backup === undefined ? [] : sidecars).map((each) =>
+        each.requireAnswer(command, ASK_SECONDS).catch(() => ''),
+      ),
+    );
+    return [...new Set(told)].flatMap((text) => (text === '' ? [] : `Warning: ${text}`)).join('\n');
+  };
   return {
+    warnings,
     commandService: group.commandService,
     check,
     name: group.name,

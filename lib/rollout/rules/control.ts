@@ -186,6 +186,9 @@ export interface IGroupControl {
 
   /** Rebalances work, e.g. leaders, after hosts have stopped or joined. Returns lines to print. */
   settle?(): Promise<string>;
+
+  /** Returns lines to print at the end of a roll-out, on problems that do not fail it. Never throws. */
+  warnings?(): Promise<string>;
 }
 
 /** The console and the clock that the rules use. */

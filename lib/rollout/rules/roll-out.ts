@@ -34,6 +34,7 @@ export async function rollOut(group: IGroupControl, io: RollOutIo): Promise<void
   await joinUp(run, all, rolled.length > 0);
   const existed = all.some(({ state }) => state.presence !== 'absent');
   if (stopped || group.resumed === true || (made.length > 0 && existed)) await settle(run);
+  printLines(run, (await group.warnings?.()) ?? '');
 }
 
 /**

@@ -20,13 +20,18 @@ export class TerraformFolder {
     return this.run('plan', '-detailed-exitcode') === 2 ? 'changes' : 'empty';
   }
 
-  public apply(): void {
-    this.run('apply', '-auto-approve');
+  public apply(...options: readonly string[]): void {
+    this.run('apply', '-auto-approve', ...options);
   }
 
   /** The output `name`. */
   public output(name: string): unknown {
     return JSON.parse(this.text('output', '-json', name));
+  }
+
+  /** Lists the resources of the state. */
+  public addresses(): readonly string[] {
+    return this.text('state', 'list').trim().split('\n');
   }
 
   public remove(): void {

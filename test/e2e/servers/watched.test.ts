@@ -146,6 +146,7 @@ describe('groups that share three servers', () => {
   });
 
   it('lose monitoring and backups again, and keep their data', async () => {
+    watched.environment = { ...watched.environment, BROKERS_KEY_COPIED: 'backup/key' };
     await watched.toldOf({ isWatched: false, target: undefined });
     expect(await installed()).toEqual(unwatched);
     expect(await tell('GET', 'kept')).toBe('yes');

@@ -1,3 +1,4 @@
+import { GroupBackup } from '../../../lib/core/model/backup';
 import { groupControl } from '../../../lib/docker/agent/docker-hosts';
 import { AgentGroup } from '../../../lib/docker/agent/request';
 import { AGENT_GROUP, FakeEngine } from '../../docker/fake-engine';
@@ -16,6 +17,24 @@ describe('a command of a group', () => {
       'exec app-1 joined',
       'exec app-2 joined',
     ]);
+  });
+
+  it('asks the backup sidecars for warnings, and passes over one that fails', async () => {
+    const hosts = ['app-1', 'app-2', 'app-3'].flatMap((name) =>
+      AGENT_GROUP.hosts.slice(0, 1).map((host) => ({
+        ...host,
+        name,
+        services: host.services.map((service) => ({ ...service, name: 'backup' })),
+      })),
+    );
+    const engine = new FakeEngine((line) =>
+      line.includes('app-1') ? { code: 1 } : { stdout: 'wrong key\n' },
+    );
+    const backup = { keeper: ['backup-node'] } as Partial<GroupBackup> as GroupBackup;
+    expect(await groupControl(engine, { ...AGENT_GROUP, hosts, backup }).warnings?.()).toBe(
+      'Warning: wrong key',
+    );
+    expect(await groupControl(engine, { ...AGENT_GROUP, hosts }).warnings?.()).toBe('');
   });
 
   it('checks on the host that the rules name', async () => {

@@ -10,7 +10,7 @@ import { Pool } from './pool';
 import { rebootMachines, updateMachines } from './reboot';
 import { removePool } from './removal';
 import { DeploymentRecord, GroupRequest, PoolMachine, PoolRequest } from './request';
-import { formerRecord } from './tenancy';
+import { formerRecord, warnOfKeptData } from './tenancy';
 
 /** The work on a pool's machines that each platform does in its own way. */
 export interface IPreparation {
@@ -47,7 +47,9 @@ export async function actOnPool(
     case 'prepare':
       return step(STEPS.prepare, async () => {
         const first = JSON.parse(variable(process.env, 'BROKERS_FIRST_MACHINES')) as PoolMachine[] | null;
-        await preparationOf(request).prepare(await formerRecord(pool, state(), first ?? []), state());
+        const former = await formerRecord(pool, state(), first ?? []);
+        await preparationOf(request).prepare(former, state());
+        await warnOfKeptData(pool, request, former);
       });
     case 'update':
       return step(STEPS.update, () => updateMachines(pool, request));

@@ -7,7 +7,7 @@ import { IMachine } from '../machine';
 import { MachineEngine } from '../machine-engine';
 import { hostsOf } from './group-actions';
 import { Away, isGivenUp, Pool, Reached, Survey, WITHOUT_VARIABLE } from './pool';
-import { removeServices, vacate } from './removal';
+import { removeServices, vacate, warnOfPasswords } from './removal';
 import { DeploymentRecord, PooledGroup, PooledHost, PoolMachine, PoolRequest, servicesAt } from './request';
 import { Objection } from './tenancy';
 
@@ -81,6 +81,10 @@ export async function depart(
       kept: servicesAt(groups, each.address).map(({ folder }) => folder),
       groups: groups.map((group) => group.name),
     }),
+  );
+  warnOfPasswords(
+    pool,
+    former.groups.filter((before) => !groups.some((each) => each.name === before.name)),
   );
   const { reached, away } = await pool.survey(dropped);
   await sideBySide(reached, (each) => vacate(pool, each, false));

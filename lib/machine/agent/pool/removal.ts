@@ -1,7 +1,7 @@
 import { sideBySide } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must, scriptCommand } from '../commands';
 import { assertNoneAway, isGivenUp, Pool, Reached, WITHOUT_VARIABLE } from './pool';
-import { DATA_MARK, PoolRequest } from './request';
+import { DATA_MARK, PooledGroup, PoolRequest } from './request';
 import { formerRecord } from './tenancy';
 
 const LIMIT = { limitSeconds: DELIVERY_SECONDS };
@@ -48,13 +48,41 @@ export async function removePool(pool: Pool, { deletesData }: PoolRequest, state
     away.filter((each) => !isGivenUp(each)),
     `Nothing is removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${away.map(({ address }) => address).join()}`,
   );
-  await sideBySide(reached, async (each) => {
+  const removed = await sideBySide(reached, async (each) => {
     const tenants = [each.own ?? [], each.others].flat();
     // The code may have another name by now.
     const own = tenants.find(({ owner }) => owner === state);
-    if (own === undefined) return;
+    if (own === undefined) return [];
     const deployed = new Pool({ ...(own.record ?? pool.settings), name: own.name }, pool.platform, pool.io);
     await removeServices(deployed, each, { kept: [], groups: [] });
     await vacate(deployed, { ...each, own, others: tenants.filter((other) => other !== own) }, deletesData);
+    return [own];
   });
+  const tenants = removed.flat();
+  if (tenants.length === 0) pool.io.print(nothingRemoved(pool, reached));
+  else if (!deletesData)
+    warnOfPasswords(
+      pool,
+      tenants.flatMap(({ record }) => record?.groups ?? []),
+    );
+}
+
+function nothingRemoved({ settings: { name, stack } }: Pool, reached: readonly Reached[]): string {
+  const others = reached.filter(({ own }) => own !== undefined).map(({ login }) => login);
+  const nothing = 'Warning: nothing is removed, since no machine has a deployment of this state.';
+  if (others.length === 0) return nothing;
+  return (
+    `${nothing} ${name} of another state stays on ${others.join(', ')}. To remove it, destroy from there, ` +
+    `or run npx cdktf-brokers adopt ${stack} and destroy again`
+  );
+}
+
+/** Says what the removal of `groups` means for a later deploy on their data. */
+export function warnOfPasswords({ io }: Pool, groups: readonly PooledGroup[]): void {
+  const names = groups.filter(({ hosts }) => hosts.some(({ hasData }) => hasData)).map(({ name }) => name);
+  if (names.length === 0) return;
+  io.print(
+    `Warning: the data of ${[...new Set(names)].join(', ')} stays, but the generated passwords do not. ` +
+      'A later deploy on this data generates others, which all clients then need',
+  );
 }

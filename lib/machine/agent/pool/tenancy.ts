@@ -43,7 +43,8 @@ export async function tenancyObjections(
   if (own !== undefined && own.owner !== (state ?? own.owner)) {
     return objection(
       `another state has deployed ${name} here`,
-      'deploy from there, or give this platform another name. After a lost state, run npx cdktf-brokers adopt',
+      'deploy from there, or give this platform another name. After a lost state, or a change of the ' +
+        "platform's construct id, run npx cdktf-brokers adopt",
     );
   }
   const renamed = others.find(({ owner }) => owner === state);
@@ -76,6 +77,31 @@ export async function claim(
   const command = scriptCommand('pool-claim', homeOf(name), `${dataDirectory}/${name}`, DATA_MARK, state);
   await must(reached.machine, command, `${reached.login} cannot be claimed`);
   if (updates !== undefined) await pool.mark(reached, STEPS.update, updates.label);
+}
+
+/** Warns of each group that is new to the state, and starts on data from before a destroy or a removal. */
+export async function warnOfKeptData(
+  pool: Pool,
+  { groups }: PoolRequest,
+  former: DeploymentRecord | undefined,
+): Promise<void> {
+  const { name, dataDirectory } = pool.settings;
+  const added = groups.filter((group) => former?.groups.some((each) => each.name === group.name) !== true);
+  const { reached } = await pool.survey();
+  for (const group of added) {
+    const hosts = group.hosts.filter(({ hasData }) => hasData);
+    const found = await sideBySide(hosts, async (host) => {
+      const machine = reached.find(({ address }) => address === host.address)?.machine;
+      const answer = await machine?.exec(commandLine('test', '-d', `${dataDirectory}/${name}/${host.name}`));
+      return answer?.code === 0;
+    });
+    if (found.includes(true)) {
+      pool.io.print(
+        `Warning: ${group.name} starts on the data of an earlier deployment, but its generated passwords are new. ` +
+          `Give them to the clients: npx cdktf-brokers connect ${pool.settings.stack} ${group.name}`,
+      );
+    }
+  }
 }
 
 /** Writes the record to all declared machines that answer. Roll-outs begin only after that. */

@@ -1,0 +1,28 @@
+import { TerraformOutput } from 'cdktf';
+import { Construct } from 'constructs';
+import { DeploySummary } from '../core/deploy-summary';
+import { setSummaryEntry } from '../core/summary-entries';
+
+const NOTICE =
+  'No backup opens without its key, and a lost state takes the key with it. ' +
+  'Keep a copy elsewhere: npx cdktf-brokers backup key';
+
+/** Ends each deploy with a notice about a generated key: in the `DeploySummary`, or else as an output. */
+export class KeyNotice extends TerraformOutput {
+  public constructor(scope: Construct, id: string) {
+    super(scope, id, { value: NOTICE });
+    setSummaryEntry(this, () => ({ notice: NOTICE }));
+  }
+
+  public override toTerraform(): unknown {
+    return this.isInSummary ? {} : super.toTerraform();
+  }
+
+  public override toMetadata(): unknown {
+    return this.isInSummary ? {} : super.toMetadata();
+  }
+
+  private get isInSummary(): boolean {
+    return this.cdktfStack.node.findAll().some((each) => each instanceof DeploySummary);
+  }
+}

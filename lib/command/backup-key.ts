@@ -1,0 +1,58 @@
+/** Finds the key of the backups on the hosts, or in the state. */
+import { TargetAccess } from '../rollout/operator/backups';
+import { askAgent, GroupAgent, groupAgents } from '../rollout/status/stack-agents';
+import { generatedSecretsOf } from './generated-secrets';
+import { Stack } from './project';
+import { Terraform } from './terraform';
+import { TerraformState } from './terraform-state';
+import { known, UsageError } from './usage';
+
+/** The name of the secret on the hosts. */
+const KEY = 'backup-key';
+
+/**
+ * Prints nothing but keys on standard output, so that they can go into a file. A generated key that the
+ * code no longer uses comes before all others, since the next deploy would delete it.
+ * @param only a cluster
+ */
+export async function printKey(stack: Stack, only: string | undefined): Promise<void> {
+  const saved = groupAgents(stack.directory).filter(({ request }) => request.backup !== undefined);
+  const state = await Terraform.forState(stack)
+    .then((terraform) => TerraformState.pull(terraform))
+    .catch((error: unknown) => {
+      if (saved.length === 0) throw error;
+      return undefined;
+    });
+  const used = saved.map(resourceOf);
+  const unused = [...(state?.backupKeys() ?? [])].filter(([resource]) => !used.includes(resource));
+  if (only === undefined && unused.length > 0) {
+    for (const [resource, key] of unused) {
+      console.error(`The state has this key as terraform_data.${resource}, and the code no longer uses it:`);
+      console.log(key);
+    }
+    return;
+  }
+  if (saved.length === 0) throw new UsageError(`stack ${stack.name} has no Backup, and its state has no key`);
+  const names = saved.map(({ request }) => request.name);
+  const chosen = only === undefined ? names : [known('saved cluster', only, names)];
+  const agents = saved.filter(({ request }) => chosen.includes(request.name));
+  const keys = await Promise.all(agents.map((agent) => keyOf(agent, state)));
+  if (new Set(keys).size > 1) throw new UsageError('the clusters have several keys: name one with --only');
+  console.log(keys[0]);
+}
+
+/** Prefers the hosts, since a deploy that was refused after a lost state has generated a key of no use. */
+async function keyOf(agent: GroupAgent, state: TerraformState | undefined): Promise<string> {
+  try {
+    return ((await askAgent(agent, { command: 'backup-access' })) as TargetAccess).key;
+  } catch (error) {
+    const key = state?.secret(resourceOf(agent) ?? '');
+    if (key === undefined) throw error;
+    console.error(`No host of ${agent.request.name} tells its key. The state has this one:`);
+    return key;
+  }
+}
+
+function resourceOf(agent: GroupAgent): string | undefined {
+  return generatedSecretsOf(agent).find(({ name }) => name === KEY)?.resource;
+}

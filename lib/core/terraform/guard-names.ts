@@ -1,0 +1,10 @@
+/** The names of the guards' `terraform_data` blocks, which the commands look for in a state. */
+
+/** Each instance has the name of a key's resource as its input. */
+export const KEY_GUARD = 'backupKeys';
+
+/** The two blocks of each `RenameGuard`. */
+export const RENAME_GUARDS = {
+  platform: { names: 'platformNames', count: 'platformCount' },
+  cluster: { names: 'clusterNames', count: 'clusterCount' },
+} as const;

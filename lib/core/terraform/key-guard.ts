@@ -1,0 +1,102 @@
+import { TerraformElement, TerraformStack } from 'cdktf';
+import { Construct, IConstruct } from 'constructs';
+import { idsOf, instanceOf, logicalId, pathOf } from './addresses';
+import { confirmedIn, KEY_COPIED_VARIABLE } from './confirmation';
+import { KEY_GUARD } from './guard-names';
+import { TerraformData } from './terraform-data';
+import { terraformLiteral } from './text';
+
+/** The construct id of the `Backup` in environments and in the manual. */
+const USUAL_BACKUP = 'backup';
+
+/**
+ * Makes Terraform reject a plan that deletes or replaces a generated backup key, until the user confirms a
+ * copy. Works as a `RemovalGuard` does: its block stays in a stack whose `Backup` is removed from the code.
+ */
+export class KeyGuard extends TerraformElement {
+  /** Returns the guard of the stack of `scope`. */
+  public static of(scope: Construct): KeyGuard {
+    const stack = TerraformStack.of(scope);
+    const made = stack.node.tryFindChild(KEY_GUARD);
+    return made instanceof KeyGuard ? made : new KeyGuard(stack, KEY_GUARD);
+  }
+
+  private readonly copied = confirmedIn(KEY_COPIED_VARIABLE);
+  /** Each key's resource, with whether it holds the key itself and not what the key is derived from. */
+  private readonly keys = new Map<TerraformData, boolean>();
+  /** Construct ids of each `Backup` that a state from before this guard may have, by their path. */
+  private readonly backups = new Map<string, readonly string[]>();
+
+  private constructor(scope: Construct, id: string) {
+    super(scope, id, 'terraform_data');
+    this.expectBackup(scope);
+  }
+
+  /** Guards the resource that generates a key. */
+  public add(resource: TerraformData, isTheKey: boolean): void {
+    this.keys.set(resource, isTheKey);
+    if (!this.copied.includes(pathOf(resource))) resource.addOverride('lifecycle.prevent_destroy', true);
+  }
+
+  /** Guards the key that an earlier release may have generated for the `Backup` with `id` in `scope`. */
+  public expectBackup(scope: IConstruct, id = USUAL_BACKUP): void {
+    this.backups.set([pathOf(scope), id].filter(Boolean).join('/'), [...idsOf(scope), id]);
+  }
+
+  public override toTerraform(): object {
+    const block = this.friendlyUniqueId;
+    const entries = [...this.keys]
+      .filter(([resource]) => !this.copied.includes(pathOf(resource)))
+      .map(([resource, isTheKey]) => [
+        instanceKey(pathOf(resource)),
+        isTheKey ? resource.friendlyUniqueId : '',
+      ])
+      .map((entry) => entry.map(terraformLiteral).join(' = '));
+    return {
+      resource: {
+        terraform_data: {
+          [block]: {
+            for_each: `\${tomap({${entries.join(', ')}})}`,
+            input: '${each.value}',
+            lifecycle: { prevent_destroy: true },
+          },
+        },
+      },
+      moved: [
+        ...this.inheritedMoves(),
+        ...this.copied.map((path) => ({
+          from: instanceOf(block, instanceKey(path)),
+          to: instanceOf(`${block}-released`, path),
+        })),
+      ],
+    };
+  }
+
+  /**
+   * Gives a state of an earlier release its instances before the first apply. A key that is removed from the
+   * code becomes its own instance. One that stays gets the resource that printed the notice about it.
+   */
+  private inheritedMoves(): readonly object[] {
+    const stack = this.cdktfStack;
+    const guarded = new Set([...this.keys.keys()].map(pathOf));
+    return [...this.backups].flatMap(([backup, ids]) => {
+      const path = `${backup}/key`;
+      const source = guarded.has(path) ? 'key-notice' : 'key';
+      if (this.copied.includes(path) || isDeclared(stack, [...ids, source])) return [];
+      const from = `terraform_data.${logicalId(stack, [...ids, source])}`;
+      return [{ from, to: instanceOf(this.friendlyUniqueId, instanceKey(path)) }];
+    });
+  }
+}
+
+function isDeclared(scope: IConstruct | undefined, [id, ...rest]: readonly string[]): boolean {
+  return scope !== undefined && (id === undefined || isDeclared(scope.node.tryFindChild(id), rest));
+}
+
+/** Terraform's error shows only the address, so that holds the advice. States store it: never change it. */
+function instanceKey(path: string): string {
+  return (
+    'No backup opens without this key. Copy it with npx cdktf-brokers backup key, ' +
+    `then repeat with ${KEY_COPIED_VARIABLE}=${path}`
+  );
+}

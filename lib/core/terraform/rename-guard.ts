@@ -1,0 +1,114 @@
+import { TerraformElement, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { confirmedIn, NEW_VARIABLE } from './confirmation';
+import { RENAME_GUARDS } from './guard-names';
+import { TerraformData } from './terraform-data';
+import { terraformLiteral } from './text';
+
+type Kind = keyof typeof RENAME_GUARDS;
+
+const CONSEQUENCES: Readonly<Record<Kind, string>> = {
+  platform:
+    'If it is renamed or moved, its clusters would stop, or be left without their state. ' +
+    'Change its construct id, scope and networkName back. An SshPlatform keeps its clusters under the new id ' +
+    'after npx cdktf-brokers adopt.',
+  cluster:
+    'If it is renamed or moved, it would stop, and an empty one would start. ' +
+    'Change its construct id, scope, name and platform back.',
+};
+
+/**
+ * Makes Terraform reject a plan that both removes and adds a cluster, or a platform, which is how it sees a
+ * rename. Allows additions alone, removals alone, and a destroy.
+ *
+ * No expression can see what a plan removes, so the guard counts. One block has an instance for each name,
+ * the other one for each number up to the count of names. Each instance keeps the time of the plan that
+ * created it. Fewer old names than old numbers mean that a new name has taken the place of an old one.
+ */
+export class RenameGuard extends TerraformElement {
+  /** Returns a guard of the stack of `scope`. */
+  public static of(scope: Construct, kind: Kind): RenameGuard {
+    const stack = TerraformStack.of(scope);
+    const made = stack.node.tryFindChild(RENAME_GUARDS[kind].names);
+    return made instanceof RenameGuard ? made : new RenameGuard(stack, kind);
+  }
+
+  private readonly confirmed = confirmedIn(NEW_VARIABLE);
+  /** The name of each identity. */
+  private readonly names = new Map<string, string>();
+  private readonly claims: TerraformData[] = [];
+
+  private constructor(
+    scope: Construct,
+    private readonly kind: Kind,
+  ) {
+    super(scope, RENAME_GUARDS[kind].names, 'terraform_data');
+  }
+
+  /**
+   * @param name is what the user confirms
+   * @param identity has all that must stay the same. States store it
+   */
+  public add(name: string, identity: string): void {
+    this.names.set(identity, name);
+  }
+
+  /** Records nothing until `claim` has succeeded. A first deploy that it refuses must choose another name. */
+  public comeAfter(claim: TerraformData): void {
+    this.claims.push(claim);
+  }
+
+  public override toTerraform(): object {
+    const { names, count } = RENAME_GUARDS[this.kind];
+    const created = { input: '${plantimestamp()}', lifecycle: { ignore_changes: ['input'] } };
+    const entries = [...this.names].map((entry) => entry.map(terraformLiteral).join(' = '));
+    const declared = `local.${names}`;
+    const added = `[for key, name in ${declared} : name if terraform_data.${names}[key].input == plantimestamp()]`;
+    const confirmed = `[${this.confirmed.map(terraformLiteral).join(', ')}]`;
+    const isConfirmed = `length(setsubtract(local.${names}Added, ${confirmed})) == 0`;
+    const kept = `${this.names.size} - length(local.${names}Added)`;
+    return {
+      locals: { [names]: `\${{${entries.join(', ')}}}`, [`${names}Added`]: `\${${added}}` },
+      resource: {
+        terraform_data: {
+          [names]: { ...created, for_each: `\${${declared}}`, depends_on: this.before() },
+          [count]: {
+            ...created,
+            count: this.names.size,
+            depends_on: [`terraform_data.${names}`],
+            lifecycle: {
+              ...created.lifecycle,
+              // Only the first number without an old name reports, so that there is one error.
+              postcondition: [
+                {
+                  condition: `\${count.index != ${kept} || self.input == plantimestamp() || ${isConfirmed}}`,
+                  error_message: this.message(`local.${names}Added`, confirmed),
+                },
+              ],
+            },
+          },
+        },
+      },
+    };
+  }
+
+  /** A renamed platform renames its clusters too, and its error is the one to show. */
+  private before(): readonly string[] {
+    const { names, count } = RENAME_GUARDS.platform;
+    const hasPlatforms = this.kind === 'cluster' && this.cdktfStack.node.tryFindChild(names) !== undefined;
+    return [
+      ...this.claims.map(({ address }) => address),
+      ...(hasPlatforms ? [`terraform_data.${count}`] : []),
+    ];
+  }
+
+  private message(added: string, confirmed: string): string {
+    const { kind } = this;
+    return (
+      `This plan removes a ${kind} and adds \${join(", ", ${added})}. ${CONSEQUENCES[kind]} ` +
+      `To get another name, add the new ${kind} beside the old one, move the data and the clients, ` +
+      'and remove the old one in a later deploy. ' +
+      `To replace it with an empty one on purpose, repeat with ${NEW_VARIABLE}=\${join(",", setunion(${confirmed}, ${added}))}`
+    );
+  }
+}

@@ -1,0 +1,50 @@
+import { Lazy, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { pathOf } from '../../core/terraform/addresses';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { terraformLiteral, terraformText } from '../../core/terraform/text';
+
+const ID = 'poolPlatforms';
+const PROGRAM = 'if (process.env.REFUSAL) { console.error(process.env.REFUSAL); process.exit(1); }';
+
+/**
+ * Fails a destroy whose state has a pool's platform under a construct path that the code does not have.
+ * Terraform runs no destroy step of such a platform, so its hosts would run on without a state.
+ */
+export class DestroyGuard extends TerraformData {
+  /** Guards `platform`. A failed destroy keeps `prepare` and all that it depends on. */
+  public static add(platform: Construct, prepare: TerraformData): void {
+    const stack = TerraformStack.of(platform);
+    const made = stack.node.tryFindChild(ID);
+    const guard = made instanceof DestroyGuard ? made : new DestroyGuard(stack, []);
+    guard.paths.push(pathOf(platform));
+    guard.addDependency(prepare);
+  }
+
+  private constructor(
+    scope: Construct,
+    private readonly paths: string[],
+  ) {
+    super(scope, ID, {
+      input: Lazy.listValue({ produce: () => paths.map(terraformText) }),
+      provisioners: [
+        {
+          type: 'local-exec',
+          when: 'destroy',
+          interpreter: ['node', '-e'],
+          command: PROGRAM,
+          environment: { REFUSAL: Lazy.stringValue({ produce: () => refusal(paths) }) },
+        },
+      ],
+    });
+  }
+}
+
+/** Returns a template that is empty while `paths` has all paths of the state. */
+function refusal(paths: readonly string[]): string {
+  const text =
+    'The state has the platform ${path}, and the code does not, so its hosts cannot be removed. ' +
+    'Give the platform that construct path again, and repeat the destroy.';
+  const missing = `setsubtract(self.input, [${paths.map(terraformLiteral).join(', ')}])`;
+  return `\${join(" ", [for path in ${missing} : "${text}"])}`;
+}

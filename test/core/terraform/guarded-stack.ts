@@ -1,0 +1,53 @@
+import { App, TerraformStack } from 'cdktf';
+import { setTimeout } from 'node:timers/promises';
+import { resourcesAlone } from '../../e2e/support/resources-alone';
+import { TerraformFolder } from './folder';
+
+/** The parts of a configuration that the tests of the guards change. */
+export interface Configuration {
+  readonly resource: { readonly terraform_data: Readonly<Record<string, object>> };
+  readonly locals?: Readonly<Record<string, unknown>>;
+}
+
+/** Declares the constructs of a stack. */
+export type Program = (stack: TerraformStack) => unknown;
+
+/** Synthesises `program` with these variables, without the commands that reach hosts. */
+export function configurationOf(program: Program, variables: Record<string, string> = {}): Configuration {
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  try {
+    const stack = new TerraformStack(new App(), 'shop');
+    program(stack);
+    const { terraform: _, ...configuration } = resourcesAlone(stack) as Configuration & { terraform: object };
+    return configuration;
+  } finally {
+    vi.unstubAllEnvs();
+  }
+}
+
+/** A state that Terraform applies one configuration after another to. It goes with its test. */
+export class GuardedState {
+  public readonly folder = new TerraformFolder();
+  /** The second in which the last successful apply has ended. */
+  private second = 0;
+
+  public constructor() {
+    onTestFinished(() => {
+      this.folder.remove();
+    });
+  }
+
+  /** Resolves to Terraform's error on one line, or to nothing. */
+  public async apply(configuration: object, ...options: readonly string[]): Promise<string> {
+    // The guards tell plans apart by their times, which are whole seconds.
+    await setTimeout(Math.max(0, (this.second + 1) * 1000 - Date.now()));
+    try {
+      this.folder.write(configuration);
+      this.folder.apply(...options);
+      this.second = Math.floor(Date.now() / 1000);
+      return '';
+    } catch (error) {
+      return (error as Error).message.replace(/\s+/g, ' ');
+    }
+  }
+}
