@@ -44,8 +44,11 @@ export async function nextHost(
     const trouble = troubleOf(host);
     return trouble > 0 ? -trouble : waveOf(run.group, host);
   };
-  const lowest = Math.min(...hosts.map(rank));
-  const candidates = hosts.filter((host) => rank(host) === lowest);
+  const broken = hosts.filter((host) => troubleOf(host) > 0);
+  const willing = broken.length > 1 ? await withoutObjections(targets, broken) : [];
+  const open = willing.length > 0 ? willing : hosts;
+  const lowest = Math.min(...open.map(rank));
+  const candidates = open.filter((host) => rank(host) === lowest);
   const [first = ''] = candidates;
   if (candidates.length === 1) return first;
   for (const host of candidates) {
@@ -58,6 +61,27 @@ export async function nextHost(
       return host;
   }
   return first;
+}
+
+/**
+ * Keeps the `hosts` on which no service objects to a stop. The last working member does not serve either
+ * while the others hang, and must not be the first to be stopped.
+ */
+async function withoutObjections(
+  targets: readonly Target[],
+  hosts: readonly string[],
+): Promise<readonly string[]> {
+  const asked = targets.filter(({ host }) => hosts.includes(host));
+  const objecting = await sideBySide(asked, async ({ host, service }) => {
+    try {
+      const answer = (await service.mayStop?.())?.answer;
+      return answer === 'not-yet' || answer === 'no' ? host : undefined;
+    } catch (error) {
+      if (error instanceof RollOutError) return undefined;
+      throw error;
+    }
+  });
+  return hosts.filter((host) => !objecting.includes(host));
 }
 
 function waveOf(group: IGroupControl, host: string): number {

@@ -21,7 +21,7 @@ export function recoveryAdvice(groups: readonly GroupStatus[], stack: string): r
   );
   if (missing.length > 0)
     return [
-      `No answer from ${namesOf(missing).join(', ')}. Check the machines. To start or recreate what is missing: npx cdktf deploy ${stack}`,
+      `Services of ${namesOf(missing).join(', ')} are missing or unreachable. To start or recreate them: npx cdktf deploy ${stack}`,
     ];
   const stopped = ordinary.filter(({ isStopped }) => isStopped === true);
   const servers = stopped.filter(({ service }) => !isSidecar(service));

@@ -85,6 +85,16 @@ describe('order of a roll-out', () => {
     expect(group.remains).toEqual([]);
   });
 
+  it('has the last working member after those that hang, although it does not serve either', async () => {
+    const group = await new FakeGroup(['a', 'b', 'c'])
+      .declare({ files: { '/b/x.conf': 'hang', '/c/x.conf': 'hang' } })
+      .deployed();
+    group.service('a').instead['mayStop'] = () =>
+      group.service('b').isUp() ? { answer: 'yes' } : { answer: 'not-yet', reason: 'it has the only copy' };
+    await group.declare({ files: { '/b/x.conf': '', '/c/x.conf': '', '/x.conf': '2' } }).run();
+    expect([group.stopped[0], group.remains]).toEqual(['b', []]);
+  });
+
   it('asks nobody whether it leads when one host is to be changed', async () => {
     const group = await new FakeGroup(HOSTS).deployed();
     await group.declare({ files: { '/b/x.conf': '2' } }).run();
