@@ -18,6 +18,7 @@ import { forceDeleteOf } from './machine-payment';
 import { ServicePlace } from '../machine/service-place';
 import { UserData } from './user-data';
 import { RequestFile } from '../rollout/delivery/request-file';
+import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { secretsDigest } from '../rollout/delivery/secrets';
 import { hasExpression } from '../core/model/unresolved';
@@ -86,15 +87,18 @@ export class MachineRollOut extends Construct {
         .filter((made) => made !== undefined)
         .map((made) => attribute(made, 'id')),
     ];
+    const record = new ClusterRecord(this, spec(), agent);
     const triggers = {
       follows: `\${sha256(join(" ", [${follows.join(', ')}]))}`,
       state: this.triggerWhileUnfinished(),
+      ...record.triggers,
     };
     this.ready = new TerraformData(this, 'hosts-serve', {
       triggersReplace: Lazy.anyValue({ produce: (context) => ({ ...triggers, ...shown(context) }) }),
       dependsOn: dependsOn(this, [...steps, ...members, ...after]),
-      provisioners: [agent.onCreate('roll-out', this.request.withValues())],
+      provisioners: [agent.onCreate('roll-out', this.request.withValues(record.variables))],
     });
+    record.comeJustBefore(this.ready);
   }
 
   /**

@@ -19,6 +19,7 @@ import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { keptWhen, RemovalGuard } from '../core/terraform/removal-guard';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { AgentProgram } from '../rollout/delivery/agent-program';
+import { ClusterRecord } from '../rollout/delivery/cluster-record';
 import { declaredGroup, declaredService } from '../rollout/delivery/declared-group';
 import { EFFECTS } from '../rollout/delivery/effects';
 import { RequestFile } from '../rollout/delivery/request-file';
@@ -222,9 +223,11 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
    */
   private createRollOut(firstStart: TerraformData, steps: readonly TerraformData[]): TerraformData {
     const { spec, after, agent, engineContainers, network } = this.props;
+    const record = new ClusterRecord(this, spec(), agent);
     const produce = (context: IResolveContext): object => ({
       follows: `\${sha256(join(" ", [${steps.map(({ address }) => `${address}.id`).join(', ')}]))}`,
       containers: engineContainers.triggerWhileMissing(containersOf(spec()), unfinishedName(spec().name)),
+      ...record.triggers,
       ...shownGroup(context, spec().hosts, (host, service) => ({
         settings: this.settingsOf(host, service),
         networkOf: holderName(host),
@@ -232,11 +235,13 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       // All containers are removed before their network is replaced.
       [EFFECTS.fullStop]: { network: network.id },
     });
-    return new TerraformData(this, 'roll-out', {
+    const rollOut = new TerraformData(this, 'roll-out', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: [firstStart, ...steps, ...dependsOn(this, after)],
-      provisioners: [agent.onCreate('roll-out', this.request.withValues())],
+      provisioners: [agent.onCreate('roll-out', this.request.withValues(record.variables))],
     });
+    record.comeJustBefore(rollOut);
+    return rollOut;
   }
 
   /** Adds a volume once, however many hosts mount it. */

@@ -66,6 +66,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
   return serverService(KAFKA, settings, {
     name: role,
     software: { label: `Kafka ${role}` },
+    stores: role === 'broker' ? 'replicas' : 'metadata',
     imageNeeds: { ...javaServer(KAFKA.kind), ...(settings.tls && programs('openssl')) },
     environment: {
       NODE_ID: String(member.id),

@@ -36,6 +36,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
     { version, openFiles },
     {
       software: { versionIsChecked: true },
+      stores: 'replicas',
       imageNeeds: {
         ...serverOf('rabbitmq'),
         ...programs(

@@ -200,9 +200,10 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     const [active, standby] = this.pair;
     const own = this.#alone(standby, standby.name);
     return [
-      this.host(active, this.#alone(active, active.name)),
+      this.host(active, { ...this.#alone(active, active.name), stores: 'unreplicated' }),
       this.host(standby, {
         ...own,
+        stores: 'unreplicated',
         command: [`${SCRIPTS_DIRECTORY}/warren-standby`],
         environment: { ...own.environment, ACTIVE_HOST: active.name },
         scripts: [

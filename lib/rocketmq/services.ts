@@ -97,6 +97,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     name: group ?? role,
     software: { label, look: role === 'proxy' ? 'proxy' : 'broker' },
     imageNeeds: { ...javaServer(ROCKETMQ.kind), ...(role === 'proxy' ? programs('openssl') : {}) },
+    stores: role === 'broker' ? 'replicas' : 'metadata',
     arguments: words,
     environment: {
       ROLE: role,

@@ -64,6 +64,7 @@ export function valkeyService(
   const service = serverService(VALKEY, group.settings, {
     name: role,
     software: { label: `Valkey ${role}` },
+    stores: isServer ? 'replicas' : 'metadata',
     imageNeeds: IMAGE_NEEDS,
     environment: { ROLE: role, ADDRESS: host.address, PRIMARY_NAME: group.primaryName },
     healthCheck: { command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/${innerPortOf(role, tls)}`] },

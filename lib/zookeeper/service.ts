@@ -46,6 +46,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
   const { innerPassword, logFormat, memoryMiB, tls } = servers.settings;
   const port = plainPortOf(tls);
   return serverService(ZOOKEEPER, servers.settings, {
+    stores: 'replicas',
     imageNeeds: { ...javaServer(ZOOKEEPER.kind), ...(tls && programs('openssl')) },
     environment: {
       SERVER_ID: String(id),

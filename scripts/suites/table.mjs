@@ -434,7 +434,7 @@ export const TABLE = [
     runs: 'alone',
     needs: 'images',
     affectedBy: [...RABBITMQ, ...VALKEY, ...SSH],
-    files: servers('day-two', 'faults', 'neighbours', 'newcomer', 'untidy'),
+    files: servers('data-disk', 'day-two', 'faults', 'neighbours', 'newcomer', 'untidy'),
   },
   {
     suite: 'scenario',

@@ -4,6 +4,7 @@
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
 import { whileAtWork } from '../../rollout/agent/at-work';
+import { deployCluster, FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
@@ -20,7 +21,7 @@ import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { uploadImages } from './image-upload';
 import { Instance } from './instance';
-import { leave } from './leave';
+import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
 import { withPossibleChanges } from './possible-changes';
@@ -41,6 +42,10 @@ function turnOf({ stack, region }: MachineAgentGroup): StackTurn {
 }
 
 async function main(action: string | undefined): Promise<void> {
+  if (action === FIRST_DEPLOY) {
+    noteFirstDeploy();
+    return;
+  }
   if (action === 'upload-images') return uploadImages(process.env, IO);
   const group = readRequest(process.env, DELIVERING.includes(action ?? '')) as
     | MachineAgentGroup
@@ -125,13 +130,21 @@ async function rollOutMachines(
     const reached = controls.filter((host) => !('unreachable' in host));
     const control = { ...groupControlOf(group, controls), resumed };
     const { diskAge } = group.scripts;
-    await whileAtWork(reached, async () => {
+    const run = { group: control, io: IO };
+    const work = async (): Promise<void> => {
       if (diskAge === undefined) return rollOut(control, IO);
-      await admitOneOlderDisk({ group: control, io: IO }, group.stack);
+      await admitOneOlderDisk(run, group.stack);
       await rollOut(control, IO);
       // Comes last, since a roll-out may bring services or a new system disk.
       await sideBySide(reached, ({ name, disk }) => labelled(name, () => disk.install(diskAge)));
-    });
+    };
+    // New machines start their services at the first boot, before anything tells them of the cluster.
+    const stopUnrecorded = async (): Promise<void> => {
+      await sideBySide(hosts, ({ name, instanceId }) =>
+        stopMachine(new Machine(assistant, name, instanceId), { forGood: true }),
+      );
+    };
+    await whileAtWork(reached, () => deployCluster(group, run, work, { stopUnrecorded }));
   });
 }
 

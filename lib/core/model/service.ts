@@ -213,6 +213,14 @@ export interface ServiceSpec {
   /** Linux capabilities without the `CAP_` prefix; all others are dropped. */
   readonly capabilities: readonly string[];
   readonly volumes: readonly VolumeSpec[];
+  /**
+   * What a server of a cluster keeps in its first volume, which then also has the cluster's id.
+   * - `replicas`: messages, of which the services with the same name on other hosts have replicas.
+   * - `unreplicated`: messages that no other host has.
+   * - `metadata`: nothing from which messages could be recovered.
+   * @default nothing that a deploy protects
+   */
+  readonly stores?: 'replicas' | 'unreplicated' | 'metadata';
   /** Paths in the container, by the folder of the machine that is mounted there. @default none */
   readonly machineFolders?: Readonly<Record<string, string>>;
   readonly healthCheck: HealthCheck;

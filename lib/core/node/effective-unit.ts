@@ -8,11 +8,14 @@ export const UNIT_LABEL = new RegExp(String.raw` --label "${SETTINGS_LABEL}=((?:
 /**
  * Returns the parts of `unit` whose change needs a new container.
  * A new label, another order of starts, and naming root, as which every container runs, need none.
- * The client's environment, optional steps before a start, and the log limit wait for the next start.
+ * The client's environment, optional steps, the check of the data folder and the log limit wait for a start.
  */
 export function effectiveUnit(unit: string): string {
   return unit
-    .replace(/^(?:After=|Environment=|UnsetEnvironment=|ExecStartPre=-).*\n/gm, '')
+    .replace(
+      /^(?:After=|Environment=|UnsetEnvironment=|ExecStartPre=-|ExecStartPre=\S+ \S+\/check-data ).*\n/gm,
+      '',
+    )
     .replace(` ${LOG_OPTIONS.join(' ')} `, ' ')
     .replace(UNIT_LABEL, '')
     .replace(' --user 0 ', ' ');

@@ -1,5 +1,6 @@
 """Runs the actions of a node's command, and reports their trouble as a roll-out reads it."""
 
+import contextlib
 import os
 import sys
 import time
@@ -24,6 +25,12 @@ class Trouble(Exception):
 def is_only_asked() -> bool:
     """Tells whether `may-stop` answers `status`, for which it must neither change nor await anything."""
     return "ONLY_ASKING" in os.environ
+
+
+def assert_may_bootstrap() -> None:
+    """Raises the reason that a deploy has left once the cluster had served."""
+    with contextlib.suppress(FileNotFoundError):
+        raise Trouble(Path("/etc/brokers/no-bootstrap").read_text().strip())
 
 
 def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:

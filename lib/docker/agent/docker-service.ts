@@ -1,6 +1,7 @@
 import { BUNDLE_PATH, bundleOf, UNPACK_PATH } from '../../core/node/bundle';
 import { ContainerService } from '../../rollout/agent/container-service';
 import { Copy } from '../../rollout/agent/copies';
+import { DataFolder } from '../../rollout/agent/data-folder';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { otherMainService } from '../../rollout/agent/main-service';
 import { Turns } from '../../rollout/agent/turns';
@@ -8,6 +9,7 @@ import { ServiceState } from '../../rollout/rules/control';
 import { createContainer, removeContainer, stopContainer, valueOf } from './container';
 import { GROUP_LABEL } from './labels';
 import { containerName } from './container-name';
+import { dockerData } from './docker-data';
 import { HostNetwork, PLACE } from './host-network';
 import { AgentGroup } from './request';
 import { DeclaredHost, DeclaredService } from '../../rollout/agent/request';
@@ -15,6 +17,7 @@ import { SETTINGS_LABEL, differingSettings } from '../../core/node/container-opt
 
 /** One service on one host: its container on the engine. */
 export class DockerService extends ContainerService {
+  public readonly data: DataFolder | undefined;
   private readonly network: HostNetwork;
 
   public constructor(
@@ -29,6 +32,7 @@ export class DockerService extends ContainerService {
       { to: UNPACK_PATH, text: group.unpack, mode: 0o755 },
     ]);
     this.network = new HostNetwork(engine, group, host);
+    this.data = dockerData(engine, this.container, service);
   }
 
   public override async inspect(): Promise<ServiceState> {

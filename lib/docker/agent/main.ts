@@ -6,6 +6,7 @@
 import { rollOut } from '../../rollout/rules/roll-out';
 import { beforeMoves, groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
 import { whileAtWork } from '../../rollout/agent/at-work';
+import { deployCluster, FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
@@ -32,6 +33,10 @@ async function ending(platform: AgentPlatform, work: (engine: Engine) => Promise
 }
 
 async function main(action: string | undefined): Promise<void> {
+  if (action === FIRST_DEPLOY) {
+    noteFirstDeploy();
+    return;
+  }
   if (action === 'begin') {
     const request = JSON.parse(variable(process.env, 'BROKERS_BEGINNING')) as Beginning;
     await begin(new DockerCommand(request), request, process.env['BROKERS_TAKE_OVER']);
@@ -89,9 +94,11 @@ async function deploy(action: string | undefined, engine: Engine, group: AgentGr
     case 'roll-out': {
       const control = groupControl(engine, group);
       await markedUntilDone(engine, group, async (resumed) => {
-        const first = await beforeMoves(engine, group);
-        if (first !== undefined) await rollOut({ ...first, resumed }, IO);
-        await rollOut({ ...control, resumed }, IO);
+        await deployCluster(group, { group: control, io: IO }, async () => {
+          const first = await beforeMoves(engine, group);
+          if (first !== undefined) await rollOut({ ...first, resumed }, IO);
+          await rollOut({ ...control, resumed }, IO);
+        });
         await provideStarter(engine, group);
       }).catch((error: unknown) => {
         fail(error, group.stack);

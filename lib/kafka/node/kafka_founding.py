@@ -21,7 +21,7 @@ import kafka_watchers as watchers
 from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, Member
 from kafka_logs import HOME
 from kafka_protocol import Message
-from node_command import Trouble
+from node_command import Trouble, assert_may_bootstrap
 
 FOUNDING = HOME / "founding.json"
 
@@ -85,6 +85,7 @@ class Founding:
                     return joining_options()
                 raise Trouble(f"no controller is active, and {silent or 'another one'} may have metadata")
             self.assert_no_former_cluster()
+            assert_may_bootstrap()
             self.keep({**self.state, "founders": founders})
         founders = self.state["founders"]
         self.informed |= {each for each in self.others if self.needs_no_more(each, states.get(each))}

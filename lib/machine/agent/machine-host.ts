@@ -8,6 +8,7 @@ import { DATA_DIRECTORY, ENGINE_SETTINGS, HOST_DIRECTORY, UPDATES } from '../../
 import { DeclaredMachine, IHardware, IMachine } from './machine';
 import { commandLine, deliver, DELIVERY_SECONDS, update } from './commands';
 import { MachineEngine } from './machine-engine';
+import { assertMountsReturn, backupFoldersOf } from './mounts';
 import { MachineDifference, UnitHost, unitPath, UNITS } from './unit-host';
 import { movedData, unitChanges } from './unit-changes';
 import { ContainerSettings } from '../../core/node/container-options';
@@ -81,7 +82,10 @@ export class MachineHost extends UnitHost {
   private async prepareNow(): Promise<void> {
     const { settings } = await this.compare();
     const names = [...settings.values()].flat();
-    if (names.includes('updates')) await update(this.machine, this.updateScript, 'download');
+    if (names.includes('updates')) {
+      await assertMountsReturn(this.machine, backupFoldersOf(this.host.services));
+      await update(this.machine, this.updateScript, 'download');
+    }
     if (names.includes('image') && !names.includes('engine')) await this.bootstrap('an image cannot be had');
   }
 

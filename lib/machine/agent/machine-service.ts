@@ -1,8 +1,10 @@
 import { ContainerService } from '../../rollout/agent/container-service';
+import { CLUSTER_ID_SCRIPT, DataFolder, dataFoldersOf } from '../../rollout/agent/data-folder';
 import { ServiceStatus } from '../../rollout/agent/service-status';
 import { ServiceState } from '../../rollout/rules/control';
 import { shellWord } from '../../core/node/container-options';
 import { serviceFolder } from '../../core/node/machine-folders';
+import { DELIVERY_SECONDS, scriptCommand } from './commands';
 import { MachineEngine } from './machine-engine';
 import { UnitHost } from './unit-host';
 import { NEW_UNIT } from './unit-changes';
@@ -13,6 +15,7 @@ const RESTART_MARGIN_SECONDS = 120;
 
 /** One service on one host: the container that a unit of systemd makes anew at each start. */
 export class MachineService extends ContainerService {
+  public readonly data: DataFolder | undefined;
   private readonly unit: string;
 
   public constructor(
@@ -21,6 +24,14 @@ export class MachineService extends ContainerService {
   ) {
     super(new MachineEngine(host.machine), service.container ?? service.name, service);
     this.unit = shellWord(`${this.container}.service`);
+    const folders = dataFoldersOf(service);
+    this.data =
+      folders &&
+      new DataFolder(service.data?.replicaSet, (action, args) =>
+        host.machine.exec(scriptCommand(CLUSTER_ID_SCRIPT, action, ...folders, ...args), {
+          limitSeconds: DELIVERY_SECONDS,
+        }),
+      );
   }
 
   public override async inspect(): Promise<ServiceState> {

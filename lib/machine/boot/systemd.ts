@@ -14,6 +14,8 @@ export interface ContainerUnit {
   readonly entryPoint: string;
   /** Command of the host that must succeed before each start. */
   readonly before?: readonly string[];
+  /** Command of the host that fails while the data folder is not the one that it was. @default none */
+  readonly checkData?: readonly string[];
   /** Command of the host that brings the image back if it was removed. It may fail. @default none */
   readonly restoreImage?: readonly string[];
   /** Units that start before this one, where they start together. @default none */
@@ -45,6 +47,7 @@ export function renderContainerUnit(unit: ContainerUnit): string {
     `Environment=${CLIENT_VARIABLES}`,
     `UnsetEnvironment=${UNSET_CLIENT_VARIABLES}`,
     ...(unit.before === undefined ? [] : [`ExecStartPre=${command(unit.before)}`]),
+    ...(unit.checkData === undefined ? [] : [`ExecStartPre=${command(unit.checkData)}`]),
     ...(unit.restoreImage === undefined ? [] : [`ExecStartPre=-${command(unit.restoreImage)}`]),
     // Removes a container that a hard power-off left behind.
     `ExecStartPre=-${command(['/usr/bin/docker', 'rm', '--force', name])}`,

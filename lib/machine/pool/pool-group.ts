@@ -11,6 +11,7 @@ import { dependsOn } from '../../core/terraform/dependencies';
 import { dependAtSynth } from '../../core/terraform/late-dependencies';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { AgentProgram } from '../../rollout/delivery/agent-program';
+import { ClusterRecord } from '../../rollout/delivery/cluster-record';
 import { declaredGroup } from '../../rollout/delivery/declared-group';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { SecretConditions, secretsDigest } from '../../rollout/delivery/secrets';
@@ -67,19 +68,22 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       ...props.added?.(),
     }));
     this.secrets = secretsDigest(this, 'secrets', () => secretsOf(spec().hosts));
+    const record = new ClusterRecord(this, spec(), agent);
     const produce = (context: IResolveContext): object => ({
       secrets: this.secrets.id,
       ...defined({ machines: props.revision }),
       work: triggerWhileDue(pool, [spec().name]),
+      ...record.triggers,
       ...shownGroup(context, spec().hosts, (host, service) => pooledContainer(home, host, service)),
     });
     const variables = (rollOut: string): Record<string, string> =>
-      this.request.withValues({ BROKERS_STATE: state, BROKERS_ROLL_OUT: rollOut });
+      this.request.withValues({ BROKERS_STATE: state, BROKERS_ROLL_OUT: rollOut, ...record.variables });
     this.rollOut = new TerraformData(this, 'roll-out', {
       triggersReplace: Lazy.anyValue({ produce }),
       dependsOn: dependsOn(this, after),
       provisioners: [agent.onCreate('roll-out', variables('${self.id}'))],
     });
+    record.comeJustBefore(this.rollOut);
     new SecretConditions(this, 'secret-conditions', this.rollOut, () => secretsOf(spec().hosts));
     // Terraform may record a resource before its provisioner ends. After a kill, this one is still missing.
     this.ready = new TerraformData(this, 'hosts-serve', {

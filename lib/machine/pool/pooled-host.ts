@@ -8,6 +8,7 @@ import { containerSettings, ContainerSettings } from '../../core/node/container-
 import { serviceFolder } from '../../core/node/machine-folders';
 import { nodeScript } from '../../core/node/script';
 import { sharedMachineOptions } from '../../core/node/unit-options';
+import { CLUSTER_ID_SCRIPT, RECORD_FOLDER } from '../../rollout/agent/data-folder';
 import { declaredService } from '../../rollout/delivery/declared-group';
 import { RequestFile } from '../../rollout/delivery/request-file';
 import { PooledHost, PooledService, PoolSettings } from '../agent/pool/request';
@@ -45,7 +46,12 @@ export function pooledHost(request: RequestFile, home: ServiceHome, host: HostSp
     name: host.name,
     address: host.address,
     services,
-    files: services.map(({ folder }) => ({ to: serviceFolder(UNPACK_PATH, folder), text, mode: 0o755 })),
+    files: [
+      ...services.map(({ folder }) => ({ to: serviceFolder(UNPACK_PATH, folder), text, mode: 0o755 })),
+      ...(host.services.some((service) => checksData(home, service))
+        ? [{ to: checkPath(home, host), text: nodeScript(CLUSTER_ID_SCRIPT).text, mode: 0o755 }]
+        : []),
+    ],
     memoryMiB: memoryOf(host.services),
     hasData: volumesOf(host).length > 0,
   };
@@ -69,12 +75,34 @@ export function pooledContainer(
     after: host.services
       .slice(0, host.services.indexOf(service))
       .map((before) => `${containerOf(before)}.service`),
-    ...defined({ before: home.beforeStart }),
+    ...defined({ before: home.beforeStart, checkData: checkCommand(home, host, service) }),
     restoreImage: home.restoreImage(settings.image, home.name),
     mounted: home.dataDirectory,
     options: [...sharedMachineOptions(host.name), ...(home.logOptions ?? [])],
   });
   return { container, settings, unit };
+}
+
+/** A platform that mounts the data disk before each start needs no such check. */
+function checksData({ beforeStart }: ServiceHome, { stores }: ServiceSpec): boolean {
+  return beforeStart === undefined && stores !== undefined;
+}
+
+/** The script runs as root of the machine, so it is in no folder that a container can write. */
+function checkPath({ name }: ServiceHome, host: HostSpec): string {
+  return serviceFolder('/opt/brokers/check-data', `${name}/${host.name}`);
+}
+
+function checkCommand(
+  home: ServiceHome,
+  host: HostSpec,
+  service: ServiceSpec,
+): readonly string[] | undefined {
+  const [volume] = service.volumes;
+  if (volume === undefined || !checksData(home, service)) return undefined;
+  const folder = folderOf(home, host, service);
+  const data = `${home.dataDirectory}/${folder}/${volume.name}`;
+  return ['/bin/sh', checkPath(home, host), 'check', data, serviceFolder(RECORD_FOLDER, folder)];
 }
 
 function pooledSettings(home: ServiceHome, host: HostSpec, service: ServiceSpec): ContainerSettings {

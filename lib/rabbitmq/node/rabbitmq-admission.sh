@@ -3,7 +3,7 @@
 #
 # Such a node would vote in Raft as the member that it was. With a stale member it would outvote the full one.
 # Alone it would found a second cluster. So it starts only
-# - when all nodes are empty, or
+# - when all nodes are empty and the cluster has never served, or
 # - when the others have taken its members away, which takes their own majority.
 set -euo pipefail
 # shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
@@ -12,6 +12,8 @@ set -euo pipefail
 . "${0%/*}/rabbitmq-peers"
 
 bin=/opt/brokers/bin waiting=/run/brokers/waiting
+# A deploy writes this reason once the cluster has served.
+no_bootstrap=/etc/brokers/no-bootstrap
 # A path to this script would bring it into the user data, which is limited. A roll-out brings it.
 command=rabbitmq-node
 # Seconds after a holder has come or gone. Advice during its boot would only worry.
@@ -49,6 +51,12 @@ tell() {
   [[ $(cat $waiting 2>/dev/null) == "$text" ]] || tee $waiting <<<"$text"
 }
 
+# Succeeds, and tells why, while this node must not bootstrap a cluster.
+is_known() {
+  local reason
+  [[ ! -e /run/brokers/begin ]] && reason=$(cat $no_bootstrap 2>/dev/null) && tell "because $reason" ''
+}
+
 await_admission() {
   local erl why='' seen=''
   erl=$(readlink -f "$(command -v erl)")
@@ -64,7 +72,9 @@ await_admission() {
   while survey; do
     [[ $seen == "${holders[*]}" ]] || SECONDS=0 seen=${holders[*]}
     for node in "${holders[@]}"; do ! is_dismissed "$node" || { touch /run/brokers/joins && return; }; done
-    if ((${#holders[@]} == 0)) && [[ ${#silent[@]} == 0 || -e /run/brokers/begin ]]; then
+    if ((${#holders[@]} + ${#silent[@]} == 0)) && is_known; then
+      :
+    elif ((${#holders[@]} == 0)) && [[ ${#silent[@]} == 0 || -e /run/brokers/begin ]]; then
       # Keeps the name during the boot, so that the other founders see it too.
       (until $bin/rabbitmq-health; do sleep 1; done) &
       return
@@ -82,7 +92,10 @@ await_admission() {
 }
 
 rm -f $waiting /run/brokers/{begin,joins}
-((${#nodes[@]} > 1)) || exit 0
+if ((${#nodes[@]} <= 1)); then
+  while ! has_metadata && is_known; do sleep 1; done
+  exec rm -f $waiting
+fi
 if ! has_metadata || ! has -name names.dets ! -path '*/coordination/*'; then await_admission; fi
 exec 7>&-
 rm -f $waiting

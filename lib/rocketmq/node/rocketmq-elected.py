@@ -111,6 +111,8 @@ def choose(info: Told, waited: float) -> None:
       end = remoting.told(address, remoting.EPOCHS, signed=True)['maxOffset']
       present[address].update(state(remoting.epochs(address), end))
   logs = {address: its for address, its in PEERS.recent(MEMBERS).items() if 'end' in its}
+  if len(logs) == len(MEMBERS) and all(its.get('lost') and not its['end'] for its in logs.values()):
+    raise Trouble(PEERS.facts['lost'])
   # In a new group, any broker may lead.
   if not info and len(logs) == len(MEMBERS) and not any(its['end'] or its['epoch'] for its in logs.values()):
     forget_identity()
@@ -158,7 +160,7 @@ def prepare(info: Told, waited: float) -> None:
 def start() -> None:
   since = time.monotonic()
   while True:
-    info = None
+    info, PEERS.facts['lost'] = None, store.lost()
     try:
       info = remoting.replicas(GROUP)
       prepare(info, time.monotonic() - since)
@@ -173,5 +175,5 @@ def start() -> None:
 LAST = store.last_message()
 END = LAST[0] + len(LAST[1])
 ID = int(remoting.text_if_any(IDENTITY).rpartition('#')[2] or 0)
-PEERS = store.meet_peers({**state(epochs(), END), 'id': ID, 'last': zlib.crc32(LAST[1])})
+PEERS = store.meet_peers({**state(epochs(), END), 'id': ID, 'lost': store.lost(), 'last': zlib.crc32(LAST[1])})
 remoting.main(start)

@@ -44,6 +44,10 @@ def copy(address: str, begin: int, end: int) -> None:
         os.fsync(file)
       os.close(file)
 
+def waits_for(addresses: list[str]) -> str:
+  return (f'{GROUP} waits for its copies on {hosts(addresses)}, which may have messages that this '
+    'disk lacks: start these hosts')
+
 def longer_logs() -> list[tuple[int, int, str]]:
   """Lists the end, first offset and address of each slave that has more than this master."""
   since, slaves = time.monotonic(), MEMBERS[1:]
@@ -55,8 +59,7 @@ def longer_logs() -> list[tuple[int, int, str]]:
     if not awaited or (END and not UNFILLED.exists() and time.monotonic() - since > PATIENCE):
       logs = [(*remoting.offsets(address)[::-1], address) for address in running]
       return [(end, first, address) for end, first, address in logs if end > END]
-    remoting.explain(f'{GROUP} waits for its copies on {hosts(awaited)}, which may have messages that this '
-      'disk lacks: start these hosts')
+    remoting.explain(waits_for(awaited))
     time.sleep(0.3)
 
 def refill() -> None:
@@ -92,7 +95,18 @@ def follow() -> None:
       remoting.explain(str(trouble))
     time.sleep(1)
 
+def await_replica() -> None:
+  """Holds back an empty broker of a group that has served, until another one runs or has a log."""
+  while not END and (reason := store.lost()):
+    present = PEERS.ask(MEMBERS)
+    if any('address' not in its or its['end'] for its in present.values()):
+      return
+    silent = [its for its in MEMBERS if its not in present]
+    remoting.explain(waits_for(silent) if silent else reason)
+    time.sleep(0.3)
+
 def start() -> None:
+  await_replica()
   if MEMBERS[0] == OWN:
     refill()
   else:

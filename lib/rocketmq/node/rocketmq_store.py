@@ -109,6 +109,10 @@ def finish(peers: Peers) -> None:
     import_module('rocketmq_provision').provision(peers)
   remoting.explain('')
 
+def lost() -> str:
+  """Returns why this broker must not begin a new log, if it has lost the disk with its cluster's id."""
+  return '' if STORE.with_name('cluster-id').exists() else remoting.text_if_any(Path('/etc/brokers/no-bootstrap'))
+
 def ask_consent(word: str, sentence: str) -> None:
   """Raises Trouble with `sentence` until an operator has run `rocketmq-node` with `word`."""
   consent = remoting.REASON.with_name('consent')

@@ -19,6 +19,8 @@ export interface GroupStatus {
   readonly drift?: readonly string[];
   /** Why the servers could not be compared. @default they were */
   readonly uncompared?: string;
+  /** Says what to do about data that services wait for. @default none is missing */
+  readonly missingData?: string;
   /** @default the group has no backups */
   readonly backup?: BackupStatus;
 }

@@ -35,6 +35,8 @@ export interface DeclaredSecret extends Required<Pick<ServiceSecret, 'name' | 'o
 /** A service with everything that a roll-out delivers to it. */
 export interface DeclaredService extends Pick<ServiceSpec, 'name' | 'isMain' | 'reservedMemoryMiB'> {
   readonly settings: ContainerSettings;
+  /** Has its data folder in the container, and `IDataControl.replicaSet`. @default no data of a cluster */
+  readonly data?: { readonly path: string; readonly replicaSet?: string };
   readonly files: readonly Omit<DeliveredFile, 'shownAs'>[];
   readonly scripts: readonly ScriptSpec[];
   readonly secrets: readonly DeclaredSecret[];

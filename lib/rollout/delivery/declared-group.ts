@@ -38,6 +38,7 @@ export function declaredService(
     name: service.name,
     ...defined({ isMain: service.isMain, reservedMemoryMiB: service.reservedMemoryMiB }),
     settings,
+    ...defined({ data: dataOf(host, service) }),
     files: deliveredFiles(host, service).map(({ shownAs: _, ...file }) => file),
     scripts: service.scripts,
     secrets: service.secrets
@@ -49,4 +50,10 @@ export function declaredService(
       })),
     operations: service.operations,
   };
+}
+
+function dataOf(host: HostSpec, { name, stores, volumes: [volume] }: ServiceSpec): DeclaredService['data'] {
+  if (stores === undefined || volume === undefined) return undefined;
+  const replicaSet = { replicas: name, unreplicated: host.name, metadata: undefined }[stores];
+  return { path: volume.mountPath, ...defined({ replicaSet }) };
 }

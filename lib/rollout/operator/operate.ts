@@ -1,7 +1,9 @@
 import { whileAtWork } from '../agent/at-work';
+import { recoveryOf } from '../agent/cluster-deploy';
 import { IO } from '../agent/console';
 import { AgentError } from '../agent/engine';
 import { DeclaredGroup, variable } from '../agent/request';
+import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
 import { deleteBackups, repairBackups } from './backup-upkeep';
 import { Backups } from './backups';
@@ -18,6 +20,9 @@ import { wholeStatus } from './status';
 import { supportFiles } from './support';
 import { StackTurn } from './turn';
 
+/** The commands that start services, which cannot help a cluster without data. */
+const STARTING: readonly Operation['command'][] = ['repair', 'restart', 'restore-preview'];
+
 /**
  * Does for `declared` what a command of `cdktf-brokers` asks in the variables of this process.
  * @throws RollOutError with what people need to know
@@ -27,6 +32,8 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
   const group = new ReachedGroup(declared, hosts);
   const alone = (work: () => Promise<void>): Promise<void> =>
     turn.alone(operation.command, () => whileAtWork(hosts.reached, work));
+  if (STARTING.includes(operation.command))
+    await assertDataKept({ group: group.wholeControl, io: IO }, recoveryOf(declared));
   switch (operation.command) {
     case 'status':
       return answer(wholeStatus(group));

@@ -1,6 +1,10 @@
 import { defined } from '../../core/model/options';
+import { missingDataNote, recoveryOf } from '../agent/cluster-deploy';
+import { IO } from '../agent/console';
 import { GroupStatus, groupStatus } from '../agent/drift';
 import { HostStatus } from '../agent/host-status';
+import { addNote } from '../agent/notes';
+import { dataAdvice } from '../rules/identity-check';
 import { Backups } from './backups';
 import { ReachedGroup } from './reached-group';
 import { stopAnswerOf, usageOf } from './vitals';
@@ -13,7 +17,16 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
     withVitals(group, statuses),
     group.declared.backup && new Backups(group).status(),
   ]);
-  return { ...status, hosts, ...defined({ backup }) };
+  const isDown = statuses.some(({ problem }) => problem !== undefined);
+  const missingData = isDown ? await missingDataOf(group) : undefined;
+  return { ...status, hosts, ...defined({ backup, missingData }) };
+}
+
+/** Also makes the next deploy start the roll-out, which explains or fixes this. A plan asks no host. */
+async function missingDataOf({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
+  const advice = await dataAdvice({ group: wholeControl, io: IO }, recoveryOf(declared));
+  if (advice !== undefined) addNote(missingDataNote(declared));
+  return advice;
 }
 
 /** Adds to `statuses` the use of memory and disks, and who may stop. */

@@ -4,10 +4,9 @@ import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } f
 import { homedir, uptime } from 'node:os';
 import { join } from 'node:path';
 import { AgentError } from '../agent/engine';
+import { NOTES_FOLDER } from '../agent/notes';
 import { RollOutIo } from '../rules/control';
 
-/** Holds the notes of agents, below the user's home. */
-export const NOTES_FOLDER = '.cache/cdktf-brokers';
 const DEPLOY = 'deploy';
 const POLL_MILLISECONDS = 500;
 

@@ -55,9 +55,57 @@ export type MayStop =
   | { readonly answer: 'yes' }
   | { readonly answer: 'not-yet' | 'unknown' | 'no'; readonly reason: string };
 
+/** Tells the data of one cluster from that of any other. */
+export interface ClusterIdentity {
+  /** 32 hexadecimal digits. */
+  readonly id: string;
+  /** `upgraded` says that an earlier release, which had no ids, has bootstrapped the cluster. */
+  readonly origin: 'bootstrapped' | 'upgraded';
+  /** The replica sets that the cluster had at its last deploy. */
+  readonly replicaSets: readonly string[];
+}
+
+/** The state of a service's data folder. */
+export interface DataState {
+  /**
+   * - `missing`: its disk is there, but the folder is not.
+   * - `unmounted`: the disk on which it was is not mounted.
+   * - `unknown`: it cannot be read before the service starts, e.g. on a disk that is still being attached.
+   */
+  readonly folder: 'present' | 'missing' | 'unmounted' | 'unknown';
+  /** The identity in the folder. @default it has none */
+  readonly stored?: ClusterIdentity;
+  /** The identity that the host has recorded outside the folder. @default the service has never served */
+  readonly record?: ClusterIdentity;
+  /** Whether a folder without an identity has files from before the time that `inspect` was given. */
+  readonly hasOlderFiles: boolean;
+  /** Why the host does not start the service, with the fix. @default nothing keeps it from starting */
+  readonly problem?: string;
+}
+
+/** The data folder of a service. All calls work whether the service runs or not. */
+export interface IDataControl {
+  /**
+   * Names the services that hold replicas of the same messages.
+   * Is undefined for a service with metadata only, such as a controller.
+   */
+  readonly replicaSet: string | undefined;
+  /** Changes no data. @param sinceSeconds see `DataState.hasOlderFiles` */
+  inspect(sinceSeconds: number): Promise<DataState>;
+  createFolder(): Promise<void>;
+  /** Writes `identity` into the folder. */
+  store(identity: ClusterIdentity): Promise<void>;
+  /** Stores `identity`, and records it on the host. The server then does not bootstrap, for `reason`. */
+  record(identity: ClusterIdentity, reason: string): Promise<void>;
+  /** Removes the record, so that the server may bootstrap a cluster. */
+  forget(): Promise<void>;
+}
+
 /** One service on one host. A failing call throws `RollOutError`, to which the rules add the host's name. */
 export interface IServiceControl {
   readonly name: string;
+  /** @default it stores no data of a cluster */
+  readonly data?: IDataControl | undefined;
 
   /**
    * Returns the service's state. Waits a limited time for a starting container's first files.

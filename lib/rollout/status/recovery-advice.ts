@@ -9,6 +9,8 @@ const NEEDS_DEPLOY = /^there is no container |(?::|cdktf) deploy\b/;
 
 /** Names the commands that help the services that do not serve. Causes hide their consequences. */
 export function recoveryAdvice(groups: readonly GroupStatus[], stack: string): readonly string[] {
+  const missingData = groups.flatMap((group) => group.missingData ?? []);
+  if (missingData.length > 0) return missingData;
   const failing = groups.flatMap(({ name: group, hosts }) =>
     hosts.flatMap((status) =>
       status.problem === undefined ? [] : { ...status, problem: status.problem, group },

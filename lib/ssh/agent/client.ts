@@ -5,7 +5,7 @@ import { shortDigest } from '../../core/model/digest';
 import { shellWord } from '../../core/node/container-options';
 import { Unreachable } from '../../machine/agent/pool/pool';
 import { AgentError, lastLine, pause } from '../../rollout/agent/engine';
-import { NOTES_FOLDER } from '../../rollout/operator/turn';
+import { NOTES_FOLDER } from '../../rollout/agent/notes';
 import { parseLogin } from './login';
 import { SshAccess } from './request';
 

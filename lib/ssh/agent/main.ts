@@ -5,6 +5,7 @@
  */
 import { actOnPool, poolRequestOf } from '../../machine/agent/pool/actions';
 import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
+import { FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { fail, IO } from '../../rollout/agent/console';
 import { removeAdditions } from './additions';
 import { SshClient } from './client';
@@ -17,6 +18,10 @@ import { restoreImages } from './restored-images';
 import { SshMachine } from './ssh-machine';
 
 async function main(action: string | undefined): Promise<void> {
+  if (action === FIRST_DEPLOY) {
+    noteFirstDeploy();
+    return;
+  }
   const request = poolRequestOf(action);
   const machines = new Map<string, SshMachine>();
   const machineOf = (login: string): SshMachine => {

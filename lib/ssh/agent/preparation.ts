@@ -14,6 +14,7 @@ import { writeExclusions } from './additions';
 import { failure, Finding, hasFailed, ok, tableOf, warning } from './check/findings';
 import { imageTrials } from './check/image-trials';
 import { machineFindings } from './check/machine-checks';
+import { mountFindings } from './check/mounts-check';
 import { NetworkCheck } from './check/network-check';
 import { examine, Server } from './check/server';
 import { closePorts, openPorts, portsNotice, rulesFor } from './firewall';
@@ -92,6 +93,7 @@ export class Preparation implements IPreparation {
         return { ...verdictOf(each.problem.reason, each.problem.cure), machine: each.login, topic: 'login' };
       }),
       ...servers.flatMap((server) => machineFindings(server, request, servers)),
+      ...servers.flatMap((server) => mountFindings(server, state !== undefined)),
       ...objections.map(({ machine, text, cure }) => ({ ...failure(text, cure), machine, topic: 'data' })),
     );
     return servers;

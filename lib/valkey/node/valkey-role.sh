@@ -47,6 +47,8 @@ objection() {
         { echo "$own, so the sentinels must promote a replica with data, such as $name" && return; }
     fi
   done
+  # A deploy writes this reason once the servers have served.
+  [[ -e $JOINED || -e $BROUGHT || -v gave_up ]] || cat /etc/brokers/no-bootstrap 2>/dev/null || true
 }
 
 # Gives up a damaged store for the data of the primary at $1, or cuts it once somebody accepts the loss.
@@ -58,6 +60,7 @@ heal() {
     rm -f "$JOINED"
   elif accepted; then
     cut_at_damage
+    gave_up=true
   else
     for address in $(others); do
       ! has_data "$(ask "$address" "$SERVER" info)" || { withdraw_loss && return; }
@@ -102,6 +105,12 @@ prepare_server() {
 
 become_primary() {
   [[ ! -e $BROUGHT || ! -d $ASIDE ]] || find "$ASIDE" -samefile "$BROUGHT" -delete
+  note_joined
+}
+
+# Notes that this disk has the data. After the loss of its disk, the server takes the id of its cluster again.
+note_joined() {
+  [[ -s $HOME_FOLDER/cluster-id ]] || cp /etc/brokers/cluster-id "$HOME_FOLDER" 2>/dev/null || true
   touch "$JOINED" && sync "$HOME_FOLDER"
 }
 
@@ -139,7 +148,7 @@ await_sync() {
       withdraw_loss
       ask 127.0.0.1 "$SERVER" config set replica-priority "$IN_SYNC" >/dev/null || continue
       if [[ $(field aof_rewrite_in_progress "$info")$(field aof_rewrite_scheduled "$info") == 00 ]]; then
-        touch "$JOINED" && sync "$HOME_FOLDER" && rm "$COPIES/copying" && return
+        note_joined && rm "$COPIES/copying" && return
       elif [[ $(field role "$info") == master && -e $JOINED ]]; then
         # The disk still has the data from before the copy, with which it must not start as the primary.
         rm "$JOINED" && sync "$HOME_FOLDER"

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
-from node_command import Answer, Trouble, main
+from node_command import Answer, Trouble, assert_may_bootstrap, main
 from zookeeper_ensemble import MAY_VOTE, MOVED, MY_ID, RUNNING, WAITING, Members
 
 # The server reads the version of a membership from the end of its file name. This one yields to any other.
@@ -40,7 +40,8 @@ def first_members() -> tuple[Path, Members]:
         # Without the version it would take over the others' list, and try to listen at its former address.
         path = Path(f"{UNVERSIONED}.{known.version}") if has_moved(known.voters) else UNVERSIONED
         return path, known.voters
-    if not roll.running and not roll.silent:
+    if not roll.running and not roll.silent and not MAY_VOTE.exists():
+        assert_may_bootstrap()
         MAY_VOTE.touch()
     if MAY_VOTE.exists() and (roll.running or (not roll.silent and roll.founders == roll.empty)):
         return UNVERSIONED, declared.members

@@ -62,6 +62,14 @@ export class Hosts {
     await must('docker', 'run', ...options, image, '/disk', '-mindepth', '2', '-delete');
   }
 
+  /** Lists the different ids that the services have in their data. @throws Error if one has none */
+  public async clusterIds(): Promise<readonly string[]> {
+    const read = ['sh', '-c', 'head -n 1 /var/lib/*/cluster-id'];
+    const servers = this.services.filter(({ service }) => service !== 'sentinel');
+    const ids = await Promise.all(servers.map(({ container }) => must('docker', 'exec', container, ...read)));
+    return [...new Set(ids.map((id) => id.trim()))];
+  }
+
   /** Runs each command that `status` advises now. Returns the reasons of the services that do not serve. */
   public async followAdvice(): Promise<readonly string[]> {
     const troubled = (await this.status()).filter(({ problem }) => problem !== undefined);

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { run } from '../../../scripts/command';
+import { eventually, run } from '../../../scripts/command';
 import { stretched } from '../../../scripts/patience';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
 import type { Product } from '../contract/rows';
@@ -73,6 +73,36 @@ export function testRecovery(product: Product, subnet: string): void {
     const followed = hosts.followed.splice(0).join('\n');
     console.log(`${product}: ${acknowledged} acknowledged, ${lost.length} lost\n${followed}`);
     expect(lost, followed).toEqual([]);
+    await eventually(
+      'the emptied host has the id again',
+      30,
+      async () => (await hosts.clusterIds()).length === 1 || undefined,
+    );
+  });
+
+  it('does not start empty after the loss of all disks, until it is told to', async () => {
+    const command = `BROKERS_START_EMPTY=${prefix}-it npx cdktf deploy local`;
+    const [before] = await hosts.clusterIds();
+    await hosts.kill(...hosts.names);
+    for (const name of hosts.names) await hosts.emptyDisk(name);
+    await hosts.start(hosts.names);
+    await eventually('status names the command', RECOVERY_SECONDS, async () => {
+      const { code, output } = await deployment.brokers('status');
+      expect([code, output]).toEqual([1, expect.stringContaining(command)]);
+      return true;
+    });
+    expect(await deployment.refusalOf({})).toMatch(
+      new RegExp(`all data of this cluster is gone.*${command}`),
+    );
+
+    deployment.environment = { BROKERS_START_EMPTY: `${prefix}-it` };
+    expect(await deployment.toldOf({})).toContain('starts empty, with a new id');
+    deployment.environment = {};
+    expect(await deployment.brokers('status')).toMatchObject({ code: 0 });
+    expect((await deployment.plan()).output).toContain('No changes.');
+    const after = await hosts.clusterIds();
+    expect(after).toEqual([expect.stringMatching(/^[0-9a-f]{32} bootstrapped$/)]);
+    expect(after).not.toContain(before);
   });
 }
 

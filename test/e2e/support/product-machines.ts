@@ -33,7 +33,7 @@ export class ProductMachines {
   private constructor(
     private readonly architecture: string,
     private readonly network: MachineNetwork,
-    private readonly cloud: MachineCloud,
+    public readonly cloud: MachineCloud,
     public readonly environments: Environments,
   ) {}
 

@@ -1,4 +1,5 @@
 import { whileAtWork } from '../../../rollout/agent/at-work';
+import { deployCluster } from '../../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../../rollout/agent/engine';
 import { ContainerHost, groupControlOf } from '../../../rollout/agent/group-control';
 import { FoundHosts } from '../../../rollout/operator/reached-group';
@@ -31,7 +32,10 @@ export async function rollOutGroup(pool: Pool, group: PooledGroup, state: string
   await pool.platform.provideImages?.(group, reached);
   const hosts = hostsOf(group, survey);
   const control = { ...groupControlOf(group, hosts), resumed: marks.includes(UNFINISHED) };
-  await pool.leased(reached, 'roll-out', () => whileAtWork(hosts, () => rollOut(control, pool.io)));
+  const { io } = pool;
+  await pool.leased(reached, 'roll-out', () =>
+    whileAtWork(hosts, () => deployCluster(group, { group: control, io }, (usable) => rollOut(usable, io))),
+  );
   await sideBySide(reached, async (each) => {
     // A power cut must not take back units and files.
     const flush = `sync --file-system ${homeOf(pool.settings.name)} /opt/brokers`;

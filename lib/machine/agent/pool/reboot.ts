@@ -3,11 +3,12 @@ import { whileAtWork } from '../../../rollout/agent/at-work';
 import { AgentError } from '../../../rollout/agent/engine';
 import { groupControlOf } from '../../../rollout/agent/group-control';
 import { withoutMachine } from '../../../rollout/rules/machine-stop';
-import { labelled } from '../../../rollout/rules/targets';
+import { labelled, sideBySide } from '../../../rollout/rules/targets';
 import { must, scriptCommand, update, UPDATE_SECONDS, withWords } from '../commands';
+import { assertMountsReturn } from '../mounts';
 import { noteDue, STEPS } from './due';
 import { assertNoneAway, Pool, Reached } from './pool';
-import { PooledGroup, PoolRequest, servicesAt } from './request';
+import { lastingFolders, PooledGroup, PoolRequest, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
 /** A server with much memory takes minutes to test it. */
@@ -25,6 +26,7 @@ export async function rebootMachines(pool: Pool, address: string | undefined): P
     throw new AgentError(`${foreign.login} does not run ${pool.settings.name}: deploy first`);
   // The command ends with the machine that it runs on.
   chosen.sort((one, other) => Number(isThisComputer(one)) - Number(isThisComputer(other)));
+  await assertAllReturn(chosen);
   for (const each of chosen) await reboot(pool, each, reached);
 }
 
@@ -39,6 +41,7 @@ export async function updateMachines(pool: Pool, { updates }: PoolRequest): Prom
     throw new AgentError(
       `${own.login} would reboot while it deploys: deploy systemUpdates from another computer`,
     );
+  await assertAllReturn(due);
   for (const each of due) {
     pool.io.print(`${each.login}: downloads its updates`);
     await labelled(each.login, () => update(each.machine, updates.script, 'download'));
@@ -89,6 +92,17 @@ export function residentsOf(
       .filter((host) => host.address === target.address)
       .map(({ name: host }) => ({ host, group: controlOf(group, all) })),
   );
+}
+
+/** Asks all machines before the first one reboots. Counts the folders of other deployments too. */
+async function assertAllReturn(machines: readonly Reached[]): Promise<void> {
+  await sideBySide(machines, ({ machine, address, own, others }) => {
+    const records = [own, ...others].flatMap((tenant) => tenant?.record ?? []);
+    return assertMountsReturn(
+      machine,
+      records.flatMap((record) => lastingFolders(record, record.groups, address)),
+    );
+  });
 }
 
 function isThisComputer({ boot }: Reached): boolean {

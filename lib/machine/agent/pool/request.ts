@@ -4,6 +4,7 @@ import { serviceFolder } from '../../../core/node/machine-folders';
 import { Copy } from '../../../rollout/agent/copies';
 import { DeclaredGroup, DeclaredHost } from '../../../rollout/agent/request';
 import { MachineAgentService } from '../machine';
+import { backupFoldersOf } from '../mounts';
 
 /** A machine of a pool. */
 export interface PoolMachine {
@@ -87,6 +88,16 @@ export function hostsAt(groups: readonly PooledGroup[], address: string): readon
 /** Lists the services of `groups` on the machine with `address`. */
 export function servicesAt(groups: readonly PooledGroup[], address: string): readonly PooledService[] {
   return hostsAt(groups, address).flatMap(({ services }) => services);
+}
+
+/** Lists the data and backup folders that the machine with `address` must have after a boot. */
+export function lastingFolders(
+  { name, dataDirectory }: PoolSettings,
+  groups: readonly PooledGroup[],
+  address: string,
+): readonly string[] {
+  const hasData = hostsAt(groups, address).some((host) => host.hasData);
+  return [...(hasData ? [`${dataDirectory}/${name}`] : []), ...backupFoldersOf(servicesAt(groups, address))];
 }
 
 /** Tells whether the machine with `address` has the same services and images in both lists of groups. */

@@ -48,6 +48,7 @@ for folder in "$name"/*/*; do
     echo "$service has ended, and its data is in $data"
   fi
   rm -rf "${homes:?}/$folder" "$folder"
+  [ -n "$(find "$name/$host" -mindepth 1 -type d -print -quit)" ] || rm -f "$name/$host/check-data"
   # Each of these may still have other services.
   rmdir "$homes/$name/$host" "$name/$host" "$data_directory/$name/$host" 2>/dev/null || :
 done

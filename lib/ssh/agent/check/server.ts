@@ -1,6 +1,8 @@
 import { CarriedImage } from '../../../images/wanted-image';
 import { DELIVERY_SECONDS, must, withWords } from '../../../machine/agent/commands';
+import { MountProblem, mountProblems } from '../../../machine/agent/mounts';
 import { linesBy, Reached } from '../../../machine/agent/pool/pool';
+import { lastingFolders } from '../../../machine/agent/pool/request';
 import { missingImages } from '../images';
 import { SshRequest } from '../request';
 import { DockerOffer, offerIn } from './docker-check';
@@ -53,6 +55,7 @@ export interface Server extends Reached {
   /** Seconds by which its clock is ahead of this computer's, at least and at most. */
   readonly ahead: { readonly least: number; readonly most: number };
   readonly missing: readonly CarriedImage[];
+  readonly mounts: readonly MountProblem[];
   /** The engine that a deploy would install, if it has none. */
   readonly offer: DockerOffer | undefined;
 }
@@ -67,13 +70,14 @@ export async function examine(request: SshRequest, reached: Reached): Promise<Se
   // Some versions of uutils ignore the width in %3N, and BusyBox may know no %N.
   const time = Number.parseFloat(await ask('date +%s.%N')) * 1000;
   const ahead = { least: (time - Date.now()) / 1000, most: (time - before) / 1000 };
-  const [facts, missing] = await Promise.all([
+  const [facts, missing, mounts] = await Promise.all([
     ask(withWords(scripts.facts, pool.dataDirectory, pool.name)).then(factsIn),
     missingImages(request, reached),
+    mountProblems(machine, lastingFolders(pool, request.groups, reached.address)),
   ]);
   const offered =
     facts.docker.length > 0 ? '' : (await machine.exec(withWords(scripts.docker, 'find'))).stdout;
-  return { ...reached, facts, ahead, missing, offer: offerIn(offered) };
+  return { ...reached, facts, ahead, missing, mounts, offer: offerIn(offered) };
 }
 
 export function factsIn(text: string): Facts {

@@ -1,0 +1,70 @@
+/** Tells a roll-out what the Terraform state and the user's environment say about its cluster. */
+import { randomBytes } from 'node:crypto';
+import { shortDigest } from '../../core/model/digest';
+import { IGroupControl } from '../rules/control';
+import { ClusterDeploy, START_EMPTY_VARIABLE, withClusterId } from '../rules/identity-check';
+import { Run } from '../rules/targets';
+import { addNote, hasNote, removeNote } from './notes';
+import { DeclaredGroup, variable } from './request';
+
+/** Has the id of the resource that records the cluster, the time of its plan, and the time of this plan. */
+export const CLUSTER_VARIABLE = 'BROKERS_CLUSTER';
+
+/** The action of every agent that calls `noteFirstDeploy`. */
+export const FIRST_DEPLOY = 'first-deploy';
+
+type NamedGroup = Pick<DeclaredGroup, 'name' | 'stack'>;
+
+/** Names the note by which `status` makes the next plan start the roll-out of a group. */
+export function missingDataNote({ stack, name }: NamedGroup): string {
+  return `due/data-${shortDigest(stack)}-${name}`;
+}
+
+/** Whether `BROKERS_START_EMPTY` names the cluster. */
+export function startsEmpty(name: string): boolean {
+  return (process.env[START_EMPTY_VARIABLE] ?? '').split(/[\s,]+/).includes(name);
+}
+
+/** Lists the commands that start a cluster without its data, and restore its backup. */
+export function recoveryOf({
+  name,
+  stack,
+  backup,
+}: NamedGroup & Pick<DeclaredGroup, 'backup'>): readonly string[] {
+  return [
+    `${START_EMPTY_VARIABLE}=${name} npx cdktf deploy ${stack}`,
+    ...(backup === undefined ? [] : [`npx cdktf-brokers restore ${stack} ${name}`]),
+  ];
+}
+
+/**
+ * Notes on this computer that a cluster is new, until its roll-out succeeds.
+ * The state has the cluster even if its first deploy fails before any disk has an id.
+ */
+export function noteFirstDeploy(): void {
+  addNote(firstDeployNote(variable(process.env, CLUSTER_VARIABLE)));
+}
+
+/** Works as `withClusterId`, with what the variables of this process say. */
+export async function deployCluster(
+  group: DeclaredGroup,
+  run: Run,
+  work: (group: IGroupControl) => Promise<void>,
+  ofPlatform: Pick<ClusterDeploy, 'stopUnrecorded'> = {},
+): Promise<void> {
+  const [resource = '', created = '', planned = ''] = (process.env[CLUSTER_VARIABLE] ?? '').split(' ');
+  const deploy = {
+    isNewInState: created === planned || hasNote(firstDeployNote(resource)),
+    startsEmpty: startsEmpty(group.name),
+    sinceSeconds: Date.parse(created) / 1000 || 0,
+    recovery: recoveryOf(group),
+    newId: () => randomBytes(16).toString('hex'),
+  };
+  await withClusterId(run, { ...deploy, ...ofPlatform }, work);
+  removeNote(firstDeployNote(resource));
+  removeNote(missingDataNote(group));
+}
+
+function firstDeployNote(resource: string): string {
+  return `due/first-deploy-${resource}`;
+}

@@ -1,0 +1,37 @@
+import { Lazy, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { GroupSpec } from '../../core/model/host';
+import { TerraformData } from '../../core/terraform/terraform-data';
+import { CLUSTER_VARIABLE, FIRST_DEPLOY, missingDataNote, startsEmpty } from '../agent/cluster-deploy';
+import { AgentProgram } from './agent-program';
+import { triggerWhileNoted } from './note-trigger';
+
+/**
+ * Records in the state that a cluster has been deployed, and when. A later roll-out that finds no data on any
+ * host then knows that the data is lost, even if all hosts are new. Creates nothing for a group without data.
+ */
+export class ClusterRecord {
+  /** Variables for the roll-out's agent. */
+  public readonly variables: Readonly<Record<string, string>> = {};
+  /** Triggers that start the roll-out when the cluster is to start empty, or `status` found data missing. */
+  public readonly triggers: Readonly<Record<string, string>> = {};
+  private readonly resource: TerraformData | undefined;
+
+  public constructor(scope: Construct, { name, hosts }: GroupSpec, agent: AgentProgram) {
+    if (hosts.every(({ services }) => services.every(({ stores }) => stores === undefined))) return;
+    this.resource = new TerraformData(scope, 'first-deploy', {
+      input: '${plantimestamp()}',
+      lifecycle: { ignoreChanges: ['input'] },
+      provisioners: [agent.onCreate(FIRST_DEPLOY, { [CLUSTER_VARIABLE]: '${self.id}' })],
+    });
+    const { address } = this.resource;
+    this.variables = { [CLUSTER_VARIABLE]: `\${${address}.id} \${${address}.output} \${plantimestamp()}` };
+    const note = missingDataNote({ stack: TerraformStack.of(scope).node.id, name });
+    this.triggers = { data: triggerWhileNoted([note], startsEmpty(name)) };
+  }
+
+  /** Copies the dependencies of `rollOut`, so that a first deploy that fails earlier leaves no record. */
+  public comeJustBefore(rollOut: TerraformData): void {
+    this.resource?.addOverride('depends_on', Lazy.anyValue({ produce: () => rollOut.dependsOn }));
+  }
+}

@@ -1,0 +1,10 @@
+import { NOTES_FOLDER } from '../agent/notes';
+
+/**
+ * Returns a trigger that is unknown in the plan if `isForced`, or while one of the `notes` exists.
+ * It always resolves to the same text, so the next plan is empty.
+ */
+export function triggerWhileNoted(notes: readonly string[], isForced = false): string {
+  const noted = notes.map((note) => `try(fileexists(pathexpand("~/${NOTES_FOLDER}/${note}")), false)`);
+  return `\${${isForced ? 'true' : noted.join(' || ')} ? (timestamp() == "" ? "" : "done") : "done"}`;
+}
