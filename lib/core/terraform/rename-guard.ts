@@ -63,7 +63,8 @@ export class RenameGuard extends TerraformElement {
     const created = { input: '${plantimestamp()}', lifecycle: { ignore_changes: ['input'] } };
     const entries = [...this.names].map((entry) => entry.map(terraformLiteral).join(' = '));
     const declared = `local.${names}`;
-    const added = `[for key, name in ${declared} : name if terraform_data.${names}[key].input == plantimestamp()]`;
+    // In a refresh, the instances are those of the state, and not the declared ones.
+    const added = `[for key, made in terraform_data.${names} : lookup(${declared}, key, key) if made.input == plantimestamp()]`;
     const confirmed = `[${this.confirmed.map(terraformLiteral).join(', ')}]`;
     const isConfirmed = `length(setsubtract(local.${names}Added, ${confirmed})) == 0`;
     const kept = `${this.names.size} - length(local.${names}Added)`;

@@ -29,6 +29,10 @@ export class TerraformFolder {
     return JSON.parse(this.text('output', '-json', name));
   }
 
+  public import(address: string, id: string): void {
+    this.run('import', address, id);
+  }
+
   /** Lists the resources of the state. */
   public addresses(): readonly string[] {
     return this.text('state', 'list').trim().split('\n');

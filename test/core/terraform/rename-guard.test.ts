@@ -121,6 +121,19 @@ describe('a rename', () => {
     expect(await state.apply(guardsOf(caches('b', 'a'), { BROKERS_NEW: 'b,c' }))).toContain('adds a.');
   });
 
+  it('is not looked for by an import or a refresh, whose state may have none or other names', async () => {
+    const state = new GuardedState();
+    const withImported = (id: string): object => {
+      const guards = guardsOf(caches(id)) as Configuration;
+      return { ...guards, resource: { terraform_data: { ...guards.resource.terraform_data, network: {} } } };
+    };
+    state.folder.write(withImported('a'));
+    state.folder.import('terraform_data.network', 'id');
+    expect(await state.apply(withImported('a'))).toBe('');
+    expect(await state.apply(withImported('b'), '-refresh-only')).toBe('');
+    expect(await state.apply(withImported('b'))).toContain('adds b.');
+  });
+
   it('is watched for all products and the monitoring host, and not for proxies, which have no data', () => {
     const { locals } = configurationOf((stack) => {
       const platform = PLATFORMS.Docker(stack, 'docker');
