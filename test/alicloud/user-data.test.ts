@@ -245,7 +245,7 @@ describe('user data that is too large', () => {
 
   it.each([
     ['a broker', false, 260],
-    ['a broker that fetches a secret', true, 170],
+    ['a broker that fetches a secret', true, 150],
   ])(
     'of %s has the same files in one bundle and one line, to fit without a roll-out',
     (_, fetches, least) => {

@@ -44,7 +44,7 @@ wait $!
 
 cd "$home"
 # A server that has joined after the loss of its disk takes the id of its cluster again.
-[[ -s ./cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
+[[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 # Takes back the configs that stood in for this file until the start.
 [[ ! -v REPLICATION_PORT ]] || /opt/brokers/bin/kafka-settings apply 86400 &
 server=(setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"

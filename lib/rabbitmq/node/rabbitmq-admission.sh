@@ -12,8 +12,6 @@ set -euo pipefail
 . "${0%/*}/rabbitmq-peers"
 
 bin=/opt/brokers/bin waiting=/run/brokers/waiting
-# A deploy writes this reason once the cluster has served.
-no_bootstrap=/etc/brokers/no-bootstrap
 # A path to this script would bring it into the user data, which is limited. A roll-out brings it.
 command=rabbitmq-node
 # Seconds after a holder has come or gone. Advice during its boot would only worry.
@@ -51,10 +49,9 @@ tell() {
   [[ $(cat $waiting 2>/dev/null) == "$text" ]] || tee $waiting <<<"$text"
 }
 
-# Succeeds, and tells why, while this node must not bootstrap a cluster.
+# Succeeds, and tells why, while this node must not bootstrap. A deploy writes the reason once the cluster serves.
 is_known() {
-  local reason
-  [[ ! -e /run/brokers/begin ]] && reason=$(cat $no_bootstrap 2>/dev/null) && tell "because $reason" ''
+  [[ ! -e /run/brokers/begin ]] && answer=$(cat /etc/brokers/no-bootstrap 2>/dev/null) && tell "because $answer" ''
 }
 
 await_admission() {
@@ -72,7 +69,7 @@ await_admission() {
   while survey; do
     [[ $seen == "${holders[*]}" ]] || SECONDS=0 seen=${holders[*]}
     for node in "${holders[@]}"; do ! is_dismissed "$node" || { touch /run/brokers/joins && return; }; done
-    if ((${#holders[@]} + ${#silent[@]} == 0)) && is_known; then
+    if ((${#holders[@]} == 0)) && ((${#silent[@]} == 0)) && is_known; then
       :
     elif ((${#holders[@]} == 0)) && [[ ${#silent[@]} == 0 || -e /run/brokers/begin ]]; then
       # Keeps the name during the boot, so that the other founders see it too.
@@ -92,11 +89,11 @@ await_admission() {
 }
 
 rm -f $waiting /run/brokers/{begin,joins}
-if ((${#nodes[@]} <= 1)); then
+if ((${#nodes[@]} < 2)); then
   while ! has_metadata && is_known; do sleep 1; done
-  exec rm -f $waiting
+elif ! has_metadata || ! has -name names.dets ! -path '*/coordination/*'; then
+  await_admission
 fi
-if ! has_metadata || ! has -name names.dets ! -path '*/coordination/*'; then await_admission; fi
 exec 7>&-
 rm -f $waiting
 if [[ -e rejoining ]]; then

@@ -45,7 +45,7 @@ cd "$HOME"
 /opt/brokers/bin/rabbitmq-admission &
 wait $!
 # A server that has joined after the loss of its disk takes the id of its cluster again.
-[[ -s ./cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
+[[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 [[ ! -e /opt/brokers/bin/rabbitmq-boot-import ]] || /opt/brokers/bin/rabbitmq-boot-import
 
 # A RAM node needs another node for its metadata. Alone, it would start its own cluster as a disc node.

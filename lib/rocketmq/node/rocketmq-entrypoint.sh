@@ -68,7 +68,7 @@ echo $$ >/run/rocketmq/pid
 export HOME=$data
 cd "$data"
 # A server that has joined after the loss of its disk takes the id of its cluster again.
-[[ -s ./cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
+[[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 exec setpriv --reuid=rocketmq --regid=rocketmq --init-groups java \
   "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" "-XX:MaxDirectMemorySize=${DIRECT_MIB}m" -XX:+ExitOnOutOfMemoryError \
   --add-exports java.base/jdk.internal.ref=ALL-UNNAMED "${options[@]}" \

@@ -20,7 +20,7 @@ cd "$home"
 "${as_server[@]}" /opt/brokers/bin/zookeeper-prepare start &
 wait $!
 # A server that has joined after the loss of its disk takes the id of its cluster again.
-[[ -s ./cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
+[[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 
 # The server takes this property only from its command line.
 mapfile -t limit < <(sed -n 's/^jute\.maxbuffer=\([0-9]*\).*/-Djute.maxbuffer=\1/p' zoo.cfg)
