@@ -5,6 +5,7 @@ import tempfile
 import time
 from dataclasses import dataclass, replace
 
+from backup_history import Snapshot
 from backup_repository import REPAIRED, WAITING, Repository
 from backup_state import note, state
 from node_command import Trouble
@@ -55,12 +56,20 @@ def salvage(repository: Repository) -> None:
             repository.run("repair", "packs", WAITING, *packs, folder=folder)
 
 
+def is_ours(snapshot: Snapshot) -> bool:
+    """Others may keep their own snapshots in the repository."""
+    return "deployment" in snapshot.tags or "restored-from" in snapshot.tags
+
+
 def drop_unreadable(repository: Repository) -> None:
-    """Deletes the snapshots that miss data. restic replaces each by a truncated one, which goes too."""
-    ours = [each.id for each in repository.snapshots() if {"deployment", "restored-from"} & {*each.tags}]
-    if ours:
-        repository.run("repair", "snapshots", "--forget", WAITING, *ours)
-    truncated = repository.all_snapshots()
-    repository.forget([each.id for each in truncated if {REPAIRED, "deployment"} <= {*each.tags}])
+    """Deletes the snapshots that miss data. restic points them out by a truncated copy, which goes too."""
+    if ours := [each.id for each in repository.snapshots() if is_ours(each)]:
+        # With --forget, the copy would get no tag, and pass for a backup.
+        repository.run("repair", "snapshots", WAITING, *ours)
+    snapshots = [each for each in repository.all_snapshots() if is_ours(each)]
+    times = {each.time for each in snapshots if REPAIRED in each.tags}
+    whole = {each.id for each in snapshots if each.time not in times}
+    orphans = {each.id for each in snapshots if each.tags.get("record", each.id) not in whole}
+    repository.forget([each.id for each in snapshots if each.id not in whole - orphans])
     if is_damaged(repository):
         raise Trouble(f"{repository.shown} is still damaged: move it aside, and run backup repair again")
