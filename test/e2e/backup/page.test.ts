@@ -62,6 +62,8 @@ async function type(heading: string, after?: (output: string) => Promise<void>):
 
 const valkey = async (...words: readonly string[]): Promise<string> =>
   (await succeeding(project.brokers('cli', own['cache'] ?? '', '--', 'valkey-cli', ...words))).trim();
+const docker = async (...words: readonly string[]): Promise<readonly string[]> =>
+  (await must('docker', ...words, '--quiet', `--filter=name=${FIRST}`)).split('\n');
 
 /** Types a command that must end with `code`. */
 async function failing(code: number, ...words: readonly string[]): Promise<string> {
@@ -156,6 +158,14 @@ describe('the page of the bad day', () => {
     );
     await valkey('set', 'greeting', 'saved');
     await succeeding(project.brokers('backup', 'now'));
+  });
+
+  it('brings the keys back after all hosts are lost, and goes on with the new cluster', async () => {
+    await must('docker', 'rm', '--force', ...(await docker('ps', '--all')));
+    await must('docker', 'volume', 'rm', ...(await docker('volume', 'ls')));
+    expect(await type('All hosts')).toMatch(/of another cluster[^]*2 restored, 2 recorded, 0 before/);
+    await succeeding(project.brokers('backup', 'now'));
+    expect(await failing(2, 'restore', FIRST)).toMatch(/takes this backup:\n.*of this cluster[^]*Add --yes/);
   });
 
   it('shows the backups in the status', async () => {
