@@ -1,25 +1,14 @@
 /** Reads and changes the resources of type `terraform_data` in a state. */
 import { randomUUID } from 'node:crypto';
-import { KEY_GUARD, RENAME_GUARDS } from '../core/terraform/guard-names';
+import { RENAME_GUARDS } from '../core/terraform/guard-names';
+import { keysIn, StateResource } from '../core/terraform/state-file';
 import { Terraform } from './terraform';
 
 const TYPE = 'terraform_data';
-/** Matches the name of a secret with a construct id that a `Backup` gives to its own. */
-const OF_BACKUP = /^(.+)_(key|link)_[0-9A-F]{8}$/;
-
-interface Resource {
-  readonly mode: string;
-  readonly type: string;
-  readonly name: string;
-  readonly module?: string;
-  readonly instances: readonly {
-    readonly attributes: Readonly<Partial<Record<'input' | 'triggers_replace', { value: unknown } | null>>>;
-  }[];
-}
 
 interface StateFile {
   readonly serial: number;
-  readonly resources: readonly Resource[];
+  readonly resources: readonly StateResource[];
 }
 
 /** A copy of a state. Holds secrets. */
@@ -38,7 +27,7 @@ export class TerraformState {
     });
   }
 
-  private readonly resources: Map<string, Resource>;
+  private readonly resources: Map<string, StateResource>;
 
   private constructor(
     private readonly terraform: Terraform,
@@ -62,15 +51,9 @@ export class TerraformState {
     return typeof value === 'string' ? value : undefined;
   }
 
-  /** Returns the generated keys of backups, by their resource. A state of an earlier release has no guard. */
+  /** Returns the generated keys of backups, by their resource. */
   public backupKeys(): ReadonlyMap<string, string> {
-    const guarded = this.resources.get(`${TYPE}.${KEY_GUARD}`)?.instances ?? [];
-    const secrets = [...this.resources.values()].map(({ name }) => OF_BACKUP.exec(name) ?? []);
-    const linked = secrets.filter(([, , id]) => id === 'link').map(([, scope]) => scope);
-    const names = [
-      ...guarded.map(({ attributes }) => String(attributes.input?.value)),
-      ...secrets.filter(([, scope, id]) => id === 'key' && linked.includes(scope)).map(([name = '']) => name),
-    ];
+    const names = keysIn([...this.resources.values()]).map(({ resource }) => resource);
     return new Map(names.flatMap((name) => [this.secret(name) ?? []].flat().map((key) => [name, key])));
   }
 

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } fro
 import { basename, dirname, join, resolve } from 'node:path';
 import { assertCredentials } from '../alicloud/missing-credentials';
 import { ValidationError } from '../core/model/errors';
+import { isAskedFor, plannedCommand } from '../core/terraform/cdktf-command';
 import { LOCK_FILE, prepareLockFile } from '../core/terraform/provider-lock';
 import { removeFormerRequests } from '../rollout/delivery/request-file';
-import { plannedWords } from './cdktf-command';
 import { restoreCutOffStates } from './cut-off-state';
 
 const FOLDER = 'CDKTF_OUTDIR';
@@ -33,13 +33,11 @@ export function runApp(create: () => App): void {
   }
 }
 
-/** Finds the stacks that the running cdktf command is about to plan. An only stack needs no name. */
+/** Finds the stacks that the running cdktf command is about to plan. */
 function plannedStacks(app: App): readonly TerraformStack[] {
-  const words = plannedWords(process.env);
+  const command = plannedCommand(process.env);
   const stacks = app.node.children.filter((child) => TerraformStack.isStack(child));
-  return words === undefined
-    ? []
-    : stacks.filter(({ node }) => stacks.length === 1 || words.includes(node.id));
+  return stacks.filter((stack) => command !== undefined && isAskedFor(stack, command));
 }
 
 /**

@@ -2,7 +2,9 @@ import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { idsOf, instanceOf, logicalId, pathOf } from './addresses';
 import { confirmedIn, KEY_COPIED_VARIABLE } from './confirmation';
+import { rejectEarly } from './early-rejection';
 import { KEY_GUARD } from './guard-names';
+import { keysIn, StateResource } from './state-file';
 import { TerraformData } from './terraform-data';
 import { terraformLiteral } from './text';
 
@@ -30,6 +32,7 @@ export class KeyGuard extends TerraformElement {
   private constructor(scope: Construct, id: string) {
     super(scope, id, 'terraform_data');
     this.expectBackup(scope);
+    rejectEarly(this.cdktfStack, (state, isDestroy) => this.rejection(state, isDestroy));
   }
 
   /** Guards the resource that generates a key. */
@@ -70,6 +73,17 @@ export class KeyGuard extends TerraformElement {
         })),
       ],
     };
+  }
+
+  /** Says why the plan would be rejected. Also knows the keys that `inheritedMoves` cannot name. */
+  public rejection(state: readonly StateResource[], isDestroy: boolean): string | undefined {
+    const declared = new Map([...this.keys.keys()].map((each) => [each.friendlyUniqueId, pathOf(each)]));
+    const lost = keysIn(state)
+      .map(({ resource, path }) => declared.get(resource) ?? path)
+      .filter((path) => (isDestroy || ![...declared.values()].includes(path)) && !this.copied.includes(path));
+    if (lost.length === 0) return undefined;
+    const all = [...this.copied, ...lost].join(',');
+    return `This ${isDestroy ? 'destroy' : 'deploy'} would delete the generated key ${lost.join(', ')}. ${instanceKey(all)}`;
   }
 
   /**

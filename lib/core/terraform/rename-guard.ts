@@ -1,7 +1,9 @@
 import { TerraformElement, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { confirmedIn, NEW_VARIABLE } from './confirmation';
+import { rejectEarly } from './early-rejection';
 import { RENAME_GUARDS } from './guard-names';
+import { instancesIn, StateResource } from './state-file';
 import { TerraformData } from './terraform-data';
 import { terraformLiteral } from './text';
 
@@ -43,6 +45,7 @@ export class RenameGuard extends TerraformElement {
     private readonly kind: Kind,
   ) {
     super(scope, RENAME_GUARDS[kind].names, 'terraform_data');
+    rejectEarly(this.cdktfStack, (state, isDestroy) => (isDestroy ? undefined : this.rejection(state)));
   }
 
   /**
@@ -83,7 +86,10 @@ export class RenameGuard extends TerraformElement {
               postcondition: [
                 {
                   condition: `\${count.index != ${kept} || self.input == plantimestamp() || ${isConfirmed}}`,
-                  error_message: this.message(`local.${names}Added`, confirmed),
+                  error_message: this.message(
+                    `\${join(", ", local.${names}Added)}`,
+                    `\${join(",", setunion(${confirmed}, local.${names}Added))}`,
+                  ),
                 },
               ],
             },
@@ -91,6 +97,22 @@ export class RenameGuard extends TerraformElement {
         },
       },
     };
+  }
+
+  /** Says why the plan would be rejected. */
+  public rejection(state: readonly StateResource[]): string | undefined {
+    const recorded = instancesIn(state, RENAME_GUARDS[this.kind].names).map(({ index_key: key }) =>
+      String(key),
+    );
+    const added = [...this.names]
+      .filter(([identity]) => !recorded.includes(identity))
+      .map(([, name]) => name);
+    const isAllowed =
+      recorded.every((identity) => this.names.has(identity)) ||
+      added.every((name) => this.confirmed.includes(name));
+    return isAllowed
+      ? undefined
+      : this.message(added.join(', '), [...new Set([...this.confirmed, ...added])].join(','));
   }
 
   /** A renamed platform renames its clusters too, and its error is the one to show. */
@@ -103,13 +125,14 @@ export class RenameGuard extends TerraformElement {
     ];
   }
 
-  private message(added: string, confirmed: string): string {
+  /** @param confirmation is the value of the variable that allows the plan */
+  private message(added: string, confirmation: string): string {
     const { kind } = this;
     return (
-      `This plan removes a ${kind} and adds \${join(", ", ${added})}. ${CONSEQUENCES[kind]} ` +
+      `This plan removes a ${kind} and adds ${added}. ${CONSEQUENCES[kind]} ` +
       `To get another name, add the new ${kind} beside the old one, move the data and the clients, ` +
       'and remove the old one in a later deploy. ' +
-      `To replace it with an empty one on purpose, repeat with ${NEW_VARIABLE}=\${join(",", setunion(${confirmed}, ${added}))}`
+      `To replace it with an empty one on purpose, repeat with ${NEW_VARIABLE}=${confirmation}`
     );
   }
 }

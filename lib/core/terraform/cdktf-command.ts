@@ -1,24 +1,44 @@
+import { TerraformStack } from 'cdktf';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /** Commands of cdktf that plan, with their aliases. */
-const PLANNING = ['diff', 'plan', 'deploy', 'apply', 'destroy'];
+const ACTIONS = new Map<string, PlannedCommand['action']>([
+  ['diff', 'diff'],
+  ['plan', 'diff'],
+  ['deploy', 'deploy'],
+  ['apply', 'deploy'],
+  ['destroy', 'destroy'],
+]);
 /** cdktf starts the app through a shell, which may start it through npm and another shell. */
 const MOST_GENERATIONS = 5;
 
+/** A command of cdktf that plans. */
+export interface PlannedCommand {
+  readonly action: 'diff' | 'deploy' | 'destroy';
+  /** The arguments after the action. */
+  readonly words: readonly string[];
+}
+
+/** Whether `command` is about to plan `stack`. An only stack needs no name. */
+export function isAskedFor(stack: TerraformStack, { words }: PlannedCommand): boolean {
+  const stacks = stack.node.root.node.children.filter((child) => TerraformStack.isStack(child));
+  return stacks.length === 1 || words.includes(stack.node.id);
+}
+
 /**
- * Finds the words after `diff`, `deploy` or `destroy` in the cdktf command that started this app.
+ * Finds the cdktf command that started this app.
  * cdktf tells an app nothing of the stacks that it was asked for.
  * @returns undefined for another command, and where the system does not show the command
  */
-export function plannedWords(variables: NodeJS.ProcessEnv): readonly string[] | undefined {
+export function plannedCommand(variables: NodeJS.ProcessEnv): PlannedCommand | undefined {
   if (variables['CDKTF_CONTEXT_JSON'] === undefined) return undefined;
   let id = process.ppid;
   for (let generation = 0; generation < MOST_GENERATIONS && id > 1; generation += 1) {
     const { parent, words } = processOf(id);
     const program = words.slice(0, 3).findIndex((word) => /(^|\/)cdkt[fn](\.js)?$/.test(word));
-    if (program >= 0)
-      return PLANNING.includes(words[program + 1] ?? '') ? words.slice(program + 2) : undefined;
+    const action = ACTIONS.get(words[program + 1] ?? '');
+    if (program >= 0) return action && { action, words: words.slice(program + 2) };
     id = parent;
   }
   return undefined;

@@ -1,0 +1,47 @@
+/**
+ * Rejects at synth what a guard would reject in the plan. With a local state, Terraform exits right after its
+ * error, and `cdktf deploy` then drops the end of a long plan, which has that error.
+ */
+import { TerraformStack } from 'cdktf';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { ValidationError } from '../model/errors';
+import { afterSynth } from './beside-stack';
+import { isAskedFor, plannedCommand } from './cdktf-command';
+import { StateResource } from './state-file';
+import { shortenSynthErrors } from './synth-errors';
+
+/** Returns why a deploy or a destroy must not be applied to a state with these resources. */
+export type Rejection = (state: readonly StateResource[], isDestroy: boolean) => string | undefined;
+
+const ofStacks = new WeakMap<TerraformStack, Rejection[]>();
+
+/** Has the synth of `cdktf deploy` and `cdktf destroy` throw the first of its stack's rejections. */
+export function rejectEarly(stack: TerraformStack, rejection: Rejection): void {
+  const all = ofStacks.get(stack) ?? [];
+  all.push(rejection);
+  if (ofStacks.has(stack)) return;
+  ofStacks.set(stack, all);
+  afterSynth(stack, (folder) => {
+    const command = plannedCommand(process.env);
+    if (command === undefined || command.action === 'diff' || !isAskedFor(stack, command)) return;
+    const state = localState(folder);
+    const reason = all.map((each) => each(state, command.action === 'destroy')).find(Boolean);
+    if (reason !== undefined) throw new ValidationError(stack, reason);
+  });
+  shortenSynthErrors(stack);
+}
+
+/** Returns nothing for a state that is elsewhere or cannot be read, since the plan decides in any case. */
+function localState(folder: string): readonly StateResource[] {
+  const read = (path: string): unknown => JSON.parse(readFileSync(resolve(folder, path), 'utf8'));
+  try {
+    const { terraform } = read('cdk.tf.json') as {
+      readonly terraform: { readonly backend?: { readonly local?: { readonly path?: string } } };
+    };
+    const path = terraform.backend?.local?.path;
+    return path === undefined ? [] : ((read(path) as { resources?: StateResource[] }).resources ?? []);
+  } catch {
+    return [];
+  }
+}
