@@ -94,8 +94,26 @@ it.each<[string, Props]>([
 it.each([
   ['maxMessageSize=67108864', 'close a connection at a request of 16777216 bytes'],
   ['timerRollWindowSlot=172800', 'may be deleted before it is due'],
+  ['timerEnableRetryUntilSuccess=false', 'lets a broker drop delayed and unacknowledged messages'],
+  ['timerSkipUnknownError=TRUE', 'lets a broker drop delayed and unacknowledged messages'],
+  ['timerRocksDBEnable=true', 'lets a broker drop delayed and unacknowledged messages'],
+  ['enableScheduleAsyncDeliver=true', 'lets a broker drop retries and messages with a delay level'],
+  ['skipWhenCKRePutReachMaxTimes=true', 'lets a broker drop unacknowledged messages'],
+  ['popConsumerKVServiceEnable=true', 'lets a broker drop unacknowledged messages'],
 ])('warns of %s', (line, warning) => {
   expect(warningsOf(clusterOf({ extraLines: [line] }))).toEqual([expect.stringContaining(warning)]);
+});
+
+it.each<[Props, boolean]>([
+  [{}, true],
+  [{ settings: { timerEnableRetryUntilSuccess: true, timerSkipUnknownError: false } }, true],
+  [{ settings: { timerEnableRetryUntilSuccess: false } }, false],
+])('with %j, whether the timer retries until it has written a message is %s', (props, retries) => {
+  const cluster = clusterOf(props);
+  expect(brokerLines(cluster)?.filter((line) => line.startsWith('timerEnableRetry'))).toEqual([
+    `timerEnableRetryUntilSuccess=${retries}`,
+  ]);
+  expect(warningsOf(cluster)).toHaveLength(retries ? 0 : 1);
 });
 
 it('refuses at synth the topics that a broker would refuse after the restarts', () => {

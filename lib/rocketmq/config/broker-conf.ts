@@ -116,6 +116,8 @@ export function renderBrokerConf(within: ErrorSubject | Refusals, config: Broker
       // RocketMQ's own window is two days, whatever the retention.
       timerRollWindowSlot: Math.min(retentionHours * 1800, 2 * 24 * 3600),
       enableMixedMessageType: true,
+      // Otherwise the timer drops a delayed or unacknowledged message after three failed writes.
+      timerEnableRetryUntilSuccess: true,
     }),
     // Otherwise the broker deletes its oldest messages, even unconsumed ones, when the disk is 85 % full.
     // At 90 % it refuses new messages.

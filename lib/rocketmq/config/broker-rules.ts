@@ -39,6 +39,17 @@ export const STORE_LAYOUT = {
   timerPrecisionMs: 1000,
 } as const;
 
+const DELAYED = 'delayed and unacknowledged messages';
+/** Values with which a broker gives up a message that it cannot write, and the messages that each drops. */
+const DROPPING: readonly (readonly [name: string, value: RegExp, messages: string])[] = [
+  ['timerEnableRetryUntilSuccess', OFF, DELAYED],
+  ['timerSkipUnknownError', ON, DELAYED],
+  ['timerRocksDBEnable', ON, DELAYED],
+  ['enableScheduleAsyncDeliver', ON, 'retries and messages with a delay level'],
+  ['skipWhenCKRePutReachMaxTimes', ON, 'unacknowledged messages'],
+  ['popConsumerKVServiceEnable', ON, 'unacknowledged messages'],
+];
+
 /** Refuses each property of a broker that would break the cluster, its probes or its promises. */
 export function checkBrokerRules(
   refusals: Refusals,
@@ -60,9 +71,17 @@ export function checkBrokerRules(
   }
 }
 
-/** Tells of properties that do less than they seem to. */
+/** Tells of properties that lose messages, or do less than they seem to. */
 export function brokerWarnings(given: readonly GivenProperty[], facts: BrokerFacts): readonly string[] {
-  const warnings: string[] = [];
+  const warnings = DROPPING.flatMap(([name, value, messages]) =>
+    given
+      .filter((each) => each.name === name && value.test(each.value))
+      .map(
+        (each) =>
+          `${quoted(each)} lets a broker drop ${messages} that it cannot write when they are due, ` +
+          'such as on a full disk: leave it out',
+      ),
+  );
   const size = numberOf(given, 'maxMessageSize', 0);
   if (size > 16 * MIB) {
     warnings.push(
