@@ -20,7 +20,7 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
     { name: 'remoting', port: ROCKETMQ_PORTS.remotingProxy, reach: 'first', advertised: true },
   ],
   commands: () => ({
-    tools: { mqadmin: pythonProgram('rocketmq-drill', 'mqadmin') },
+    tools: { mqadmin: pythonProgram('rocketmq-mqadmin') },
     drill: pythonProgram('rocketmq-drill'),
   }),
   backup: () => ({
