@@ -8,7 +8,8 @@ import { command, known, UsageError } from './usage';
 const MORE = `Reads the password from a host, so the stack needs no output for it. Names a published port if there is one,
 else a pair or a load balancer, else the hosts.
 
-Formats: RabbitMQ and Valkey uri, env; Kafka java, librdkafka, env; RocketMQ and ZooKeeper env, java.`;
+Formats: RabbitMQ and Valkey uri, env; Kafka java, librdkafka, env; ZooKeeper env, java.
+RocketMQ has env and java for gRPC, spring for the proxies' remoting port, and spring-direct for the name servers.`;
 
 interface Options {
   readonly user: string;
@@ -21,7 +22,7 @@ export function connectCommand(): Command {
     .usage('[STACK] GROUP --user NAME [options]')
     .argument('<words...>')
     .requiredOption('--user <NAME>', 'a declared user, or the administrator')
-    .option('--as <FORMAT>', 'uri, env, java or librdkafka (default: the first that the product has)')
+    .option('--as <FORMAT>', 'one of the formats below (default: the first that the product has)')
     .option('--at <HOST:PORT>', 'name this endpoint instead', endpoint)
     .action(async (words: string[], options: Options) => {
       const { agent } = Project.synthesise().choose(words, 'group');

@@ -22,7 +22,8 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
   },
   rocketmq: {
     lines: [
-      "const cluster = new brokers.RocketMqCluster(stack, 'rocketmq', { platform });",
+      "// The default remotingPort, 8080, is also Spring Boot's own port.",
+      "const cluster = new brokers.RocketMqCluster(stack, 'rocketmq', { platform, remotingPort: 18080 });",
       "const user = cluster.addUser('app');",
       "const orders = cluster.addTopic('orders');",
       'orders.grantProduce(user);',

@@ -3,11 +3,11 @@ import { frontEndOf } from './front-ends';
 import { AdvertisedAddresses } from './model/advertised-addresses';
 import { GroupSpec, HostAlias } from './model/host';
 import { Login } from './model/login';
-import { ClientTexts, ClientUser, WayIn } from './model/operator';
+import { ClientTexts, ClientUser, OperatorSpec, WayIn } from './model/operator';
 import { isUnresolved } from './model/unresolved';
 
 /** Tells `connect` how the clients of a product log in. */
-export interface ClientAccess extends Pick<WayIn, 'endpoints'> {
+export interface ClientAccess extends Pick<WayIn, 'endpoints'>, Pick<OperatorSpec, 'formatEndpoints'> {
   readonly texts: ClientTexts;
   /** Stands between two endpoints. @default a comma */
   readonly separator?: string;

@@ -4,6 +4,7 @@ import { assertLimits } from './config/limits';
 import { assertOneOf } from './config/values';
 import { HostGroup, HostGroupProps } from './host-group';
 import { Listener, ListenerTarget } from './listener';
+import { assertAdvertisable } from './model/advertised-addresses';
 import { ValidationError } from './model/errors';
 import { GroupSpec, HostAlias } from './model/host';
 import { LOG_FORMATS, LogFormat } from './model/log-format';
@@ -223,11 +224,13 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
 
   protected override forPlatform(spec: GroupSpec): GroupSpec {
     const operator = (): OperatorSpec => {
-      const { texts, endpoints, separator = ',', hasUnknownFront = false, logins } = this.clientAccess();
+      const access = this.clientAccess();
+      const { texts, endpoints, separator = ',', hasUnknownFront = false, logins, formatEndpoints } = access;
       const commands = this.#product.commands?.();
       return {
         ...(commands && { ...commands, drillSender: bashProgram('drill-sender') }),
         ...{ texts, endpoints, separator, hasUnknownFront, users: usersOn(spec, logins ?? this.logins) },
+        ...defined({ formatEndpoints }),
       };
     };
     setSummaryEntry(this, () => {
@@ -250,8 +253,13 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     };
   }
 
-  /** Tells clients of the client port `name` to connect to `address`, whichever front end they have. */
+  /**
+   * Tells clients of the client port `name` to connect to `address`, whichever front end they have.
+   * @throws ValidationError for anything but an IP address or a DNS name
+   */
   protected advertiseAs(name: string, address: string): void {
+    assertAdvertisable(this, address);
+    if (this.#named.size === 0) this.node.addValidation({ validate: () => this.#warnOfOtherPorts() });
     this.#named.set(name, address);
     for (const client of this.clientPorts()) if (client.name === name) this.#advertise(client, address);
   }
@@ -297,9 +305,34 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
     const { reach, advertised = reach === 'each' } = client;
     if (!advertised) return;
     for (const [index, { name }] of this.nodes.entries()) {
-      const port = this.#portOf(client) + (reach === 'each' ? index + 1 : 0);
+      const port = this.#advertisedPort(client, index);
       this.advertisedAddresses.advertise(name, port, { address, port: this.#frontPorts.get(port) ?? port });
     }
+  }
+
+  #advertisedPort(client: ClientPort, hostIndex: number): number {
+    return this.#portOf(client) + (client.reach === 'each' ? hostIndex + 1 : 0);
+  }
+
+  /** Is no error, since the user's own load balancer may forward one port number to the other. */
+  #warnOfOtherPorts(): string[] {
+    const addresses = this.advertisedAddresses;
+    const warnings = this.clientPorts()
+      .filter(({ name }) => this.#named.has(name))
+      .flatMap((client) =>
+        this.nodes.flatMap((host, index) => {
+          const port = this.#advertisedPort(client, index);
+          const published = addresses.publishedAt({ address: host.address, port })?.port;
+          if (published === undefined) return [];
+          const told = addresses.of(host, port).port;
+          return told === published
+            ? []
+            : `clients are sent to port ${told} of the advertised address, but the published port is ` +
+                `${published}: publish port ${told} instead, or forward it to ${published} yourself`;
+        }),
+      );
+    this.addWarnings([...new Set(warnings)]);
+    return [];
   }
 
   #checkTls(tls: ServerTlsOptions): void {

@@ -192,6 +192,7 @@ const ROCKETMQ = section(
     groups: v.optional(about('Number of broker groups, over which topics are spread.', whole(1))),
     replication: v.optional(about('Replication mode.', oneOf('controllers', 'sync', 'async'))),
     retentionHours: v.optional(about('Hours for which messages are kept.', whole(1))),
+    remotingPort: v.optional(about("The proxies' port for remoting clients.", whole(1024, 65_535))),
     topics: byName('Topics by name.', {
       type: v.optional(oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED')),
       queues: count,

@@ -30,7 +30,7 @@ export const PRODUCTS: Readonly<Record<ProductName | 'rabbitmq', Product>> = {
   },
   rocketmq: {
     title: 'RocketMQ',
-    settings: ['topics', 'groups', 'replication', 'retentionHours'],
+    settings: ['topics', 'groups', 'replication', 'retentionHours', 'remotingPort'],
     frontEnds: ONE_ADDRESS,
   },
   kafka: {

@@ -45,12 +45,16 @@ function propsOf({
   groups,
   replication,
   retentionHours,
+  remotingPort,
   memoryMiB: broker,
 }: Pick<
   RocketMqSettings,
-  'groups' | 'replication' | 'retentionHours' | 'memoryMiB'
+  'groups' | 'replication' | 'retentionHours' | 'remotingPort' | 'memoryMiB'
 >): Partial<RocketMqClusterProps> {
-  return { memoryMiB: defined({ broker }), ...defined({ groups, replication, retentionHours }) };
+  return {
+    memoryMiB: defined({ broker }),
+    ...defined({ groups, replication, retentionHours, remotingPort }),
+  };
 }
 
 function openToClients(site: Site, cluster: RocketMqCluster): void {

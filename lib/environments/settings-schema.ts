@@ -277,6 +277,9 @@ export const SETTINGS = section(
     retentionHours: v.optional(
       about('Hours for which RocketMQ keeps messages; 48 for a new cluster when absent.', whole(1)),
     ),
+    remotingPort: v.optional(
+      about("The port of RocketMQ's proxies for remoting clients; 8080 when absent.", whole(1024, 65_535)),
+    ),
     metadataVersion: v.optional(
       about(
         'Series whose features Kafka uses. Raise it after an upgrade of `version`; there is no way back.',

@@ -113,6 +113,12 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   readonly administratorPassword?: ISecret;
   /** Password that the servers use with each other. @default a generated one */
   readonly innerPassword?: ISecret;
+  /**
+   * Port of the proxies for the remoting protocol, from 1024. A published port needs the same number, since
+   * a proxy tells clients its own. A change restarts the proxies, and clients need the new port.
+   * @default 8080
+   */
+  readonly remotingPort?: number;
   /** Certificate of the proxies. @default self-signed certificates, which clients cannot verify */
   readonly tls?: RocketMqTls<Certificate>;
   /** Memory of each kind of server. */

@@ -13,6 +13,7 @@ import { Login } from '../core/model/login';
 import { ProductMetrics } from '../core/model/metrics';
 import { has } from '../core/model/option-kinds';
 import { assertOptions, defined, nameOf, withDefaults } from '../core/model/options';
+import { ClientPort } from '../core/model/product';
 import { Refusals } from '../core/model/refusals';
 import { renamedOption } from '../core/model/renamed-option';
 import { assertSecret, ISecret } from '../core/model/secret';
@@ -40,7 +41,7 @@ import { rocketMqAlerts } from './metrics/alerts';
 import { rocketMqPanels } from './metrics/panels';
 import { endpointsOf } from './metrics/sources';
 import { placeGroups } from './placement';
-import { directPorts, ROCKETMQ_PORTS } from './ports';
+import { assertRemotingPort, directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ } from './product';
 import { withoutKeyAsText } from './proxy-certificate';
 import { directMiB, JOINED } from './services';
@@ -76,7 +77,7 @@ export class RocketMqCluster
    * `balance: 'first'`. Consumers at different proxies get messages twice until the proxies know all
    * consumers. Producers of transactions must not use this port; see `allowDirectClientsFrom`.
    */
-  public readonly remotingPort: number = ROCKETMQ_PORTS.remotingProxy;
+  public readonly remotingPort: number;
   private readonly hosts: ClusterHosts;
   private readonly declared: RocketMqDeclarations;
   private readonly groupCount: number;
@@ -104,8 +105,10 @@ export class RocketMqCluster
       );
     }
     this.groupCount = groups;
+    this.remotingPort = props.remotingPort ?? ROCKETMQ_PORTS.remotingProxy;
     this.#replicas = { copies, hasControllers: replication === 'controllers' };
     const placement = placeGroups(this, { hosts: count, groups, copies });
+    assertRemotingPort(this, this.remotingPort, groups);
     if (replication === 'sync' && copies === 1) {
       throw new ValidationError(this, "replication 'sync' needs copies 2 or more, got 1: use 'async'");
     }
@@ -123,6 +126,7 @@ export class RocketMqCluster
         slaveActingMaster: props.slaveActingMaster ?? true,
         controllers: replication === 'controllers' ? CONTROLLERS : 0,
         settings: combined,
+        remotingPort: this.remotingPort,
         metrics: props.metrics ?? false,
         memoryMiB,
         innerPassword,
@@ -229,7 +233,7 @@ export class RocketMqCluster
    * Tells remoting clients at first contact to keep using `address`, e.g. the address of a `HaproxyPair`.
    * The address must forward `remotingPort` under the same port number.
    * Without this call, clients go on to the proxies directly, if they can reach them.
-   * @param address an address, or a name that clients know
+   * @param address an IP address or a DNS name that clients know, without a port
    * @throws ValidationError for anything else
    */
   public sendRemotingClientsTo(address: string): void {
@@ -238,7 +242,7 @@ export class RocketMqCluster
 
   /**
    * Lets `clients` reach name servers and brokers directly, through `nameServers`.
-   * Remoting producers need this for transactions, since the proxies drop their commits.
+   * Remoting clients need this for transactions and for queries by key, and before 4.9.5 for everything.
    * Name servers ask for no password, so allow only clients that you trust.
    */
   public allowDirectClientsFrom(clients: IConnectable | Peer): void {
@@ -325,7 +329,13 @@ export class RocketMqCluster
     };
   }
 
-  /** Leads clients to the gRPC port. */
+  protected override clientPorts(): readonly ClientPort[] {
+    return super
+      .clientPorts()
+      .map((each) => (each.name === 'remoting' ? { ...each, port: this.remotingPort } : each));
+  }
+
+  /** Leads clients to the gRPC port, and Spring's starter to the remoting port or the name servers. */
   protected override clientAccess(): ClientAccess {
     const env = {
       ROCKETMQ_ENDPOINTS: '{endpoints}',
@@ -333,7 +343,23 @@ export class RocketMqCluster
       ROCKETMQ_ACCESS_SECRET: '{password}',
     };
     const java = { endpoints: '{endpoints}', accessKey: '{user}', accessSecret: '{password}' };
-    return { ...this.wayInTo(this.grpcPort), separator: ';', texts: { env, java } };
+    const spring = {
+      'rocketmq.name-server': '{endpoints}',
+      'rocketmq.producer.group': '{user}',
+      'rocketmq.producer.access-key': '{user}',
+      'rocketmq.producer.secret-key': '{password}',
+      'rocketmq.consumer.access-key': '{user}',
+      'rocketmq.consumer.secret-key': '{password}',
+    };
+    return {
+      ...this.wayInTo(this.grpcPort),
+      separator: ';',
+      texts: { env, java, spring, 'spring-direct': spring },
+      formatEndpoints: {
+        spring: this.wayInTo(this.remotingPort),
+        'spring-direct': { endpoints: this.nameServers, hasUnknownFront: false },
+      },
+    };
   }
 
   private assertHosts(count: number, groups: number, replication: RocketMqReplication): void {

@@ -44,6 +44,7 @@ export interface ClusterHostsProps {
   /** Number of controllers. They run on the first hosts. */
   readonly controllers: number;
   readonly settings: ServerSettings;
+  readonly remotingPort: number;
   /** Whether brokers and proxies offer metrics to Prometheus. */
   readonly metrics: boolean;
   /** Whether controllers offer them too, and servers report. @default false */
@@ -119,12 +120,13 @@ export class ClusterHosts {
    * @throws ValidationError when clients reach the proxy by another port
    */
   public remotingAddress(host: RocketMqHost): string {
-    const own = ROCKETMQ_PORTS.remotingProxy;
+    const own = this.props.remotingPort;
     const { address, port } = this.props.advertised.of(host, own);
     if (port === own) return address;
     throw new ValidationError(
       this.subject,
-      `a proxy tells remoting clients its own port, got ${port} as advertised port of ${host.name}: use ${own}`,
+      `a proxy tells remoting clients its own port, got ${port} as advertised port of ${host.name}: ` +
+        `use ${own}, or set remotingPort to ${port}`,
     );
   }
 
@@ -286,7 +288,7 @@ export class ClusterHosts {
       address: host.address,
       nameServers: this.nameServers(),
       grpcPort: ROCKETMQ_PORTS.grpcProxy,
-      remotingPort: ROCKETMQ_PORTS.remotingProxy,
+      remotingPort: this.props.remotingPort,
       remotingAddress,
       ...settings,
       given: settings.proxyProperties,
@@ -295,15 +297,15 @@ export class ClusterHosts {
   }
 
   private proxy(host: RocketMqHost, cluster: FileSpec): ServiceSpec {
-    const { grpcProxy, remotingProxy, proxyMetrics } = ROCKETMQ_PORTS;
-    const { tls, metrics } = this.props;
+    const { grpcProxy, proxyMetrics } = ROCKETMQ_PORTS;
+    const { tls, metrics, remotingPort } = this.props;
     const metricsPort = metrics ? proxyMetrics : undefined;
     const text = this.proxyJson(this.subject, host, this.remotingAddress(host));
     const service = this.service(host, 'proxy', {
       port: grpcProxy,
       ports: [
         tcpPort('grpc', grpcProxy, 'clients'),
-        tcpPort('remoting', remotingProxy, 'clients'),
+        tcpPort('remoting', remotingPort, 'clients'),
         ...metricsPorts(metricsPort),
       ],
       memoryMiB: this.props.memoryMiB.proxy,

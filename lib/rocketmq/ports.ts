@@ -1,3 +1,5 @@
+import { assertInteger } from '../core/config/values';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { tcpPort } from '../core/model/ports';
 import { PortSpec } from '../core/model/service';
 
@@ -5,6 +7,7 @@ import { PortSpec } from '../core/model/service';
 export const ROCKETMQ_PORTS = {
   nameServer: 9876,
   controller: 9878,
+  /** The default of `remotingPort`. */
   remotingProxy: 8080,
   grpcProxy: 8081,
   proxyMetrics: 5557,
@@ -43,4 +46,19 @@ export function brokerPorts(port: number): readonly PortSpec[] {
     tcpPort('fast-remoting', port - FAST_BELOW, 'group'),
     tcpPort('replication', port + 1, 'group'),
   ];
+}
+
+/** @throws ValidationError for a privileged port, and for one that another server of a host may use */
+export function assertRemotingPort(subject: ErrorSubject, port: number, groups: number): void {
+  assertInteger(subject, 'remotingPort', port, 1024, 65_535);
+  const { remotingProxy, ...fixed } = ROCKETMQ_PORTS;
+  const ofBrokers = Array.from({ length: groups }, (_, group) => brokerPort(group)).flatMap((own) => [
+    ...brokerPorts(own).map(({ from }) => from),
+    brokerMetricsPort(own),
+  ]);
+  if (![...Object.values(fixed), ...ofBrokers].includes(port)) return;
+  throw new ValidationError(
+    subject,
+    `remotingPort must differ from the cluster's other ports, got ${port}: use another, such as ${remotingProxy + 10_000}`,
+  );
 }

@@ -5,7 +5,6 @@ import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
 import { clientPair, withPairs } from '../core/tls/served-pair';
 import { RocketMqClusterProps, RocketMqTls } from './cluster-props';
-import { ROCKETMQ_PORTS } from './ports';
 
 /** Takes a private key out of the text of the certificate, where released programs may have one. */
 export function withoutKeyAsText(
@@ -35,7 +34,7 @@ export function withCertificate(
       secretName: (part) => `proxy-tls-${part}`,
       onChange: 'reload',
       traits: ['java'],
-      ports: [ROCKETMQ_PORTS.grpcProxy, ROCKETMQ_PORTS.remotingProxy],
+      ports: proxy.ports.filter(({ audience }) => audience === 'clients').map(({ from }) => from),
     },
   ]);
 }

@@ -12,7 +12,11 @@ export function clusterOf(
   props: Partial<RocketMqClusterProps<string | ISecret>> = {},
   scope = stack(),
 ): RocketMqCluster {
-  const images = Images.onEngine({ rocketmq: 'rocketmq:test', exporter: 'exporter:test' });
+  const images = Images.onEngine({
+    rocketmq: 'rocketmq:test',
+    exporter: 'exporter:test',
+    proxy: 'proxy:test',
+  });
   const platform = new DockerPlatform(scope, 'docker', { subnet: '172.29.0.0/24', images });
   return new RocketMqCluster(scope, 'mq', { platform, ...props });
 }

@@ -17,7 +17,7 @@ it('a new version of a fetched pair gets new names, so that machines fetch it', 
       certificate: Secret.fromKms('certificate', { versionId }),
       key: Secret.fromKms('key', { versionId }),
     };
-    const proxy = { files: [], scripts: [], secrets: [], volumes: [] } as unknown as ServiceSpec;
+    const proxy = { ports: [], files: [], scripts: [], secrets: [], volumes: [] } as unknown as ServiceSpec;
     return withCertificate(proxy, '10.0.0.1', tls).secrets.map(({ name }) => name);
   };
   expect(new Set(['1', '2'].flatMap(namesOf)).size).toBe(4);

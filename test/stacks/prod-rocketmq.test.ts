@@ -51,6 +51,12 @@ it('lets clients of the remoting protocol come back to a pair alone, as nobody e
   expect(new Set(told('slb')).size).toBe(3);
 });
 
+it.each(['nlb', 'haproxy-keepalived'])('moves every use of the remoting port behind %s', (frontEnd) => {
+  const stack = prod({ frontEnd, remotingPort: 21_180 });
+  expect(stack.output['remoting_endpoint']?.value).toMatch(/:21180$/);
+  expect(JSON.stringify(stack)).not.toMatch(/\b8080\b/);
+});
+
 it('has clients of the remoting protocol at one proxy behind a pair, since each shares out queues by itself', () => {
   const text = JSON.stringify(prod({ frontEnd: 'haproxy-keepalived' }));
   const balances = [...text.matchAll(/ (grpc|remoting)\\[^#]*? balance (\w+)/g)].map(

@@ -1,7 +1,10 @@
+import { isIP } from 'node:net';
 import { ErrorSubject, ValidationError } from './errors';
 import { HostAlias } from './host';
+import { isDnsName } from './names';
 import { nearest } from './nearest';
 import { kindOf } from './option-kinds';
+import { describeValue, hasExpression } from './unresolved';
 
 /** An address or a name, with a port. */
 export interface Endpoint {
@@ -16,6 +19,24 @@ export interface PublishedEndpoint {
   readonly port: number;
 }
 
+/** @throws ValidationError unless a client can connect to `address`, once it is given a port */
+export function assertAdvertisable(subject: ErrorSubject, address: unknown): void {
+  if (typeof address === 'string' && isAdvertisable(address)) return;
+  const got = typeof address === 'string' && address !== '' ? describeValue(address) : kindOf(address);
+  throw new ValidationError(
+    subject,
+    `address must be an address or a name that clients can connect to, got ${got}: ` +
+      'give one IP address or DNS name, and leave out scheme and port',
+  );
+}
+
+function isAdvertisable(address: string): boolean {
+  if (hasExpression(address)) return !/^\w+:\/\/|:\d+$/.test(address);
+  const ip = address.replace(/^\[(.*:.*)\]$/, '$1');
+  // 0.0.0.0 and :: are for listening only.
+  return isIP(ip) === 0 ? isDnsName(address.replace(/\.$/, '')) : /[^0.:]/.test(ip);
+}
+
 /**
  * Says where clients reach each port of each host on a platform. Software that tells its clients where to
  * connect reads the answer here. Whatever forwards a port to a host records itself here.
@@ -28,13 +49,12 @@ export class AdvertisedAddresses {
 
   /**
    * Records that clients reach `port` of the host named `host` at `endpoint`. The last record counts.
-   * @throws ValidationError for an empty address, or a port outside 1 to 65535
+   * @throws ValidationError for anything but an IP address or a DNS name, or a port outside 1 to 65535
    * @throws ValidationError at synth for a host that the platform does not have
    */
   public advertise(host: string, port: number, endpoint: Endpoint): void {
     const { address } = endpoint;
-    if (typeof address !== 'string' || address === '')
-      throw new ValidationError(host, `address must be an address or a name, got ${kindOf(address)}`);
+    assertAdvertisable(host, address);
     for (const each of [port, endpoint.port]) {
       if (!Number.isInteger(each) || each < 1 || each > 65_535)
         throw new ValidationError(host, `port must be a whole number from 1 to 65535, got ${each}`);

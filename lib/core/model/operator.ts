@@ -1,7 +1,7 @@
 import { Command } from './service';
 
 /** Names a way in which `connect` prints a login. */
-export type ClientFormat = 'uri' | 'env' | 'java' | 'librdkafka';
+export type ClientFormat = 'uri' | 'env' | 'java' | 'librdkafka' | 'spring' | 'spring-direct';
 
 /**
  * Texts for a client, by format. The first format is the default. `connect` fills in `{user}`, `{password}`
@@ -58,4 +58,8 @@ export interface OperatorSpec extends Partial<ProductCommands> {
   readonly separator: string;
   /** Whether a front end exists whose address only Terraform knows. */
   readonly hasUnknownFront: boolean;
+  /** The formats whose clients connect to another port. @default none */
+  readonly formatEndpoints?: Readonly<
+    Partial<Record<ClientFormat, Pick<OperatorSpec, 'endpoints' | 'hasUnknownFront'>>>
+  >;
 }

@@ -37,6 +37,7 @@ const WAYS: Ways = {
   ...METRICS_WAYS,
   enableTopicMessageTypeCheck: "use topics: 'declared'",
   remotingAccessAddr: 'use sendRemotingClientsTo',
+  remotingListenPort: 'use remotingPort',
   tlsKeyPath: 'use tls',
   tlsCertPath: 'use tls',
 };

@@ -19,7 +19,11 @@ export interface RocketMqConsumerGroupAlarm {
  * The defaults hold for a new group; an existing one keeps what is left out.
  */
 export interface RocketMqConsumerGroupOptions extends RemovalOptions {
-  /** How often a message is redelivered before it becomes a dead letter, 0 to 10,000. @default 16 */
+  /**
+   * How often a message is redelivered to gRPC consumers before it becomes a dead letter, 0 to 10,000.
+   * Remoting consumers, Spring's listeners included, ignore it: set their `maxReconsumeTimes` instead.
+   * @default 16
+   */
   readonly retries?: number;
   /** Whether a message waits for the one before it; for topics of type FIFO. @default false */
   readonly ordered?: boolean;

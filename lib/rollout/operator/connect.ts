@@ -23,7 +23,8 @@ export async function printLogin(group: ReachedGroup, operation: ConnectOperatio
   const { engine, container } = await group.running(user.service);
   const { code, stdout } = await engine.confide(container, ['cat', `${SECRETS_DIRECTORY}/${user.secret}`]);
   if (code !== 0) throw new AgentError(`the hosts do not know ${user.name} yet: npx cdktf deploy ${stack}`);
-  if (operator.hasUnknownFront && operation.at === undefined)
+  const { hasUnknownFront } = operator.formatEndpoints?.[operation.format] ?? operator;
+  if (hasUnknownFront && operation.at === undefined)
     console.error("Only Terraform knows the front end's address, so these are the hosts: name it with --at");
   console.log(loginText(operator, operation, stdout));
 }
@@ -34,7 +35,7 @@ export function loginText(
   { user, format, at }: ConnectOperation,
   password: string,
 ): string {
-  const endpoints = at === undefined ? operator.endpoints : [at];
+  const endpoints = at === undefined ? (operator.formatEndpoints?.[format] ?? operator).endpoints : [at];
   const values: Readonly<Record<string, string | undefined>> = {
     ...{ user, password, vhost: operator.users.find(({ name }) => name === user)?.vhost ?? '/' },
     ...{ endpoint: endpoints[0], endpoints: endpoints.join(operator.separator) },
@@ -45,7 +46,7 @@ export function loginText(
     );
   const text = operator.texts[format] ?? '';
   if (typeof text === 'string') return filled(text);
-  const escaped = format === 'env' ? shellWord : format === 'java' ? propertyValue : String;
+  const escaped = format === 'env' ? shellWord : format === 'librdkafka' ? String : propertyValue;
   return Object.entries(text)
     .map(([name, value]) => `${name}=${escaped(filled(value))}`)
     .join('\n');
