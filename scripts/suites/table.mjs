@@ -343,7 +343,7 @@ export const TABLE = [
     files: [
       ...e2e('rocketmq/hosts', 'rocketmq/message-types', 'rocketmq/moved', 'rocketmq/one-host'),
       ...e2e('recovery/rocketmq', 'rocketmq/fixed-masters', 'rocketmq/kept-data', 'rocketmq/lost-disks'),
-      ...e2e('rocketmq/large-messages', 'removal/rocketmq'),
+      ...e2e('rocketmq/applications', 'rocketmq/large-messages', 'removal/rocketmq'),
       ...architectures('rocketmq', 'rocketmq-2m-2s'),
     ],
   },

@@ -9,6 +9,7 @@ import { ProductStackProps } from '../../../stacks/product-stack';
 import { RocketMqStack, RocketMqStackProps } from '../../../stacks/rocketmq';
 import { ValkeyStack, ValkeyStackProps } from '../../../stacks/valkey';
 import { ZooKeeperStack, ZooKeeperStackProps } from '../../../stacks/zookeeper';
+import { declareWaiting } from './rocketmq-waiting';
 import { addOutputs, Place } from './stack';
 
 interface Common extends Place {
@@ -31,6 +32,8 @@ export type KafkaSettings = SettingsOf<KafkaStackProps> & {
 export type RocketMqSettings = SettingsOf<RocketMqStackProps> & {
   /** Types of more topics, each of which is called like its type and has a consumer group of its name. @default none */
   readonly types?: readonly RocketMqTopicType[];
+  /** Whether it has the topic and the groups of `waitingClient`. @default false */
+  readonly waiting?: boolean;
   /** Folder with `tls.crt` and `tls.key` for the proxies. @default none */
   readonly certificate?: string;
 };
@@ -72,7 +75,10 @@ function kafka(app: App, { users = {}, smallVolume, ...settings }: KafkaSettings
   }
 }
 
-function rocketmq(app: App, { types = [], certificate: folder, ...settings }: RocketMqSettings): void {
+function rocketmq(
+  app: App,
+  { types = [], waiting = false, certificate: folder, ...settings }: RocketMqSettings,
+): void {
   const tls =
     folder === undefined
       ? undefined
@@ -85,6 +91,7 @@ function rocketmq(app: App, { types = [], certificate: folder, ...settings }: Ro
     stack.cluster.addTopic(type, { type });
     stack.cluster.addConsumerGroup(type, { ordered: type === 'FIFO' });
   }
+  if (waiting) declareWaiting(stack.cluster);
   // May receive, and not send.
   const password = Secret.generate(stack, 'reader-password');
   stack.cluster.addUser('reader', { password });

@@ -8,6 +8,7 @@ import {
   RocketMqTopicOptions,
 } from '../../../lib';
 import { engineImages } from '../../../scripts/engine-images';
+import { declareWaiting } from './rocketmq-waiting';
 import { addOutputs, dockerStack, Place } from './stack';
 
 /** Settings of a cluster without a front end, whose disks a test damages. */
@@ -22,12 +23,17 @@ export interface GuardedRocketMqSettings extends Place {
     | 'slaveActingMaster'
     | 'memoryMiB'
     | 'retentionHours'
+    | 'remotingPort'
     | 'brokerProperties'
   >;
   /** Topics beside `orders`. @default none */
   readonly topics?: Readonly<Record<string, RocketMqTopicOptions>>;
   /** @default none */
   readonly consumerGroups?: Readonly<Record<string, RocketMqConsumerGroupOptions>>;
+  /** A user who may use the topics and groups that begin with its name, and reply. @default none */
+  readonly user?: string;
+  /** Whether it has the topic and the groups of `waitingClient`. @default false */
+  readonly waiting?: boolean;
   /** Volumes that are small file systems in memory, with their MiB. @default none */
   readonly smallVolumes?: Readonly<Record<string, number>>;
 }
@@ -45,6 +51,12 @@ export function declare(app: App, settings: GuardedRocketMqSettings): void {
   });
   for (const [name, options] of Object.entries({ orders: {}, ...topics })) cluster.addTopic(name, options);
   for (const [name, options] of Object.entries(consumerGroups)) cluster.addConsumerGroup(name, options);
+  if (settings.waiting === true) declareWaiting(cluster);
+  if (settings.user !== undefined) {
+    const [user, own] = [cluster.addUser(settings.user), `${settings.user}-*`];
+    cluster.addAcl(user, { topics: [own], consumerGroups: [own], actions: ['Pub', 'Sub', 'Get'] });
+    cluster.addAcl(user, { topics: [`${prefix}-mq_REPLY_TOPIC`], actions: ['Pub'] });
+  }
   for (const volume of stack.node.findAll()) {
     const size = smallVolumes[volume.node.id];
     if (volume instanceof Volume && size !== undefined)

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { check, CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
+import { CHECK_TIMEOUT_MILLISECONDS } from '../checker/check';
 import { begin, end } from '../checker/fault';
 import { kill, killAll, pause, stop, Target } from '../checker/host-faults';
 import { cutOff } from '../checker/network-cut';
@@ -8,6 +8,7 @@ import type { RocketMqSettings } from '../apps/products';
 import { clientsOf, fillDisk, loseDisk } from '../rocketmq/checked';
 import { expectSameLog } from '../rocketmq/log';
 import { allServe, whichever } from '../rocketmq/servers';
+import { checkWithWaiting } from '../rocketmq/waiting';
 import { RocketMqAccess } from '../traffic/rocketmq';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
@@ -20,7 +21,7 @@ const NAME_SERVERS = HOSTS.map((host) => `${host}-name-server`);
 const SERVERS = [...NAME_SERVERS, ...HOSTS.map((host) => `${host}-proxy`), ...BROKERS];
 
 const deployment = new Deployment<RocketMqSettings>(
-  { prefix: PREFIX, subnet: '172.30.97.0/24', groups: 1, readyTimeoutSeconds: 600 },
+  { prefix: PREFIX, subnet: '172.30.97.0/24', groups: 1, waiting: true, readyTimeoutSeconds: 600 },
   'rocketmq',
 );
 let access: RocketMqAccess;
@@ -39,7 +40,7 @@ describe('one group of RocketMQ under the checker', () => {
   it(
     'loses nothing that it confirmed, and lets a copy take over, whatever fails',
     async () => {
-      const outcome = await check({
+      const outcome = await checkWithWaiting(access, {
         ...clientsOf(access),
         architecture: 'rocketmq',
         faults: [

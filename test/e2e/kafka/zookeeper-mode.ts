@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, must } from '../../../scripts/command';
+import { fetchArtifacts } from '../support/maven';
 
 const ARTIFACTS = ['org.apache.kafka:kafka_2.13:3.9.1', 'org.slf4j:slf4j-simple:1.7.36'];
 const STORAGE = 'kafka.tools.StorageTool';
@@ -15,15 +16,7 @@ export class ZooKeeperMode {
 
   /** Fetches the archives. */
   public async install(): Promise<void> {
-    const dependencies = ARTIFACTS.map((each) => {
-      const [group, artifact, version] = each.split(':');
-      return `<dependency><groupId>${group}</groupId><artifactId>${artifact}</artifactId><version>${version}</version></dependency>`;
-    });
-    const project =
-      '<modelVersion>4.0.0</modelVersion><groupId>old</groupId><artifactId>old</artifactId><version>1</version>';
-    const pom = join(this.folder, 'pom.xml');
-    writeFileSync(pom, `<project>${project}<dependencies>${dependencies.join('')}</dependencies></project>`);
-    await must('mvn', '--quiet', '--file', pom, 'dependency:copy-dependencies');
+    await fetchArtifacts(this.folder, ARTIFACTS);
   }
 
   /** Runs a class to its end, and returns what it prints. */

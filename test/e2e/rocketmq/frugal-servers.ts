@@ -9,20 +9,24 @@ export const RARE_TIMER_FLUSH = 'timerFlushIntervalMs=20000';
 /** How late the kernel may wake a sleeping thread. Controllers and brokers have threads that poll every millisecond. */
 const TIMER_SLACK_NANOSECONDS = 10_000_000;
 
-/** Holds the port of a proxy, and costs nothing. */
-const IDLE_PROXY =
-  '[ "$ROLE" != proxy ] || exec python3 -c ' +
+/** Holds the port of a proxy on any host but `except`, and costs nothing. */
+const idleProxy = (except: string): string =>
+  `[ "$ROLE" != proxy ] || [ "$HOST_NAME" = "${except}" ] || exec python3 -c ` +
   '"import socket\\ns = socket.create_server((str(), 8081))\\nwhile True: s.accept()"';
 
 /**
  * Builds the image of RocketMQ as `name`, with a Java that compiles and polls less.
  * @param idleProxies for tests that talk to the brokers alone
+ * @param except names a host whose proxy works all the same
  */
-export async function buildFrugalImage(name: string, { idleProxies = false } = {}): Promise<void> {
+export async function buildFrugalImage(
+  name: string,
+  { idleProxies = false, except = '' } = {},
+): Promise<void> {
   const java = '/usr/local/bin/java';
   const script = [
     '#!/bin/sh',
-    ...(idleProxies ? [IDLE_PROXY] : []),
+    ...(idleProxies ? [idleProxy(except)] : []),
     `echo ${TIMER_SLACK_NANOSECONDS} >/proc/self/timerslack_ns`,
     'exec /usr/bin/java "$@"',
   ];

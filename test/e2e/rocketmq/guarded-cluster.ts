@@ -38,12 +38,19 @@ export class GuardedCluster {
   /** Containers of the two brokers of the first group. */
   public readonly brokers: readonly [string, string];
 
-  public constructor(private readonly settings: Omit<GuardedRocketMqSettings, 'image'>) {
+  /** @param firstProxy whether the proxy of the first host works. The others only hold their ports */
+  public constructor(
+    private readonly settings: Omit<GuardedRocketMqSettings, 'image'>,
+    { firstProxy = false } = {},
+  ) {
     this.image = `${settings.prefix}:brief`;
     this.brokers = [this.container(1, 'broker-a'), this.container(2, 'broker-a')];
     this.deployment = new Deployment({ ...settings, image: this.image }, 'rocketmq-guarded');
     beforeAll(async () => {
-      await buildFrugalImage(this.image, { idleProxies: true });
+      await buildFrugalImage(this.image, {
+        idleProxies: true,
+        except: firstProxy ? `${settings.prefix}-mq-1` : '',
+      });
       await this.deployment.mustApply();
     });
     afterAll(async () => {
@@ -117,6 +124,18 @@ export class GuardedCluster {
       return output.trim();
     };
     return eventually(`${container} says ${words}`, 90, told, 1000);
+  }
+
+  /** Runs a command of `cdktf-brokers`, expects it to succeed, and returns its output. */
+  public async command(...words: readonly string[]): Promise<string> {
+    const { code, output } = await this.deployment.brokers(...words);
+    expect(code, output).toBe(0);
+    return output;
+  }
+
+  /** Returns what `connect` prints for a user. */
+  public connect(user: string, format: string): Promise<string> {
+    return this.command('connect', `${this.settings.prefix}-mq`, '--user', user, '--as', format);
   }
 
   /** Deploys other settings. The output has no line breaks. */

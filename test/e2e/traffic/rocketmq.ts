@@ -1,5 +1,8 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { MessageView, Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
+import { TransactionResolution } from 'rocketmq-client-nodejs/proto/apache/rocketmq/v2/definition_pb';
 import { consume, consumerOptionsOf, Login, optionsOf } from '../../../examples/rocketmq/clients';
+import { DEAD_LETTER_READERS, WAITING } from '../apps/rocketmq-waiting';
 import { NodeClient } from './node-client';
 
 /** Where a test connects, and as whom. */
@@ -15,6 +18,10 @@ const silence = (): undefined => undefined;
 export const SILENT = { info: silence, warn: silence, error: silence, debug: silence };
 /** A consumer asks one queue at a time, and waits there for seconds when that is empty. */
 const RECEIVERS = 16;
+/** Ways in which a message waits inside a broker. Messages take them in turn, by their number. */
+const KINDS = ['delayed', 'unacknowledged', 'retried', 'committed', 'left open', 'dead letter'] as const;
+/** The shortest invisible time that a proxy accepts. */
+const WAIT_MILLISECONDS = 10_000;
 
 /** The login of the user for applications. */
 export function loginOf({ grpc_endpoint, app_name, app_password }: RocketMqAccess): Login {
@@ -59,4 +66,71 @@ export function rocketMqClient(
       },
     };
   });
+}
+
+/** Tells how the message `id` of `waitingClient` waits. */
+export function kindOf(id: string): (typeof KINDS)[number] | undefined {
+  return KINDS[Number(id.split('.').at(-1)) % KINDS.length];
+}
+
+/**
+ * Sends messages that wait inside a broker, to the topic of `declareWaiting`. A message counts as delivered
+ * only after its wait: at a second delivery, or in the dead-letter topic.
+ */
+export function waitingClient(login: Login): NodeClient {
+  return new NodeClient(async (take) => {
+    const producer = new Producer({
+      ...optionsOf(login, WAITING),
+      logger: SILENT,
+      maxAttempts: 1,
+      checker: { check: () => Promise.resolve(TransactionResolution.COMMIT) },
+    });
+    const consumerOf = (topic: string, group: string): SimpleConsumer =>
+      new SimpleConsumer({ ...consumerOptionsOf(login, topic, group), logger: SILENT });
+    const [consumer, reader] = [
+      consumerOf(WAITING, WAITING),
+      consumerOf(`%DLQ%${WAITING}`, DEAD_LETTER_READERS),
+    ];
+    const clients = [producer, consumer, reader];
+    for (const client of clients) await client.startup();
+    let open = true;
+    const work = async (message: MessageView): Promise<void> => {
+      const id = message.body.toString();
+      const kind = kindOf(id);
+      const isFirst = message.deliveryAttempt === 1;
+      if (kind === 'dead letter' || (kind === 'unacknowledged' && isFirst)) return;
+      // This is how a push consumer reports a failed attempt.
+      if (kind === 'retried' && isFirst) return consumer.changeInvisibleDuration(message, WAIT_MILLISECONDS);
+      take(id);
+      return consumer.ack(message);
+    };
+    const receive = async (): Promise<void> => {
+      while (open) {
+        await consumer
+          .receive(32, WAIT_MILLISECONDS)
+          .then((messages) => Promise.all(messages.map(work)))
+          .catch(() => pause(100));
+      }
+    };
+    const readDeadLetter = ({ body }: MessageView): void => {
+      take(body.toString());
+    };
+    const receivers = [receive(), receive(), consume(reader, readDeadLetter, () => open)];
+    return {
+      send: (id) => sendWaiting(producer, id),
+      close: async () => {
+        open = false;
+        await Promise.all(receivers);
+        await Promise.all(clients.map((client) => client.shutdown()));
+      },
+    };
+  });
+}
+
+async function sendWaiting(producer: Producer, id: string): Promise<void> {
+  const kind = kindOf(id);
+  const delay = kind === 'delayed' ? { deliveryTimestamp: new Date(Date.now() + WAIT_MILLISECONDS) } : {};
+  const transaction = kind === 'committed' || kind === 'left open' ? producer.beginTransaction() : undefined;
+  await producer.send({ topic: WAITING, body: Buffer.from(id), ...delay }, transaction);
+  if (kind === 'committed') await transaction?.commit();
 }

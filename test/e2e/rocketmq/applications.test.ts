@@ -1,0 +1,76 @@
+// What applications rely on, on the smallest cluster that replicates: one 'sync' group on two hosts.
+import { setTimeout as pause } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import { must } from '../../../scripts/command';
+import { begin, end } from '../checker/fault';
+import { fillDisk } from './checked';
+import { GuardedCluster, tableOf } from './guarded-cluster';
+import { FOR_APPLICATIONS, javaApplications } from './java-applications';
+import { untilAllServe } from './servers';
+import { expectWaitingKept } from './waiting';
+
+/** Longer than a broker takes to notice the fault, plus the time that a message waits. */
+const FAULT_MILLISECONDS = 35_000;
+const ALL_TOPICS = 21;
+
+const cluster = new GuardedCluster(
+  {
+    ...FOR_APPLICATIONS,
+    prefix: 'e2e-rocket-apps',
+    subnet: '172.31.79.0/24',
+    waiting: true,
+    props: {
+      hosts: 2,
+      replication: 'sync',
+      remotingPort: 18_080,
+      brokerProperties: {
+        timerFlushIntervalMs: 3000,
+        registerNameServerPeriod: 10_000,
+        transactionCheckInterval: 5000,
+      },
+    },
+  },
+  { firstProxy: true },
+);
+const NAME = 'e2e-rocket-apps-mq';
+const [MASTER] = cluster.brokers;
+
+async function expectKept(change: string, work: () => Promise<unknown>): Promise<void> {
+  const { endpoint, password } = await cluster.deployment.outputs<{ endpoint: string; password: string }>();
+  await expectWaitingKept(change, { endpoint, user: 'administrator', password }, async () => {
+    await work();
+    await untilAllServe(cluster.brokers, 180);
+  });
+}
+
+describe('messages that wait inside a broker', () => {
+  it("outlast a restart of the slave's host", async () => {
+    await expectKept('restart of the slave', () => cluster.command('restart', `${NAME}-2`));
+  });
+
+  it('outlast a full disk of the master', async () => {
+    const full = await fillDisk('fill disk', () => Promise.resolve(MASTER)).aim(0);
+    await expectKept('full disk', async () => {
+      await begin(full);
+      await pause(FAULT_MILLISECONDS).finally(() => end(full));
+    });
+  });
+
+  it('outlast a slave that stands in for its master, while no other group takes its writes', async () => {
+    await expectKept('killed master', async () => {
+      await must('docker', 'kill', MASTER);
+      await pause(FAULT_MILLISECONDS);
+      await must('docker', 'start', MASTER);
+    });
+  });
+
+  it('are part of a drill, which leaves no topic behind', async () => {
+    expect(await cluster.command('drill', NAME, '--yes')).toMatch(/ [1-9]\d+ confirmed, 0 lost/);
+    for (const broker of cluster.brokers)
+      expect(JSON.stringify(await tableOf(broker, ALL_TOPICS))).not.toContain('drill');
+  });
+});
+
+describe('remoting clients', () => {
+  javaApplications(cluster);
+});
