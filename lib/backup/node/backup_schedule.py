@@ -3,8 +3,10 @@
 import time
 
 import backup_identity as identity
+import backup_record
 import backup_repair as repair
 from backup_catalog import Catalog
+from backup_history import Identity
 from backup_repository import Repository
 from backup_settings import RUN, settings
 from backup_state import State, alone, note, noting_failure, state
@@ -20,7 +22,18 @@ LOOK_SECONDS = 600
 ID_SECONDS = 300
 # A command has the hosts to itself for this long after it has asked for them.
 YIELD_SECONDS = 120
-YIELDED = RUN / "backup-yielded"
+YIELDED, WITHOUT_ID = RUN / "backup-yielded", RUN / "backup-without-id"
+
+
+def awaits_id(own: Identity) -> bool:
+    """Counts from when the server first served without an id. It may have just been started empty."""
+    if own.cluster:
+        WITHOUT_ID.unlink(missing_ok=True)
+        return False
+    if not WITHOUT_ID.exists():
+        backup_record.counts()
+        WITHOUT_ID.touch()
+    return abs(time.time() - WITHOUT_ID.stat().st_mtime) < min(settings().every_seconds / 2, ID_SECONDS)
 
 
 def take_if_due() -> float:
@@ -36,7 +49,7 @@ def take_if_due() -> float:
             if 0 < state().damaged < time.time() - every and repository.unlock():
                 repair.is_damaged(repository)
             return min(left, LOOK_SECONDS)
-        if (not own.cluster and -left < min(every / 2, ID_SECONDS)) or not repository.unlock():
+        if awaits_id(own) or not repository.unlock():
             return 0
         take("schedule")
         print("has taken a backup", flush=True)
