@@ -60,7 +60,8 @@ class Repository:
     def save(self, file: str, tags: Mapping[str, str], source: Sequence[str] | bytes) -> str:
         """Stores bytes, or the output of a command unless it fails. Returns the id of the snapshot."""
         joined = ",".join(f"{name}={value}" for name, value in tags.items() if value)
-        words = ("backup", "--quiet", "--json", WAITING, "--host", settings().group, "--tag", joined)
+        # --force keeps restic from reading the previous snapshot, which may be damaged.
+        words = ("backup", "--force", "--quiet", "--json", WAITING, "--host", settings().group, "--tag", joined)
         if isinstance(source, bytes):
             answer = self.run(*words, "--stdin-filename", file, "--stdin", given=source)
         else:

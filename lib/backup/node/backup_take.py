@@ -47,6 +47,8 @@ def save(repository: Repository, tags: dict[str, str]) -> str:
         # restic only knows that the command has failed.
         if FETCH_TROUBLE.exists():
             raise Trouble(*json.loads(FETCH_TROUBLE.read_text())) from None
+        if repair.is_sample_damaged(repository, 0):
+            raise Trouble(repair.damage(repository)) from None
         raise
 
 

@@ -93,13 +93,15 @@ describe('the backup sidecar', () => {
   it.each([
     ['a damaged pack', DAMAGE],
     ['a missing pack', `rm ${NEWEST_PACK}`],
+    ['truncated packs', 'find /mounted/cache/data -type f -newer /var/lib/files/data | xargs truncate -s 99'],
+    ['a damaged snapshot file', 'truncate -s 99 $(ls -t /mounted/cache/snapshots/* | sed -n 2p)'],
   ])(
     'finds %s of an older backup, prunes nothing, and deletes only that backup in a repair',
     async (_, harm) => {
       const lost = await take(600, 'restore');
+      const before = (await sidecar.backups()).map(({ id }) => id);
       await sidecar.shell(harm);
       await sidecar.fill(601);
-      const before = (await sidecar.backups()).map(({ id }) => id);
       expect((await sidecar.node('take', 'command')).output).toMatch(/is taken, but.*is damaged/);
       expect((await sidecar.state()).damaged).toBeGreaterThan(0);
       await repair();
@@ -108,6 +110,14 @@ describe('the backup sidecar', () => {
       expect(after.filter((id) => !before.includes(id))).toHaveLength(2);
     },
   );
+
+  it('finds a damaged index, and loses no backup in a repair', async () => {
+    const before = await sidecar.backups();
+    await sidecar.shell('truncate -s 99 $(ls /mounted/cache/index/* | head -n 1)');
+    expect((await sidecar.node('take', 'command')).output).toContain('is damaged');
+    await repair();
+    expect((await sidecar.backups()).slice(0, -1)).toEqual(before);
+  });
 
   it('removes the lock of a killed process before a command', async () => {
     const killed =
