@@ -49,6 +49,11 @@ def damage(repository: Repository) -> str:
 def salvage(repository: Repository) -> None:
     """Takes what is unreadable out of the index, so that the next backup stores it again."""
     repository.create()
+    files = repository.run("list", "snapshots", "--no-lock").stdout.split()
+    readable = {each.id for each in repository.all_snapshots()}
+    # No command of restic deletes a snapshot that it cannot load.
+    if broken := next((each for each in files if each[:8] not in readable), None):
+        raise Trouble(f"delete the damaged file {repository.shown}/snapshots/{broken}, and repair again")
     repository.run("repair", "index", WAITING)
     if packs := check(repository, "--read-data", WAITING).packs:
         # restic leaves copies of the packs in its working directory.

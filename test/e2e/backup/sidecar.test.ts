@@ -94,7 +94,6 @@ describe('the backup sidecar', () => {
     ['a damaged pack', DAMAGE],
     ['a missing pack', `rm ${NEWEST_PACK}`],
     ['truncated packs', 'find /mounted/cache/data -type f -newer /var/lib/files/data | xargs truncate -s 99'],
-    ['a damaged snapshot file', 'truncate -s 99 $(ls -t /mounted/cache/snapshots/* | sed -n 2p)'],
   ])(
     'finds %s of an older backup, prunes nothing, and deletes only that backup in a repair',
     async (_, harm) => {
@@ -110,6 +109,16 @@ describe('the backup sidecar', () => {
       expect(after.filter((id) => !before.includes(id))).toHaveLength(2);
     },
   );
+
+  it('names a damaged snapshot file, which restic cannot delete', async () => {
+    const file = await sidecar.shell(`cd /mounted/cache && ls snapshots/${await take(600, 'restore')}*`);
+    await sidecar.shell(`truncate -s 99 /mounted/cache/${file}`);
+    expect((await sidecar.node('salvage')).output).toContain(
+      `delete the damaged file /mnt/mine/cache/${file},`,
+    );
+    await sidecar.shell(`rm /mounted/cache/${file}`);
+    await repair();
+  });
 
   it('finds a damaged index, and loses no backup in a repair', async () => {
     const before = await sidecar.backups();
