@@ -102,10 +102,9 @@ def check(path: str, *_flags: str) -> Message:
         raise Trouble("it is no metadata.json of a backup of Kafka") from None
 
 
-def cluster_for(saved: Message) -> kafka_backup_plan.Cluster:
+def cluster_for(saved: Message, flags: Collection[str]) -> kafka_backup_plan.Cluster:
     state, broker = read(), cluster.connect_to_own()
-    shared = saved["topics"].keys() & state["topics"].keys()
-    keys = {(name, number) for name in shared for number in range(state["topics"][name]["partitions"])}
+    keys = kafka_backup_plan.partitions_to_ask(saved, state, flags)
     bounds = kafka_offsets.bounds(broker, keys)
     if silent := sorted(keys - bounds.keys()):
         raise Trouble(f"no leader of {cluster.some(f'{topic}-{number}' for topic, number in silent)} answers")
@@ -118,7 +117,7 @@ def cluster_for(saved: Message) -> kafka_backup_plan.Cluster:
 
 def plan_for(saved: Message, flags: Collection[str]) -> tuple[Plan, list[str]]:
     """Returns the plan, and a line about the users that no restore brings back."""
-    present = until(60, lambda: cluster_for(saved))
+    present = until(60, lambda: cluster_for(saved, flags))
     missing = sorted({*saved["users"]} - {*present.state["users"]})
     note = restore_report.printable(
         f"Kafka exports no password: make the users {cluster.some(missing)} again"

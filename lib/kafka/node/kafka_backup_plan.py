@@ -22,7 +22,7 @@ class Cluster(NamedTuple):
 
     state: Message
     declared: Message
-    # Has the first offset and the end of each partition of the topics that the backup has too.
+    # Has the first offset and the end of each of `partitions_to_ask`.
     bounds: Mapping[Partition, tuple[int, int]]
     groups_with_members: Collection[str]
 
@@ -47,13 +47,25 @@ class Plan(NamedTuple):
     sections: list[Section]
 
 
+def partitions_to_ask(saved: Message, present: Message, flags: Collection[str]) -> set[Partition]:
+    """Lists the partitions whose messages the plan depends on. The others may be offline."""
+    offsets = {} if "no-offsets" in flags else offsets_in(saved)
+    consumed = {partition for positions in offsets.values() for partition in positions}
+    return {
+        (name, number)
+        for name, topic in present["topics"].items()
+        for number in range(topic["partitions"])
+        if (name, number) in consumed or saved["topics"].get(name, topic) != topic
+    }
+
+
 def topic_change(name: str, saved: Message, cluster: Cluster, is_undo: bool) -> TopicChange:
     """Changes only a topic that was created again since the backup, and the configs in an undo."""
     present = cluster.state["topics"][name]
     declared = next((each for each in cluster.declared["topics"] if each["name"] == name), None)
     is_new = saved["id"] != present["id"]
-    ends = [cluster.bounds[name, number] for number in range(present["partitions"])]
-    is_empty = all(first == end for first, end in ends)
+    ends = [cluster.bounds.get((name, number)) for number in range(present["partitions"])]
+    is_empty = all(each and each[0] == each[1] for each in ends)
 
     def partitions_reason() -> str:
         if saved["partitions"] < present["partitions"]:

@@ -11,13 +11,13 @@ interface Case {
 }
 
 const PROGRAM = `
-from kafka_backup_plan import Cluster, plan
+from kafka_backup_plan import Cluster, partitions_to_ask, plan
 from restore_report import preview
 def planned(case):
     empty = {"topics": {}, "rights": [], "quotas": [], "offsets": {}}
     saved, present = empty | case.get("saved", {}), empty | case.get("present", {})
     ends = tuple(case.get("bounds", (0, 0)))
-    bounds = {(name, n): ends for name, its in present["topics"].items() for n in range(its["partitions"])}
+    bounds = dict.fromkeys(partitions_to_ask(saved, present, case.get("flags", [])), ends)
     declared = {"topics": [], "users": []} | case.get("declared", {})
     found = plan(saved, Cluster(present, declared, bounds, case.get("members", [])), case.get("flags", []))
     offsets = {group: [*its.values()] for group, its in found.offsets.items()}
