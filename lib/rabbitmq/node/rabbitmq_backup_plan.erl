@@ -56,19 +56,21 @@ tags(List) -> List.
 -spec vhosts_beside_code(rabbitmq_items:items(), rabbitmq_items:items()) -> rabbitmq_items:items().
 vhosts_beside_code(Saved, Declared) ->
   maps:from_list([{Id, Names#{<<"metadata">> => maps:merge(metadata(Vhost), metadata(Own))}}
-    || {{<<"vhosts">>, Names} = Id, Own} <- maps:to_list(Declared), #{Id := Vhost} <- [Saved]]).
+    || {{<<"vhosts">>, Names} = Id, Own} <- maps:to_list(Declared),
+       #{Id := #{<<"metadata">> := #{}} = Vhost} <- [Saved]]).
 
 -spec metadata(map()) -> map().
 metadata(#{<<"metadata">> := #{} = Metadata}) ->
   maps:filter(fun(_, Value) -> not lists:member(Value, [<<>>, [], <<"undefined">>, null]) end, Metadata);
 metadata(_) -> #{}.
 
-%% Lists the vhosts with other metadata, which `differing` ignores.
+%% Lists the vhosts with other metadata, which `differing` ignores. An import unsets no default queue type.
 -spec other_vhosts(rabbitmq_items:items(), rabbitmq_items:items()) -> [{rabbitmq_items:id(), list()}].
 other_vhosts(Import, Live) ->
   [{Id, How} || {{<<"vhosts">>, _} = Id, Vhost} <- lists:sort(maps:to_list(Import)), #{Id := Own} <- [Live],
-    [_ | _] = How <- [[{Key, none, none}
-      || {Key, _} <- maps:to_list(metadata(Vhost)) -- maps:to_list(metadata(Own))]]].
+    {Wanted, Held} <- [{metadata(Vhost), metadata(Own)}],
+    [_ | _] = How <- [[{Key, none, none} || Key <- lists:usort([<<"description">>, <<"tags">> | maps:keys(Wanted)]),
+      maps:find(Key, Wanted) =/= maps:find(Key, Held)]]].
 
 %% An undo deletes nothing that may hold messages, and no binding of such an item.
 -spec stays(rabbitmq_items:id(), rabbitmq_items:items()) -> boolean().
