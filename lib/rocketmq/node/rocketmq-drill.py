@@ -171,14 +171,14 @@ def read() -> None:
 
 
 def remove() -> None:
-    topics = [*TOPICS, f"%RETRY%{NAME}"]
+    retries = [f"%RETRY%{NAME}{mark}{topic}" for mark in "_+" for topic in TOPICS]
+    topics = [*TOPICS, f"%RETRY%{NAME}", *retries]
     for address in brokers():
-        # A broker finds a topic's retry topics by the offsets of the group.
         for topic in topics:
             remoting.command(address, DELETE_TOPIC, {"topic": topic})
         remoting.command(address, DELETE_GROUP, {"groupName": NAME, "cleanOffset": "true"})
     for address in CLUSTER["nameServers"].values():
-        for topic in [*topics, *(f"%RETRY%{NAME}{mark}{topic}" for mark in "_+" for topic in TOPICS)]:
+        for topic in topics:
             remoting.told(address, DELETE_ROUTE, {"topic": topic})
 
 
