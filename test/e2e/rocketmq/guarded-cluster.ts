@@ -133,9 +133,17 @@ export class GuardedCluster {
     return output;
   }
 
-  /** Returns what `connect` prints for a user. */
-  public connect(user: string, format: string): Promise<string> {
-    return this.command('connect', `${this.settings.prefix}-mq`, '--user', user, '--as', format);
+  /** Returns what `connect` prints for a user, without the second host, whose proxy may be idle. */
+  public async connect(user: string, format: string): Promise<string> {
+    const printed = await this.command(
+      'connect',
+      `${this.settings.prefix}-mq`,
+      '--user',
+      user,
+      '--as',
+      format,
+    );
+    return printed.replace(/;[\d.]+:\d+$/m, '');
   }
 
   /** Deploys other settings. The output has no line breaks. */

@@ -37,6 +37,8 @@ public final class Features implements TransactionListener {
         producer = new TransactionMQProducer(group, credentials);
         producer.setNamesrvAddr(properties.getProperty("rocketmq.name-server"));
         producer.setSendMsgTimeout(PATIENT_MILLISECONDS);
+        // A broker finds the requester of a reply by its heartbeat.
+        producer.setHeartbeatBrokerInterval(1000);
         producer.setTransactionListener(this);
         consumer = new DefaultMQPushConsumer(null, group, credentials);
         consumer.setNamesrvAddr(producer.getNamesrvAddr());
