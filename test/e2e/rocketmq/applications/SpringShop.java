@@ -20,7 +20,14 @@ public class SpringShop implements RocketMQListener<String> {
                 .run(SpringShop.class, "--spring.config.location=file:" + arguments[0], "--group=" + group, "--logging.level.root=off")
                 .getBean(RocketMQTemplate.class);
             // A new consumer group begins at the end of the topic.
-            for (int count = 0; count < 60 && !RECEIVED.await(1, TimeUnit.SECONDS); count += 1) template.syncSend("shop-mixed", group, 60_000);
+            for (int count = 0; count < 60 && !RECEIVED.await(1, TimeUnit.SECONDS); count += 1) {
+                try {
+                    template.syncSend("shop-mixed", group, 60_000);
+                } catch (RuntimeException problem) {
+                    // A busy proxy can miss the client's fixed 3 s for its first routes.
+                    if (count >= 5) throw problem;
+                }
+            }
             System.out.println("send: works");
             System.out.println(RECEIVED.getCount() == 0 ? "consume: works" : "consume: not received");
         } catch (Throwable problem) {
