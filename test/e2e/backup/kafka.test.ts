@@ -75,7 +75,7 @@ describe('the backups of Kafka', () => {
     expect(await offset()).toBe('6');
     expect(await tool('AclCommand', '--list --topic orders')).not.toContain('User:night');
     expect(await tool('ConfigCommand', '--describe --user night')).not.toContain('producer_byte_rate');
-    expect(await saved.type('restore GROUP --yes --no-offsets')).toContain('ACLs added: 1');
+    expect(await saved.type('restore GROUP --yes --no-offsets --at latest')).toContain('ACLs added: 1');
     expect(await offset()).toBe('6');
   });
 

@@ -71,7 +71,7 @@ describe('the backups of RabbitMQ', () => {
     expect(await saved.type('restore GROUP --yes')).toMatch(/users to add: 1\n.*user night: tags/);
     expect(await saved.undo()).toContain('queue orders in vhost shop: the backup does not have it');
     expect(await statusFor((await management())[1], 'night', HAND_MADE)).toBe(401);
-    await saved.type('restore GROUP --yes');
+    await saved.type('restore GROUP --yes --at latest');
     await expectDefinitions();
     expect(await saved.starts()).toBe(starts);
     await saved.type('status');
