@@ -71,4 +71,36 @@ describe('a backup of the previous release', () => {
     );
     expect(await saved.type('backup verify')).toContain('lasting keys: 1 restored, 1 recorded');
   });
+
+  it('outlives the repair of a later backup', async () => {
+    const shell = (line: string): Promise<string> =>
+      must('docker', 'exec', `${saved.group}-1-backup`, 'sh', '-c', line);
+    await shell('touch /run/before');
+    await saved.type('backup now');
+    await shell('find /var/backups/brokers/*/data -type f -newer /run/before | xargs truncate --size=99');
+    expect(await saved.refusal('backup now')).toContain(`${target}/${saved.group} is damaged`);
+    expect(await saved.refusal('status')).toMatch(/repository is damaged[^]*backup repair/);
+    expect(await saved.type('backup repair --yes')).toMatch(/deleted the unreadable[^]*are readable/);
+    const later = (await saved.backups()).filter(({ stack }) => stack !== undefined).map(({ id }) => id);
+    await saved.type('backup delete --yes --id', ...later);
+    await saved.type('status');
+  });
+
+  it("is restored after all hosts are lost, as another cluster's", async () => {
+    const named = async (...words: readonly string[]): Promise<readonly string[]> =>
+      (await must('docker', ...words, '--quiet', `--filter=name=${saved.group}`)).split('\n');
+    await must('docker', 'rm', '--force', ...(await named('ps', '--all')));
+    await must('docker', 'volume', 'rm', ...(await named('volume', 'ls')));
+    saved.environment = { BROKERS_START_EMPTY: saved.group };
+    await saved.mustApply();
+    saved.environment = {};
+    expect(await saved.type('restore GROUP --yes')).toMatch(
+      /of another cluster[^]*1 restored, 1 recorded, 0 before/,
+    );
+    expect(await swap('later')).toBe('saved');
+    await saved.type('backup now');
+    expect(await saved.refusal('restore GROUP')).toMatch(
+      /takes this backup:\n.*of this cluster[^]*Add --yes/,
+    );
+  });
 });
