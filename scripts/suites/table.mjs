@@ -62,7 +62,7 @@ const ECS = [
   'simulator/',
   'stacks/prod',
   'lib/environments/ecs-site',
-  'lib/environments/site-machines',
+  'lib/environments/ecs-props',
 ];
 const SSH = ['lib/ssh/', 'lib/machine/', 'simulator/'];
 

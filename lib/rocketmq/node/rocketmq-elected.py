@@ -175,5 +175,6 @@ def start() -> None:
 LAST = store.last_message()
 END = LAST[0] + len(LAST[1])
 ID = int(remoting.text_if_any(IDENTITY).rpartition('#')[2] or 0)
-PEERS = store.meet_peers({**state(epochs(), END), 'id': ID, 'lost': store.lost(), 'last': zlib.crc32(LAST[1])})
+PEERS = store.meet_peers({**state(epochs(), END), 'id': ID, 'last': zlib.crc32(LAST[1]),
+  'lost': store.lost()})
 remoting.main(start)

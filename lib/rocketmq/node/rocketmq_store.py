@@ -111,7 +111,8 @@ def finish(peers: Peers) -> None:
 
 def lost() -> str:
   """Returns why this broker must not begin a new log, if it has lost the disk with its cluster's id."""
-  return '' if STORE.with_name('cluster-id').exists() else remoting.text_if_any(Path('/etc/brokers/no-bootstrap'))
+  has_id = STORE.with_name('cluster-id').exists()
+  return '' if has_id else remoting.text_if_any(Path('/etc/brokers/no-bootstrap'))
 
 def ask_consent(word: str, sentence: str) -> None:
   """Raises Trouble with `sentence` until an operator has run `rocketmq-node` with `word`."""
