@@ -61,7 +61,8 @@ class Repository:
         """Stores bytes, or the output of a command unless it fails. Returns the id of the snapshot."""
         joined = ",".join(f"{name}={value}" for name, value in tags.items() if value)
         # --force keeps restic from reading the previous snapshot, which may be damaged.
-        words = ("backup", "--force", "--quiet", "--json", WAITING, "--host", settings().group, "--tag", joined)
+        options = ("--force", "--quiet", "--json", WAITING)
+        words = ("backup", *options, "--host", settings().group, "--tag", joined)
         if isinstance(source, bytes):
             answer = self.run(*words, "--stdin-filename", file, "--stdin", given=source)
         else:
