@@ -79,6 +79,7 @@ const ENDS = [
 ].map((end) => `terraform_data.ecs_prod-rabbitmq_roll-out_machines_${end}`);
 
 const MEMBERS = [
+  'terraform_data.ecs_prod-rabbitmq_roll-out_first-deploy depends_on',
   ...ENDS,
   'terraform_data.deletionProtection for_each',
   ...['depends_on', 'input', 'triggers_replace'].map(
