@@ -40,6 +40,7 @@ import { ClusterHosts, RocketMqHost } from './hosts';
 import { rocketMqAlerts } from './metrics/alerts';
 import { rocketMqPanels } from './metrics/panels';
 import { endpointsOf } from './metrics/sources';
+import { CLIENT_TEXTS } from './client-texts';
 import { placeGroups } from './placement';
 import { assertRemotingPort, directPorts, ROCKETMQ_PORTS } from './ports';
 import { ROCKETMQ } from './product';
@@ -337,24 +338,10 @@ export class RocketMqCluster
 
   /** Leads clients to the gRPC port, and Spring's starter to the remoting port or the name servers. */
   protected override clientAccess(): ClientAccess {
-    const env = {
-      ROCKETMQ_ENDPOINTS: '{endpoints}',
-      ROCKETMQ_ACCESS_KEY: '{user}',
-      ROCKETMQ_ACCESS_SECRET: '{password}',
-    };
-    const java = { endpoints: '{endpoints}', accessKey: '{user}', accessSecret: '{password}' };
-    const spring = {
-      'rocketmq.name-server': '{endpoints}',
-      'rocketmq.producer.group': '{user}',
-      'rocketmq.producer.access-key': '{user}',
-      'rocketmq.producer.secret-key': '{password}',
-      'rocketmq.consumer.access-key': '{user}',
-      'rocketmq.consumer.secret-key': '{password}',
-    };
     return {
       ...this.wayInTo(this.grpcPort),
       separator: ';',
-      texts: { env, java, spring, 'spring-direct': spring },
+      texts: CLIENT_TEXTS,
       formatEndpoints: {
         spring: this.wayInTo(this.remotingPort),
         'spring-direct': { endpoints: this.nameServers, hasUnknownFront: false },
