@@ -28,8 +28,6 @@ export function configurationOf(program: Program, variables: Record<string, stri
 /** A state that Terraform applies one configuration after another to. It goes with its test. */
 export class GuardedState {
   public readonly folder = new TerraformFolder();
-  /** The second in which the last successful apply has ended. */
-  private second = 0;
 
   public constructor() {
     onTestFinished(() => {
@@ -39,12 +37,11 @@ export class GuardedState {
 
   /** Resolves to Terraform's error on one line, or to nothing. */
   public async apply(configuration: object, ...options: readonly string[]): Promise<string> {
-    // The guards tell plans apart by their times, which are whole seconds.
-    await setTimeout(Math.max(0, (this.second + 1) * 1000 - Date.now()));
     try {
       this.folder.write(configuration);
       this.folder.apply(...options);
-      this.second = Math.floor(Date.now() / 1000);
+      // The guards tell plans apart by their times, which are whole seconds. So the next plan must be later.
+      await setTimeout(1010 - (Date.now() % 1000));
       return '';
     } catch (error) {
       return (error as Error).message.replace(/\s+/g, ' ');
