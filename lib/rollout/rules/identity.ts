@@ -37,6 +37,7 @@ export type IdentityDecision =
 /** Decides by the services that hold messages. A controller or a sentinel cannot bring those back. */
 export function decideIdentity(all: readonly DataFacts[], context: IdentityContext): IdentityDecision {
   const replicas = all.filter(({ replicaSet }) => replicaSet !== undefined);
+  if (replicas.length === 0) return decideForMetadata(all, context);
   const hostsById = hostsByIdOf(replicas);
   if (hostsById.size > 1) return { kind: 'mixed', hostsById };
   const unread = distinct([...context.unreachable, ...replicas.filter(isUnread).map(({ host }) => host)]);
@@ -61,6 +62,17 @@ export function decideIdentity(all: readonly DataFacts[], context: IdentityConte
   });
   if (lost.length > 0 && !context.startsEmpty) return { kind: 'lost', replicaSets: lost, isWhole: false };
   return { kind: 'known', identity, restarted: lost };
+}
+
+/**
+ * Decides for a group without messages, such as Kafka's controllers on hosts of their own. It is never lost,
+ * since the brokers have a copy of the metadata. Its records keep it from bootstrapping.
+ */
+function decideForMetadata(all: readonly DataFacts[], { startsEmpty }: IdentityContext): IdentityDecision {
+  const recorded = startsEmpty ? [] : all.flatMap(({ record }) => record ?? []);
+  const [identity] = [...all.flatMap(({ stored }) => stored ?? []), ...recorded];
+  if (identity !== undefined) return { kind: 'known', identity, restarted: [] };
+  return { kind: 'unnamed', origin: all.some(hasData) ? 'upgraded' : 'bootstrapped' };
 }
 
 /** Names the replica sets of `services`, each once. */
