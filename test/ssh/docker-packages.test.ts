@@ -21,7 +21,7 @@ async function found(packages: Readonly<Record<string, string>>): Promise<string
   return stdout;
 }
 
-describe.skipIf(process.platform === 'win32')('the engines that dnf offers', () => {
+describe('the engines that dnf offers', () => {
   it('are none on Rocky Linux', async () => {
     expect(await found({})).toBe('');
   });

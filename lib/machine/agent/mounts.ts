@@ -12,7 +12,7 @@ const OWN_FOLDER = /^\/(?:etc|opt)\/brokers(?:\/|$)/;
 /** A folder that a boot would take away. */
 export interface MountProblem {
   readonly text: string;
-  readonly cure: string;
+  readonly fix: string;
 }
 
 /** Lists the folders of the machine in which `services` write backups. */
@@ -37,7 +37,7 @@ export async function mountProblems(
 export async function assertMountsReturn(machine: IMachine, folders: readonly string[]): Promise<void> {
   const problems = await mountProblems(machine, folders);
   if (problems.length === 0) return;
-  const reasons = problems.map(({ text, cure }) => `  ${text}: ${cure}`);
+  const reasons = problems.map(({ text, fix }) => `  ${text}: ${fix}`);
   throw new AgentError([`${machine.name} is not rebooted:`, ...reasons].join('\n'));
 }
 
@@ -52,13 +52,13 @@ export function mountProblemsIn(output: string): readonly MountProblem[] {
 function problemOf(folder: string, point: string, type: string, atBoot: string): MountProblem | undefined {
   const place = folder === point ? `${folder} is a mount` : `${folder} is on the mount ${point}`;
   if (IN_MEMORY.includes(type))
-    return { text: `${place}, a ${type} that a boot empties`, cure: 'choose a folder on a disk' };
+    return { text: `${place}, a ${type} that a boot empties`, fix: 'choose a folder on a disk' };
   if (type === 'none')
-    return { text: `${place}, which /etc/fstab lists and which is not mounted`, cure: `mount ${point}` };
-  const cure = new Map([
+    return { text: `${place}, which /etc/fstab lists and which is not mounted`, fix: `mount ${point}` };
+  const fix = new Map([
     ['nothing', `add ${point} to /etc/fstab, or enable a mount unit for it`],
     ['noauto', `remove noauto from the line of ${point} in /etc/fstab`],
     ['missing-device', `the line of ${point} in /etc/fstab names a device that does not exist: correct it`],
   ]).get(atBoot);
-  return cure === undefined ? undefined : { text: `${place}, which will not come back after a boot`, cure };
+  return fix === undefined ? undefined : { text: `${place}, which will not come back after a boot`, fix };
 }

@@ -3,7 +3,7 @@ import { DeclaredService } from '../../../lib/rollout/agent/request';
 
 const problemsOf = (...fields: readonly string[]): readonly string[] =>
   mountProblemsIn(`${['/my data/shop', '/my data', ...fields].join('\t')}\n`).map(
-    ({ text, cure }) => `${text}: ${cure}`,
+    ({ text, fix }) => `${text}: ${fix}`,
   );
 
 it.each(['fstab', 'unit', 'zfs', 'autofs', 'container'])(

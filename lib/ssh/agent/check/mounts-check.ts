@@ -11,7 +11,7 @@ export function mountFindings(server: Server, isDeploy: boolean): readonly Findi
   const { login: machine, address, own, mounts, facts } = server;
   const record = own?.record;
   const verdictOf = isDeploy && record !== undefined ? warning : failure;
-  const verdicts: Verdict[] = mounts.map(({ text, cure }) => verdictOf(text, cure));
+  const verdicts: Verdict[] = mounts.map(({ text, fix }) => verdictOf(text, fix));
   const gone = hostsAt(record?.groups ?? [], address).filter(
     ({ name, hasData }) =>
       hasData && server.units.some((unit) => unit.split('.')[1] === name) && !facts.kept.includes(name),
