@@ -15,7 +15,7 @@ export const FIRST_DEPLOY = 'first-deploy';
 
 type NamedGroup = Pick<DeclaredGroup, 'name' | 'stack'>;
 
-/** Names the note by which `status` makes the next plan start the roll-out of a group. */
+/** Names the marker file that makes the next plan start the roll-out of a group whose data is missing. */
 export function missingDataNote({ stack, name }: NamedGroup): string {
   return `due/data-${shortDigest(stack)}-${name}`;
 }

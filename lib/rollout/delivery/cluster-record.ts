@@ -4,6 +4,7 @@ import { GroupSpec } from '../../core/model/host';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { CLUSTER_VARIABLE, FIRST_DEPLOY, missingDataNote, startsEmpty } from '../agent/cluster-deploy';
 import { AgentProgram } from './agent-program';
+import { checkDataBeforeDeploy } from './data-check';
 import { triggerWhileNoted } from './note-trigger';
 
 /**
@@ -13,7 +14,7 @@ import { triggerWhileNoted } from './note-trigger';
 export class ClusterRecord {
   /** Variables for the roll-out's agent. */
   public readonly variables: Readonly<Record<string, string>> = {};
-  /** Triggers that start the roll-out when the cluster is to start empty, or `status` found data missing. */
+  /** Triggers that start the roll-out when the cluster is to start empty, or data was found missing. */
   public readonly triggers: Readonly<Record<string, string>> = {};
   private readonly resource: TerraformData | undefined;
 
@@ -26,7 +27,9 @@ export class ClusterRecord {
     });
     const { address } = this.resource;
     this.variables = { [CLUSTER_VARIABLE]: `\${${address}.id} \${${address}.output} \${plantimestamp()}` };
-    const note = missingDataNote({ stack: TerraformStack.of(scope).node.id, name });
+    const stack = TerraformStack.of(scope);
+    checkDataBeforeDeploy(stack);
+    const note = missingDataNote({ stack: stack.node.id, name });
     this.triggers = { data: triggerWhileNoted([note], startsEmpty(name)) };
   }
 

@@ -16,7 +16,7 @@ import { FoundHosts, ReachedGroup } from './reached-group';
 import { repairGroup } from './repair';
 import { restartGroup, switchOver } from './restart';
 import { Restore } from './restore';
-import { wholeStatus } from './status';
+import { missingDataOf, wholeStatus } from './status';
 import { supportFiles } from './support';
 import { StackTurn } from './turn';
 
@@ -37,6 +37,8 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
   switch (operation.command) {
     case 'status':
       return answer(wholeStatus(group));
+    case 'check-data':
+      return answer(missingDataOf(group).then((advice) => ({ advice })));
     case 'support':
       return answer(supportFiles(group));
     case 'logs':

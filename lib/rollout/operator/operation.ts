@@ -14,6 +14,7 @@ export type Operation =
         | 'switch-over'
         | 'drill'
         | 'admit'
+        | 'check-data'
         | 'backup'
         | 'backup-access'
         | 'backup-repair'

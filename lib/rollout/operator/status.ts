@@ -22,8 +22,8 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   return { ...status, hosts, ...defined({ backup, missingData }) };
 }
 
-/** Also makes the next deploy start the roll-out, which explains or fixes this. A plan asks no host. */
-async function missingDataOf({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
+/** Says what to do about missing data. Also makes the next plan start the roll-out, which explains or fixes it. */
+export async function missingDataOf({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
   const advice = await dataAdvice({ group: wholeControl, io: IO }, recoveryOf(declared));
   if (advice !== undefined) addNote(missingDataNote(declared));
   return advice;

@@ -102,9 +102,17 @@ export async function tellAgent(agent: AgentCall, operation: Operation | Machine
   return child.exitCode ?? INTERRUPTED;
 }
 
-/** Resolves to the JSON that an agent prints. @throws Error with the agent's reason when it fails */
-export async function askAgent(agent: AgentCall, operation: Operation | MachineOperation): Promise<unknown> {
-  const child = start(agent, operation, ['ignore', 'pipe', 'pipe']);
+/**
+ * Resolves to the JSON that an agent prints.
+ * @param limitSeconds ends the agent after this time. There is no limit by default
+ * @throws Error with the agent's reason when it fails
+ */
+export async function askAgent(
+  agent: AgentCall,
+  operation: Operation | MachineOperation,
+  limitSeconds = 0,
+): Promise<unknown> {
+  const child = start(agent, operation, ['ignore', 'pipe', 'pipe'], limitSeconds * 1000);
   const read = async (stream: Readable | null): Promise<string> => (stream === null ? '' : text(stream));
   const [stdout, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, 'close')]);
   if (child.exitCode !== 0) throw new Error(stderr.trim());
@@ -115,8 +123,9 @@ function start(
   { command, environment, directory }: AgentCall,
   operation: Operation | MachineOperation,
   stdio: StdioOptions,
+  timeout = 0,
 ): ChildProcess {
   const env = { ...process.env, ...environment, [OPERATION_VARIABLE]: JSON.stringify(operation) };
   // The command is `node PATH ACTION`.
-  return spawn(process.execPath, command.split(' ').slice(1), { cwd: directory, env, stdio });
+  return spawn(process.execPath, command.split(' ').slice(1), { cwd: directory, env, stdio, timeout });
 }

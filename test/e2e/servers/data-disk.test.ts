@@ -91,8 +91,10 @@ it('fills the new disk of one server from the others', async () => {
 it('refuses to deploy onto three new servers until it is told to start empty', async () => {
   await deployment.onEach(`systemctl disable --now /etc/systemd/system/local.* 2>/dev/null || systemctl stop 'local.*'
     rm -rf /etc/systemd/system/local.* /etc/brokers /opt/brokers /data/brokers && systemctl daemon-reload`);
-  expect((await brokers('status')).code).toBe(1);
-  expect(await deployment.refusalOf({})).toContain('cache: all data of this cluster is gone');
+  expect(await deployment.deploy()).toMatchObject({
+    code: 1,
+    output: expect.stringContaining('cache: all data of this cluster is gone') as string,
+  });
   expect(await deployment.onEach('docker ps --quiet')).toEqual(['', '', '']);
   deployment.environment['BROKERS_START_EMPTY'] = 'cache';
   await deployment.mustApply();

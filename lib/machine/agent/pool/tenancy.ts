@@ -98,7 +98,7 @@ export async function warnOfKeptData(
     if (found.includes(true)) {
       pool.io.print(
         `Warning: ${group.name} starts on the data of an earlier deployment, but its generated passwords are new. ` +
-          `Give them to the clients: npx cdktf-brokers connect ${pool.settings.stack} ${group.name}`,
+          `Give them to the clients: npx cdktf-brokers connect ${pool.settings.stack} ${group.name} --user NAME`,
       );
     }
   }

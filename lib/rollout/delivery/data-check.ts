@@ -1,0 +1,39 @@
+/**
+ * Asks the hosts for their data before `cdktf deploy` plans. Terraform sees no server, so it would find no
+ * change for a cluster whose disks or machines are empty. The agents leave marker files that the plan sees.
+ */
+import { TerraformStack } from 'cdktf';
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { afterSynth } from '../../core/terraform/beside-stack';
+import { isAskedFor, plannedCommand } from '../../core/terraform/cdktf-command';
+import { askAgent, groupAgents } from '../status/stack-agents';
+
+/** Is longer than SSH waits for a machine that is down. */
+const LIMIT_SECONDS = 45;
+
+const checked = new WeakSet<TerraformStack>();
+
+/** Has the synth of `cdktf deploy` end with that check. Changes no file of the synth, and never fails it. */
+export function checkDataBeforeDeploy(stack: TerraformStack): void {
+  if (checked.has(stack)) return;
+  checked.add(stack);
+  afterSynth(stack, (folder) => {
+    const command = plannedCommand(process.env);
+    if (command?.action !== 'deploy' || !isAskedFor(stack, command)) return;
+    // All requests are written only when the synth has ended. cdktf waits for the end of this process.
+    setImmediate(() => void checkData(folder));
+  });
+}
+
+async function checkData(written: string): Promise<void> {
+  // `runApp` moves the files from a temporary folder to the one that cdktf has named.
+  const moved = join(process.env['CDKTF_OUTDIR'] ?? '', 'stacks', basename(written));
+  const folder = [written, moved].find((each) => existsSync(join(each, 'cdk.tf.json')));
+  if (folder === undefined || Boolean(process.exitCode)) return;
+  const clusters = groupAgents(folder).filter(({ request }) =>
+    request.hosts.some(({ services }) => services.some(({ data }) => data !== undefined)),
+  );
+  // An agent fails where nothing is deployed yet, or no host answers.
+  await Promise.allSettled(clusters.map((each) => askAgent(each, { command: 'check-data' }, LIMIT_SECONDS)));
+}
