@@ -5,10 +5,10 @@ import { pipeline, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { extract } from 'tar-stream';
 import { AgentError, Engine, engineReason, TIMED_OUT } from '../rollout/agent/engine';
+import { TRANSFER_SECONDS } from './architectures';
 
 /** Lists the images of an archive. */
 export const MANIFEST = 'manifest.json';
-const SAVE_SECONDS = 7200;
 /** A larger member is a layer. */
 const MOST_JSON_BYTES = 4 * 1024 * 1024;
 
@@ -30,7 +30,7 @@ export async function saveImages(
   path: string,
 ): Promise<void> {
   const save = (...options: readonly string[]): ReturnType<Engine['run']> =>
-    engine.run(['save', `--output=${path}`, ...options, ...names], undefined, SAVE_SECONDS);
+    engine.run(['save', `--output=${path}`, ...options, ...names], undefined, TRANSFER_SECONDS);
   // The containerd image store keeps several architectures under one name, and prefers the engine's own.
   const chosen = await save(`--platform=linux/${architecture}`);
   // Docker 27 and older have no such option.
