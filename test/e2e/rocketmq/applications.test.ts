@@ -6,11 +6,8 @@ import { begin, end } from '../checker/fault';
 import { fillDisk } from './checked';
 import { GuardedCluster, tableOf } from './guarded-cluster';
 import { FOR_APPLICATIONS, javaApplications } from './java-applications';
-import { untilAllServe } from './servers';
-import { expectWaitingKept } from './waiting';
+import { FAULT_MILLISECONDS } from './waiting';
 
-/** Longer than a broker takes to notice the fault, plus the time that a message waits. */
-const FAULT_MILLISECONDS = 35_000;
 const ALL_TOPICS = 21;
 
 const cluster = new GuardedCluster(
@@ -35,29 +32,21 @@ const cluster = new GuardedCluster(
 const NAME = 'e2e-rocket-apps-mq';
 const [MASTER] = cluster.brokers;
 
-async function expectKept(change: string, work: () => Promise<unknown>): Promise<void> {
-  const { endpoint, password } = await cluster.deployment.outputs<{ endpoint: string; password: string }>();
-  await expectWaitingKept(change, { endpoint, user: 'administrator', password }, async () => {
-    await work();
-    await untilAllServe(cluster.brokers, 180);
-  });
-}
-
 describe('messages that wait inside a broker', () => {
   it("outlast a restart of the slave's host", async () => {
-    await expectKept('restart of the slave', () => cluster.command('restart', `${NAME}-2`));
+    await cluster.expectWaitingKept('restart of the slave', () => cluster.command('restart', `${NAME}-2`));
   });
 
   it('outlast a full disk of the master', async () => {
     const full = await fillDisk('fill disk', () => Promise.resolve(MASTER)).aim(0);
-    await expectKept('full disk', async () => {
+    await cluster.expectWaitingKept('full disk', async () => {
       await begin(full);
       await pause(FAULT_MILLISECONDS).finally(() => end(full));
     });
   });
 
   it('outlast a slave that stands in for its master, while no other group takes its writes', async () => {
-    await expectKept('killed master', async () => {
+    await cluster.expectWaitingKept('killed master', async () => {
       await must('docker', 'kill', MASTER);
       await pause(FAULT_MILLISECONDS);
       await must('docker', 'start', MASTER);

@@ -4,7 +4,8 @@ import type { GuardedRocketMqSettings } from '../apps/rocketmq-guarded';
 import { Deployment } from '../support/deployment';
 import { buildFrugalImage } from './frugal-servers';
 import { expectSameLog } from './log';
-import { ask, NODE, request, storedIn, whichever } from './servers';
+import { ask, NODE, request, storedIn, untilAllServe, whichever } from './servers';
+import { expectWaitingKept } from './waiting';
 
 /** Empties a disk. */
 export const LOSE_DISK = 'find . -mindepth 1 -delete';
@@ -114,6 +115,15 @@ export class GuardedCluster {
     await expect.poll(() => storedIn(master, 'orders', 1), { timeout: 20_000 }).toBe(count);
     expect(await this.send(master, 1)).toBe(1);
     await expectSameLog(this.brokers);
+  }
+
+  /** Expects that the messages that wait inside the brokers outlast `work`. Needs `waiting` and `firstProxy`. */
+  public async expectWaitingKept(change: string, work: () => Promise<unknown>): Promise<void> {
+    const { endpoint, password } = await this.deployment.outputs<{ endpoint: string; password: string }>();
+    await expectWaitingKept(change, { endpoint, user: 'administrator', password }, async () => {
+      await work();
+      await untilAllServe(this.brokers, 180);
+    });
   }
 
   /** Waits until a server gives a reason with `words` for not serving, and returns that reason. */

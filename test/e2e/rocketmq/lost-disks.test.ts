@@ -1,13 +1,20 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { eventually, must, run } from '../../../scripts/command';
 import { GuardedCluster, LOSE_DISK, LOSE_END } from './guarded-cluster';
 import { ask, storedIn, untilAllServe } from './servers';
+import { FAULT_MILLISECONDS } from './waiting';
 
-const cluster = new GuardedCluster({
-  prefix: 'e2e-rocket-lost',
-  subnet: '172.31.71.0/24',
-  props: { brokerProperties: { timerFlushIntervalMs: 20_000, registerNameServerPeriod: 10_000 } },
-});
+const PROPERTIES = { timerFlushIntervalMs: 20_000, registerNameServerPeriod: 10_000 };
+const cluster = new GuardedCluster(
+  {
+    prefix: 'e2e-rocket-lost',
+    subnet: '172.31.71.0/24',
+    waiting: true,
+    props: { brokerProperties: PROPERTIES },
+  },
+  { firstProxy: true },
+);
 const CONTROLLERS = [1, 2, 3].map((host) => cluster.container(host, 'name-server'));
 
 /** Kills the slave, and then the master once it is the only broker in sync. */
@@ -83,4 +90,18 @@ it('erases messages that a master went on without only when told so', async () =
   expect(await run('docker', discard)).toMatchObject({ code: 0 });
   expect(await cluster.recover()).toEqual([]);
   await cluster.expectKept(left);
+});
+
+it('keeps waiting messages while a master with minInSyncReplicas: 2 has no slave', async () => {
+  const quick = { timerFlushIntervalMs: 3000, transactionCheckInterval: 5000 };
+  const brokerProperties = { ...PROPERTIES, ...quick, minInSyncReplicas: 2 };
+  const { code, output } = await cluster.deploy({ props: { brokerProperties } });
+  expect(code, output).toBe(0);
+  const [master, slave] = await cluster.roles();
+  await cluster.expectWaitingKept('killed slave', async () => {
+    await must('docker', 'kill', slave);
+    await pause(FAULT_MILLISECONDS);
+    expect(await cluster.send(master, 1)).toBe(0);
+    await must('docker', 'start', slave);
+  });
 });

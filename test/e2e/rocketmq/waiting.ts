@@ -5,6 +5,8 @@ import { Outcome } from '../checker/report';
 import { kindOf, loginOf, RocketMqAccess, waitingClient } from '../traffic/rocketmq';
 import { Traffic } from '../traffic/traffic';
 
+/** Longer than a broker takes to notice a fault, plus the time that a message waits. */
+export const FAULT_MILLISECONDS = 35_000;
 /** Enough that some of each kind wait when the change begins. */
 const MESSAGES_BEFORE = 120;
 
