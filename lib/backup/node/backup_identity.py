@@ -18,7 +18,7 @@ def remembered() -> Identity:
 
 
 def asked() -> Identity:
-    """Needs the link to itself. Raises trouble while the server does not run."""
+    """The caller must hold the lock `alone`. Raises `Trouble` while the server does not run."""
     line, draft = link.cluster_id_line(), REMEMBERED.with_suffix(".new")
     draft.write_text(line)
     draft.replace(REMEMBERED)

@@ -61,7 +61,7 @@ def result_of(listener: socket.socket) -> str:
 
 
 def cluster_id_line() -> str:
-    """Reads the second line of a result. An unknown order would end the courier of an earlier release."""
+    """Reads the second line of a result. A new command would end the backup agent of an earlier release."""
     with socket.create_server(("127.0.0.1", PORT)) as listener, ordered(listener, "result") as stream:
         try:
             stream.readline()

@@ -45,7 +45,7 @@ def topics_of(broker: Connection) -> dict[str, Message]:
 
 
 def coordinators(broker: Connection) -> list[Connection]:
-    """Raises trouble while a group has no coordinator."""
+    """Raises `Trouble` while a group has no coordinator."""
     parts = [each for each in cluster.partitions(broker) if each.topic == "__consumer_offsets"]
     if any(each.leader < 0 for each in parts):
         raise Trouble("some consumer groups have no coordinator")

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # kafka-drill prepare | send | read | remove | tool CLASS WORD...
 # Uses a topic with one partition. Each message is also sent in a transaction, and committed as the offset of
-# a group of its own. `tool` runs a class below org.apache.kafka.tools, with all rights.
+# a group of its own. `tool` runs a class below org.apache.kafka.tools, with all permissions.
 import functools
 import struct
 import subprocess

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # rocketmq-mqadmin WORD...
-# Runs RocketMQ's tool with all rights.
+# Runs RocketMQ's tool with all permissions.
 import json
 import os
 import subprocess

@@ -4,7 +4,7 @@ import { BackupStatus } from '../agent/drift';
 /** Clocks may differ by this much. The hosts allow the same. */
 const SKEW_SECONDS = 300;
 
-/** Holds one keeper's view of the backups. Times are in seconds since 1970, and 0 for never. */
+/** Holds one backup sidecar's view of the backups. Times are in seconds since 1970, and 0 for never. */
 export interface KeeperState {
   readonly newest: number;
   readonly overdue: number;
@@ -21,7 +21,7 @@ export function isFuture(time: number, now: number): boolean {
   return time > now + SKEW_SECONDS;
 }
 
-/** Judges the backups of a group by all its keepers. A backup outdates the failures before it. */
+/** Judges the backups of a group by all its sidecars. Ignores the failures before the newest backup. */
 export function backupStatusOf(states: readonly KeeperState[], now: number): BackupStatus {
   if (states.length === 0) return { problem: 'no host tells of them' };
   const iso = (time: number): string => new Date(time * 1000).toISOString();

@@ -135,7 +135,7 @@ export class Backups {
     );
   }
 
-  /** Has one keeper change the repository while the others wait. @throws AgentError with its reason */
+  /** Has one sidecar change the repository while the others wait. @throws AgentError with its reason */
   public async change(...words: readonly string[]): Promise<void> {
     const keeper = (await this.yielded()).find(({ cluster }) => cluster !== undefined);
     const { name, stack } = this.group.declared;
@@ -144,7 +144,7 @@ export class Backups {
     await answerOf(keeper, [...this.declared.keeper, ...words]);
   }
 
-  /** Runs an action in all keepers that run. One that misses it catches up by its schedule. */
+  /** Runs an action in all sidecars that run. One that misses it catches up by its schedule. */
   public async tellAll(...words: readonly string[]): Promise<void> {
     await Promise.all(
       (await this.keepers()).map((keeper) => run(keeper, [...this.declared.keeper, ...words])),
