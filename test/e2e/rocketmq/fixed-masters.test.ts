@@ -84,3 +84,11 @@ it('refuses controllers before any stop', async () => {
   expect(output).not.toMatch(/restarting|: made/);
   expect(code).toBe(1);
 });
+
+it('starts no broker of a group that has lost all its disks', async () => {
+  await must('docker', 'kill', ...cluster.brokers);
+  for (const broker of cluster.brokers) await cluster.onDisk(broker, LOSE_DISK);
+  await must('docker', 'start', ...cluster.brokers);
+  for (const broker of cluster.brokers)
+    expect(await cluster.reason(broker, 'does not start empty')).toContain('BROKERS_START_EMPTY=');
+});
