@@ -22,7 +22,7 @@ export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   return { ...status, hosts, ...defined({ backup, missingData }) };
 }
 
-/** Says what to do about missing data. Puts the roll-out, which explains or fixes that, into the next plan. */
+/** Says what to do about missing data, and puts the roll-out into the next plan. */
 export async function missingDataOf({ declared, wholeControl }: ReachedGroup): Promise<string | undefined> {
   const advice = await dataAdvice({ group: wholeControl, io: IO }, recoveryOf(declared));
   if (advice !== undefined) addNote(missingDataNote(declared));
