@@ -1,4 +1,6 @@
 import { App, TerraformStack, Testing } from 'cdktf';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import * as brokers from '../../lib';
 import { GroupSpec } from '../../lib/core/model/host';
 import { ServiceSpec } from '../../lib/core/model/service';
@@ -6,6 +8,8 @@ import { topologyOf } from '../../lib/diagram';
 import { renderDot } from '../../lib/diagram/dot';
 import { layOut } from '../../lib/diagram/layout';
 import { pictureOf } from '../../lib/diagram/picture';
+import { lastingFolders, PoolRequest } from '../../lib/machine/agent/pool/request';
+import { REQUESTS, synthWithRequests } from '../rollout/requests';
 
 const machines = ['ops@10.0.0.11', 'ops@10.0.0.12', 'ops@10.0.0.13'];
 const floatingAddress = '10.0.0.100';
@@ -49,6 +53,15 @@ describe('all products with a pair, monitoring and backups', () => {
       expect(fileOf('monitoring-1', 'scrape.json')).toContain(`"${address}:${port}"`);
     }
     expect(synthesised).not.toMatch(/\b9100\b/);
+  });
+
+  it('need their data folder and the folder of backups after a boot', () => {
+    synthWithRequests(everything().stack);
+    const folder = join(REQUESTS, 'requests');
+    const folders = readdirSync(folder)
+      .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Partial<PoolRequest>)
+      .flatMap(({ pool, groups }) => (pool && groups ? lastingFolders(pool, groups, '10.0.0.13') : []));
+    expect(new Set(folders)).toEqual(new Set(['/var/lib/brokers/data/local', '/mnt/backups']));
   });
 
   it('declare their ports on the loopback interface', () => {

@@ -100,3 +100,13 @@ it('refuses to deploy onto three new servers until it is told to start empty', a
   await deployment.mustApply();
   expect(await valkey('cache-1', 'dbsize')).toMatch(/^0$/m);
 });
+
+it('reboots no server for systemUpdates while the mount of one would not come back', async () => {
+  delete deployment.environment['BROKERS_START_EMPTY'];
+  await deployment.mustApply();
+  await deployment.machine(3).must("sed -i '\\|^/disk |d' /etc/fstab && systemctl daemon-reload");
+  deployment.place({ systemUpdates: '2026-12' });
+  const refusal = await deployment.refusalOf({});
+  expect(refusal).toContain(`is not rebooted: ${FOLDER} is on the mount /data, which will not come back`);
+  expect(refusal).not.toContain('downloads its updates');
+});
