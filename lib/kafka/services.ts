@@ -24,6 +24,7 @@ export const CHECK_TOPICS = [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'check'];
 const MODULES = [
   'node_command',
   'kafka_protocol',
+  'kafka_partitions',
   'kafka_cluster',
   'kafka_logs',
   'kafka_room',
@@ -31,7 +32,9 @@ const MODULES = [
   'kafka_write_stop',
   'kafka_founding',
   'kafka_quorum',
+  'kafka_controller_rules',
   'kafka_refill',
+  'kafka_refill_rules',
   'kafka_retention',
   'kafka_last_start',
 ];

@@ -29,7 +29,8 @@ export function brokerGuards(
     files: isRetentionGiven ? [retentionFile(retentionHours)] : [],
     scripts: [
       ...[isElected ? 'rocketmq-elected' : 'rocketmq-fixed', 'rocketmq-watch'].map(pythonScript),
-      ...['rocketmq_peers', 'rocketmq_store'].map(pythonModule),
+      pythonModule(isElected ? 'rocketmq_election' : 'rocketmq_refill'),
+      ...['rocketmq_peers', 'rocketmq_store', 'rocketmq_truncation'].map(pythonModule),
       { ...pythonModule('rocketmq_provision'), needsRollOut: true },
       pythonScript('rocketmq-settings'),
     ],

@@ -236,7 +236,12 @@ export class ClusterHosts {
       scripts: [
         ...['rocketmq-joined', 'rocketmq-leave'].map(pythonScript),
         ...['ledger', 'rocketmq_ledger', 'rocketmq_users'].map(pythonModule),
-        ...(host.name in peers ? [pythonScript('rocketmq-controller'), pythonModule('rocketmq_peers')] : []),
+        ...(host.name in peers
+          ? [
+              pythonScript('rocketmq-controller'),
+              ...['rocketmq_peers', 'rocketmq_election'].map(pythonModule),
+            ]
+          : []),
       ],
     });
   }

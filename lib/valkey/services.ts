@@ -77,9 +77,14 @@ export function valkeyService(
       scriptsFile('members', members),
     ],
     restartCauseFiles: [confPath],
-    scripts: ['install-files', 'valkey-entrypoint', 'valkey-node', 'valkey-declared', 'valkey-common'].map(
-      nodeScript,
-    ),
+    scripts: [
+      'install-files',
+      'valkey-entrypoint',
+      'valkey-node',
+      'valkey-declared',
+      'valkey-rules',
+      'valkey-common',
+    ].map(nodeScript),
     secrets: [
       { name: INNER_PASSWORD, secret: innerPassword, form: INNER_PASSWORD_FORM, onChange: 'full-stop' },
       ...accounts.map(({ secret }) => secret),

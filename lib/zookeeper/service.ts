@@ -69,7 +69,7 @@ function plainService(servers: ZooKeeperServers, id: number): ServiceSpec {
     scripts: [
       ...['install-files', 'zookeeper-entrypoint'].map(nodeScript),
       ...['zookeeper-prepare', 'zookeeper-node', 'zookeeper-check'].map(pythonScript),
-      ...['node_command', 'zookeeper_ensemble', 'zookeeper_disk'].map(pythonModule),
+      ...['node_command', 'zookeeper_ensemble', 'zookeeper_disk', 'zookeeper_start_rules'].map(pythonModule),
     ],
     secrets: [
       { name: INNER_PASSWORD, secret: innerPassword, form: PASSWORD_FORM, onChange: 'full-stop' },

@@ -32,6 +32,7 @@ beforeAll(async () => {
   const files = {
     '/opt/brokers/bin/valkey-backup': nodeScript('valkey-backup').text,
     '/opt/brokers/bin/valkey-common': nodeScript('valkey-common').text,
+    '/opt/brokers/bin/valkey-rules': nodeScript('valkey-rules').text,
     '/etc/brokers/manifest': '',
     '/etc/brokers/secrets/inner-password': 'any',
     '/etc/valkey/members': 'cache-1 127.0.0.1\n',

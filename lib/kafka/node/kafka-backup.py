@@ -15,6 +15,7 @@ from kafka_acls import MARK_PREFIX
 from kafka_backup_plan import Plan
 from kafka_offsets import Key
 from kafka_overrides import is_operation
+from kafka_partitions import some
 from kafka_protocol import Connection, Message, Refusal
 from kafka_topics import SET_ON_TOPIC, TIMEOUT_MILLISECONDS
 from node_command import NOT_YET, Trouble, main, until
@@ -107,7 +108,7 @@ def cluster_for(saved: Message, flags: Collection[str]) -> kafka_backup_plan.Clu
     keys = kafka_backup_plan.partitions_to_ask(saved, state, flags)
     bounds = kafka_offsets.bounds(broker, keys)
     if silent := sorted(keys - bounds.keys()):
-        raise Trouble(f"no leader of {cluster.some(f'{topic}-{number}' for topic, number in silent)} answers")
+        raise Trouble(f"no leader of {some(f'{topic}-{number}' for topic, number in silent)} answers")
     groups = [
         each for own in coordinators(broker) for each in own.ask("ListGroups", StatesFilter=[])["Groups"]
     ]
@@ -120,7 +121,7 @@ def plan_for(saved: Message, flags: Collection[str]) -> tuple[Plan, list[str]]:
     present = until(60, lambda: cluster_for(saved, flags))
     missing = sorted({*saved["users"]} - {*present.state["users"]})
     note = restore_report.printable(
-        f"Kafka exports no password: make the users {cluster.some(missing)} again"
+        f"Kafka exports no password: make the users {some(missing)} again"
     )
     return kafka_backup_plan.plan(saved, present, flags), [note] if missing else []
 
@@ -167,7 +168,7 @@ def assert_known(broker: Connection, plan: Plan) -> None:
     if unknown := [
         name for name, count in wanted.items() if topics.get(name, {}).get("partitions", 0) < count
     ]:
-        raise Trouble(f"the broker does not know {cluster.some(unknown)} yet")
+        raise Trouble(f"the broker does not know {some(unknown)} yet")
     if {*plan.new_acls} - acls or acls & {*plan.surplus_acls}:
         raise Trouble("the broker does not have the restored ACLs yet")
 

@@ -17,6 +17,7 @@ import kafka_topics
 import kafka_users
 import ledger
 from kafka_overrides import BrokerConfigs
+from kafka_partitions import some
 from kafka_protocol import Connection, Message, NoAnswer, Refusal
 from kafka_retention import broker_losses, file_losses
 from kafka_topics import Topic
@@ -69,7 +70,7 @@ def check() -> None:
 def assert_known_to_all(offset: int) -> None:
     fetched = {each["ReplicaId"] for each in cluster.quorum().observers if each["LogEndOffset"] >= offset}
     if behind := [each for each in cluster.BROKERS if each.id not in fetched]:
-        raise Trouble(f"the declarations have not reached {cluster.some(behind)}")
+        raise Trouble(f"the declarations have not reached {some(behind)}")
 
 
 def attempt() -> list[Topic] | Trouble:

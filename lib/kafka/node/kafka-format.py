@@ -16,6 +16,7 @@ import time
 from collections.abc import Callable, Iterator
 
 import kafka_cluster as cluster
+import kafka_controller_rules as rules
 import kafka_logs as logs
 import kafka_quorum as quorum
 import kafka_refill as refill
@@ -23,6 +24,8 @@ from kafka_cluster import BROKERS, CONTROLLERS, RECOVERING, WAITING
 from kafka_founding import FOUNDING, Founding, joining_options
 from kafka_last_start import assert_nothing_dropped
 from kafka_logs import DATA, HOME
+from kafka_partitions import some
+from kafka_refill_rules import ALL, NEWEST, given_up_among
 from kafka_room import RESERVE, size, use_reserve
 from node_command import Trouble, main, until
 
@@ -83,10 +86,10 @@ def format_with(options: list[str], fill: Callable[[], None] | None = None) -> N
 
 
 def start_controller() -> None:
-    if logs.metadata_end(DATA) is not None:
+    action = rules.start_of(logs.metadata_end(DATA), bool(logs.properties_of(DATA)))
+    if action == "run":
         return
-    # With its former directory id it would vote as if it had its log. It must not found a cluster either.
-    options = joining_options if logs.properties_of(DATA) else Founding().options
+    options = joining_options if action == "join" else Founding().options
     began = time.monotonic()
 
     def attempt() -> None:
@@ -137,7 +140,7 @@ def start_broker() -> None:
 
     # With this file the controllers would take its logs for complete.
     (DATA / ".kafka_cleanshutdown").unlink(missing_ok=True)
-    patiently(attempt, "has an empty disk" if is_empty else f"has lost {cluster.some(sorted(vanished))}")
+    patiently(attempt, "has an empty disk" if is_empty else f"has lost {some(sorted(vanished))}")
 
 
 def start() -> None:
@@ -155,7 +158,7 @@ def accept_loss() -> None:
     if ME not in BROKERS or not WAITING.exists() or not (logs.is_empty(DATA) or logs.vanished_from(DATA)):
         raise Trouble("only a broker that waits for lost partitions can accept a loss")
     plan = until(ANSWER_SECONDS, refill.plan)
-    for extent in refill.ALL, refill.NEWEST:
+    for extent in ALL, NEWEST:
         if names := plan.lost(extent):
             print(f"loses {extent} of {', '.join(names)}", flush=True)
     if not plan.losses:
@@ -164,7 +167,7 @@ def accept_loss() -> None:
     draft.write_text(json.dumps(plan.losses))
     draft.replace(ACCEPTED)
     until(START_SECONDS, cluster.connect_to_own)
-    until(ANSWER_SECONDS, lambda: assert_led(plan.lost(refill.ALL)))
+    until(ANSWER_SECONDS, lambda: assert_led(plan.lost(ALL)))
     print("all its partitions have a leader")
 
 
@@ -172,9 +175,8 @@ def assert_led(given_up: list[str]) -> None:
     """Elects for partitions without a copy. Kafka omits that if the broker reports its disk late."""
     broker = ME.connect()
     if orphans := [each for each in cluster.partitions(broker) if ME.id in each.replicas and each.leader < 0]:
-        empty = [each for each in orphans if str(each) in given_up or refill.EVERYTHING in given_up]
-        cluster.elect(broker, empty, unclean=True)
-        raise Trouble(f"no broker leads {cluster.some(orphans)}: start the other brokers with a replica")
+        cluster.elect(broker, given_up_among(orphans, given_up), unclean=True)
+        raise Trouble(f"no broker leads {some(orphans)}: start the other brokers with a replica")
 
 
 def recover_quorum() -> None:
@@ -209,7 +211,7 @@ def recover_quorum() -> None:
 def assert_all_vote() -> None:
     voting = cluster.quorum().caught_up()
     if missing := [each for each in CONTROLLERS if each.id not in voting]:
-        raise Trouble(f"the quorum works, but {cluster.some(missing)} has not joined it: restart that")
+        raise Trouble(f"the quorum works, but {some(missing)} has not joined it: restart that")
 
 
 main({"start": start, "accept-loss": accept_loss, "recover-quorum": recover_quorum})

@@ -8,6 +8,7 @@ import subprocess
 
 import kafka_cluster as cluster
 from kafka_cluster import BROKERS, CONTROLLERS, DECLARED
+from kafka_partitions import some
 from node_command import UNCHANGED, Trouble, main, until
 
 STOP_SECONDS = 120
@@ -39,7 +40,7 @@ def unregister_brokers() -> None:
             raise Trouble(f"broker {number} is not declared, but still runs: stop it, and deploy again")
         if held := [each for each in cluster.partitions(broker) if number in each.replicas]:
             raise Trouble(
-                f"broker {number} is not declared, but holds {cluster.some(held)}: declare it again"
+                f"broker {number} is not declared, but holds {some(held)}: declare it again"
             )
         broker.ask("UnregisterBroker", BrokerId=number)
         print(f"unregistered broker {number}")

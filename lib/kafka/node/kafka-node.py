@@ -16,7 +16,8 @@ from pathlib import Path
 
 import kafka_cluster as cluster
 import kafka_write_stop as write_stop
-from kafka_cluster import CONTROLLERS, Member, Partition
+from kafka_cluster import CONTROLLERS, Member
+from kafka_partitions import Partition, some
 from kafka_protocol import Connection, NoAnswer
 from kafka_room import size
 from node_command import NOT_YET, Trouble, is_only_asked, main, until
@@ -42,7 +43,7 @@ def assert_takes_writes() -> None:
         )
     broker, me = cluster.myself().connect(), cluster.myself().id
     if orphans := [each for each in cluster.partitions(broker) if me in each.replicas and each.leader < 0]:
-        raise Trouble(f"no broker leads {cluster.some(orphans)}: start the other brokers with a replica")
+        raise Trouble(f"no broker leads {some(orphans)}: start the other brokers with a replica")
 
 
 def assert_serves(me: Member, without: list[str]) -> None:
@@ -93,7 +94,7 @@ def assert_in_sync_without(me: Member) -> None:
     own = [each for each in cluster.partitions(broker) if me.id in each.in_sync]
     least = cluster.minimum_in_sync(broker, own)
     if needed := [each for each in own if len(each.in_sync) <= least[each.topic] < len(each.replicas)]:
-        raise Trouble(f"{cluster.some(needed)} would have too few replicas in sync", NOT_YET)
+        raise Trouble(f"{some(needed)} would have too few replicas in sync", NOT_YET)
 
 
 def leads() -> None:

@@ -12,6 +12,7 @@ import kafka_cluster as cluster
 import kafka_moves as moves
 from kafka_cluster import BROKER, BROKERS, TOPIC, Member
 from kafka_moves import broker
+from kafka_partitions import Partition, some
 from kafka_placement import Placement, planned
 from kafka_protocol import Message
 from kafka_room import size
@@ -29,7 +30,7 @@ def default_minimum() -> int:
     return int(next((each["Value"] for each in cluster.configs(broker(), BROKER, [""], [MINIMUM])[""]), 0))
 
 
-def factors_of(partitions: list[cluster.Partition]) -> dict[str, int]:
+def factors_of(partitions: list[Partition]) -> dict[str, int]:
     """Returns the declared factors. Kafka's own topics get the default, as do all that a single host had."""
     # The minimum rises last, so an interrupted growth goes on.
     least, grows = DECLARED["replicationFactor"], 0 < default_minimum() < DECLARED["minInSyncReplicas"]
@@ -44,7 +45,7 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
     connection, moving = broker(), moves.under_way()
     registered = cluster.registered(connection)
     if down := [each for each in staying if registered.get(each.id, {"IsFenced": True})["IsFenced"]]:
-        raise Trouble(f"{cluster.some(down)} does not serve")
+        raise Trouble(f"{some(down)} does not serve")
     partitions = [
         each._replace(replicas=moving.get(each.key, each.replicas)) for each in cluster.partitions(connection)
     ]
@@ -55,7 +56,7 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
     except ValueError as error:
         raise Trouble(f"{error}: deploy a lower replicationFactor first, or keep the hosts") from None
     if offline := [each for each in partitions if each.leader < 0 and each.key in changes]:
-        raise Trouble(f"{cluster.some(offline)} cannot move without a leader: start the brokers that have it")
+        raise Trouble(f"{some(offline)} cannot move without a leader: start the brokers that have it")
     return before, changes
 
 
@@ -64,7 +65,7 @@ def await_rest() -> None:
 
     def assert_at_rest() -> None:
         if moving := moves.under_way():
-            names = cluster.some(f"{topic}-{number}" for topic, number in moving)
+            names = some(f"{topic}-{number}" for topic, number in moving)
             left = size(moves.bytes_to_copy(moving, {}).total())
             raise Trouble(f"{names} must end an earlier move, with {left} to copy: deploy again after that")
 
@@ -150,7 +151,7 @@ def leave(*hosts: str) -> None:
 
 def assert_in_sync() -> None:
     if behind := [each for each in cluster.partitions(broker()) if len(each.in_sync) < len(each.replicas)]:
-        raise Trouble(f"replicas of {cluster.some(behind)} are still catching up")
+        raise Trouble(f"replicas of {some(behind)} are still catching up")
 
 
 def elect_preferred() -> None:

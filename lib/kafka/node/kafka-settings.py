@@ -17,6 +17,7 @@ import kafka_cluster as cluster
 from kafka_cluster import BROKER, PROPERTIES
 from kafka_last_start import assert_nothing_dropped, properties_in
 from kafka_overrides import OF_BROKER, OF_FILE
+from kafka_partitions import some
 from kafka_protocol import Connection, Message
 from node_command import Trouble, main, until
 
@@ -94,13 +95,13 @@ def restart_cause() -> None:
         else:
             alter(broker, outdated(broker, known) | values, trial=True)
             return
-    print(cluster.some(names))
+    print(some(names))
 
 
 def assert_served(values: dict[str, str | None]) -> None:
     known = configs(cluster.connect_to_own())
     if missing := [name for name, value in values.items() if own_value(known.get(name)) != value]:
-        raise Trouble(f"the broker has not taken {cluster.some(missing)}: see its log")
+        raise Trouble(f"the broker has not taken {some(missing)}: see its log")
 
 
 def follow_file() -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import NamedTuple, TypeVar
 
 import kafka_room
+from kafka_partitions import Partition
 from kafka_protocol import Connection, Message, NoAnswer, Refusal, archive
 from node_command import Answer, Trouble
 
@@ -46,22 +47,6 @@ class Member(NamedTuple):
     def connect(self) -> Connection:
         title = f"the {self.role}" if self == myself() else str(self)
         return Connection(title, self.address, self.port, DECLARED["innerUser"], inner_password())
-
-
-class Partition(NamedTuple):
-    topic: str
-    number: int
-    leader: int
-    replicas: list[int]
-    in_sync: list[int]
-    internal: bool
-
-    @property
-    def key(self) -> tuple[str, int]:
-        return self.topic, self.number
-
-    def __str__(self) -> str:
-        return f"{self.topic}-{self.number}"
 
 
 class Quorum(NamedTuple):
@@ -262,9 +247,3 @@ def metadata_levels(server: Connection) -> tuple[int, int]:
 def await_admission() -> None:
     """Gives a load balancer time to admit the brokers that serve now, before they get partitions to lead."""
     time.sleep(DECLARED.get("admissionSeconds", 0))
-
-
-def some(items: Iterable[object]) -> str:
-    """Names the first few items."""
-    names = [str(each) for each in items]
-    return ", ".join(names[:3]) + (f" and {len(names) - 3} more" if names[3:] else "")

@@ -10,6 +10,7 @@ It thus never votes in place of a lost disk.
 
 import base64
 import contextlib
+import functools
 import hashlib
 import json
 import os
@@ -17,10 +18,13 @@ import socket
 import threading
 
 import kafka_cluster as cluster
+import kafka_controller_rules as rules
 import kafka_watchers as watchers
 from kafka_cluster import BROKERS, CONTROLLERS, DECLARED, Member
 from kafka_logs import HOME
+from kafka_partitions import some
 from kafka_protocol import Message
+from kafka_quorum import runs
 from node_command import Trouble, assert_may_bootstrap
 
 FOUNDING = HOME / "founding.json"
@@ -78,43 +82,23 @@ class Founding:
         """Returns the options of the format, once it is safe."""
         states = self.states()
         if not self.state["founders"]:
-            founders = self.founders_in(states)
+            everybody = {**states, self.me: self.state}
+            voters = {f"{one.id}@{one.address}:{one.port}": everybody.get(one) for one in sorted(CONTROLLERS)}
+            founders = rules.founders_of(self.state["directory"], voters)
             if not founders:
-                silent = cluster.some(each.host for each in self.others if each not in states)
+                silent = some(each.host for each in self.others if each not in states)
                 with contextlib.suppress(Trouble):
                     return joining_options()
                 raise Trouble(f"no controller is active, and {silent or 'another one'} may have metadata")
-            self.assert_no_former_cluster()
+            on_this_host = [each for each in BROKERS if each.host == self.me.host]
+            rules.assert_no_previous_cluster(watchers.answers(BROKERS, "metadata"), on_this_host)
             assert_may_bootstrap()
             self.keep({**self.state, "founders": founders})
         founders = self.state["founders"]
-        self.informed |= {each for each in self.others if self.needs_no_more(each, states.get(each))}
+        for each in self.others:
+            if rules.is_informed(founders, states.get(each), functools.partial(runs, each)):
+                self.informed.add(each)
         if uninformed := [each.host for each in self.others if each not in self.informed]:
-            raise Trouble(f"{cluster.some(uninformed)} must learn the founders of the cluster")
+            raise Trouble(f"{some(uninformed)} must learn the founders of the cluster")
         version = ["--release-version", DECLARED["metadataVersion"]] if "metadataVersion" in DECLARED else []
         return ["--cluster-id", uuid_of(founders.encode()), "--initial-controllers", founders, *version]
-
-    def assert_no_former_cluster(self) -> None:
-        """Asks the brokers, which have copies of the metadata. Those of other hosts may not exist yet."""
-        told = watchers.answers(BROKERS, "metadata")
-        if former := [each for each, copy in told.items() if copy["end"]]:
-            raise Trouble(f"no controller is active, and {former[0]} has the metadata of a cluster")
-        if any(each.host == self.me.host and each not in told for each in BROKERS):
-            raise Trouble("the broker on this host may have metadata, but does not answer")
-
-    def founders_in(self, states: dict[Member, Message]) -> str:
-        known = [str(state["founders"]) for state in states.values() if state["founders"]]
-        if known:
-            return next((each for each in known if self.state["directory"] in each), "")
-        if len(states) < len(self.others):
-            return ""
-        everybody = sorted({**states, self.me: self.state}.items())
-        return ",".join(f"{one.id}@{one.address}:{one.port}:{state['directory']}" for one, state in everybody)
-
-    def needs_no_more(self, other: Member, state: Message | None) -> bool:
-        """Tells whether a controller knows the founders, runs already, or has lost its disk since."""
-        if state is not None:
-            return bool(state["founders"]) or state["directory"] not in self.state["founders"]
-        with contextlib.suppress(OSError), socket.create_connection((other.address, other.port), 2):
-            return True
-        return False

@@ -11,6 +11,7 @@ import kafka_cluster as cluster
 import kafka_watchers as watchers
 from kafka_cluster import BROKER, BROKERS, DECLARED, TOPIC
 from kafka_logs import HOME
+from kafka_partitions import some
 from kafka_placement import Placement
 from kafka_protocol import Connection, Message, NoAnswer
 from kafka_room import MIB, Room, size
@@ -150,7 +151,7 @@ def await_arrival(before: Placement, batch: Placement) -> None:
         if left < least:
             least, deadline = left, time.monotonic() + STALL_SECONDS
         if time.monotonic() > deadline:
-            topics = cluster.some({topic for topic, _ in batch})
+            topics = some({topic for topic, _ in batch})
             raise Trouble(
                 f"replicas of {topics} have come no nearer in {STALL_SECONDS} s, with {size(left)} to copy, "
                 "and go on without a throttle: raise moveMiBPerSecond, and deploy again"

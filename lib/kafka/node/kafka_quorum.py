@@ -14,6 +14,7 @@ import struct
 from pathlib import Path
 
 import kafka_cluster as cluster
+import kafka_controller_rules as rules
 import kafka_logs as logs
 import kafka_watchers as watchers
 from kafka_cluster import BROKERS, CONTROLLERS, Member
@@ -37,31 +38,16 @@ def runs(controller: Member) -> bool:
 
 
 def lost_controllers() -> list[Member]:
-    """Lists the controllers without metadata. Raises Trouble unless the others can never elect a leader."""
     told = watchers.answers_of_all(CONTROLLERS, "metadata", "metadata")
-    lost = [each for each in CONTROLLERS if not told[each]["end"]]
-    if 2 * len(lost) <= len(CONTROLLERS):
-        raise Trouble("a majority of the controllers has its metadata: wait for their election")
-    if busy := [each for each in CONTROLLERS if told[each]["recovers"] and each != cluster.myself()]:
-        raise Trouble(f"{busy[0]} recovers the quorum")
-    # The controllers of a cluster that grows are empty too, and one survivor may be all its voters.
-    if down := [each for each in CONTROLLERS if each not in lost and not runs(each)]:
-        raise Trouble(f"{down[0]} has metadata, but does not run: start it")
-    return lost
+    return rules.lost_controllers(cluster.myself(), {each: told[each] for each in CONTROLLERS}, runs)
 
 
 def newest_copy() -> tuple[Member, Message]:
-    """Finds the server with the newest metadata. Raises Trouble unless this controller is to take it."""
-    lost = lost_controllers()
-    # Two recoveries at once would make two quorums.
-    if lost[0] != cluster.myself():
-        raise Trouble(f"only {lost[0]} can recover the quorum")
-    told = watchers.answers_of_all(CONTROLLERS + BROKERS, "the newest metadata", "metadata")
-    copies = {each: copy for each, copy in told.items() if copy["end"] and copy["cluster"]}
-    if len({copy["cluster"] for copy in copies.values()}) != 1:
-        ids = ", ".join(f"{each} has {copy['cluster']}" for each, copy in copies.items()) or "none has any"
-        raise Trouble(f"the servers must have metadata of one cluster, but {ids}")
-    return max(copies.items(), key=lambda each: each[1]["end"])
+    return rules.newest_metadata(
+        cluster.myself(),
+        lost_controllers(),
+        lambda: watchers.answers_of_all(CONTROLLERS + BROKERS, "the newest metadata", "metadata"),
+    )
 
 
 def advice() -> str | None:
@@ -132,13 +118,11 @@ def take_over(source: Member, data: Path) -> None:
     end, segments = logs.metadata_end(data), logs.files_in(folder, logs.SEGMENT)
     if end is None:
         raise Trouble(f"{source} has no metadata any more: try again")
-    if end == logs.log_end(folder):
-        last = segments[-1]
-    else:
-        # The snapshot is ahead of the log.
-        for path in segments:
+    kept = rules.segments_kept([path.name for path in segments], end, logs.log_end(folder))
+    for path in segments:
+        if path.name not in kept:
             path.unlink()
-        last = folder / f"{end.offset:020}.log"
+    last = folder / kept[-1]
     with last.open("ab") as file:
         file.truncate(logs.last_batch(last)[1])
         file.write(only_voter_batch(end, logs.properties_of(data)["directory.id"]))

@@ -8,6 +8,7 @@ from typing import NamedTuple
 import kafka_cluster as cluster
 from kafka_cluster import TOPIC, UNKNOWN_TOPIC_OR_PARTITION
 from kafka_overrides import is_operation
+from kafka_partitions import some
 from kafka_protocol import Connection, Message, Refusal
 from kafka_retention import Defaults, taken_back, topic_losses
 from ledger import DELETE, Entry
@@ -150,8 +151,8 @@ def assert_served(broker: Connection, declared: Message, before: list[Topic]) ->
         if topic.partitions < topic.declared.get("partitions", 1):
             raise Trouble(f"{broker.title} knows {topic.partitions} partitions of topic {topic.name}")
         if missing := [key for key in topic.config if key not in topic.own and not is_operation(key)]:
-            raise Trouble(f"{broker.title} lacks {cluster.some(missing)} of topic {topic.name}")
+            raise Trouble(f"{broker.title} lacks {some(missing)} of topic {topic.name}")
     had = {topic.name: topic.partitions for topic in before}
     new = [each for each in cluster.partitions(broker) if each.number >= had.get(each.topic, math.inf)]
     if leaderless := [each for each in new if each.leader < 0]:
-        raise Trouble(f"{broker.title} knows no leader of {cluster.some(leaderless)}")
+        raise Trouble(f"{broker.title} knows no leader of {some(leaderless)}")

@@ -9,6 +9,7 @@ from typing import BinaryIO
 
 import kafka_cluster as cluster
 from kafka_cluster import DECLARED, Member
+from kafka_partitions import some
 from kafka_protocol import CONNECT_SECONDS, Message, NoAnswer
 
 # A watcher may have to read the ends of thousands of logs.
@@ -49,5 +50,5 @@ def answers_of_all(
     asked = sorted(members)
     told = answers(asked, question, **details)
     if silent := [each for each in asked if each not in told]:
-        raise NoAnswer(f"{cluster.some(silent)} may have {wanted}, but does not answer: start its container")
+        raise NoAnswer(f"{some(silent)} may have {wanted}, but does not answer: start its container")
     return told

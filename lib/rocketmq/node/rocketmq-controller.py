@@ -5,6 +5,7 @@ import time
 from pathlib import Path
 
 import rocketmq_remoting as remoting
+from rocketmq_election import controller_may_vote
 from rocketmq_peers import Peers, hosts
 
 
@@ -19,12 +20,7 @@ def wait() -> None:
   controllers = list(remoting.CLUSTER['controllers'].values())
   own = remoting.CLUSTER['controllers'][remoting.HOST]
   peers = Peers(own, remoting.CONTROLLER_INFO, {})
-  while not any(facts.get('isLeader') == 'true' for facts in peers.ask(controllers).values()):
-    heard = peers.recent(controllers)
-    empty = [address for address in heard if 'address' in heard[address]]
-    # Three empty controllers found a cluster. Of two, the first elects the survivor, whose log is longer.
-    if len(heard) == 3 and (len(empty) == 3 or (len(empty) == 2 and empty[0] == own)):
-      return
+  while not controller_may_vote(own, peers.ask(controllers), peers.recent(controllers)):
     others = hosts([address for address in controllers if address != own])
     remoting.explain(f'this controller has an empty disk, and waits for those of {others}: start these hosts')
     time.sleep(0.2)

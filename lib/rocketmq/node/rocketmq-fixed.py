@@ -8,6 +8,7 @@ import struct
 import time
 from typing import BinaryIO
 
+import rocketmq_refill as rules
 import rocketmq_remoting as remoting
 import rocketmq_store as store
 from rocketmq_peers import hosts
@@ -18,8 +19,6 @@ from rocketmq_store import GROUP, LOG, MEMBERS, OWN, STORE
 UNCLEAN = STORE / 'abort'
 # Exists until an empty log has been filled.
 UNFILLED = STORE / 'unfilled'
-# Seconds that a master with messages waits for silent slaves. An empty master waits until they answer.
-PATIENCE = 60
 
 def exactly(stream: BinaryIO, count: int) -> bytes:
   data = stream.read(count)
@@ -48,32 +47,26 @@ def waits_for(addresses: list[str]) -> str:
   return (f'{GROUP} waits for its copies on {hosts(addresses)}, which may have messages that this '
     'disk lacks: start these hosts')
 
-def longer_logs() -> list[tuple[int, int, str]]:
-  """Lists the end, first offset and address of each slave that has more than this master."""
+def logs_of_slaves() -> list[rules.Log]:
   since, slaves = time.monotonic(), MEMBERS[1:]
   while True:
     present = PEERS.ask(slaves)
-    running = [address for address in present if 'address' not in present[address]]
-    # Only a running slave sends its log.
-    awaited = [its for its in slaves if its not in running and present.get(its, {}).get('end', END + 1) > END]
-    if not awaited or (END and not UNFILLED.exists() and time.monotonic() - since > PATIENCE):
-      logs = [(*remoting.offsets(address)[::-1], address) for address in running]
-      return [(end, first, address) for end, first, address in logs if end > END]
+    awaited = rules.awaited_slaves(slaves, present, END, UNFILLED.exists(), time.monotonic() - since)
+    if not awaited:
+      return [rules.Log(*remoting.offsets(address)[::-1], address) for address in rules.running(present)]
     remoting.explain(waits_for(awaited))
     time.sleep(0.3)
 
 def refill() -> None:
-  for end, first, address in sorted(longer_logs(), reverse=True):
-    is_expired = not END or LAST[0] < first
-    if is_expired or store.has(address, *LAST):
-      remoting.explain(f'{GROUP} gets its messages from {hosts([address])}')
-      LOG.mkdir(parents=True, exist_ok=True)
-      UNCLEAN.touch()
-      if is_expired:
-        UNFILLED.touch()
-        store.forget_after(0)
-      copy(address, first if is_expired else END, end)
-      break
+  if found := rules.refill(logs_of_slaves(), LAST[0], END, lambda address: store.has(address, *LAST)):
+    (end, first, address), erases = found
+    remoting.explain(f'{GROUP} gets its messages from {hosts([address])}')
+    LOG.mkdir(parents=True, exist_ok=True)
+    UNCLEAN.touch()
+    if erases:
+      UNFILLED.touch()
+      store.forget_after(0)
+    copy(address, first if erases else END, end)
   if LOG.exists():
     store.hand_to_broker(LOG, *LOG.iterdir(), *STORE.glob(UNCLEAN.name))
   UNFILLED.unlink(True)
@@ -87,8 +80,7 @@ def follow() -> None:
         store.forget_after(0)
       return
     except (OSError, remoting.Refusal):
-      # A master that starts needs its slaves. One that runs may be busy.
-      if not is_held and (not remoting.listens(MEMBERS[0]) or time.monotonic() - since > PATIENCE):
+      if rules.starts_without_master(is_held, lambda: remoting.listens(MEMBERS[0]), time.monotonic() - since):
         return
     except Trouble as trouble:
       is_held = True
@@ -99,7 +91,7 @@ def await_replica() -> None:
   """Holds back an empty broker of a group that has served, until another one runs or has a log."""
   while not END and (reason := store.lost()):
     present = PEERS.ask(MEMBERS)
-    if any('address' not in its or its['end'] for its in present.values()):
+    if rules.has_replica(present):
       return
     silent = [its for its in MEMBERS if its not in present]
     remoting.explain(waits_for(silent) if silent else reason)

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import rocketmq_remoting as remoting
 from rocketmq_peers import Peers
+from rocketmq_truncation import Master, cut
 
 GROUP = os.environ['BROKER_GROUP']
 MEMBERS = list(remoting.members(GROUP).values())
@@ -125,13 +126,10 @@ def shared_end(master: str, last: tuple[int, bytes], confirmed: int = 1 << 62) -
   Returns up to where this log may stay beside that of `master`.
   Raises Trouble if the master lacks a message before `confirmed`.
   """
-  if not has(master, *last):
-    last = last_message(confirmed)
-    if last[1] and not has(master, *last):
-      # Otherwise all messages of this copy have expired, and RocketMQ cannot fill the gap.
-      if last[0] >= remoting.offsets(master)[0]:
-        ask_consent('discard', f'this copy of {GROUP} has messages that its master on '
-          f'{remoting.host_of(master)} has lost, and stays down to keep them: save {LOG} if you need them; '
-          f'{remoting.NODE} discard --lose-messages erases them and copies the master')
-      return 0
-  return last[0] + len(last[1])
+  theirs = Master(lambda message: has(master, *message), lambda: remoting.offsets(master)[0])
+  end, needs_consent = cut(theirs, last, lambda: last_message(confirmed))
+  if needs_consent:
+    ask_consent('discard', f'this copy of {GROUP} has messages that its master on '
+      f'{remoting.host_of(master)} has lost, and stays down to keep them: save {LOG} if you need them; '
+      f'{remoting.NODE} discard --lose-messages erases them and copies the master')
+  return end

@@ -2,6 +2,8 @@
 # Functions that the Valkey scripts share. They work with the programs of Valkey and of Redis.
 # ROLE is `server` or `sentinel`, ADDRESS the host's address, PRIMARY_NAME the name that sentinels know.
 # shellcheck disable=SC2034,SC2153
+# shellcheck source=lib/valkey/node/valkey-rules.sh
+source /opt/brokers/bin/valkey-rules
 readonly HOME_FOLDER=/var/lib/valkey COPIES=/run/valkey
 # The entry point reads this file before it has installed anything, so the manifest decides.
 readonly NODE_PAIR=/etc/ssl/brokers/node.pem NODE_AUTHORITY=/etc/ssl/brokers/node-authority.pem
@@ -11,8 +13,6 @@ if grep -q " $NODE_PAIR\$" /etc/brokers/manifest; then
 fi
 # A replica has this priority once it has the primary's data. Sentinels prefer lower numbers, and never take 0.
 readonly IN_SYNC=100
-# A sentinel has this quorum, which no vote reaches, while it only guesses the primary.
-readonly GUESSING=99
 # Holds what a start has found and not loaded, until somebody deletes it.
 readonly ASIDE=$HOME_FOLDER/set-aside
 # A disk with less room counts as full.
@@ -100,13 +100,11 @@ opinions() {
   for address in $(addresses); do view "$address" master config-epoch ip quorum & done | sort -rn
 }
 
-# Prints the primary of the newest epoch. Fails unless all sentinels answer, or a majority that is not
-# guessing. One that has lost its disk may have been the only other one to know of a fail-over.
+# Prints the primary that the sentinels name. Fails if too few of them answer.
 elected() {
-  opinions | awk -v all="$(wc -l </etc/valkey/members)" -v guessing="$GUESSING" '
-    NR == 1 { ip = $2 }
-    $3 != guessing && !sure++ { ip = $2 }
-    END { if (NR < all && 2 * sure <= all) exit 1; print ip }'
+  local primary
+  primary=$(primary_by_sentinels sentinels="$(wc -l </etc/valkey/members)" opinions="$(opinions)")
+  [[ $primary != none ]] && echo "$primary"
 }
 
 # Prints the address and the offset of each replica that follows, from a primary's answer to INFO.

@@ -6,8 +6,11 @@ readonly STORE=$HOME_FOLDER/appendonlydir
 readonly JOINED=$HOME_FOLDER/joined
 # The base of a store that was made from a file that somebody brought.
 readonly BROUGHT=$STORE/brought
-# The most that a write reaches its file after the second of its timestamp.
-readonly WRITE_MILLISECONDS=2000
+
+# flag COMMAND...: prints 1 if the command succeeds, and otherwise 0.
+flag() {
+  if "$@"; then echo 1; else echo 0; fi
+}
 
 # setting NAME DEFAULT: prints the last value in the server's file, without quotes.
 setting() {
@@ -56,30 +59,28 @@ cut_zeros() {
   echo "has cut the zeros off the end of $file"
 }
 
-# Succeeds unless the server itself has written the file $1.
-is_foreign() {
-  [[ $(stat -c %U "$1") == "$user" ]] || return 0
-  [[ -z $(setting save '') ]] || return
-  [[ $(find "$1" "$STORE" -type f -printf '%C@ %p\n' | sort -n | tail -n 1) == *" $1" ]]
+# Succeeds if the file $1 was changed after all files of the store.
+is_newest() {
+  [[ $(find "$1" "$STORE" -type f -printf '%C@ %p\n' 2>/dev/null | sort -n | tail -n 1) == *" $1" ]]
 }
 
-# The server loads nothing but its store, and a copy from the primary overwrites dump.rdb.
 take_brought_files() {
   local name file
   for name in "$(setting appendfilename appendonly.aof)" dump.rdb "$(setting dbfilename dump.rdb)"; do
     file=$HOME_FOLDER/$name
-    if [[ ! -s $file ]]; then
-      continue
-    elif [[ ! -d $STORE ]]; then
-      mkdir "$STORE"
-      ln "$file" "$BROUGHT"
-      touch "$BROUGHT"
-      echo "file ${BROUGHT##*/} seq 1 type b" >"$(manifest)"
-      sync "$BROUGHT" "$(manifest)" "$STORE"
-      set_aside "$file" 'the server loads it, but the data of a primary goes first'
-    elif is_foreign "$file"; then
-      set_aside "$file" "it is not loaded, since $STORE has data"
-    fi
+    [[ -s $file ]] || continue
+    case $(use_of_file has_store="$(flag test -d "$STORE")" is_newest="$(flag is_newest "$file")" \
+      is_servers="$(flag test "$(stat -c %U "$file")" = "$user")" saves="$(flag test -n "$(setting save '')")") in
+      load)
+        mkdir "$STORE"
+        ln "$file" "$BROUGHT"
+        touch "$BROUGHT"
+        echo "file ${BROUGHT##*/} seq 1 type b" >"$(manifest)"
+        sync "$BROUGHT" "$(manifest)" "$STORE"
+        set_aside "$file" 'the server loads it, but the data of a primary goes first'
+        ;;
+      set-aside) set_aside "$file" "it is not loaded, since $STORE has data" ;;
+    esac
   done
 }
 
@@ -94,26 +95,18 @@ tidy_disk() {
   cut_zeros
 }
 
-# Prints the millisecond of the last write that this disk has, or 0 if it never had the replication's data.
-# A copy or a repair changes the time of a file, but not the timestamps in it.
 last_write() {
-  local modified second=''
-  [[ -e $JOINED ]] || { echo 0 && return; }
-  modified=$(modified -size +0)
+  local stamp=''
   [[ $(setting aof-timestamp-enabled no) != [Yy]* ]] ||
-    second=$(LC_ALL=C parts -name '*.incr.aof' -exec grep -ahoE '^#TS:[0-9]{10}' {} + |
+    stamp=$(LC_ALL=C parts -name '*.incr.aof' -exec grep -ahoE '^#TS:[0-9]{10}' {} + |
       sort | tail -n 1) || true
-  second=${second#*:}
-  [[ -z $second ]] || ((modified < second * 1000 + WRITE_MILLISECONDS)) ||
-    modified=$((second * 1000 + WRITE_MILLISECONDS))
-  echo "$modified"
+  time_of_last_write joined="$(flag test -e "$JOINED")" modified="$(modified -size +0)" timestamp="${stamp#*:}"
 }
 
-# Succeeds if the file was changed after its last write, at the millisecond $1. It may then lack later ones.
+# Prints 1 if the append-only file was changed after its last write, at the millisecond $1.
 was_changed() {
-  # The file behind a dump is made once the dump is loaded.
-  [[ ! -e $BROUGHT || -n $(parts -name '*.incr.aof' -size +0) ]] || return
-  (($(modified -name '*.incr.aof') > $1 + WRITE_MILLISECONDS))
+  is_changed written="$1" modified="$(modified -name '*.incr.aof')" brought="$(flag test -e "$BROUGHT")" \
+    has_writes="$(flag test -n "$(parts -name '*.incr.aof' -size +0)")"
 }
 
 # Prints why the server cannot load the store, or would load only a part. Prints nothing for a sound one.

@@ -1,12 +1,8 @@
 #!/bin/bash
 # Functions with which the entry point gives a server its role, so that no disk overwrites a fuller one.
-# They share `written`, the millisecond of this disk's last write, and `damaged`, why it cannot be loaded.
+# They gather the facts for valkey-rules.sh, and carry out its decisions.
 # shellcheck disable=SC2153,SC2154
 
-# How long a restarted primary waits for a fail-over that should come.
-readonly FAILOVER_SECONDS=20
-# How long restarted replicas wait for their primary, whose disk is the newest.
-readonly PRIMARY_SECONDS=60
 # A replica has this priority while it offers its disk.
 readonly OFFERED=1000000
 # A server tells the others its `written` by this setting, which has no effect outside a cluster.
@@ -17,86 +13,107 @@ written_on() {
   [[ $(ask "$1" "$SERVER" config get "$NOTICE") =~ written-([0-9]+) ]] && echo "${BASH_REMATCH[1]}"
 }
 
-# Succeeds if an answer to INFO shows keys, or may soon.
-has_data() {
-  [[ $1 == *:keys=* || $(field loading "$1") == 1 ]]
+# These three examine an answer to INFO.
+has_keys() {
+  [[ $1 == *:keys=* ]]
 }
 
-# Prints why this server must not start as the primary, although the sentinels name it.
-# Prints nothing if it may. $1 is how long they have named it.
+has_data() {
+  has_keys "$1" || [[ $(field loading "$1") == 1 ]]
+}
+
+rewrites() {
+  [[ $(field aof_rewrite_in_progress "$1")$(field aof_rewrite_scheduled "$1") != 00 ]]
+}
+
+# objection WRITTEN SECONDS GAVE_UP
+# Prints why this server must not start as the primary, although the sentinels have named it for SECONDS.
+# Prints nothing if it may.
 objection() {
-  local address info name own='its disk is empty' changed=''
+  local address info name theirs disk changed
+  local own='its disk is empty' late='its append-only file was changed after its last write'
   [[ ! -e $BROUGHT ]] || own='its disk has only a dump'
-  ! was_changed "$written" || changed='its append-only file was changed after its last write'
+  disk=(joined="$(flag test -e "$JOINED")" brought="$(flag test -e "$BROUGHT")")
+  changed=$(was_changed "$1")
   for address in $(others); do
-    name=$(name_of "$address")
-    if ! info=$(ask "$address" "$SERVER" info); then
-      [[ -e $JOINED ]] || { echo "$own, and $name does not tell whether it has data" && return; }
-      [[ -z $changed ]] || (($1 >= FAILOVER_SECONDS)) ||
-        { echo "$changed, and $name may have more" && return; }
-    elif [[ $(field role "$info") == master ]]; then
-      echo "$name is the primary, which the sentinels do not know yet" && return
-    elif [[ $(field slave_priority "$info") != 0 ]] && (($1 < FAILOVER_SECONDS)); then
-      echo "it was the primary, and the sentinels are about to promote a replica" && return
-    elif [[ -e $JOINED ]]; then
-      [[ -z $changed ]] || (($(written_on "$address" || echo 0) <= written)) ||
-        { echo "$changed, so the sentinels must promote a replica with more, such as $name" && return; }
-    elif has_data "$info"; then
-      # Among dumps, that of the primary counts.
-      [[ -e $BROUGHT && $(field slave_priority "$info") == 0 && $(written_on "$address") == 0 ]] ||
-        { echo "$own, so the sentinels must promote a replica with data, such as $name" && return; }
-    fi
+    name=$(name_of "$address") theirs=''
+    if info=$(ask "$address" "$SERVER" info); then theirs=$(written_on "$address") || true; fi
+    case $(objection_to_primary "${disk[@]}" changed="$changed" written="$1" seconds="$2" theirs="$theirs" \
+      role="$(field role "$info")" priority="$(field slave_priority "$info")" has_data="$(flag has_data "$info")") in
+      none) continue ;;
+      may-have-data) echo "$own, and $name does not tell whether it has data" ;;
+      may-have-more) echo "$late, and $name may have more" ;;
+      is-primary) echo "$name is the primary, which the sentinels do not know yet" ;;
+      may-be-promoted) echo 'it was the primary, and the sentinels are about to promote a replica' ;;
+      has-more) echo "$late, so the sentinels must promote a replica with more, such as $name" ;;
+      *) echo "$own, so the sentinels must promote a replica with data, such as $name" ;;
+    esac
+    return
   done
   # A deploy writes this reason once the servers have served.
-  [[ -e $JOINED || -e $BROUGHT || -v gave_up ]] || cat /etc/brokers/no-bootstrap 2>/dev/null || true
+  [[ $(start_of_primary "${disk[@]}" gave_up="$3") == resume ]] || cat /etc/brokers/no-bootstrap 2>/dev/null || true
 }
 
-# Gives up a damaged store for the data of the primary at $1, or cuts it once somebody accepts the loss.
-heal() {
-  local address info
+others_have_data() {
+  local address
+  for address in $(others); do ! has_data "$(ask "$address" "$SERVER" info)" || return 0; done
+  return 1
+}
+
+# Prints what happens to a damaged store, while the sentinels name the primary at $1.
+repair_beside() {
+  local others info
+  others=$(flag others_have_data)
   info=$(ask "$1" "$SERVER" info) || info=''
-  if [[ $(field role "$info") == master && $(field loading "$info") == 0 ]]; then
-    set_aside "$STORE" "it is damaged, and $(name_of "$1") has the data"
-    rm -f "$JOINED"
-  elif accepted; then
-    cut_at_damage
-    gave_up=true
-  else
-    for address in $(others); do
-      ! has_data "$(ask "$address" "$SERVER" info)" || { withdraw_loss && return; }
-    done
-    offer_loss "its append-only file is damaged ($damaged), and no other server with data answers. \
-Going on loses the writes behind the damage, or all if the damage is in the base"
-    return
-  fi
-  withdraw_loss
-  damaged='' written=$(last_write)
+  repair_of_store role="$(field role "$info")" loading="$(field loading "$info")" \
+    accepted="$(flag accepted)" others_have_data="$others"
 }
 
 # Waits until the role is safe, and writes it into the server's file.
 prepare_server() {
-  local primary reason named='' written damaged
+  local primary reason named='' written damaged repair gave_up=0
   tidy_disk
   own_home
   written=$(last_write)
   waits 'checks its append-only file' >/dev/null
   damaged=$(damage)
   for (( ; ; )); do
-    if ! primary=$(elected); then
-      reason='no majority of the sentinels answers and knows the primary' named=''
-    elif [[ -n $damaged ]]; then
-      heal "$primary"
-      [[ -n $damaged ]] || continue
-      reason="its append-only file is damaged ($damaged), so it needs the data of another primary"
-    elif [[ $primary != "$ADDRESS" ]]; then
-      printf '%s\n' "replicaof $primary $SERVER" 'replica-priority 0' >>"$COPIES/valkey.conf"
-      touch "$COPIES/copying"
-      break
-    else
-      named=${named:-$SECONDS}
-      reason=$(objection $((SECONDS - named)))
-      [[ -n $reason ]] || { become_primary && break; }
-    fi
+    primary=$(elected) || primary=''
+    case $(role_at_start address="$ADDRESS" primary="$primary" damaged="$(flag test -n "$damaged")") in
+      await-sentinels) reason='no majority of the sentinels answers and knows the primary' named='' ;;
+      heal)
+        reason="its append-only file is damaged ($damaged), so it needs the data of another primary"
+        repair=$(repair_beside "$primary")
+        case $repair in
+          wait) withdraw_loss ;;
+          offer-loss) offer_loss "its append-only file is damaged ($damaged), and no other server with data \
+answers. Going on loses the writes behind the damage, or all if the damage is in the base" ;;
+          set-aside)
+            set_aside "$STORE" "it is damaged, and $(name_of "$primary") has the data"
+            rm -f "$JOINED"
+            ;;
+          cut)
+            cut_at_damage
+            gave_up=1
+            ;;
+        esac
+        if [[ $repair == set-aside || $repair == cut ]]; then
+          withdraw_loss
+          damaged='' written=$(last_write)
+          continue
+        fi
+        ;;
+      replica)
+        printf '%s\n' "replicaof $primary $SERVER" 'replica-priority 0' >>"$COPIES/valkey.conf"
+        touch "$COPIES/copying"
+        break
+        ;;
+      primary)
+        named=${named:-$SECONDS}
+        reason=$(objection "$written" $((SECONDS - named)) "$gave_up")
+        [[ -n $reason ]] || { become_primary && break; }
+        ;;
+    esac
     waits "waits to start: $reason"
     sleep 0.5
   done
@@ -116,50 +133,47 @@ note_joined() {
 
 # Lets the sentinels promote this replica if no other disk is newer. Only the primary at $1 need not tell.
 offer_disk() {
-  local address theirs written silent=''
+  local address each written theirs='' silent=''
   written=$(written_on 127.0.0.1) || return 0
   for address in $(others); do
-    if [[ $address == "$1" ]]; then
-      continue
-    elif ! theirs=$(written_on "$address"); then
-      silent+="${silent:+, }$(name_of "$address")"
-    elif ((theirs > written)); then
-      withdraw_loss && return
-    fi
+    [[ $address != "$1" ]] || continue
+    each=$(written_on "$address") || each=silent silent+="${silent:+, }$(name_of "$address")"
+    theirs+=" $each"
   done
-  if [[ -n $silent ]] && ! accepted; then
-    offer_loss "waits for $(name_of "$1") or $silent, whose disks may be newer. \
-Going on loses the writes that only they have"
-    return
-  fi
-  ask 127.0.0.1 "$SERVER" config set replica-priority "$OFFERED" >/dev/null || return 0
-  withdraw_loss
+  case $(promotion_of_replica written="$written" theirs="$theirs" accepted="$(flag accepted)") in
+    yield) withdraw_loss ;;
+    offer-loss) offer_loss "waits for $(name_of "$1") or $silent, whose disks may be newer. \
+Going on loses the writes that only they have" ;;
+    promote) ! ask 127.0.0.1 "$SERVER" config set replica-priority "$OFFERED" >/dev/null || withdraw_loss ;;
+  esac
 }
 
 # Lets the sentinels promote this replica once it has the primary's data, since it then counts for WAIT.
 # The append-only file keeps no offset, so sentinels could not tell a stale replica from a fresh one.
 await_sync() {
-  local info
+  local info step primary
   SECONDS=0
   for (( ; ; )); do
     if ((SECONDS < 10)) || [[ ${info:-} == *in_progress:1* ]]; then sleep 0.2; else sleep 1; fi
     info=$(ask 127.0.0.1 "$SERVER" info replication persistence keyspace) || continue
-    if [[ $(field role "$info") == master || $(field master_link_status "$info") == up ]]; then
-      withdraw_loss
-      ask 127.0.0.1 "$SERVER" config set replica-priority "$IN_SYNC" >/dev/null || continue
-      if [[ $(field aof_rewrite_in_progress "$info")$(field aof_rewrite_scheduled "$info") == 00 ]]; then
-        note_joined && rm "$COPIES/copying" && return
-      elif [[ $(field role "$info") == master && -e $JOINED ]]; then
-        # The disk still has the data from before the copy, with which it must not start as the primary.
-        rm "$JOINED" && sync "$HOME_FOLDER"
-      fi
-    elif ((SECONDS >= PRIMARY_SECONDS)) && [[ -e $JOINED || $info == *:keys=* ]] &&
-      [[ $(field slave_priority "$info") == 0 && $(field loading "$info") == 0 ]]; then
-      if ask "$(field master_host "$info")" "$SERVER" info replication | grep -x role:master >/dev/null; then
+    step=$(step_of_replica role="$(field role "$info")" link="$(field master_link_status "$info")" \
+      priority="$(field slave_priority "$info")" loading="$(field loading "$info")" seconds="$SECONDS" \
+      rewrites="$(flag rewrites "$info")" joined="$(flag test -e "$JOINED")" has_keys="$(flag has_keys "$info")")
+    case $step in
+      join | mark-stale | await-rewrite)
         withdraw_loss
-      else
-        offer_disk "$(field master_host "$info")"
-      fi
-    fi
+        ask 127.0.0.1 "$SERVER" config set replica-priority "$IN_SYNC" >/dev/null || continue
+        ;;&
+      join) note_joined && rm "$COPIES/copying" && return ;;
+      mark-stale) rm "$JOINED" && sync "$HOME_FOLDER" ;;
+      offer-disk)
+        primary=$(field master_host "$info")
+        if ask "$primary" "$SERVER" info replication | grep -x role:master >/dev/null; then
+          withdraw_loss
+        else
+          offer_disk "$primary"
+        fi
+        ;;
+    esac
   done
 }

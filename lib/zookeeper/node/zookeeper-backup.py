@@ -13,6 +13,7 @@ from typing import IO
 import zookeeper_backup_files as stored
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
+import zookeeper_start_rules as rules
 from node_command import NOT_YET, Trouble, main
 from zookeeper_backup_files import LOG_HEAD_BYTES, is_whole, zxid_of
 
@@ -31,14 +32,14 @@ def newest_snapshot(files: contextlib.ExitStack) -> tuple[str, IO[bytes]]:
 
 def serving_state() -> str:
     state = ensemble.ask_myself("srvr")
-    if not ensemble.value_in(state, "Mode"):
+    if not rules.value_in(state, "Mode"):
         raise Trouble("this member does not serve", NOT_YET)
     return state
 
 
 def count(*_flags: str) -> None:
     """Leaves out the znodes of sessions. Counts none where `mntr` is turned off."""
-    print(int(ensemble.value_in(serving_state(), "Zxid"), 16), "writes")
+    print(int(rules.value_in(serving_state(), "Zxid"), 16), "writes")
     found = dict(re.findall(r"(?m)^zk_(znode|ephemerals)_count\t(\d+)", ensemble.ask_myself("mntr")))
     if found:
         print(int(found["znode"]) - int(found["ephemerals"]), "lasting znodes")

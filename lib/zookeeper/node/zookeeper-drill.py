@@ -5,6 +5,7 @@ import subprocess
 import sys
 
 import zookeeper_ensemble as ensemble
+import zookeeper_start_rules as rules
 from node_command import Trouble, main
 
 SHELL = ["/opt/brokers/bin/zookeeper-node", "client"]
@@ -27,7 +28,7 @@ def prepare() -> None:
     must("create", ROOT)
     declared = ensemble.declared()
     states = ensemble.from_each(declared.members, lambda address: ensemble.ask(address, "srvr"))
-    leaders = [each for each, state in states.items() if ensemble.value_in(state, "Mode") == "leader"]
+    leaders = [each for each, state in states.items() if rules.value_in(state, "Mode") == "leader"]
     print(declared.names(leaders), "zookeeper")
 
 

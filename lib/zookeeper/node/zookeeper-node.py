@@ -18,8 +18,10 @@ from collections.abc import Callable
 
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
+import zookeeper_start_rules as rules
 from node_command import NOT_YET, UNCHANGED, Trouble, is_only_asked, main, until
-from zookeeper_ensemble import MOVED, MY_ID, WAITING, Members, Membership
+from zookeeper_ensemble import MOVED, MY_ID, WAITING
+from zookeeper_start_rules import Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
 CHANGE_SECONDS = 90
@@ -34,7 +36,7 @@ def own_state() -> str:
         state = ensemble.ask_myself("srvr")
     if not state:
         raise Trouble(load_trouble() or f"the server does not answer{heap_trouble()}")
-    if not ensemble.value_in(state, "Mode"):
+    if not rules.value_in(state, "Mode"):
         raise Trouble(load_trouble() or f"this member has no leader{heap_trouble()}")
     return state
 
@@ -56,7 +58,7 @@ def heap_trouble() -> str:
 
 def membership() -> Membership:
     """Returns the ensemble's list. That of a member that has moved differs in its own address."""
-    voters, version = ensemble.membership_in(ensemble.ask_myself("conf"))
+    voters, version = rules.membership_in(ensemble.ask_myself("conf"))
     moved_in, _, former = (MOVED.read_text() if MOVED.exists() else "").partition(" ")
     return Membership(voters | {MY_ID: former} if former and moved_in == version else voters, version)
 
@@ -76,22 +78,22 @@ def ready(*words: str) -> None:
 
 
 def leads() -> None:
-    if ensemble.value_in(own_state(), "Mode") != "leader":
+    if rules.value_in(own_state(), "Mode") != "leader":
         raise Trouble("another member leads")
 
 
 def describe() -> None:
     state, voters = own_state(), membership().voters
-    release = ensemble.value_in(state, "Zookeeper version").split("-")[0]
-    role = ensemble.value_in(state, "Mode") + ("" if MY_ID in voters else " without a vote")
-    nodes = ensemble.value_in(state, "Node count")
+    release = rules.value_in(state, "Zookeeper version").split("-")[0]
+    role = rules.value_in(state, "Mode") + ("" if MY_ID in voters else " without a vote")
+    nodes = rules.value_in(state, "Node count")
     notes = "".join(f", NOT LOADED: {path}" for path in sorted(disk.ASIDE.glob("*"))) + heap_trouble()
     print(f"ZooKeeper {release}, server {MY_ID}, {role}, {len(voters)} voters, {nodes} znodes{notes}")
 
 
 def may_stop() -> None:
     # A member that does not serve is part of no majority, and one with a full disk acknowledges nothing.
-    if disk.is_full() or not ensemble.members_in(ensemble.ask_myself("conf")):
+    if disk.is_full() or not rules.members_in(ensemble.ask_myself("conf")):
         return
     try:
         # Members that came earlier in this deploy must count before the next one stops.
@@ -172,20 +174,9 @@ def client(*words: str) -> None:
 
 
 def accept_loss(*gone: str) -> None:
-    """Adds the vote of an empty member only while the best disk must win the election."""
     if not WAITING.exists() or disk.has_data():
         raise Trouble("this member does not wait with an empty disk")
-    declared, roll = ensemble.declared(), ensemble.call_roll()
-    if not roll.running:
-        raise Trouble("no member with data runs, so all data would be lost: start one")
-    if not roll.lacks_vote():
-        raise Trouble("the members that run are a majority, and need no empty one: wait for their election")
-    if not {declared.hosts[each] for each in roll.silent} <= set(gone):
-        names = declared.names(roll.silent)
-        raise Trouble(
-            f"writes that only {names} has would be lost: start it, or give it up by "
-            f"accept-loss {names.replace(',', '')}"
-        )
+    rules.assert_may_vote_empty(ensemble.call_roll(), gone, ensemble.declared())
     ensemble.replace(ensemble.MAY_VOTE, "")
 
 

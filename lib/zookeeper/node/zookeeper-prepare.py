@@ -1,11 +1,7 @@
 #!/usr/bin/env python3
 # zookeeper-prepare start
 # Writes the server's configuration: the delivered settings, and the members that it knew last.
-#
-# A member with an empty disk may have acknowledged writes. Its vote could elect a leader that lacks them.
-# So it waits for an ensemble that serves, and has no vote until it has that ensemble's data.
-# Only when every other member says that its disk is empty too, it becomes a founder, which may vote.
-# Founders start once all are founders, so that none waits for the word of one that has gone on.
+# Holds its start back as zookeeper_start_rules.py decides.
 import contextlib
 import socket
 import threading
@@ -15,8 +11,10 @@ from pathlib import Path
 
 import zookeeper_disk as disk
 import zookeeper_ensemble as ensemble
+import zookeeper_start_rules as rules
 from node_command import Answer, Trouble, assert_may_bootstrap, main
-from zookeeper_ensemble import MAY_VOTE, MOVED, MY_ID, RUNNING, WAITING, Members
+from zookeeper_ensemble import MAY_VOTE, MOVED, MY_ID, RUNNING, WAITING
+from zookeeper_start_rules import Members
 
 # The server reads the version of a membership from the end of its file name. This one yields to any other.
 UNVERSIONED = RUNNING.with_name("zoo.cfg.dynamic")
@@ -35,23 +33,16 @@ def has_moved(members: Members) -> bool:
 def first_members() -> tuple[Path, Members]:
     """Returns the members with which an empty server may start now, and their file."""
     declared, roll = ensemble.declared(), ensemble.call_roll()
-    if known := roll.membership():
-        MAY_VOTE.unlink(missing_ok=True)
-        # Without the version it would take over the others' list, and try to listen at its former address.
-        path = Path(f"{UNVERSIONED}.{known.version}") if has_moved(known.voters) else UNVERSIONED
-        return path, known.voters
-    if not roll.running and not roll.silent and not MAY_VOTE.exists():
+    if rules.becomes_founder(roll, MAY_VOTE.exists()):
         assert_may_bootstrap()
         MAY_VOTE.touch()
-    if MAY_VOTE.exists() and (roll.running or (not roll.silent and roll.founders == roll.empty)):
+    known = rules.start_of_empty(MY_ID, MAY_VOTE.exists(), roll, declared)
+    if known == "vote":
         return UNVERSIONED, declared.members
-    if not roll.running and not roll.silent:
-        raise Trouble("the members agree on a new ensemble")
-    others = declared.names(roll.silent | roll.running.keys())
-    sentence = f"its disk is empty, so it waits for {others} to serve, or to be empty too"
-    if roll.lacks_vote() and not roll.silent and min(roll.empty - roll.founders | {MY_ID}) == MY_ID:
-        sentence += ". No other disk has data, so run /opt/brokers/bin/zookeeper-node accept-loss"
-    raise Trouble(sentence)
+    MAY_VOTE.unlink(missing_ok=True)
+    # Without the version it would take over the others' list, and try to listen at its former address.
+    path = Path(f"{UNVERSIONED}.{known.version}") if has_moved(known.voters) else UNVERSIONED
+    return path, known.voters
 
 
 def awaited(attempt: Callable[[], Answer]) -> Answer:
@@ -76,10 +67,10 @@ def await_members() -> tuple[Path, Members]:
 
 def last_membership() -> tuple[Path, Members]:
     """Returns the file of the members that the server knew last. Restored data comes without one."""
-    name = ensemble.value_in(RUNNING.read_text(), "dynamicConfigFile") if RUNNING.exists() else ""
+    name = rules.value_in(RUNNING.read_text(), "dynamicConfigFile") if RUNNING.exists() else ""
     if not Path(name).is_file():
         return UNVERSIONED, ensemble.declared().members
-    return Path(name), ensemble.members_in(Path(name).read_text())
+    return Path(name), rules.members_in(Path(name).read_text())
 
 
 def start() -> None:
@@ -88,14 +79,13 @@ def start() -> None:
         disk.purge()
     awaited(disk.assert_room)
     disk.DATA.mkdir(exist_ok=True)
-    # An ensemble that serves has all that this member has acknowledged.
-    if disk.load_failure() and disk.has_data() and ensemble.call_roll().membership():
+    if rules.sets_aside(disk.load_failure(), disk.has_data(), ensemble.call_roll):
         disk.set_aside()
     disk.ERRORS.unlink(missing_ok=True)
     settings = ensemble.SETTINGS.read_text()
     if disk.has_data():
         MAY_VOTE.unlink(missing_ok=True)
-        if disk.lacks_first_snapshot():
+        if rules.is_first_snapshot_blank(disk.heads_of_snapshots()):
             # The server replays its logs on the empty database, or votes with that if it has logged nothing.
             settings += "snapshot.trust.empty=true\n"
             MAY_VOTE.touch()

@@ -7,6 +7,7 @@ import subprocess
 import time
 
 import zookeeper_ensemble as ensemble
+import zookeeper_start_rules as rules
 from node_command import Trouble
 from zookeeper_ensemble import HOME
 
@@ -22,23 +23,16 @@ LEAST_FREE_MIB = 4
 
 def has_data() -> bool:
     epoch = STORE / "currentEpoch"
-    # The epoch stays -1 until the first copy of the leader's data is whole.
-    if epoch.exists() and epoch.read_text(errors="replace").strip() == "-1":
-        return False
-    return any(STORE.glob("snapshot.*")) or any(STORE.glob("log.*"))
+    text = epoch.read_text(errors="replace").strip() if epoch.exists() else ""
+    return rules.has_data(text, [path.name for path in STORE.glob("*")])
 
 
-def lacks_first_snapshot() -> bool:
-    """Tells whether a loss of power has blanked the snapshot of the empty database, which is never flushed.
-
-    The logs then have all data, since a purge deletes that snapshot together with the first of them.
-    """
-    snapshots = list(STORE.glob("snapshot.*"))
-    for path in snapshots:
+def heads_of_snapshots() -> dict[str, bytes]:
+    heads = {}
+    for path in STORE.glob("snapshot.*"):
         with path.open("rb") as file:
-            if any(file.read(8)):
-                return False
-    return any(path.name.split(".")[1] == "0" for path in snapshots)
+            heads[path.name] = file.read(8)
+    return heads
 
 
 def remove_partial_copy() -> None:
@@ -81,9 +75,9 @@ def assert_room() -> None:
 def purge() -> None:
     """Deletes the old snapshots and logs that the server would delete at its start."""
     settings = ensemble.SETTINGS.read_text()
-    if not STORE.exists() or int(ensemble.value_in(settings, "autopurge.purgeInterval")) == 0:
+    if not STORE.exists() or int(rules.value_in(settings, "autopurge.purgeInterval")) == 0:
         return
-    kept = ensemble.value_in(settings, "autopurge.snapRetainCount").strip()
+    kept = rules.value_in(settings, "autopurge.snapRetainCount").strip()
     command = ensemble.java("org.apache.zookeeper.server.PurgeTxnLog", str(DATA), "-n", kept)
     with contextlib.suppress(subprocess.TimeoutExpired):
         subprocess.run(command, timeout=300, check=False)

@@ -2,15 +2,14 @@
 
 import json
 import os
-import re
 import socket
 import ssl
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import NamedTuple
 
-from node_command import Answer, Trouble
+from node_command import Answer
+from zookeeper_start_rules import Declared, Members, Roll, value_in
 
 HOME = Path("/var/lib/zookeeper")
 # The delivered settings, and the copy that the server runs with and rewrites.
@@ -25,23 +24,6 @@ MOVED = HOME / "moved"
 WAITING = Path("/run/zookeeper/waiting")
 MY_ID = int(os.environ["SERVER_ID"])
 ANSWER_SECONDS = 3
-
-# Addresses by server id.
-Members = dict[int, str]
-
-
-class Declared(NamedTuple):
-    members: Members
-    hosts: dict[int, str]
-    ports: dict[str, int]
-
-    def names(self, ids: Iterable[int]) -> str:
-        return ", ".join(self.hosts.get(each, f"server {each}") for each in sorted(ids))
-
-
-class Membership(NamedTuple):
-    voters: Members
-    version: str
 
 
 def declared() -> Declared:
@@ -66,15 +48,6 @@ def server_lines(members: Members) -> list[str]:
     """Leaves out the client port, so that a change of TLS is no change of the membership."""
     ports = declared().ports
     return [f"server.{n}={members[n]}:{ports['quorum']}:{ports['election']}" for n in sorted(members)]
-
-
-def members_in(text: str) -> Members:
-    return {int(each): address for each, address in re.findall(r"(?m)^server\.(\d+)=([^:]+):", text)}
-
-
-def value_in(text: str, name: str) -> str:
-    found = re.search(rf"(?m)^{name}(?:=|: )(.*)$", text)
-    return found[1] if found else ""
 
 
 def exchange(address: str, port: int, word: str, tls: bool = False) -> str:
@@ -128,27 +101,6 @@ def serving(members: Members) -> Members:
     return {each: address for each, address in members.items() if modes[each] in ("leader", "follower")}
 
 
-class Roll(NamedTuple):
-    """Sorts the other declared members by what they tell."""
-
-    # Those that wait with an empty disk, and those among them that may vote.
-    empty: set[int]
-    founders: set[int]
-    # The answers to `conf` of those whose server runs.
-    running: dict[int, str]
-    silent: set[int]
-
-    def membership(self) -> Membership | None:
-        """Returns the newest membership of the ensemble, if a member serves."""
-        known = [membership_in(conf) for conf in self.running.values() if members_in(conf)]
-        return max(known, key=lambda each: int(each.version or "0", 16), default=None)
-
-    def lacks_vote(self) -> bool:
-        """Tells whether the members with data are no majority without an empty one."""
-        members = len(self.empty) + len(self.running) + len(self.silent) + 1
-        return bool(self.running) and 2 * (len(self.running) + len(self.founders)) <= members
-
-
 def call_roll() -> Roll:
     told = declared()
     others = {each: address for each, address in told.members.items() if each != MY_ID}
@@ -161,12 +113,6 @@ def call_roll() -> Roll:
         running={each: conf for each, conf in answers.items() if conf},
         silent={each for each, conf in answers.items() if not conf},
     )
-
-
-def membership_in(conf: str) -> Membership:
-    if not (voters := members_in(conf)):
-        raise Trouble("this member has no leader")
-    return Membership(voters, value_in(conf, "version"))
 
 
 def replace(path: Path, text: str, mode: int = 0o644) -> None:

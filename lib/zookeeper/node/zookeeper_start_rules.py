@@ -1,0 +1,118 @@
+"""Decides whether a member may start and vote, and with which data. It asks no server and reads no file.
+
+A member with an empty disk may have acknowledged writes. Its vote could elect a leader without them.
+So it waits for an ensemble that serves, and has no vote until it has that ensemble's data.
+Only when every other member says that its disk is empty too, it becomes a founder, which may vote.
+Founders start once all are founders, so that none waits for the answer of one that has gone on.
+"""
+
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping
+from typing import Literal, NamedTuple
+
+from node_command import Trouble
+
+# Addresses by server id.
+Members = dict[int, str]
+
+
+class Declared(NamedTuple):
+    members: Members
+    hosts: dict[int, str]
+    ports: dict[str, int]
+
+    def names(self, ids: Iterable[int]) -> str:
+        return ", ".join(self.hosts.get(each, f"server {each}") for each in sorted(ids))
+
+
+class Membership(NamedTuple):
+    voters: Members
+    version: str
+
+
+class Roll(NamedTuple):
+    """Sorts the other declared members by what they tell."""
+
+    # Those that wait with an empty disk, and those among them that may vote.
+    empty: set[int]
+    founders: set[int]
+    # The answers to `conf` of those whose server runs.
+    running: dict[int, str]
+    silent: set[int]
+
+    def membership(self) -> Membership | None:
+        """Returns the newest membership of the ensemble, if a member serves."""
+        known = [membership_in(conf) for conf in self.running.values() if members_in(conf)]
+        return max(known, key=lambda each: int(each.version or "0", 16), default=None)
+
+    def needs_vote(self) -> bool:
+        """Tells whether the members with data are no majority without an empty one."""
+        members = len(self.empty) + len(self.running) + len(self.silent) + 1
+        return bool(self.running) and 2 * (len(self.running) + len(self.founders)) <= members
+
+
+def members_in(text: str) -> Members:
+    return {int(each): address for each, address in re.findall(r"(?m)^server\.(\d+)=([^:]+):", text)}
+
+
+def value_in(text: str, name: str) -> str:
+    found = re.search(rf"(?m)^{name}(?:=|: )(.*)$", text)
+    return found[1] if found else ""
+
+
+def membership_in(conf: str) -> Membership:
+    if not (voters := members_in(conf)):
+        raise Trouble("this member has no leader")
+    return Membership(voters, value_in(conf, "version"))
+
+
+def has_data(epoch: str, files: Collection[str]) -> bool:
+    """The epoch stays -1 until the first copy of the leader's data is whole."""
+    return epoch != "-1" and any(name.startswith(("snapshot.", "log.")) for name in files)
+
+
+def is_first_snapshot_blank(heads: Mapping[str, bytes]) -> bool:
+    """Tells whether a loss of power has blanked the snapshot of the empty database, which is never flushed.
+
+    The logs then have all data, since a purge deletes that snapshot together with the first of them.
+    heads: the first bytes of each snapshot, by its name
+    """
+    return not any(any(head) for head in heads.values()) and any(name.split(".")[1] == "0" for name in heads)
+
+
+def sets_aside(load_failure: str, is_filled: bool, call_roll: Callable[[], Roll]) -> bool:
+    """Gives up data that cannot be loaded only beside an ensemble that serves, and thus has all writes."""
+    return bool(load_failure and is_filled and call_roll().membership())
+
+
+def becomes_founder(roll: Roll, is_founder: bool) -> bool:
+    return not roll.running and not roll.silent and not is_founder
+
+
+def start_of_empty(me: int, is_founder: bool, roll: Roll, declared: Declared) -> Membership | Literal["vote"]:
+    """Returns the ensemble that an empty member joins without a vote. Raises Trouble while it must wait."""
+    if known := roll.membership():
+        return known
+    if is_founder and (roll.running or (not roll.silent and roll.founders == roll.empty)):
+        return "vote"
+    if not roll.running and not roll.silent:
+        raise Trouble("the members agree on a new ensemble")
+    others = declared.names(roll.silent | roll.running.keys())
+    sentence = f"its disk is empty, so it waits for {others} to serve, or to be empty too"
+    if roll.needs_vote() and not roll.silent and min(roll.empty - roll.founders | {me}) == me:
+        sentence += ". No other disk has data, so run /opt/brokers/bin/zookeeper-node accept-loss"
+    raise Trouble(sentence)
+
+
+def assert_may_vote_empty(roll: Roll, given_up: Collection[str], declared: Declared) -> None:
+    """Allows the vote of an empty member only while the best disk must win the election."""
+    if not roll.running:
+        raise Trouble("no member with data runs, so all data would be lost: start one")
+    if not roll.needs_vote():
+        raise Trouble("the members that run are a majority, and need no empty one: wait for their election")
+    if any(declared.hosts[each] not in given_up for each in roll.silent):
+        names = declared.names(roll.silent)
+        raise Trouble(
+            f"writes that only {names} has would be lost: start it, or give it up by "
+            f"accept-loss {names.replace(',', '')}"
+        )

@@ -1,0 +1,118 @@
+import { spawnSync } from 'node:child_process';
+import { nodeScript } from '../../lib/core/node/script';
+
+/** Has a title, the facts as the shell reads them, and the decision. */
+type Case = readonly [string, string, string];
+
+const REPLICA = 'role=slave priority=0';
+const ALONE = 'role=slave link=down priority=0 loading=0 seconds=60';
+const opinions = (...lines: string[]) => `sentinels=3 opinions='${lines.join('\n')}'`;
+
+const CASES: Readonly<Record<string, readonly Case[]>> = {
+  primary_by_sentinels: [
+    ['the newest epoch counts', opinions('5 b 2', '4 a 2'), 'b'],
+    ['a guess yields to an older epoch', opinions('5 b 99', '4 a 2', '3 c 2'), 'a'],
+    ['all sentinels may guess', opinions('0 a 99', '0 b 99', '0 b 99'), 'a'],
+    ['a guess makes no majority', opinions('4 a 2', '0 a 99'), 'none'],
+    ['nobody answers', opinions(), 'none'],
+  ],
+  role_at_start: [
+    ['nothing starts without the sentinels', 'address=a damaged=1', 'await-sentinels'],
+    ['a damaged store is not loaded', 'address=a primary=a damaged=1', 'heal'],
+    ['another primary is followed', 'address=a primary=b', 'replica'],
+    ['the named primary goes on', 'address=a primary=a', 'primary'],
+  ],
+  objection_to_primary: [
+    ['an empty disk never leads beside a silent server', 'seconds=999', 'may-have-data'],
+    ['a sound disk does', 'joined=1', 'none'],
+    ['a changed file waits for it', 'joined=1 changed=1 seconds=19', 'may-have-more'],
+    ['but only for 20 s', 'joined=1 changed=1 seconds=20', 'none'],
+    ['there are never two primaries', 'joined=1 role=master seconds=999', 'is-primary'],
+    ['a replica in sync may be promoted', 'joined=1 role=slave priority=100 seconds=19', 'may-be-promoted'],
+    ['a fail-over is awaited for 20 s', 'joined=1 role=slave priority=100 seconds=20', 'none'],
+    ['a sound disk beats a restarted replica', `joined=1 written=5 theirs=6 ${REPLICA}`, 'none'],
+    [
+      'a changed file yields to a later write',
+      `joined=1 changed=1 written=5 theirs=6 ${REPLICA}`,
+      'has-more',
+    ],
+    ['not to the same write', `joined=1 changed=1 written=5 theirs=5 ${REPLICA}`, 'none'],
+    ['an empty disk leads empty ones', REPLICA, 'none'],
+    ['an empty disk never overwrites data', `has_data=1 theirs=0 seconds=999 ${REPLICA}`, 'has-data'],
+    ["the primary's dump beats another dump", `brought=1 has_data=1 theirs=0 ${REPLICA}`, 'none'],
+    ['a dump never overwrites writes', `brought=1 has_data=1 theirs=7 ${REPLICA}`, 'has-data'],
+  ],
+  start_of_primary: [
+    ['an empty disk would bootstrap', '', 'bootstrap'],
+    ['data resumes', 'joined=1', 'resume'],
+    ['a dump resumes', 'brought=1', 'resume'],
+    ['an accepted loss resumes', 'gave_up=1', 'resume'],
+  ],
+  repair_of_store: [
+    ['a loaded primary replaces it', 'role=master loading=0 accepted=1', 'set-aside'],
+    ['a primary that loads does not yet', 'role=master loading=1 others_have_data=1', 'wait'],
+    ['the last store is cut only with consent', '', 'offer-loss'],
+    ['it is cut with consent', 'accepted=1', 'cut'],
+  ],
+  step_of_replica: [
+    ['a replica with the data joins', 'role=slave link=up', 'join'],
+    ['not before that is on its disk', 'role=slave link=up rewrites=1 joined=1', 'await-rewrite'],
+    ['a promoted one distrusts its old file', 'role=master rewrites=1 joined=1', 'mark-stale'],
+    ['it waits 60 s for its primary', `${ALONE} joined=1 seconds=59`, 'wait'],
+    ['then it offers its data', `${ALONE} joined=1`, 'offer-disk'],
+    ['or its dump', `${ALONE} has_keys=1`, 'offer-disk'],
+    ['but no empty disk', ALONE, 'wait'],
+    ['and nothing while it loads', `${ALONE} joined=1 loading=1`, 'wait'],
+  ],
+  promotion_of_replica: [
+    ['the newest disk is promoted', "written=5 theirs='4 5'", 'promote'],
+    ['an older one never is', "written=5 theirs='silent 6 4' accepted=1", 'yield'],
+    ['a silent disk is given up only with consent', "written=5 theirs='silent 4'", 'offer-loss'],
+    ['it is given up with consent', 'written=5 theirs=silent accepted=1', 'promote'],
+  ],
+  time_of_last_write: [
+    ['a disk that never joined has none', 'modified=9000', '0'],
+    ['without timestamps the file tells', 'joined=1 modified=9000', '9000'],
+    ['the file is more exact than its timestamp', 'joined=1 modified=6500 timestamp=5', '6500'],
+    ['a copy makes no file newer', 'joined=1 modified=9000 timestamp=5', '7000'],
+  ],
+  is_changed: [
+    ['a write may take 2 s', 'written=1000 modified=3000', '0'],
+    ['a later change is none of the server', 'written=1000 modified=3001', '1'],
+    ['loading a dump is no change', 'brought=1 modified=9000', '0'],
+  ],
+  use_of_file: [
+    ['a dump on an empty disk is loaded', '', 'load'],
+    ['a foreign dump never replaces a store', 'has_store=1', 'set-aside'],
+    ['nor a new one of a server that saves none', 'has_store=1 is_servers=1 is_newest=1', 'set-aside'],
+    ["the server's own dump stays", 'has_store=1 is_servers=1 is_newest=1 saves=1', 'leave'],
+  ],
+};
+
+const RULES = nodeScript('valkey-rules').text;
+const ROWS = Object.entries(CASES).flatMap(([name, cases]) =>
+  cases.map(([title, facts, decision]) => ({ name, title, call: `${name} ${facts}`, decision })),
+);
+
+function decisionsBy(rules: string): string[] {
+  const input = ['set -eu', rules, ...ROWS.map(({ call }) => call)].join('\n');
+  return spawnSync('bash', ['-c', input], { encoding: 'utf8' }).stdout.trimEnd().split('\n');
+}
+
+describe('valkey-rules', () => {
+  const decisions = decisionsBy(RULES);
+
+  it.each(ROWS)('$name: $title', (row) => {
+    expect(decisions[ROWS.indexOf(row)]).toBe(row.decision);
+  });
+
+  it('has a case that fails for each inverted condition', () => {
+    const conditions = [...RULES.matchAll(/(?<!\$)\(\(.*?\)\)|\[\[ .*? \]\]/g)];
+    const missed = conditions.filter(({ index }) => {
+      const inverted = decisionsBy(`${RULES.slice(0, index)}! ${RULES.slice(index)}`);
+      return inverted.join() === decisions.join();
+    });
+    expect(conditions.length).toBeGreaterThan(Object.keys(CASES).length);
+    expect(missed.map(([condition]) => condition)).toEqual([]);
+  });
+});
