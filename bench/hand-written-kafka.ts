@@ -1,7 +1,7 @@
 /** Three brokers and three controllers as people set them up by hand: Kafka's defaults, and its scripts' options for Java. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import { registryImages } from '../stacks/images';
+import { engineImages } from '../scripts/engine-images';
 import { kafkaTool } from '../test/e2e/kafka/administration';
 import { KafkaLogin } from '../test/e2e/kafka/client-process';
 import { eventually, must, run } from './command';
@@ -72,14 +72,7 @@ async function start(
   const words = [
     ...['run', '--detach', `--name=${NAME}-${role}-${number}`, '--user=kafka', '--volume=/var/lib/kafka'],
     ...[`--network=${NAME}`, `--ip=${addressOf(role, number)}`],
-    ...[
-      '--env=PROPERTIES',
-      '--env=FORMAT',
-      '--entrypoint=sh',
-      registryImages().kafka,
-      '-c',
-      script.join('\n'),
-    ],
+    ...['--env=PROPERTIES', '--env=FORMAT', '--entrypoint=sh', engineImages().kafka, '-c', script.join('\n')],
   ];
   await must('docker', words, { env: { PROPERTIES: lines.join('\n'), FORMAT: format.join(' ') } });
   await eventually(`${role} ${number} by hand starts`, 300, async () => {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { converse } from './setup/command.mjs';
 import { CDKTF, ROOT } from './setup/paths.mjs';
-import { productsOf } from './setup/product-images.mjs';
+import { productsOf } from './setup/images.mjs';
 import { replacedHost, runsFor, synthesised } from './setup/replaced-machine.mjs';
 import { progressTo, runMain } from './setup/report.mjs';
 import { removeSavedPlans } from './setup/saved-plans.mjs';

@@ -2,23 +2,31 @@
 import { readArguments } from './setup/arguments.mjs';
 import { must, run } from './setup/command.mjs';
 import { provideEngine } from './setup/engine.mjs';
-import { OLDER_SERIES } from './setup/build-image.mjs';
-import { provideImages, provideSeries } from './setup/images.mjs';
+import { specOf } from './setup/image-builder.mjs';
+import {
+  OLDER_SERIES,
+  PRODUCTS,
+  provideImages,
+  provideSeries,
+  releaseIn,
+  seriesOf,
+} from './setup/images.mjs';
 import { exclusively } from './setup/lock.mjs';
-import { PRODUCTS, VALKEY_SERIES, provideProductImage } from './setup/product-images.mjs';
-import { MONITORING_KINDS, provideRecipeImage } from './setup/recipe-images.mjs';
+import { isOnEngine } from './setup/pull.mjs';
 import { runMain, say, step } from './setup/report.mjs';
+import { setUp } from './setup/setup.mjs';
 import { checkSystem } from './setup/system.mjs';
+
+const VALKEY_SERIES = seriesOf('valkey');
 
 const HELP = `Usage: npm run images [-- OPTION...]
 
-Puts the images of the brokers and the proxies on the Docker engine and writes their names to .setup/images.json, from
-where the stacks take them. Without an option: that of the brokers from a registry where one answers, built here of
-Debian's packages otherwise. That of the proxies is always built here: Keepalived on the official image of HAProxy where a
-registry answers, on Debian otherwise.
+Puts the images of RabbitMQ and the proxies on the Docker engine, with the builder that a deploy uses. Writes their names
+to .setup/images.json, from where the stacks take them. Also gives each image a short name without the digest of its
+recipe, e.g. cdktf-brokers/proxy:3.2. RabbitMQ is pulled where a registry answers, and built from Debian's packages otherwise.
 
-  --build            build that of the brokers as well, from the Dockerfile in images/
-  --pull             pull what images/registry.json names, and fail where that can't be done
+  --build            build the image of RabbitMQ, although a registry may answer
+  --pull             pull the official images, and fail where that can't be done
   --series 3.10      as well as the image of RabbitMQ of that older release series, ${OLDER_SERIES.join(' or ')}
   --rocketmq         as well as the image of RocketMQ, which is always built here, from Maven Central
   --kafka            as well as the image of Kafka, which is always built here, from Maven Central
@@ -27,7 +35,7 @@ registry answers, on Debian otherwise.
   --valkey-series 9.1
                      as well as the image of Valkey of that release series, ${VALKEY_SERIES.join(' or ')}
   --monitoring       as well as the images of the monitoring host and of the exporters, which are always built here
-  --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their names;
+  --push REGISTRY    then push them to REGISTRY, e.g. registry.example.com/brokers, under the last part of their short names;
                      log in to it before (\`docker login\`), and out after it: Docker keeps the password
   --help             print this
 
@@ -43,23 +51,34 @@ async function provide({
   'valkey-series': valkeySeries,
   ...products
 }) {
-  await checkSystem({ linux: true });
   await provideEngine();
-  const images = await provideImages(build ? 'build' : pull ? 'pull' : undefined);
-  const names = { rabbitmq: images.rabbitmq, proxy: images.proxy };
-  if (series !== undefined) names[`rabbitmq ${series}`] = await provideSeries(series, images);
-  const registry = images.source === 'registry';
-  for (const product of PRODUCTS.filter((name) => products[name]))
-    names[product] = await provideProductImage(product, { registry });
+  const { rabbitmq, proxy } = await provideImages(build ? 'build' : pull ? 'pull' : undefined);
+  const names = { rabbitmq, proxy };
+  if (series !== undefined) names[`rabbitmq ${series}`] = await provideSeries('rabbitmq', series);
+  for (const kind of [
+    ...PRODUCTS.filter((name) => products[name]),
+    ...(monitoring ? ['monitoring', 'exporter'] : []),
+  ])
+    names[kind] = await provideSeries(kind);
   if (valkeySeries !== undefined)
-    names[`valkey ${valkeySeries}`] = await provideProductImage('valkey', { registry, series: valkeySeries });
-  for (const kind of monitoring ? MONITORING_KINDS : [])
-    names[kind] = await provideRecipeImage(kind, { registry });
+    names[`valkey ${valkeySeries}`] = await provideSeries('valkey', valkeySeries);
+  for (const [role, image] of Object.entries(names)) names[role] = await withShortName(image, role);
   if (push !== undefined) {
     for (const image of Object.values(names)) await pushImage(image, push);
   }
   for (const [role, image] of Object.entries(names)) say(`${role.padEnd(14)}${image}`);
   return 0;
+}
+
+/** Gives an image of the package the name that programs of earlier releases know it by, and resolves to that. */
+async function withShortName(image, role) {
+  const [, kind, series, isBuilt] = /^cdktf-brokers\/(\w+):([\d.]+)-(debian)?[\da-f]{12}$/.exec(image) ?? [];
+  if (kind === undefined) return image;
+  const { official } = specOf(kind, series);
+  if (official !== undefined && !isBuilt && (await isOnEngine(official))) return official;
+  const name = `cdktf-brokers/${kind}:${role === 'rabbitmq' ? await releaseIn(image) : series}`;
+  await must('docker', ['tag', image, name], `The image ${image} could not be named ${name}`);
+  return name;
 }
 
 async function pushImage(image, registry) {
@@ -96,4 +115,8 @@ const chosen = readArguments(
       throw new Error(`There is no image of the series ${series}: use ${OLDER_SERIES.join(', ')}.`);
   },
 );
-await runMain(() => exclusively('setup', () => provide(chosen)));
+await runMain(async () => {
+  await checkSystem({ linux: true });
+  await setUp({ engine: false });
+  return exclusively('setup of the engine', () => provide(chosen));
+});

@@ -9,27 +9,26 @@ export { pushedImages, registryImages, type SeriesImages };
 const ROOT = existsSync(join(__dirname, '..', 'package.json'))
   ? join(__dirname, '..')
   : join(__dirname, '..', '..');
-/** Names that `npm run images -- --series` gives to what it builds. */
-const BUILT_SERIES = { '3.10': 'cdktf-brokers/rabbitmq:3.10', '4.0': 'cdktf-brokers/rabbitmq:4.0' };
-/** Names that `npm run images -- --valkey-series` gives. */
-const VALKEY_SERIES = { '8.1': 'cdktf-brokers/valkey:8.1', '9.1': 'cdktf-brokers/valkey:9.1' };
 
-/** Holds what `npm run images` found out about this machine's engine. */
+/** Holds what set-up has written to `.setup/images.json`. */
 interface NamedImages {
-  readonly source: 'registry' | 'built';
   readonly rabbitmq: string;
   readonly proxy: string;
   /** Release series of the image `rabbitmq`. */
   readonly rabbitmqVersion: string;
+  /** Has the package's images by kind and release series. An earlier release wrote none. */
+  readonly bySeries?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
-/** Returns the images that set-up found or built on this machine. Without set-up, returns the default names. */
+/** Returns the images that set-up has put on this machine's engine. Without set-up, returns the short names. */
 export function localImages(): IImageSource {
-  const defaults = { ...registryImages(), valkey: VALKEY_SERIES };
+  const valkey = { '8.1': 'cdktf-brokers/valkey:8.1', '9.1': 'cdktf-brokers/valkey:9.1' };
+  const defaults = { ...registryImages(), valkey };
   const file = join(ROOT, '.setup', 'images.json');
   if (!existsSync(file)) return Images.fromRegistry(defaults);
-  const { source, rabbitmq, proxy, rabbitmqVersion } = JSON.parse(readFileSync(file, 'utf8')) as NamedImages;
-  const others = source === 'built' ? BUILT_SERIES : defaults.rabbitmq;
-  const names = { ...defaults, rabbitmq: { ...others, [rabbitmqVersion]: rabbitmq }, proxy };
-  return source === 'built' ? Images.onEngine(names) : Images.fromRegistry(names);
+  const { rabbitmq, proxy, rabbitmqVersion, bySeries } = JSON.parse(
+    readFileSync(file, 'utf8'),
+  ) as NamedImages;
+  const brokers = { ...(bySeries?.['rabbitmq'] ?? defaults.rabbitmq), [rabbitmqVersion]: rabbitmq };
+  return Images.onEngine({ ...defaults, ...bySeries, rabbitmq: brokers, proxy });
 }

@@ -41,10 +41,7 @@ export class ImageWorkshop {
    */
   public provide(order: ImageOrder, architecture?: string): Promise<string> {
     return this.turns.take(async () => {
-      const own = await engineArchitecture(this.engine);
-      const wanted = architecture ?? own;
-      const pulls = new Pulls(this.engine, wanted, wanted !== own);
-      const target = { architecture: wanted, suffix: wanted === own ? '' : `-${wanted}`, pulls };
+      const target = await this.targetOf(architecture);
       const name = order.name + target.suffix;
       if (await this.has(name, target)) return name;
       const started = Date.now();
@@ -52,6 +49,18 @@ export class ImageWorkshop {
       this.props.print(`${name}: is there after ${Math.round((Date.now() - started) / 1000)} s`);
       return name;
     });
+  }
+
+  /** Resolves to the name of an image of Debian's release `suite`, for the engine's own architecture. */
+  public provideDebian(suite: string): Promise<string> {
+    return this.turns.take(async () => this.debian(suite, await this.targetOf()));
+  }
+
+  private async targetOf(architecture?: string): Promise<Target> {
+    const own = await engineArchitecture(this.engine);
+    const wanted = architecture ?? own;
+    const pulls = new Pulls(this.engine, wanted, wanted !== own);
+    return { architecture: wanted, suffix: wanted === own ? '' : `-${wanted}`, pulls };
   }
 
   private async make(order: ImageOrder, name: string, target: Target): Promise<void> {

@@ -1,127 +1,140 @@
-// The images of the containers: from a registry where one answers, built here otherwise.
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+// @ts-check
+// Chooses the images that the demo and the tests run, and has the package's image builder provide them.
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildImage } from './build-image.mjs';
 import { must } from './command.mjs';
+import { provideImage, specOf } from './image-builder.mjs';
 import { ROOT, SETUP, made } from './paths.mjs';
 import { isOnEngine, pull } from './pull.mjs';
 import { SetupError, step } from './report.mjs';
-import { together } from './together.mjs';
 
 const RESULT = join(SETUP, 'images.json');
-const OVERRIDES = { rabbitmq: 'BROKERS_RABBITMQ_IMAGE', proxy: 'BROKERS_PROXY_IMAGE' };
 const MODES = ['auto', 'build', 'pull'];
 
+/** Lists the products whose image is provided only when a stack needs it. */
+export const PRODUCTS = ['kafka', 'rocketmq', 'zookeeper', 'valkey'];
+
 /**
- * Puts the images on the engine and writes `.setup/images.json`, which stacks/local.ts reads:
- * `{ source: "registry" | "built", rabbitmq, proxy, rabbitmqVersion }`. The proxies' image is always built here: on the
- * official one of HAProxy where a registry has that.
- * `mode`: `auto` (a registry, or else built here), `build` or `pull`; BROKERS_IMAGES where absent.
+ * Lists the release series of a kind of software that can be built without a registry. The first is the default.
+ * @param {string} kind
  */
-export async function provideImages(mode = process.env.BROKERS_IMAGES || 'auto') {
+export function seriesOf(kind) {
+  /** @type {Record<string, { debian?: string }>} */
+  const recipes = JSON.parse(readFileSync(join(ROOT, 'images', kind, 'series.json'), 'utf8'));
+  return Object.keys(recipes).filter((series) => recipes[series]?.debian !== undefined);
+}
+
+/** Lists the series of RabbitMQ that can be provided besides the default. */
+export const OLDER_SERIES = seriesOf('rabbitmq').slice(1);
+
+/**
+ * @param {string} kind
+ * @param {string} [series] defaults to the first of `seriesOf`
+ */
+const specFor = (kind, series = seriesOf(kind)[0] ?? '') => specOf(kind, series);
+
+/**
+ * Provides the image of a kind of software, and resolves to its name.
+ * @param {string} kind
+ * @param {string} [series]
+ */
+export const provideSeries = (kind, series) => provideImage(specFor(kind, series));
+
+/**
+ * Provides the images of RabbitMQ and of the proxies. Writes the names of all images to `.setup/images.json`, which
+ * stacks/images.ts and scripts/engine-images.ts read.
+ * @param {string} mode `auto` pulls what a registry has and builds the rest. `build` and `pull` do only that.
+ */
+export async function provideImages(mode = process.env['BROKERS_IMAGES'] || 'auto') {
   if (!MODES.includes(mode))
     throw new SetupError(`BROKERS_IMAGES is ${mode}: use ${MODES.join(', ')}, or unset it.`);
-  const recommended = readJson(join(ROOT, 'images/registry.json'));
-  const before = mode === 'auto' ? readJson(RESULT) : {};
-  const registry = { mode, reachable: before.source !== 'built' };
-  const [ownBroker, ownProxy] = await together(
-    () => given('rabbitmq'),
-    () => given('proxy'),
-  );
-  const [hasBroker, hasHaproxy] = await together(
-    () => ownBroker !== undefined || (mode !== 'build' && isHad('rabbitmq', recommended.rabbitmq, registry)),
-    () => ownProxy !== undefined || isHad('proxy', recommended.haproxy, registry),
-  );
-  const { reachable } = registry;
-  const [rabbitmq, proxy] = await together(
-    () => ownBroker ?? (hasBroker ? recommended.rabbitmq : buildImage('rabbitmq', { registry: reachable })),
-    () =>
-      ownProxy ??
-      buildImage('proxy', { registry: reachable, base: hasHaproxy ? recommended.haproxy : undefined }),
-  );
-  const source = before.source !== 'built' && hasBroker && hasHaproxy ? 'registry' : 'built';
-  const result = { source, rabbitmq, proxy, rabbitmqVersion: await rabbitmqVersion(rabbitmq) };
+  const rabbitmq = (await named('BROKERS_RABBITMQ_IMAGE')) ?? (await provideBroker(mode));
+  const proxy = (await named('BROKERS_PROXY_IMAGE')) ?? (await provideProxy(mode));
+  /** @param {string} kind */
+  const namesOf = (kind) => Object.fromEntries(seriesOf(kind).map((each) => [each, specOf(kind, each).name]));
+  const result = {
+    ...{ rabbitmq, proxy, rabbitmqVersion: await versionOf(rabbitmq) },
+    ...Object.fromEntries(PRODUCTS.map((kind) => [kind, specFor(kind).name])),
+    bySeries: Object.fromEntries(['rabbitmq', ...PRODUCTS].map((kind) => [kind, namesOf(kind)])),
+  };
   writeFileSync(join(made(SETUP), 'images.json.new'), `${JSON.stringify(result, null, 2)}\n`);
   renameSync(`${RESULT}.new`, RESULT);
   return result;
 }
 
-/** Reads what `provideImages` wrote. */
-export function engineImages() {
-  return readJson(RESULT);
+/** @param {string} mode */
+async function provideBroker(mode) {
+  const { official = '', ...spec } = specFor('rabbitmq');
+  if (mode === 'pull')
+    return pulled(official, 'Name another image in BROKERS_RABBITMQ_IMAGE, or use --build.');
+  // The usual name may stand for the official image already.
+  const built = { ...spec, name: spec.name.replace(/\w+$/, 'debian$&') };
+  const wasBuilt = existsSync(RESULT) && readFileSync(RESULT, 'utf8').includes(built.name);
+  return provideImage(mode === 'build' || wasBuilt ? built : { ...spec, official });
 }
 
-// Whether the engine has `image`, from a registry if need be.
-async function isHad(role, image, registry) {
-  if (!registry.reachable) return false;
-  const failure = await takeFromRegistry(role, image);
-  if (failure === undefined) return true;
-  if (registry.mode === 'pull')
-    throw new SetupError(
-      `${image} could not be pulled: ${failure.reason}. Name another image in ${OVERRIDES[role]}, or build it with \`npm run images -- --build\`.`,
-    );
-  registry.reachable &&= failure.unreachable !== true;
-  return false;
+/** @param {string} mode */
+async function provideProxy(mode) {
+  const spec = specFor('proxy');
+  if (mode === 'pull')
+    await pulled(spec.base ?? '', 'Name another image in BROKERS_PROXY_IMAGE, or use --build.');
+  return provideImage(spec);
 }
 
 /**
- * Puts the image of an older `series` of RabbitMQ on the engine, e.g. 3.10. `source`: where the other images are from, as
- * `provideImages` found out. Resolves to its name.
+ * Names the products whose image the stacks among `words` run on this engine. An environment in the folder
+ * `environments` needs none, whatever its name.
+ * @param {readonly string[]} words
+ * @param {string} environments
  */
-export async function provideSeries(series, { source }) {
-  if (source === 'built') return buildImage('rabbitmq', { registry: false, series });
-  const image = readJson(join(ROOT, 'images/registry.json')).series[series];
-  const failure = await takeFromRegistry(`rabbitmq ${series}`, image);
-  if (failure === undefined) return image;
-  throw new SetupError(
-    `${image} could not be pulled: ${failure.reason}. Build the images with \`npm run images -- --build --series ${series}\`.`,
-  );
+export function productsOf(words, environments) {
+  const isEnvironment = (/** @type {string} */ word) =>
+    ['yaml', 'yml'].some((end) => existsSync(join(environments, `${word}.${end}`)));
+  return PRODUCTS.filter((product) => words.some((word) => word.startsWith(product) && !isEnvironment(word)));
 }
 
-/** The version line in an image's tag: `registry.example.com:5000/rabbitmq:4.3.5-management` → `4.3`. */
+/**
+ * Returns the release series in an image's tag: `4.3` for `registry.example.com:5000/rabbitmq:4.3.5-management`.
+ * @param {string} image
+ */
 export function versionInTag(image) {
   return /:v?(\d+\.\d+)[^/]*$/.exec(image)?.[1];
 }
 
-async function rabbitmqVersion(image) {
-  const inTag = versionInTag(image);
-  if (inTag !== undefined) return inTag;
-  const said = await must(
+/** @param {string} image */
+async function versionOf(image) {
+  return versionInTag(image) ?? versionInTag(`:${await releaseIn(image)}`);
+}
+
+/**
+ * Asks an image of RabbitMQ for its release, e.g. `4.3.6`.
+ * @param {string} image
+ * @returns {Promise<string>}
+ */
+export function releaseIn(image) {
+  return must(
     'docker',
     ['run', '--rm', '--network=none', '--entrypoint=rabbitmqctl', image, 'version'],
-    `${image} has no version in its tag and does not tell one: name an image of RabbitMQ`,
+    `${image} does not tell its version: name an image of RabbitMQ`,
   );
-  return versionInTag(`:${said}`) ?? said;
 }
 
-async function given(role) {
-  const image = process.env[OVERRIDES[role]];
-  if (!image) return undefined;
-  await step(`images: ${role}, ${OVERRIDES[role]} says ${image}`, async () => {
+/** @param {string} variable */
+async function named(variable) {
+  const image = process.env[variable];
+  return image ? pulled(image, `Correct ${variable}, or unset it.`) : undefined;
+}
+
+/**
+ * @param {string} image
+ * @param {string} fix
+ */
+async function pulled(image, fix) {
+  await step(`images: ${image}`, async () => {
     if (await isOnEngine(image)) return 'on the engine';
-    const failure = await pull(image);
-    if (failure === undefined) return 'pulled';
-    throw new SetupError(
-      `${image} is not on the engine and could not be pulled: ${failure.reason}. Correct ${OVERRIDES[role]}, or unset it.`,
-    );
+    const reason = await pull(image);
+    if (reason === undefined) return 'pulled';
+    throw new SetupError(`${image} is not on the engine and could not be pulled: ${reason}. ${fix}`);
   });
   return image;
-}
-
-async function takeFromRegistry(role, image) {
-  if (await isOnEngine(image)) return step(`images: ${role}`, () => `${image}, on the engine`);
-  let failure;
-  await step(`images: pulling ${image}`, async () => {
-    failure = await pull(image);
-    return failure?.reason;
-  });
-  return failure;
-}
-
-function readJson(file) {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'));
-  } catch {
-    return {};
-  }
 }

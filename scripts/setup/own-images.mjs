@@ -1,22 +1,59 @@
-// Images that are built here and nowhere else. They stand on Debian's stable release unless they name another.
-import { provideBase } from './base-image.mjs';
-import { build, idOf, inTurn, isBuiltFrom, pruneReplaced, sourceOf } from './docker-build.mjs';
+// @ts-check
+// Builds the images that only the tests and the simulator run, on a base from the package's image builder.
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { must, run } from './command.mjs';
+import { fingerprint } from './fingerprint.mjs';
+import { provideBase } from './image-builder.mjs';
 import { step } from './report.mjs';
-
-const STABLE = 'trixie';
+import { atMost } from './together.mjs';
 
 /**
- * Builds an image unless the engine has it as it is described now. `on` is an image that the engine has; without it this one is built on
- * Debian's release `suite`. `title` stands in the progress lines; `registry`: whether one may have the base.
+ * @typedef {object} OwnImage
+ * @property {string} name
+ * @property {string} directory Has the Dockerfile.
+ * @property {string} [target] Names a stage of the Dockerfile.
+ * @property {string} [on] Names the base, which the engine has. Defaults to Debian's release `suite`.
+ * @property {string} [suite] Defaults to the stable release.
+ * @property {string} expected Says how long the build takes.
  */
-export async function provideOwnImage(title, image, { registry }) {
-  const { name, directory, target, on, suite = STABLE, expected, kind, series } = image;
-  const source = sourceOf(directory, target, ...(on === undefined ? [] : [await idOf(on)]));
-  if (await isBuiltFrom(name, source)) return step(title, () => `${name}, built before`);
-  const base = on ?? (await provideBase({ registry, suite }));
-  const work = async () => {
-    await build({ directory, target, base, source, name, log: name.replace(/[/:]/g, '-'), kind, series });
-    await pruneReplaced();
+
+/** Labels an image with a digest of what it was built from. */
+const SOURCE_LABEL = 'cdktf-brokers.source';
+/** Most of a build is the work of one core. */
+const inTurn = atMost(2);
+
+/**
+ * Builds an image unless the engine has it as it is described now.
+ * @param {string} title stands in the progress lines
+ * @param {OwnImage} image
+ */
+export async function provideOwnImage(title, { name, directory, target, on, suite = 'trixie', expected }) {
+  const files = readdirSync(directory).sort();
+  const texts = files.map((file) => [file, readFileSync(join(directory, file), 'utf8')]);
+  const source = fingerprint(...texts, target, ...(on === undefined ? [] : [await inspect(on, '{{.Id}}')]));
+  if ((await inspect(name, `{{index .Config.Labels "${SOURCE_LABEL}"}}`)) === source) return;
+  const words = [
+    ...['build', '--force-rm', `--tag=${name}`, `--label=${SOURCE_LABEL}=${source}`],
+    ...(target === undefined ? [] : [`--target=${target}`]),
+    ...[`--build-arg=BASE=${on ?? (await provideBase(suite))}`, directory],
+  ];
+  const build = async () => {
+    const sentence = `The image ${name} could not be built: check that containers reach Debian and Maven Central`;
+    await must('docker', words, sentence, {
+      output: name.replace(/[/:]/g, '-'),
+      env: { DOCKER_BUILDKIT: '0' },
+    });
+    // Removes what the name stood for before. An image that is being built beside this one has no name yet.
+    await run('docker', ['image', 'prune', '--force', `--filter=label=${SOURCE_LABEL}`, '--filter=until=5m']);
   };
-  return inTurn(() => step(`${title}: building ${name}`, work, expected));
+  await inTurn(() => step(`${title}: building ${name}`, build, expected));
+}
+
+/**
+ * @param {string} image
+ * @param {string} format
+ */
+async function inspect(image, format) {
+  return (await run('docker', ['image', 'inspect', '--format', format, image])).stdout.trim();
 }

@@ -7,7 +7,7 @@ const WHOLE_PULL_SECONDS = 1200;
 /**
  * Pulls `image` onto the engine. A registry that does not answer is found out in seconds, since the engine names the
  * image as soon as the registry knows it; a slow download has its time.
- * Resolves to undefined, or to `{ reason, unreachable }`. `unreachable`: further pulls would wait in vain.
+ * Resolves to the reason of a failure, or else to undefined.
  */
 export async function pull(image) {
   const { code, stdout, stderr, timedOut } = await run('docker', ['pull', image], {
@@ -15,18 +15,13 @@ export async function pull(image) {
     firstOutputSeconds: FIRST_ANSWER_SECONDS,
   });
   if (code === 0) return undefined;
-  if (timedOut)
-    return {
-      reason: stdout === '' ? `no answer in ${FIRST_ANSWER_SECONDS} s` : 'too slow',
-      unreachable: true,
-    };
-  // The exit code is the same for all failures, and one that comes at once costs no later pull any time.
+  if (timedOut) return stdout === '' ? `no answer in ${FIRST_ANSWER_SECONDS} s` : 'too slow';
   const reason = stderr
     .trim()
     .split('\n')
     .at(-1)
     ?.replace(/^Error response from daemon: /, '');
-  return { reason: reason || 'no reason given', unreachable: false };
+  return reason || 'no reason given';
 }
 
 /** Whether the engine has `image`. */

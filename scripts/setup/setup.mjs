@@ -5,10 +5,8 @@ import { run } from './command.mjs';
 import { credentialsByOldNames } from './credentials.mjs';
 import { installDependencies } from './dependencies.mjs';
 import { provideEngine } from './engine.mjs';
-import { OLDER_SERIES } from './build-image.mjs';
-import { provideImages, provideSeries } from './images.mjs';
+import { OLDER_SERIES, provideImages, provideSeries } from './images.mjs';
 import { exclusively } from './lock.mjs';
-import { provideProductImage } from './product-images.mjs';
 import { provideProvider } from './provider.mjs';
 import { SetupError, say, secondsSince, step } from './report.mjs';
 import { provideSimulatorImages } from './simulator-images.mjs';
@@ -49,36 +47,36 @@ async function allSteps({ engine, terraform, compile, ...images }) {
   await once(`system ${engine}`, () => checkSystem({ linux: engine }));
   // Cheap checks first: who must install something hears of it before the long steps.
   const found = terraform || engine ? await once('terraform', findTerraform) : undefined;
+  const prepared = once('packages', () => exclusively('setup', installDependencies)).then(
+    () => compile && exclusively('setup', build),
+  );
   const [, onEngine] = await together(
-    async () => {
-      await once('packages', () => exclusively('setup', installDependencies));
-      if (compile) await exclusively('setup', build);
-    },
-    () => engine && exclusively('setup of the engine', () => engineWith(found, images)),
+    () => prepared,
+    () => engine && exclusively('setup of the engine', () => engineWith(found, images, prepared)),
   );
   say(`set up in ${secondsSince(started)}`);
   return { CHECKPOINT_DISABLE: '1', ...credentialsByOldNames(process.env), ...found?.env, ...onEngine };
 }
 
 /** Resolves to the environment in which Terraform finds the engine and its provider. */
-async function engineWith(terraform, images) {
+async function engineWith(terraform, images, prepared) {
   const environment = await provideEngine();
   const [provider] = await together(
     () => provideProvider(terraform),
-    () => allImages(images),
+    // The image builder is part of the compiled project.
+    () => prepared.then(() => allImages(images)),
   );
   return { ...environment, ...provider };
 }
 
 async function allImages({ simulator, tests, products }) {
-  const { source } = await provideImages();
-  const options = { registry: source === 'registry' };
+  await provideImages();
   await together(
     // The tests' images include the next two.
-    () => tests && provideTestImages(options),
-    ...(tests ? [] : products).map((product) => () => provideProductImage(product, options)),
-    () => simulator && !tests && provideSimulatorImages(options),
-    ...(tests ? OLDER_SERIES : []).map((series) => () => provideSeries(series, { source })),
+    () => tests && provideTestImages(),
+    ...(tests ? [] : products).map((product) => () => provideSeries(product)),
+    () => simulator && !tests && provideSimulatorImages(),
+    ...(tests ? OLDER_SERIES : []).map((series) => () => provideSeries('rabbitmq', series)),
   );
 }
 

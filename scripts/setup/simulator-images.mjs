@@ -28,9 +28,9 @@ const REGISTRY = {
   expected: '5 s',
 };
 
-/** Builds those that the engine does not have. `registry`: whether one may have their base. */
-export async function provideSimulatorImages({ registry }) {
-  const provide = (image) => provideOwnImage('simulator images', image, { registry });
+/** Builds those that the engine does not have. */
+export async function provideSimulatorImages() {
+  const provide = (image) => provideOwnImage('simulator images', image);
   await together(
     // The second one goes on where the first one ends.
     async () => {
@@ -41,18 +41,18 @@ export async function provideSimulatorImages({ registry }) {
 }
 
 /** Builds the machine with a current Docker, which Debian's testing release has. */
-export function provideCurrentEngine(options) {
-  return provideMachine('forky', options);
+export function provideCurrentEngine() {
+  return provideMachine('forky');
 }
 
 /** Builds the machine of a `MachineImage` that `provideSimulatorImages` leaves out. */
-export async function provideOtherSystem(image, options) {
-  if (image === 'current-docker') await provideCurrentEngine(options);
-  if (image === 'old-docker') await provideMachine('bookworm', options);
-  if (image === 'rust-coreutils') await provideOwnImage('simulator images', RUST_MACHINE, options);
+export async function provideOtherSystem(image) {
+  if (image === 'current-docker') await provideCurrentEngine();
+  if (image === 'old-docker') await provideMachine('bookworm');
+  if (image === 'rust-coreutils') await provideOwnImage('simulator images', RUST_MACHINE);
 }
 
-function provideMachine(suite, options) {
+function provideMachine(suite) {
   const image = {
     suite,
     name: `cdktf-brokers-simulator/machine:${suite}-docker`,
@@ -60,5 +60,5 @@ function provideMachine(suite, options) {
     target: 'machine-docker',
     expected: '40 s',
   };
-  return provideOwnImage('simulator images', image, options);
+  return provideOwnImage('simulator images', image);
 }

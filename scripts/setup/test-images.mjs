@@ -1,10 +1,9 @@
 // Images that the tests need besides the brokers' and the proxies': those of the simulator, a current Docker, ShellCheck,
 // iptables, Redis, Valkey, and RocketMQ, Kafka and ZooKeeper with their clients.
 import { join } from 'node:path';
-import { provideRecipeImage } from './recipe-images.mjs';
+import { provideSeries } from './images.mjs';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
-import { provideProductImage } from './product-images.mjs';
 import { provideCurrentEngine, provideSimulatorImages } from './simulator-images.mjs';
 import { provideSshClient } from './ssh-client.mjs';
 import { together } from './together.mjs';
@@ -49,22 +48,22 @@ const ROCKETMQ_CLIENT = {
 export async function provideFrugalBroker(image) {
   const name = `cdktf-brokers-test/frugal/${image.split('/').at(-1)}`;
   const directory = join(ROOT, 'test/e2e/support/frugal-broker-image');
-  await provideOwnImage('test images', { name, directory, on: image, expected: '3 s' }, { registry: false });
+  await provideOwnImage('test images', { name, directory, on: image, expected: '3 s' });
   return name;
 }
 
-/** Builds those that the engine does not have as they are described now. `registry`: whether one may have their base. */
-export async function provideTestImages({ registry }) {
-  const provide = (image) => provideOwnImage('test images', image, { registry });
+/** Builds those that the engine does not have as they are described now. */
+export async function provideTestImages() {
+  const provide = (image) => provideOwnImage('test images', image);
   await provideSshClient();
   await together(
     // The longest builds come first, so that none runs alone in the end.
-    () => provideSimulatorImages({ registry }),
-    () => provideCurrentEngine({ registry }),
-    async () => provide({ ...ROCKETMQ_CLIENT, on: await provideRecipeImage('rocketmq', { registry }) }),
-    async () => provide({ ...KAFKA_CLIENT, on: await provideRecipeImage('kafka', { registry }) }),
-    async () => provide({ ...ZOOKEEPER_CLIENT, on: await provideProductImage('zookeeper', { registry }) }),
-    () => provideProductImage('valkey', { registry }),
+    () => provideSimulatorImages(),
+    () => provideCurrentEngine(),
+    async () => provide({ ...ROCKETMQ_CLIENT, on: await provideSeries('rocketmq') }),
+    async () => provide({ ...KAFKA_CLIENT, on: await provideSeries('kafka') }),
+    async () => provide({ ...ZOOKEEPER_CLIENT, on: await provideSeries('zookeeper') }),
+    () => provideSeries('valkey'),
     ...OWN.map((image) => () => provide(image)),
   );
 }

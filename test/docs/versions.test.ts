@@ -50,7 +50,7 @@ describe('the page of versions', () => {
       readonly series: Readonly<Record<string, string>>;
       readonly haproxy: string;
     };
-    const { OLDER_SERIES } = await load<{ readonly OLDER_SERIES: readonly string[] }>('build-image');
+    const { OLDER_SERIES } = await load<{ readonly OLDER_SERIES: readonly string[] }>('images');
     const images: Record<string, string> = { ...names.series, [names.rabbitmqVersion]: names.rabbitmq };
     const rows = rowsOf('Series and images');
     expect(rows.map(([series]) => series)).toEqual(expect.arrayContaining(Object.keys(images)));

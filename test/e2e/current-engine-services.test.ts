@@ -1,5 +1,5 @@
 import { MachineNetwork } from '../../simulator/lib';
-import { registryImages } from '../../stacks/images';
+import { engineImages } from '../../scripts/engine-images';
 import { CurrentEngine } from './engine/current-engine';
 import { useProgram } from './engine/program';
 import { expectBackAfterRestart, runningOn } from './engine/restart';
@@ -14,7 +14,7 @@ const PROGRAM = `
 
   const app = new App();
   const stack = new TerraformStack(app, 'local');
-  const images = Images.onEngine({ valkey: '${registryImages().valkey}' });
+  const images = Images.onEngine({ valkey: '${engineImages().valkey}' });
   const platform = new DockerPlatform(stack, 'docker', { subnet: '172.29.1.0/24', images });
   new ValkeyReplication(stack, 'cache', { platform, memoryMiB: 128, downAfterMilliseconds: 10_000 });
   app.synth();`;
@@ -28,7 +28,7 @@ it('hosts with several services serve again after a restart of a current Docker'
     await deployment.remove();
     engine.remove();
   });
-  await engine.load(registryImages().valkey);
+  await engine.load(engineImages().valkey);
   deployment.environment = engine.environment;
   useProgram(deployment, PROGRAM);
   await deployment.mustApply();

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { registryImages } from '../../stacks/images';
+import { engineImages } from '../../scripts/engine-images';
 import type { ProtectedSettings } from './apps/protected';
 import { Deployment } from './support/deployment';
 
@@ -8,7 +8,7 @@ const deployment = new Deployment<ProtectedSettings>(
   {
     prefix: 'e2e-protected',
     subnet: '172.31.98.0/24',
-    images: { valkey: registryImages().valkey },
+    images: { valkey: engineImages().valkey },
     ...PROTECTED,
   },
   'protected',

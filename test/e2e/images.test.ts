@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
-import { registryImages } from '../../stacks/images';
 import { useProgram } from './engine/program';
 import { anotherBuild } from './support/another-build';
 import { Deployment } from './support/deployment';
@@ -79,7 +78,7 @@ describe('an image that cannot work', () => {
     ['proxy', EMPTY, proxies(''), '/bin/sh'],
     [
       'kafka',
-      registryImages().zookeeper,
+      engineImages().zookeeper,
       product('KafkaCluster'),
       'the user kafka, the archives in /opt/kafka/lib',
     ],

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../simulator/lib';
-import { registryImages } from '../../stacks/images';
+import { engineImages } from '../../scripts/engine-images';
 import type { SharedMachinesOutputs, SharedMachinesSettings } from './apps/shared-machines';
 import { Deployment } from './support/deployment';
 import { frugalImages } from './support/test-images';
@@ -20,7 +20,7 @@ let deployment: Deployment<SharedMachinesSettings>;
 beforeAll(async () => {
   network = await MachineNetwork.create('e2e-shared-machines', SUBNET);
   cloud = await startMachineCloud(network);
-  const [{ rabbitmq, proxy }, { valkey, zookeeper }] = [frugalImages(), registryImages()];
+  const [{ rabbitmq, proxy }, { valkey, zookeeper }] = [frugalImages(), engineImages()];
   const own = { rabbitmq, proxy, valkey, zookeeper };
   const registry = await Registry.start(network, { address: '172.25.43.5', images: Object.values(own) });
   const images = Object.fromEntries(Object.entries(own).map(([kind, name]) => [kind, registry.nameOf(name)]));

@@ -1,7 +1,7 @@
 import { bundleOf, withoutRepeats } from '../../lib/core/node/bundle';
 import { nodeScript } from '../../lib/core/node/script';
 import { must } from '../../scripts/command';
-import { registryImages } from '../../stacks/images';
+import { engineImages } from '../../scripts/engine-images';
 
 it('unpacks the repeated files of a bundle from their first copy', async () => {
   const texts = ['a %s\n\n \\n\n', 'a %s\n\n \\n\n', 'a %s\n\n \\n\n', '', '', 'b\n'];
@@ -10,7 +10,7 @@ it('unpacks the repeated files of a bundle from their first copy', async () => {
   expect(bundle.match(/a %s/g)).toHaveLength(1);
   const show = `for file in /opt/brokers/services/*/file; do echo "@@file $file"; cat "$file"; done`;
   const script = 'mkdir /opt/brokers && printf %s "$0" >/opt/brokers/bundle && sh -c "$1" unpack sh -c "$2"';
-  const container = ['run', '--rm', '--network=none', '--entrypoint=sh', registryImages().rocketmq];
+  const container = ['run', '--rm', '--network=none', '--entrypoint=sh', engineImages().rocketmq];
   const shown = await must('docker', ...container, '-c', script, bundle, nodeScript('unpack').text, show);
   expect(shown.trim()).toBe(bundleOf(files).trim());
 });

@@ -2,7 +2,7 @@ import { nodeScript } from '../../lib/core/node/script';
 import { copyInto } from '../../lib/rollout/agent/copies';
 import { DockerCommand } from '../../lib/rollout/agent/docker-command';
 import { CommandResult, eventually, must, run } from '../../scripts/command';
-import { registryImages } from '../../stacks/images';
+import { engineImages } from '../../scripts/engine-images';
 
 const NAME = `e2e-valkey-backup-${process.pid}`;
 const HOST = { ROLE: 'server', ADDRESS: '127.0.0.1', PRIMARY_NAME: 'cache' };
@@ -28,7 +28,7 @@ const limited = (percent: number, policy: string): string =>
 beforeAll(async () => {
   const variables = Object.entries(HOST).map(([name, value]) => `--env=${name}=${value}`);
   const options = ['--init', '--network=none', '--entrypoint=sleep', `--name=${NAME}`, ...variables];
-  await must('docker', 'run', '--detach', ...options, registryImages().valkey, '1800');
+  await must('docker', 'run', '--detach', ...options, engineImages().valkey, '1800');
   const files = {
     '/opt/brokers/bin/valkey-backup': nodeScript('valkey-backup').text,
     '/opt/brokers/bin/valkey-common': nodeScript('valkey-common').text,

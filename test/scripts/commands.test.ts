@@ -11,6 +11,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pushedImages, registryImages } from '../../lib/environments';
+import { orderFor } from '../../lib/images/recipes';
 import { ROOT } from '../../scripts/load';
 
 let checkout: string;
@@ -34,7 +36,7 @@ function program(name: string, script: string): void {
 
 function call(args: readonly string[], environment: NodeJS.ProcessEnv = {}): SpawnSyncReturns<string> {
   const bin = join(checkout, 'bin');
-  for (const name of ['sh', 'cat', 'sleep']) {
+  for (const name of ['sh', 'cat', 'grep', 'sleep']) {
     if (!existsSync(join(bin, name))) symlinkSync(`/bin/${name}`, join(bin, name));
   }
   return spawnSync(process.execPath, args, {
@@ -79,137 +81,99 @@ describe('the demo, taken away', () => {
 });
 
 describe('images', () => {
-  const VERSION = 'version) echo 27.0.1 ;;';
-
-  /** A docker command that notes how it is called; `cases` are branches on its first argument. */
-  function docker(cases: string): void {
-    program(
-      'docker',
-      `echo "$*" >> ${checkout}/calls\ncase "$1" in\n${VERSION}\n${cases}\n*) exit 1 ;;\nesac`,
-    );
+  /**
+   * Puts a docker command on the PATH that notes how it is called, and keeps the names of its images in a file.
+   * @param pull is what it does for a pull
+   */
+  function docker(pull = ':'): void {
+    cpSync(join(ROOT, 'test/scripts/image-store.sh'), join(checkout, 'bin/image-store'));
+    program('docker', `pull() { ${pull}; }\nfolder=${checkout}\n. ${checkout}/bin/image-store`);
+    symlinkSync(join(ROOT, 'dist'), join(checkout, 'dist'));
+    writeFileSync(join(checkout, 'scripts/setup/setup.mjs'), 'export const setUp = async () => ({});');
   }
 
   const calls = (): string => readFileSync(join(checkout, 'calls'), 'utf8');
   const result = (): unknown => JSON.parse(readFileSync(join(checkout, '.setup/images.json'), 'utf8'));
+  const nameOf = (kind: string, version: string): string => orderFor('test', { kind, version }).name;
+  const [BROKER, PROXY] = [nameOf('rabbitmq', '4.3'), nameOf('proxy', '3.2')];
+  const official = registryImages().rabbitmq['4.3'] ?? '';
+  const NO_REGISTRY = 'echo "lookup registry.example.com: no such host" >&2; exit 1';
 
-  /** Branches for building: what is built says that it has version 3.2.99 of its software. */
-  const BUILDING = 'images) ;;\nbuild) ;;\nrun) echo 3.2.99-1 ;;\ntag) ;;';
-  const registry = (): Record<string, string> =>
-    JSON.parse(readFileSync(join(ROOT, 'images/registry.json'), 'utf8')) as Record<string, string>;
-
-  it('come from the registry where it answers, the proxies built on the official HAProxy', () => {
-    docker(`pull) echo "Pulling from $2" ;;\n${BUILDING}`);
-    const { status } = call(['scripts/images.mjs']);
-    expect(status).toBe(0);
-    const { rabbitmq, rabbitmqVersion, haproxy } = registry();
-    expect(haproxy).toMatch(/^haproxy:3\.2\./);
-    expect(result()).toEqual({
-      source: 'registry',
-      rabbitmq,
-      rabbitmqVersion,
-      proxy: 'cdktf-brokers/proxy:3.2',
-    });
-    const builds = calls().match(/^build .*/gm);
-    expect(builds).toHaveLength(1);
-    expect(builds?.[0]).toMatch(new RegExp(`BASE=${haproxy ?? ''} .*images/proxy$`));
+  it('are those of a deploy, and are pulled or built once', () => {
+    docker();
+    expect([call(['scripts/images.mjs']).status, call(['scripts/images.mjs']).status]).toEqual([0, 0]);
+    expect(result()).toMatchObject({ rabbitmq: BROKER, rabbitmqVersion: '4.3', proxy: PROXY });
+    expect(calls().match(/^pull .*/gm)).toHaveLength(2);
+    expect(calls()).toContain(`tag ${official} ${BROKER}\n`);
+    expect(calls().match(/^build .*/gm)).toEqual([
+      expect.stringContaining(`${PROXY} --build-arg=BASE=haproxy:`),
+    ]);
   });
 
-  it("include those of monitoring on request, with the makers' programs", () => {
-    docker(`pull) echo "Pulling from $2" ;;\n${BUILDING}`);
-    const { status, stdout } = call(['scripts/images.mjs', '--monitoring']);
+  it('also get the short names of earlier releases, under which they are pushed', () => {
+    docker();
+    const products = ['--kafka', '--rocketmq', '--zookeeper', '--valkey', '--monitoring'];
+    const { status, stdout } = call([
+      'scripts/images.mjs',
+      ...products,
+      '--push',
+      'registry.example.com/team/',
+    ]);
     expect(status).toBe(0);
-    expect(calls()).toMatch(
-      /^build .*VMALERT=victoriametrics\/vmalert:.* cdktf-brokers\/monitoring:building-\S+ /m,
-    );
-    expect(calls()).toMatch(/^tag cdktf-brokers\/monitoring:building-\S+ cdktf-brokers\/monitoring:1\.151$/m);
     expect(stdout).toMatch(/^exporter +cdktf-brokers\/exporter:1\.11$/m);
+    expect(calls()).toContain(`tag ${PROXY} ${registryImages().proxy}\n`);
+    for (const name of Object.values(pushedImages('4.3')))
+      for (const verb of ['push', 'rmi'])
+        expect(calls()).toContain(`${verb} registry.example.com/team/${name}\n`);
   });
 
   it('have the base of the proxies that a build by hand has', () => {
     const dockerfile = readFileSync(join(ROOT, 'images/proxy/Dockerfile'), 'utf8');
-    expect(/^ARG BASE=(.*)$/m.exec(dockerfile)?.[1]).toBe(registry()['haproxy']);
+    expect(dockerfile).toContain(`ARG BASE=${orderFor('test', { kind: 'proxy', version: '3.2' }).base}\n`);
   });
 
-  it('that the engine has are not pulled again', () => {
-    docker(`image) ;;\n${BUILDING}`);
-    expect(call(['scripts/images.mjs']).status).toBe(0);
-    expect(calls()).toMatch(/^image/m);
-    expect(calls()).not.toMatch(/^pull/m);
+  it('are built although a registry answers when that was asked for, and stay so', () => {
+    docker();
+    expect(call(['scripts/images.mjs', '--build']).stdout).toMatch(
+      /^rabbitmq +cdktf-brokers\/rabbitmq:4\.3\.99$/m,
+    );
+    expect(calls()).toMatch(/^build .*rabbitmq:4\.3-debian\w+ --build-arg=BASE=debian:forky-slim /m);
+    const built = result();
+    call(['scripts/images.mjs']);
+    expect(result()).toEqual(built);
   });
 
-  it('are built on a public base where the registry lacks one', () => {
-    docker(`pull) case "$2" in haproxy:*) echo "manifest unknown" >&2; exit 1 ;; esac ;;\n${BUILDING}`);
-    expect(call(['scripts/images.mjs']).status).toBe(0);
-    expect(result()).toMatchObject({
-      source: 'built',
-      rabbitmq: registry()['rabbitmq'],
-      proxy: 'cdktf-brokers/proxy:3.2',
-    });
-    expect(calls()).toMatch(/^build .*BASE=debian:forky-slim .*images\/proxy$/m);
-  });
-
-  it('are built although a registry answers when that was asked for, the proxies on the official HAProxy', () => {
-    docker(`pull) ;;\n${BUILDING}`);
-    expect(call(['scripts/images.mjs', '--build']).status).toBe(0);
-    expect(calls()).toMatch(/^build .*BASE=debian:forky-slim .*images\/rabbitmq$/m);
-    expect(calls()).toMatch(new RegExp(`^build .*BASE=${registry()['haproxy'] ?? ''} .*images/proxy$`, 'm'));
-    expect(result()).toMatchObject({ source: 'built' });
-  });
-
-  it('of older series are those of their own release of Debian', () => {
-    docker(`image) case "$*" in *debian:*-slim) ;; *) exit 1 ;; esac ;;\n${BUILDING}`);
-    expect(call(['scripts/images.mjs', '--build', '--series', '4.0']).status).toBe(0);
-    expect(calls()).toMatch(/^build .*BASE=debian:trixie-slim .*images\/rabbitmq$/m);
-  });
-
-  it('are not asked of a registry again that did not answer once', () => {
-    docker(`image) case "$*" in *debian:*-slim) ;; *) exit 1 ;; esac ;;\n${BUILDING}`);
-    mkdirSync(join(checkout, '.setup'));
-    writeFileSync(join(checkout, '.setup/images.json'), '{ "source": "built" }');
-    expect(call(['scripts/images.mjs']).status).toBe(0);
-    expect(calls()).not.toMatch(/^pull/m);
-    expect(result()).toMatchObject({ source: 'built', proxy: 'cdktf-brokers/proxy:3.2' });
+  it('of older series are built on their own release of Debian, where the registry has no other', () => {
+    docker(`case "$*" in *debian:*) ;; *) ${NO_REGISTRY} ;; esac`);
+    const { stdout } = call(['scripts/images.mjs', '--series', '4.0', '--valkey-series', '9.1']);
+    expect(calls()).toContain(`${nameOf('rabbitmq', '4.0')} --build-arg=BASE=debian:trixie-slim `);
+    expect(stdout).toMatch(
+      /^rabbitmq 4\.0 +cdktf-brokers\/rabbitmq:4\.0\nvalkey 9\.1 +cdktf-brokers\/valkey:9\.1$/m,
+    );
   });
 
   it('can be given', () => {
-    docker('image) ;;');
-    const { status } = call(['scripts/images.mjs'], {
-      BROKERS_RABBITMQ_IMAGE: 'registry.example.com/mq:3.13.7',
-      BROKERS_PROXY_IMAGE: 'registry.example.com/proxy',
-    });
-    expect(status).toBe(0);
-    expect(result()).toEqual({
-      source: 'registry',
-      rabbitmq: 'registry.example.com/mq:3.13.7',
-      proxy: 'registry.example.com/proxy',
-      rabbitmqVersion: '3.13',
-    });
+    docker();
+    const [rabbitmq, proxy] = ['registry.example.com/mq:3.13.7', 'registry.example.com/proxy'];
+    const variables = { BROKERS_RABBITMQ_IMAGE: rabbitmq, BROKERS_PROXY_IMAGE: proxy };
+    expect(call(['scripts/images.mjs'], variables).status).toBe(0);
+    expect(result()).toMatchObject({ rabbitmq, proxy, rabbitmqVersion: '3.13' });
+    expect(calls()).not.toMatch(/^build/m);
   });
 
-  it('that are given and nowhere to be had stop it, naming the setting', () => {
-    docker('pull) echo "manifest unknown" >&2; exit 1 ;;');
-    const { status, stderr } = call(['scripts/images.mjs'], { BROKERS_RABBITMQ_IMAGE: 'mq:1.0' });
-    expect(status).toBe(1);
-    expect(stderr).toMatch(/^mq:1\.0 .*manifest unknown.*BROKERS_RABBITMQ_IMAGE/);
+  it.each([
+    [[], { BROKERS_RABBITMQ_IMAGE: 'mq:1.0' }, /^mq:1\.0 .*no such host.*Correct BROKERS_RABBITMQ_IMAGE/],
+    [['--pull'], {}, /could not be pulled: lookup registry\.example\.com: no such host/],
+    [
+      [],
+      { BROKERS_DEBIAN_MIRROR: 'debian' },
+      /^a variable of the environment: mirrors\.debian must look like/,
+    ],
+  ])('stop it with a sentence for %j and %j', (options, variables, sentence) => {
+    docker(NO_REGISTRY);
+    const { status, stderr } = call(['scripts/images.mjs', ...options], variables);
+    expect([status, stderr]).toEqual([1, expect.stringMatching(sentence)]);
     expect(existsSync(join(checkout, '.setup/images.json'))).toBe(false);
-  });
-
-  it('must be pulled when that was asked for', () => {
-    docker('pull) echo "lookup registry.example.com: no such host" >&2; exit 1 ;;');
-    const { status, stderr } = call(['scripts/images.mjs', '--pull']);
-    expect(status).toBe(1);
-    expect(stderr).toMatch(/could not be pulled: lookup registry\.example\.com: no such host/);
-  });
-
-  it('are pushed under another registry, and only there', () => {
-    docker(`image) ;;\n${BUILDING}\npush) ;;\nrmi) ;;`);
-    const { status } = call(['scripts/images.mjs', '--push', 'registry.example.com/team/']);
-    expect(status).toBe(0);
-    for (const name of [registry()['rabbitmq'] ?? '', 'proxy:3.2']) {
-      expect(calls()).toContain(`push registry.example.com/team/${name}\n`);
-      expect(calls()).toContain(`rmi registry.example.com/team/${name}\n`);
-    }
-    expect(calls()).toContain('tag cdktf-brokers/proxy:3.2 registry.example.com/team/proxy:3.2\n');
   });
 });
 

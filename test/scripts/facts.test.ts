@@ -29,13 +29,6 @@ describe('versions', () => {
     const { versionInTag } = await load<{ versionInTag: (image: string) => string | undefined }>('images');
     expect(versionInTag(image)).toBe(expected);
   });
-
-  it('of Debian packages become tags', async () => {
-    const { tagOf } = await load<{ tagOf: (version: string, parts: number) => string }>('build-image');
-    expect(tagOf('4.0.5-6+deb13u2', 3)).toBe('4.0.5');
-    expect(tagOf('1:3.0.11-1', 2)).toBe('3.0');
-    expect(tagOf('4.3.6-1', 3)).toBe('4.3.6');
-  });
 });
 
 describe('leftovers', () => {

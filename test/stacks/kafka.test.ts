@@ -44,7 +44,7 @@ describe('the stack kafka', () => {
 
   it('gives way to an environment of that name, which needs no image of Kafka', async () => {
     const { productsOf } = await load<{ productsOf: (words: string[], folder: string) => string[] }>(
-      'product-images',
+      'images',
     );
     const folder = mkdtempSync(join(tmpdir(), 'kafka-environment-'));
     onTestFinished(() => {

@@ -45,7 +45,7 @@ describe.each([
 
   it('gives way to an environment of that name, which needs no image here', async () => {
     const { productsOf } = await load<{ productsOf: (words: string[], folder: string) => string[] }>(
-      'product-images',
+      'images',
     );
     const folder = mkdtempSync(join(tmpdir(), `${name}-environment-`));
     onTestFinished(() => {

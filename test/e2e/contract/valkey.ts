@@ -1,5 +1,5 @@
 import { HaproxyPair, ValkeyReplication } from '../../../lib';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import { valkeyClient } from '../traffic/valkey';
 import { ask, imagesWith, Login as ValkeyLogin } from '../valkey/replication';
 import { Login, reasonOf, Row } from './row';
@@ -12,7 +12,7 @@ export function loginOf({ endpoint, user, password, authority }: Login): ValkeyL
 }
 
 export const ROW: Row = {
-  images: () => Promise.resolve(imagesWith(registryImages().valkey)),
+  images: () => Promise.resolve(imagesWith(engineImages().valkey)),
   declare: (stack, { common, front, users, value, tls }) => {
     const product = new ValkeyReplication(stack, 'valkey', {
       ...common,

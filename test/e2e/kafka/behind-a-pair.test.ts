@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../scripts/command';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import type { KafkaPairSettings } from '../apps/kafka-pair';
 import { containers } from '../support/containers';
 import { Deployment } from '../support/deployment';
@@ -18,7 +18,7 @@ const deployment = new Deployment<KafkaPairSettings>(
   {
     prefix: PREFIX,
     subnet: '172.31.97.0/24',
-    images: { kafka: IMAGE, proxy: registryImages().proxy },
+    images: { kafka: IMAGE, proxy: engineImages().proxy },
     ...FIRST,
   },
   'kafka-pair',

@@ -1,7 +1,7 @@
 import { cpus } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { eventually, must } from '../../../scripts/command';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import { CheckProps } from '../checker/check';
 import { Fault } from '../checker/fault';
 import { Target } from '../checker/host-faults';
@@ -192,7 +192,7 @@ export function loseDisk(name: string, target: Target): Fault {
         inject: [
           { command: ['docker', 'kill', '--signal', 'KILL', server], doneAlready: /is not running/ },
           {
-            command: ['docker', 'run', ...options, registryImages().kafka, DISK, '-mindepth', '1', '-delete'],
+            command: ['docker', 'run', ...options, engineImages().kafka, DISK, '-mindepth', '1', '-delete'],
           },
         ],
         heal: [{ command: ['docker', 'start', server] }],

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { issueServerCertificate } from '../../../lib/certificates/issue';
 import { eventually, run } from '../../../scripts/command';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import { expire } from '../../rabbitmq/certificates';
 import { containers } from '../support/containers';
 import { frugalImages, provideImages } from '../support/test-images';
@@ -17,7 +17,7 @@ import { kafkaClient, roundTrip } from '../traffic/kafka';
 import { Traffic } from '../traffic/traffic';
 
 const PREFIX = 'e2e-kafka-tls';
-const IMAGE = `${PREFIX}:${registryImages().kafka.split(':').at(-1)}`;
+const IMAGE = `${PREFIX}:${engineImages().kafka.split(':').at(-1)}`;
 const BROKER = `${PREFIX}-kafka-1`;
 const [ADDRESS, PUBLISHED_ABOVE] = ['172.26.31.50', 29_190];
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must, run } from '../../../scripts/command';
 import { anotherBuild } from '../support/another-build';
 import { containers } from '../support/containers';
-import { provideImages, provideKafkaSeries } from '../support/test-images';
+import { provideImages, provideSeries } from '../support/test-images';
 import { KafkaAdmin, kafkaTool } from './administration';
 import { askNode, DayTwoCluster, holdBackDiskReport, loseDisks } from './day-two-cluster';
 import { buildFrugalImage, FEW_PARTITIONS } from './frugal-servers';
@@ -39,7 +39,11 @@ const says = (name: string, text: string): Promise<true> =>
 beforeAll(async () => {
   await provideImages();
   await buildFrugalImage(NEW);
-  await anotherBuild(await provideKafkaSeries('4.3'), OLD, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
+  await anotherBuild(
+    await provideSeries('4.3', 'kafka'),
+    OLD,
+    'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1',
+  );
   await cluster.deployed();
   admin = new KafkaAdmin(await cluster.login('administrator'));
   traffic = await Traffic.start(kafkaClient(await cluster.login('app'), 'orders', 1));

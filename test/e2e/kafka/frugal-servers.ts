@@ -1,5 +1,5 @@
 // Keeps servers of Kafka from taking the processor from other tests. The checker and the bench run them unchanged.
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import { anotherBuild } from '../support/another-build';
 
 /** Gives Kafka's own topics 3 partitions in place of 50 each. */
@@ -10,5 +10,5 @@ export const FEW_PARTITIONS = {
 
 /** Builds the image of Kafka as `name`, with a Java that compiles less. */
 export async function buildFrugalImage(name: string): Promise<void> {
-  await anotherBuild(registryImages().kafka, name, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
+  await anotherBuild(engineImages().kafka, name, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
 }

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../scripts/command';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import type { PublishedKafkaSettings } from '../apps/kafka-published';
 import { containers } from '../support/containers';
 import { Deployment } from '../support/deployment';
@@ -26,7 +26,7 @@ const deployment = new Deployment<PublishedKafkaSettings>(
     prefix: PREFIX,
     subnet: SUBNET,
     published: FORMER,
-    images: { kafka: IMAGE, proxy: registryImages().proxy },
+    images: { kafka: IMAGE, proxy: engineImages().proxy },
   },
   'kafka-published',
 );

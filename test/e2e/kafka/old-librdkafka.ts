@@ -1,7 +1,6 @@
 // Runs Debian 12's kcat and confluent-kafka, whose librdkafka 2.0.2 cannot log in to Kafka 4 with SCRAM.
 import { CommandResult, run } from '../../../scripts/command';
-import { engineImages } from '../../../scripts/engine-images';
-import { load } from '../../../scripts/load';
+import { provideBase } from '../support/test-images';
 import { anotherBuild } from '../support/another-build';
 
 const INSTALL =
@@ -28,11 +27,7 @@ export class OldLibrdkafka {
   ) {}
 
   public async build(): Promise<void> {
-    const { provideBase } = await load<{
-      provideBase: (options: { registry: boolean; suite: string }) => Promise<string>;
-    }>('base-image');
-    const base = await provideBase({ registry: engineImages().source === 'registry', suite: 'bookworm' });
-    await anotherBuild(base, this.image, INSTALL);
+    await anotherBuild(await provideBase('bookworm'), this.image, INSTALL);
   }
 
   /** Runs kcat with `words`, and gives it `input`. */

@@ -1,3 +1,4 @@
+import { engineImages } from '../../../scripts/engine-images';
 import { eventually, must } from '../../../scripts/command';
 import { CheckProps } from '../checker/check';
 import { Fault, Step } from '../checker/fault';
@@ -6,7 +7,7 @@ import { TOOLS_IMAGE } from '../checker/network-cut';
 import { RemotingClients } from './remoting-clients';
 import { loginOf, RocketMqAccess } from '../traffic/rocketmq';
 
-const IMAGE = 'cdktf-brokers/rocketmq:5.5';
+const IMAGE = engineImages().rocketmq;
 const TOPIC = 'orders';
 /** Some tens of messages. */
 const UNWRITTEN_BYTES = 16 * 1024;

@@ -1,5 +1,5 @@
 // Keeps idle servers of RocketMQ from taking the processor from other tests. The long scenarios run them unchanged.
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import { anotherBuild } from '../support/another-build';
 import { BRIEF_JAVA } from '../support/java-process';
 
@@ -31,5 +31,5 @@ export async function buildFrugalImage(
     'exec /usr/bin/java "$@"',
   ];
   const write = `RUN printf '${script.join('\\n')}' >${java} && chmod 755 ${java} && java -version`;
-  await anotherBuild(registryImages().rocketmq, name, `ENV JAVA_TOOL_OPTIONS="${BRIEF_JAVA}"\n${write}`);
+  await anotherBuild(engineImages().rocketmq, name, `ENV JAVA_TOOL_OPTIONS="${BRIEF_JAVA}"\n${write}`);
 }

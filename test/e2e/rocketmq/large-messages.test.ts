@@ -3,7 +3,7 @@ import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 import { afterAll, expect, it } from 'vitest';
 import { consumerOptionsOf, Login, optionsOf } from '../../../examples/rocketmq/clients';
 import { eventually } from '../../../scripts/command';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import type { GuardedRocketMqSettings } from '../apps/rocketmq-guarded';
 import { containers } from '../support/containers';
 import { Deployment } from '../support/deployment';
@@ -18,7 +18,7 @@ const deployment = new Deployment<GuardedRocketMqSettings>(
   {
     prefix: PREFIX,
     subnet: '172.31.74.0/24',
-    image: registryImages().rocketmq,
+    image: engineImages().rocketmq,
     props: PROPS,
     consumerGroups: { orders: {} },
   },

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
-import { registryImages } from '../../../stacks/images';
 import { MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
 import { agentLines } from '../support/agent-lines';
 import { Environments } from '../support/environments';
@@ -23,7 +22,7 @@ beforeAll(async () => {
   cloud = await startMachineCloud(network);
   const registry = await Registry.start(network, {
     address: '172.30.159.5',
-    images: [registryImages().rocketmq],
+    images: [engineImages().rocketmq],
   });
   settings = {
     ...prodSettings(registry, engineImages(), CIDR),

@@ -6,7 +6,7 @@ import { TransactionResolution } from 'rocketmq-client-nodejs/proto/apache/rocke
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { consume, consumerOptionsOf, optionsOf, send } from '../../../examples/rocketmq/clients';
 import { eventually, must } from '../../../scripts/command';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import type { RocketMqSettings } from '../apps/products';
 import { Deployment } from '../support/deployment';
 import { takeAway } from '../support/take-away';
@@ -151,7 +151,7 @@ it('proxies show the certificate that they are given, on both ports', async () =
 async function makeCertificate(folder: string): Promise<void> {
   const script = `openssl genrsa -traditional 2048 2>/dev/null | tee /tmp/key
     openssl req -x509 -key /tmp/key -subj /CN=mq.example.com -addext subjectAltName=DNS:mq.example.com`;
-  const image = registryImages().rocketmq;
+  const image = engineImages().rocketmq;
   const made = await must(
     'docker',
     'run',

@@ -1,5 +1,5 @@
 import { Machine, Servers } from '../../../simulator/lib';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import type { ThreeServersSettings } from '../apps/three-servers';
 import { Deployment } from '../support/deployment';
 import { frugalImages } from '../support/test-images';
@@ -17,7 +17,7 @@ export class ThreeServers extends Deployment<ThreeServersSettings> {
       sshConfig: servers.sshConfig,
     },
   ) {
-    const images = { ...imagesWith(registryImages().valkey), rabbitmq: frugalImages().rabbitmq };
+    const images = { ...imagesWith(engineImages().valkey), rabbitmq: frugalImages().rabbitmq };
     // The prefix names nothing on this engine, so no machine is swept away.
     super({ prefix: 'e2e-elsewhere', platform, images, ...settings }, 'three-servers');
     // The notes of one deployment must not reach another on the same machines.

@@ -1,9 +1,10 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 import { ROOT } from '../../../scripts/load';
 import { must, run } from '../../../scripts/command';
+import { engineImages } from '../../../scripts/engine-images';
 import { Deployment, Outputs } from './deployment';
 
 /** Compiles one app and what it stands on. Types were checked then. */
@@ -38,7 +39,9 @@ export class EarlierVersion {
     await must('tar', '-xf', `${directory}.tar`, '-C', directory);
     rmSync(`${directory}.tar`);
     symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
-    if (onEngine) symlinkSync(join(ROOT, '.setup'), join(directory, '.setup'));
+    mkdirSync(join(directory, '.setup'));
+    const images = JSON.stringify({ ...engineImages(), source: 'built' });
+    if (onEngine) writeFileSync(join(directory, '.setup/images.json'), images);
     const project = join(directory, 'tsconfig.json');
     const { compilerOptions } = JSON.parse(readFileSync(project, 'utf8')) as { compilerOptions: object };
     const { options } = APP_ONLY;

@@ -2,7 +2,7 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must, run } from '../../../scripts/command';
-import { engineImages } from '../../../scripts/engine-images';
+import { provideBase } from './test-images';
 import { load, ROOT } from '../../../scripts/load';
 import { Broker } from '../../parsers/rabbitmq-broker';
 
@@ -40,22 +40,17 @@ export async function startOldCluster(network: string, hosts: readonly OldHost[]
 
 /** Takes the official image where a registry answers. Builds one otherwise, which needs `micromamba`. */
 async function provideOldImage(): Promise<string> {
-  const fromRegistry = engineImages().source === 'registry';
-  const image = fromRegistry ? `rabbitmq:${RELEASE}` : BUILT;
-  if ((await run('docker', ['image', 'inspect', image])).code === 0) return image;
-  if (fromRegistry) await must('docker', 'pull', image);
-  else await buildOldImage();
-  return image;
+  if ((await run('docker', ['image', 'inspect', BUILT])).code === 0) return BUILT;
+  if ((await run('docker', ['pull', `rabbitmq:${RELEASE}`])).code === 0) return `rabbitmq:${RELEASE}`;
+  await buildOldImage();
+  return BUILT;
 }
 
 async function buildOldImage(): Promise<void> {
   const { which } = await load<{ which: (program: string) => string | undefined }>('command');
   if (which('micromamba') === undefined)
     throw new Error(`Without a registry, RabbitMQ ${RELEASE} comes from conda-forge: install micromamba.`);
-  const { provideBase } = await load<{
-    provideBase: (options: { registry: boolean; suite: string }) => Promise<string>;
-  }>('base-image');
-  const base = await provideBase({ registry: false, suite: 'trixie' });
+  const base = await provideBase('trixie');
   const context = mkdtempSync(join(tmpdir(), 'old-broker-'));
   try {
     const place = [`--prefix=${join(context, 'conda')}`, '--relocate-prefix=/opt/conda', '--always-copy'];

@@ -1,7 +1,6 @@
 import { eventually } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { Machine, MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
-import { registryImages } from '../../../stacks/images';
 import { Environments } from './environments';
 import { prodSettings } from './prod-settings';
 
@@ -22,7 +21,7 @@ export class ProductMachines {
     const { architecture, frontEnd, cidr, registryAddress: address } = props;
     const network = await MachineNetwork.create(`e2e-${architecture}-ecs`, cidr);
     const cloud = await startMachineCloud(network);
-    const images = [registryImages()[architecture], ...(frontEnd === 'none' ? [] : [engineImages().proxy])];
+    const images = [engineImages()[architecture], ...(frontEnd === 'none' ? [] : [engineImages().proxy])];
     const registry = await Registry.start(network, { address, images });
     const own = { architecture, frontEnd, queues: undefined, memoryMiB: 256, ...props.settings };
     const prod = { ...prodSettings(registry, engineImages(), cidr), ...own };

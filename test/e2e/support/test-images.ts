@@ -12,26 +12,16 @@ export function frugalImages(): EngineImages {
 
 /** Builds the tests' own images. Set-up has done so before `npm test`; a test that is run by hand may be the first to need them. */
 export async function provideImages(): Promise<void> {
-  const { source } = engineImages();
-  const { provideTestImages } = await load<{
-    provideTestImages: (options: { registry: boolean }) => Promise<void>;
-  }>('test-images');
-  await provideTestImages({ registry: source === 'registry' });
+  await (await load<{ provideTestImages(): Promise<void> }>('test-images')).provideTestImages();
 }
 
-/** Puts the image of an older series of RabbitMQ on the engine, where set-up has not done so before; returns its name. */
-export async function provideSeries(series: string): Promise<string> {
-  const found = engineImages();
-  const images = await load<{
-    provideSeries: (series: string, images: { source: string }) => Promise<string>;
-  }>('images');
-  return images.provideSeries(series, found);
+/** Puts the image of another release series on the engine, and resolves to its name. */
+export async function provideSeries(series: string, kind = 'rabbitmq'): Promise<string> {
+  const images = await load<{ provideSeries(kind: string, series: string): Promise<string> }>('images');
+  return images.provideSeries(kind, series);
 }
 
-/** Builds the image of an older series of Kafka, such as 4.3, which set-up leaves out. Resolves to its name. */
-export async function provideKafkaSeries(series: string): Promise<string> {
-  const { provideRecipeImage } = await load<{
-    provideRecipeImage: (product: string, options: { registry: boolean; series: string }) => Promise<string>;
-  }>('recipe-images');
-  return provideRecipeImage('kafka', { registry: engineImages().source === 'registry', series });
+/** Resolves to the name of an image of Debian's release `suite`. */
+export async function provideBase(suite: string): Promise<string> {
+  return (await load<{ provideBase(suite: string): Promise<string> }>('image-builder')).provideBase(suite);
 }

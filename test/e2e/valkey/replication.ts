@@ -1,7 +1,7 @@
 import { createClient } from '@redis/client';
 import { eventually, must, run } from '../../../scripts/command';
 import { stretched } from '../../../scripts/patience';
-import { registryImages } from '../../../stacks/images';
+import { engineImages } from '../../../scripts/engine-images';
 import { Deployment } from '../support/deployment';
 import { frugalImages } from '../support/test-images';
 import { ValkeyAppSettings } from '../apps/valkey-day-two';
@@ -53,7 +53,7 @@ export class Replication extends Deployment<ValkeyAppSettings> {
   public readonly name: string;
 
   public constructor(settings: Omit<ValkeyAppSettings, 'images'>) {
-    super({ images: imagesWith(registryImages().valkey), ...settings }, 'valkey-day-two');
+    super({ images: imagesWith(engineImages().valkey), ...settings }, 'valkey-day-two');
     this.name = `${settings.prefix}-valkey`;
   }
 
@@ -130,7 +130,7 @@ export class Replication extends Deployment<ValkeyAppSettings> {
     for (const container of this.containers([host])) {
       const options = ['--rm', '--network=none', `--volumes-from=${container}`, '--entrypoint=find'];
       const what = ['/var/lib/valkey', '-mindepth', '1', '-delete'];
-      await must('docker', 'run', ...options, registryImages().valkey, ...what);
+      await must('docker', 'run', ...options, engineImages().valkey, ...what);
     }
   }
 }

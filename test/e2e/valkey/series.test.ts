@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
-import { engineImages } from '../../../scripts/engine-images';
-import { load } from '../../../scripts/load';
+import { provideSeries } from '../support/test-images';
 import { Traffic } from '../traffic/traffic';
 import { valkeyClient } from '../traffic/valkey';
 import { ask, imagesWith, Replication } from './replication';
@@ -31,12 +30,8 @@ async function lostBy(change: () => Promise<unknown>): Promise<unknown> {
 }
 
 beforeAll(async () => {
-  const { provideProductImage } = await load<{
-    provideProductImage: (product: string, options: { registry: boolean; series: string }) => Promise<string>;
-  }>('product-images');
-  const registry = engineImages().source === 'registry';
-  older = await provideProductImage('valkey', { registry, series: '8.1' });
-  newer = await provideProductImage('valkey', { registry, series: '9.1' });
+  older = await provideSeries('8.1', 'valkey');
+  newer = await provideSeries('9.1', 'valkey');
 });
 
 afterAll(() => valkey.remove());

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { engineImages } from '../../../scripts/engine-images';
 import { must } from '../../../scripts/command';
 import { containers } from '../support/containers';
 import { ask, imagesWith, Replication } from './replication';
@@ -33,7 +34,7 @@ describe('a deploy of Valkey', () => {
     expect(await valkey.refused({ memoryMiB: 64, settings, images })).toMatch(
       /its data takes \d+ MiB, and the declared maxmemory is 32 MiB/,
     );
-    valkey.change({ memoryMiB: 128, images: imagesWith('cdktf-brokers/valkey:8.1') });
+    valkey.change({ memoryMiB: 128, images: imagesWith(engineImages().valkey) });
     const socket = { databases: 32, unixsocket: '/var/run/redis/redis.sock' };
     expect(await valkey.refused({ settings: socket })).toContain('unixsocket must be in a folder');
     expect(await servers()).toEqual(before);

@@ -1,10 +1,11 @@
+import { engineImages } from '../../../scripts/engine-images';
 import { eventually, must, run } from '../../../scripts/command';
 import { anotherBuild } from '../support/another-build';
 import { Deployment } from '../support/deployment';
 import { ZooKeeperLogin } from './client-process';
 import type { EnsembleSettings } from '../apps/ensemble';
 
-const IMAGE = 'cdktf-brokers/zookeeper:3.9';
+const IMAGE = engineImages().zookeeper;
 const NODE = '/opt/brokers/bin/zookeeper-node';
 /** Keeps a busy machine from causing elections. The checker runs the defaults. */
 export const PATIENT = { syncLimit: 20 };
