@@ -20,7 +20,9 @@ const engine = new DockerCommand({});
 const BARE = { files: [], secrets: [], scripts: [nodeScript('install-files')], volumes: [], operations: {} };
 
 /** A pair as texts, and how it is served. */
-interface Given extends Partial<Pick<ServedPair, 'authority' | 'traits' | 'names' | 'wantedNames'>> {
+interface Given extends Partial<
+  Pick<ServedPair, 'authority' | 'traits' | 'names' | 'wantedNames' | 'ports'>
+> {
   readonly cert: string;
   readonly key: string;
 }
@@ -159,6 +161,16 @@ describe('a pair in service', () => {
     await shell('rm -r /etc/brokers/certificates /etc/brokers/in-service');
     expect(await checked(weak)).toBe('');
     expect(await checked(expired)).toContain('has expired');
+  });
+
+  it('may fail handshakes after a revert, until the server has loaded it again', async () => {
+    await serve({ ...good, ports: [4433] });
+    const listen = 'IO::Socket::INET->new(LocalPort => 4433, Listen => 9, ReuseAddr => 1)';
+    const hangUp = `perl -MIO::Socket::INET -e '$s = ${listen}; close $s->accept for 1 .. 5'`;
+    const server = `${hangUp}; timeout 20 openssl s_server -www -accept 4433 -cert ${PATH}`;
+    const mark = `mkdir -p /etc/brokers/former/etc/app; touch /etc/brokers/former${PATH}.back`;
+    const check = '/opt/brokers/bin/certificates listeners';
+    expect(await shell(`(${server}) >/dev/null 2>&1 & sleep 1; ${mark}; ${check}`)).toBe('');
   });
 
   it('takes another authority between hosts only after both', async () => {

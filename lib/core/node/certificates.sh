@@ -191,7 +191,8 @@ handshake() {
 assert_handshake() {
   failures=0 deadline=$(($(date +%s) + RELOAD_SECONDS))
   while handshake "$1" && [ $outcome != served ] && [ $outcome != closed ]; do
-    [ $outcome = another ] || failures=$((failures + 1))
+    # After a revert, handshakes fail for as long as the server has not loaded the previous certificate again.
+    [ $outcome = another ] || [ -e "$FORMER$file.back" ] || failures=$((failures + 1))
     if [ $failures -ge $TRIES ] || [ "$(date +%s)" -ge $deadline ]; then
       refuse "port ${1#+} makes no handshake with it (${reason:-no answer})"
     fi
