@@ -20,10 +20,15 @@ export interface PlannedCommand {
   readonly words: readonly string[];
 }
 
-/** Whether `command` is about to plan `stack`. An only stack needs no name. */
+/** Whether `command` is about to plan `stack`. An only stack needs no name, and a name may have wildcards. */
 export function isAskedFor(stack: TerraformStack, { words }: PlannedCommand): boolean {
   const stacks = stack.node.root.node.children.filter((child) => TerraformStack.isStack(child));
-  return stacks.length === 1 || words.includes(stack.node.id);
+  return stacks.length === 1 || words.some((word) => patternOf(word).test(stack.node.id));
+}
+
+function patternOf(word: string): RegExp {
+  const escaped = word.replace(/[^\w*?]/g, '\\$&');
+  return new RegExp(`^${escaped.replace(/\*+/g, '.*').replaceAll('?', '.')}$`);
 }
 
 /**
