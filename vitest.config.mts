@@ -9,7 +9,7 @@ export default defineConfig({
     exclude: FOLDERS.map((folder) => `${folder}/**`),
     alias: PACKAGE_ENTRIES,
     globals: true,
-    setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
+    setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts', 'test/forget-tokens.ts'],
     // A synth reads the Docker context of whoever runs it.
     env: { DOCKER_CONFIG: 'no-such-folder', DOCKER_CONTEXT: '' },
     pool: 'threads',

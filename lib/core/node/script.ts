@@ -11,12 +11,21 @@ declare const AGENT_SCRIPTS: Readonly<Record<string, string>> | undefined;
 
 /** Reads the shell script `<name>.sh` of the library as a node gets it: without comments. */
 export function nodeScript(name: string): ScriptSpec {
-  return { name, text: installedText(sourceOf(`${name}.sh`)) };
+  return { name, text: installed(`${name}.sh`) };
 }
 
 /** Reads the Python script `<name>.py` of the library as a node gets it: without comments. */
 export function pythonScript(name: string): ScriptSpec {
-  return { name, text: installedText(sourceOf(`${name}.py`)) };
+  return { name, text: installed(`${name}.py`) };
+}
+
+/** Each service asks for its scripts. Reading them each time would take a quarter of a synth. */
+const texts = new Map<string, string>();
+
+function installed(file: string): string {
+  const text = texts.get(file) ?? installedText(sourceOf(file));
+  texts.set(file, text);
+  return text;
 }
 
 /** Reads a script of any product or platform, with the line ends of Linux. File names are unique. */

@@ -1,0 +1,17 @@
+// Drops the tokens that the tests of a file have made. CDKTF keeps each token for ever, and with it the whole app.
+// The files of a worker share CDKTF, so the heap would grow to gigabytes, and collecting it would take most of the time.
+import { createRequire } from 'node:module';
+
+type Tables = Record<'stringTokenMap' | 'numberTokenMap', Map<unknown, unknown>>;
+const { TokenMap } = createRequire(__filename)('cdktf/lib/tokens/private/token-map') as {
+  readonly TokenMap: { instance(): Tables };
+};
+
+beforeAll(() => {
+  const { stringTokenMap, numberTokenMap } = TokenMap.instance();
+  // A module may have made tokens while it was loaded, and later files use these.
+  const sizes = [stringTokenMap, numberTokenMap].map((table) => [table, table.size] as const);
+  return () => {
+    for (const [table, size] of sizes) for (const key of [...table.keys()].slice(size)) table.delete(key);
+  };
+});
