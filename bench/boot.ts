@@ -61,7 +61,7 @@ export async function measureBoot(say: (line: string) => void): Promise<Part> {
     title: 'Boot',
     method: [
       'From the power-on of five machines at once, three brokers and two proxies with the user data that `prod` hands to its instances, Docker in their image and their data disks blank, until every node says that it serves; against the same machines with empty user data until cloud-init is through.',
-      'The machines are containers with systemd, cloud-init and a Docker engine of their own, as in `test/e2e/ecs.test.ts`; they pull the images from a registry on their network. Stages are those of the machine that comes last, alternating.',
+      'The machines are containers with systemd, cloud-init and a Docker engine of their own, as in `test/e2e/ecs/rabbitmq.test.ts`; they pull the images from a registry on their network. Stages are those of the machine that comes last, alternating.',
     ],
     programs: await deployPrograms(),
     measurements: [

@@ -16,12 +16,14 @@ import { measureRocketMq } from './rocketmq';
 import { measureServers } from './servers';
 import { measureSynth } from './synth';
 import { measureThroughput } from './throughput';
+import { measureUsers } from './users';
 
 const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Part>>> = {
   synth: measureSynth,
   prod: measureProd,
   plans: measurePlans,
   deploy: measureDeploy,
+  users: measureUsers,
   newcomer: measureNewcomer,
   servers: measureServers,
   boot: measureBoot,

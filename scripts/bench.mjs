@@ -12,6 +12,7 @@ const PARTS = [
   'prod',
   'plans',
   'deploy',
+  'users',
   'newcomer',
   'servers',
   'boot',
@@ -35,6 +36,7 @@ that does nothing else.
                   prod         a synth of environments/prod.yaml; bytes of user data; needs Terraform (1 min)
                   plans        terraform plan with 1,000 and 4,000 queues, and of one queue more (5 min)
                   deploy       cdktf deploy against plain docker run of the same containers (5 min)
+                  users        a first deploy with 10,000 users against one with 1,000 (6 min)
                   newcomer     an install, the first cluster without a registry, and its status (6 min)
                   servers      cdktf deploy on three bare servers against a script of ssh and docker (4 min)
                   boot         machines with the user data of prod, from power-on until all serve (3 min)

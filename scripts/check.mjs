@@ -8,14 +8,14 @@ import { ROOT } from './setup/paths.mjs';
 import { runMain } from './setup/report.mjs';
 import { setUp } from './setup/setup.mjs';
 
-const TESTS = join(ROOT, 'test/e2e/architectures');
+const TESTS = join(ROOT, 'soak/architectures');
 /** In the name of every test that runs the checker; the other tests of a file are left out. */
 const TITLE = 'under the checker';
 const ARCHITECTURES = readdirSync(TESTS)
   .filter((name) => name.endsWith('.test.ts') && readFileSync(join(TESTS, name), 'utf8').includes(TITLE))
   .map((name) => name.replace('.test.ts', ''))
   .sort();
-const RECOVERIES = readdirSync(join(ROOT, 'test/e2e/recovery'))
+const RECOVERIES = readdirSync(join(ROOT, 'soak/recovery'))
   .filter((name) => name.endsWith('.test.ts'))
   .map((name) => name.replace('.test.ts', ''))
   .sort();
@@ -52,7 +52,7 @@ async function check({ recovery, only = namesFor(recovery), minutes = '1', seed 
       '--disable-console-intercept',
       // What clients wait for is measured.
       '--no-file-parallelism',
-      ...only.map((name) => `test/e2e/${recovery ? 'recovery' : 'architectures'}/${name}.test.ts`),
+      ...only.map((name) => `soak/${recovery ? 'recovery' : 'architectures'}/${name}.test.ts`),
     ],
     {
       output: 'inherit',

@@ -26,6 +26,10 @@ const WEAK = {
     'JSON comes back as it was whatever the code does: compare the value',
   "CallExpression[callee.name='expect'] > CallExpression[callee.property.name='every']":
     'it is true of an empty list: compare what must be the same, or count as well',
+  "CallExpression[callee.property.name='toMatchObject'] > ObjectExpression Property > Literal.value[regex]":
+    'toMatchObject takes a regular expression for an empty object, which matches anything: use expect.stringMatching',
+  "CallExpression[callee.property.name=/^toBeLessThan/] > MemberExpression > CallExpression[callee.name='expect'] > CallExpression[callee.property.name=/^(indexOf|lastIndexOf|search|findIndex)$/]":
+    'it is -1 for what is missing: match both parts in their order',
   "ExpressionStatement > CallExpression[callee.name='expect']": 'it asserts nothing: add what is expected',
   "ExpressionStatement > AwaitExpression > CallExpression[callee.name='expect']":
     'it asserts nothing: add what is expected',

@@ -19,24 +19,27 @@ import { summaryOf, tallied } from './suites/summary.mjs';
 
 const HELP = `Usage: npm test [-- OPTION]
 
-Sets up what is missing on this machine, then runs lint, types, unit tests, the programs that read our files, and one
-cluster of RabbitMQ from its deploy to its end: about 5 minutes, 8 on a new machine. Ends with the slowest files, the
-time and the line "N passed, N failed"; a skipped test counts as failed.
+Sets up what is missing on this machine, then runs lint, types, unit tests, and the real programs that read our files.
+Ends with the slowest files, the time and the line "N passed, N failed"; a skipped test counts as failed.
 
 Runs instead, with one of these:
   --unit           lint, types and unit tests, without an engine
-  --rest           what CI runs after npm test: the contract of all products, the package, prod on the simulator,
-                   a current engine, and the linters of shell, Python and workflows
-  --changed [REF]  the files outside of CI that changes since REF can affect, uncommitted ones included;
+  --rest           what CI runs after npm test: a first deploy of each product, the package, prod on the simulator,
+                   the README's commands, and the linters of shell, Python and workflows
+  --all            everything but the soak tests
+  --soak           the soak tests, before a release: timed bounds, long quiet periods, and the matrices of faults,
+                   platforms and versions; npm run soak is the same
+  --long           the life cycles
+  --changed [REF]  the end-to-end files of --all that changes since REF can affect, uncommitted ones included;
                    REF defaults to the first that exists of origin/HEAD, origin/main, main and HEAD
-  --all            everything, scenarios included: some hours on two cores
-  --long           the scenarios
-  --only NAME      the end-to-end files with NAME in their path, e.g. operations; may be given several times
+  --only NAME      the end-to-end and soak files with NAME in their path, e.g. life-cycle/kafka; may be given several times
   --clean          no test, but removes what an interrupted run left on the engine
 
---changed and --all skip what has passed on the same code. Run them again to resume, or to repeat what failed.
+--all, --soak and --changed skip what has passed on the same code, even if documentation has changed since.
+Run them again to resume, or to repeat what failed.
 
-  --shard N/COUNT  with --all: only one of COUNT parts of about equal time, e.g. 1/4, for several machines
+  --step TEXT      with --only: of a life cycle, only the steps with TEXT in their title, e.g. backup
+  --shard N/COUNT  with --all or --soak: only one of COUNT parts of about equal time, e.g. 1/4, for several machines
   --fresh          skip nothing
   --list           only say which files would run, and about how long
   --write-times    write to test/seconds.json how long each file took that passed
@@ -49,13 +52,17 @@ async function test(options) {
   const selection = select(options);
   const journal = new Journal();
   const plan = planOf(selection, options, journal);
-  if (options.all && !journal.remembers)
+  if ((options.all || options.soak) && !journal.remembers)
     say('This is no Git checkout, so a later run cannot resume this one.');
   for (const line of describePlan(plan)) say(line);
   if (options.list || namesIn(selection).length === 0) return 0;
   const results = [...plan.earlier, ...(namesIn(plan).length > 0 ? await runPlan(plan, journal) : [])];
   if (options['write-times']) {
-    const [file, passed] = [join(ROOT, TIMES), results.filter(({ failed }) => failed === 0)];
+    const parts = plan.files.filter(({ variables }) => variables !== undefined).map(({ path }) => path);
+    const [file, passed] = [
+      join(ROOT, TIMES),
+      results.filter(({ name, failed }) => failed === 0 && !parts.includes(name)),
+    ];
     writeFileSync(file, withTimes(readFileSync(file, 'utf8'), passed));
   }
   const tally = tallied({ results, seconds: process.uptime() }, process.env['BROKERS_TEST_TALLY']);
@@ -79,28 +86,40 @@ async function main(options) {
 
 /** @param {Options} options */
 function assertConsistent(options) {
-  const exclusive = /** @type {const} */ (['unit', 'all', 'rest', 'long', 'changed', 'only', 'clean']);
+  const exclusive = /** @type {const} */ ([
+    'unit',
+    'all',
+    'soak',
+    'rest',
+    'long',
+    'changed',
+    'only',
+    'clean',
+  ]);
   const said = exclusive.filter((name) => options[name]).map((name) => `--${name}`);
   if (said.length > 1) throw new Error(`${said.join(' and ')} exclude each other: use one of them.`);
   if (options.ref !== undefined && !options.changed)
     throw new Error(
       `There is no place for ${options.ref}: put --changed before a commit, or --only before a name.`,
     );
-  if (options.fresh && !options.all && !options.changed)
-    throw new Error('--fresh goes with --all or --changed: other runs skip nothing.');
-  if (options.shard !== undefined && !options.all)
-    throw new Error('--shard goes with --all: other runs are not split.');
+  if (options.fresh && !options.all && !options.soak && !options.changed)
+    throw new Error('--fresh goes with --all, --soak or --changed: other runs skip nothing.');
+  if (options.shard !== undefined && !options.all && !options.soak)
+    throw new Error('--shard goes with --all or --soak: other runs are not split.');
+  if (options.step !== undefined && !options.only)
+    throw new Error('--step goes with --only, e.g. --only life-cycle/kafka --step backup.');
   if (options.list && options.clean)
     throw new Error('--list and --clean exclude each other: use one of them.');
 }
 
-const FLAGS = ['unit', 'all', 'rest', 'long', 'changed', 'fresh', 'list', 'write-times', 'clean'];
+const FLAGS = ['unit', 'all', 'soak', 'rest', 'long', 'changed', 'fresh', 'list', 'write-times', 'clean'];
 const chosen = readArguments(
   HELP,
   {
     ...Object.fromEntries(FLAGS.map((name) => [name, { type: 'boolean' }])),
     only: { type: 'string', multiple: true },
     shard: { type: 'string' },
+    step: { type: 'string' },
   },
   assertConsistent,
   ['ref'],

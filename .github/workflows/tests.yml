@@ -1,4 +1,4 @@
-# Runs CI on each push and pull request, and all tests each night.
+# Runs CI on each push and pull request, all tests each night, and the soak tests on request.
 name: Tests
 
 on:
@@ -25,8 +25,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # All tests take longer than one job may.
-        shard: ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["1/4", "2/4", "3/4", "4/4"]' || '["ci"]') }}
+        # The soak tests take longer than one job may.
+        run: ${{ fromJSON(github.event_name == 'schedule' && '["all"]' || github.event_name == 'workflow_dispatch' && '["1/4", "2/4", "3/4", "4/4"]' || '["ci"]') }}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -52,10 +52,14 @@ jobs:
 
       # Root installs what is missing. sudo would drop the PATH with the programs above.
       - name: CI
-        if: matrix.shard == 'ci'
+        if: matrix.run == 'ci'
         timeout-minutes: 40
         run: sudo env "PATH=$PATH" CI=true .ci/run
       - name: All tests
-        if: matrix.shard != 'ci'
+        if: matrix.run == 'all'
+        timeout-minutes: 240
+        run: sudo env "PATH=$PATH" CI=true npm test -- --all
+      - name: Soak tests
+        if: matrix.run != 'ci' && matrix.run != 'all'
         timeout-minutes: 345
-        run: sudo env "PATH=$PATH" CI=true npm test -- --all --shard ${{ matrix.shard }}
+        run: sudo env "PATH=$PATH" CI=true npm run soak -- --shard ${{ matrix.run }}

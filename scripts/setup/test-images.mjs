@@ -1,7 +1,7 @@
 // Images that the tests need besides the brokers' and the proxies': those of the simulator, a current Docker, ShellCheck,
 // iptables, Redis, Valkey, and RocketMQ, Kafka and ZooKeeper with their clients.
 import { join } from 'node:path';
-import { provideSeries } from './images.mjs';
+import { provideImages, provideSeries } from './images.mjs';
 import { provideOwnImage } from './own-images.mjs';
 import { ROOT } from './paths.mjs';
 import { provideCurrentEngine, provideSimulatorImages } from './simulator-images.mjs';
@@ -42,10 +42,11 @@ const ROCKETMQ_CLIENT = {
 };
 
 /**
- * Builds an image of RabbitMQ that boots with less processor time, on `image` of the engine. Resolves to its
- * name, whose last part is that of `image`.
+ * Builds an image of RabbitMQ that boots with less processor time, on the one that set-up has provided.
+ * Resolves to its name, whose last part is the same.
  */
-export async function provideFrugalBroker(image) {
+export async function provideFrugalBroker() {
+  const { rabbitmq: image } = await provideImages();
   const name = `cdktf-brokers-test/frugal/${image.split('/').at(-1)}`;
   const directory = join(ROOT, 'test/e2e/support/frugal-broker-image');
   await provideOwnImage('test images', { name, directory, on: image, expected: '3 s' });

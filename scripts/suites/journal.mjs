@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { ROOT, made } from '../setup/paths.mjs';
 import { TIMES } from './files.mjs';
 import { filesOfTree } from './git.mjs';
+import { DOCUMENTATION, READS_DOCUMENTATION } from './table.mjs';
 
 /**
  * Counts the tests of one file, or one check such as lint.
@@ -23,6 +24,7 @@ export class Journal {
   #root;
   #variables;
   #code;
+  #pages;
   /** @type {Map<string, Result>} */
   #passed = new Map();
 
@@ -32,10 +34,12 @@ export class Journal {
     this.#variables = Object.entries(variables)
       .filter(([name]) => DECISIVE.test(name))
       .sort();
-    this.#code = this.#fingerprint();
+    [this.#code, this.#pages] = [this.#fingerprint('code'), this.#fingerprint('pages')];
     try {
-      const { code, passed } = JSON.parse(readFileSync(join(root, '.setup/passed.json'), 'utf8'));
+      const { code, pages, passed } = JSON.parse(readFileSync(join(root, '.setup/passed.json'), 'utf8'));
       if (this.remembers && code === this.#code) this.#passed = new Map(Object.entries(passed));
+      for (const name of this.#passed.keys())
+        if (pages !== this.#pages && READS_DOCUMENTATION.test(name)) this.#passed.delete(name);
     } catch {
       // Nothing has passed then.
     }
@@ -66,7 +70,8 @@ export class Journal {
    * @param {Result} result
    */
   note(result) {
-    if (result.failed > 0 || this.#fingerprint() !== this.#code) return;
+    if (result.failed > 0 || this.#fingerprint('code') !== this.#code) return;
+    if (READS_DOCUMENTATION.test(result.name) && this.#fingerprint('pages') !== this.#pages) return;
     this.#passed.set(result.name, result);
     this.#write();
   }
@@ -76,14 +81,19 @@ export class Journal {
     const file = join(made(join(this.#root, '.setup')), 'passed.json');
     writeFileSync(
       `${file}.new`,
-      JSON.stringify({ code: this.#code, passed: Object.fromEntries(this.#passed) }),
+      JSON.stringify({ code: this.#code, pages: this.#pages, passed: Object.fromEntries(this.#passed) }),
     );
     renameSync(`${file}.new`, file);
   }
 
-  /** Hashes names and contents, so that a commit changes nothing. The times only order the files. */
-  #fingerprint() {
-    const paths = filesOfTree(this.#root)?.filter((path) => path !== TIMES);
+  /**
+   * Hashes names and contents, so that a commit changes nothing. The times only order the files.
+   * @param {'code' | 'pages'} part
+   */
+  #fingerprint(part) {
+    const paths = filesOfTree(this.#root)?.filter(
+      (path) => path !== TIMES && DOCUMENTATION.test(path) === (part === 'pages'),
+    );
     if (paths === undefined) return undefined;
     const hash = createHash('sha256').update(JSON.stringify(this.#variables));
     for (const path of paths) {

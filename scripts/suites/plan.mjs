@@ -1,10 +1,9 @@
 // @ts-check
 // Turns the options of `npm test` into the checks and files to run, and says so.
-import { affectedBy } from './affected.mjs';
 import { testFiles } from './files.mjs';
 import { UsageError, changesSince } from './git.mjs';
 import { roughly, secondsFor } from './schedule.mjs';
-import { filesOfShard, parseShard } from './shards.mjs';
+import { DOCUMENTATION, LIFE_CYCLES, READS_DOCUMENTATION } from './table.mjs';
 
 /** @import { TestFile } from './files.mjs' */
 /** @import { Journal, Result } from './journal.mjs' */
@@ -14,10 +13,12 @@ import { filesOfShard, parseShard } from './shards.mjs';
  * @property {boolean} [rest]
  * @property {boolean} [long]
  * @property {boolean} [all]
+ * @property {boolean} [soak]
  * @property {string} [shard]
  * @property {boolean} [changed]
  * @property {string} [ref]
  * @property {string[]} [only]
+ * @property {string} [step]
  * @property {boolean} [fresh]
  */
 /** @typedef {'script types' | 'lint' | 'unit'} Check */
@@ -25,32 +26,91 @@ import { filesOfShard, parseShard } from './shards.mjs';
  * @typedef {object} Selection
  * @property {readonly Check[]} checks
  * @property {readonly TestFile[]} files
- * @property {{ since: string, paths: string[], causes: Map<TestFile, string[]> }} [changes]
+ * @property {{ since: string, paths: string[] }} [changes]
  */
 /** @typedef {Selection & { earlier: readonly Result[] }} Plan Leaves out what `earlier` holds. */
 
 /** @type {readonly Check[]} */
 const CHECKS = ['script types', 'lint', 'unit'];
+/** The smoke steps take about this share of a life cycle's time. */
+const SMOKE_SHARE = 0.12;
 
 /**
  * @param {Options} options
  * @returns {Selection}
  * @throws UsageError for a commit, a name or a shard that does not exist
  */
-export function select({ unit, rest, long, all, shard = '1/1', changed, ref, only }) {
+export function select({ unit, rest, long, all, soak, shard = '1/1', changed, ref, only, step }) {
   if (unit) return { checks: CHECKS, files: [] };
   const files = testFiles();
-  if (all) {
-    const chosen = parseShard(shard);
-    return { checks: chosen.number === 1 ? CHECKS : [], files: filesOfShard(files, chosen) };
+  const whole = files.filter(({ suite }) => suite !== 'soak');
+  if (all || soak) {
+    const [number, count] = parseShard(shard);
+    // The files are sorted by their time, so the shards take about equally long.
+    const own = files.filter(({ suite }) => (suite === 'soak') === (soak === true));
+    return {
+      checks: all && number === 1 ? CHECKS : [],
+      files: own.filter((_, index) => index % count === number - 1),
+    };
   }
-  if (rest) return { checks: [], files: files.filter(({ suite }) => suite === 'ci') };
-  if (long) return { checks: [], files: files.filter(({ suite }) => suite === 'scenario') };
-  if (only !== undefined) return { checks: [], files: named(files, only) };
+  if (rest)
+    return {
+      checks: [],
+      files: files
+        .filter(({ suite }) => suite === 'ci')
+        .map(smokeOf)
+        .sort(longestFirst),
+    };
+  if (long) return { checks: [], files: whole.filter(({ path }) => LIFE_CYCLES.includes(path)) };
+  if (only !== undefined)
+    return { checks: [], files: named(files, only).map((file) => withStep(file, step)) };
   if (!changed) return { checks: CHECKS, files: files.filter(({ suite }) => suite === 'quick') };
-  const { since, paths } = changesSince(ref);
-  const causes = affectedBy(files, paths);
-  return { checks: [], files: [...causes.keys()], changes: { since, paths, causes } };
+  const changes = changesSince(ref);
+  const affected = whole.filter((file) => changes.paths.some((path) => affects(path, file)));
+  return { checks: [], files: affected, changes };
+}
+
+/**
+ * @param {TestFile} file
+ * @returns {TestFile}
+ */
+function smokeOf(file) {
+  const seconds = LIFE_CYCLES.includes(file.path) ? Math.round(file.seconds * SMOKE_SHARE) : file.seconds;
+  return { ...file, seconds, variables: { BROKERS_TEST_SMOKE: '1' } };
+}
+
+/** @type {(one: TestFile, other: TestFile) => number} */
+const longestFirst = (one, other) => other.seconds - one.seconds;
+
+/**
+ * @param {TestFile} file
+ * @param {string | undefined} step
+ * @returns {TestFile}
+ */
+function withStep(file, step) {
+  if (step === undefined) return file;
+  if (LIFE_CYCLES.includes(file.path)) return { ...file, variables: { BROKERS_TEST_STEP: step } };
+  throw new UsageError(`${file.path} has no steps: use --step with e.g. --only life-cycle/kafka.`);
+}
+
+/**
+ * A test affects only itself, and a page only the tests that read pages. Anything else may affect every file.
+ * @param {string} changed
+ * @param {TestFile} file
+ */
+function affects(changed, { path }) {
+  if (changed.endsWith('.test.ts')) return changed === path;
+  return !DOCUMENTATION.test(changed) || READS_DOCUMENTATION.test(path);
+}
+
+/**
+ * @param {string} text
+ * @returns {[number, number]}
+ */
+function parseShard(text) {
+  const [number = 0, count = 0] = /^(\d{1,2})\/(\d{1,2})$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (number >= 1 && number <= count) return [number, count];
+  throw new UsageError(`--shard must be N/COUNT, with N from 1 to COUNT, got "${text}": write e.g. 1/4.`);
 }
 
 /**
@@ -63,7 +123,7 @@ function named(files, names) {
   const unknown = names.find((name) => !files.some((file) => has(file, name)));
   if (unknown !== undefined)
     throw new UsageError(
-      `No end-to-end file has "${unknown}" in its path: see them with npm test -- --all --list.`,
+      `No end-to-end file has "${unknown}" in its path: see them with npm test -- --all --list, or --soak --list.`,
     );
   return files.filter((file) => names.some((name) => has(file, name)));
 }
@@ -75,8 +135,8 @@ function named(files, names) {
  * @param {Journal} journal
  * @returns {Plan}
  */
-export function planOf(selection, { all, changed, fresh }, journal) {
-  if (fresh || !(all || changed)) return { ...selection, earlier: [] };
+export function planOf(selection, { all, soak, changed, fresh }, journal) {
+  if (fresh || !(all || soak || changed)) return { ...selection, earlier: [] };
   return {
     ...selection,
     checks: selection.checks.filter((name) => journal.passOf(name) === undefined),
@@ -92,35 +152,31 @@ export function planOf(selection, { all, changed, fresh }, journal) {
 export const namesIn = ({ checks, files }) => [...checks, ...files.map(({ path }) => path)];
 
 /**
- * Says which files run, why, and about how long.
+ * Says which files run, and about how long.
  * @param {Plan} plan
  * @returns {string[]} lines
  */
 export function describePlan({ checks, files, changes, earlier }) {
   const lines = [];
   if (changes !== undefined) {
-    const affected = changes.causes.size === 0 ? 'no file' : counted(changes.causes.size, 'file');
+    const affected =
+      files.length + earlier.length === 0 ? 'no file' : counted(files.length + earlier.length, 'file');
     lines.push(
-      `${counted(changes.paths.length, 'path')} changed since ${changes.since}: that affects ${affected} outside of CI.`,
+      `${counted(changes.paths.length, 'path')} changed since ${changes.since}: that affects ${affected}.`,
     );
   }
   if (earlier.length > 0)
     lines.push(`Skips ${earlier.length} that passed on this code before. Add --fresh to repeat them.`);
   if (checks.length > 0) lines.push(`Checks: ${checks.join(', ')}.`);
   if (files.length === 0) return lines;
-  const width = Math.max(...files.map(({ path }) => path.length));
-  const rows = files.map((file) => {
-    const [cause, ...more] = changes?.causes.get(file) ?? [];
-    const why =
-      cause === undefined ? '' : `because of ${cause}${more.length > 0 ? ` and ${more.length} more` : ''}`;
-    const seconds = `${file.measured ? '' : '~'}${file.seconds}`.padStart(7);
-    const how = `${file.suite.padEnd(8)}  ${file.alone ? 'alone ' : 'beside'}`;
-    return `${seconds}  ${how}  ${file.path.padEnd(width)}  ${why}`.trimEnd();
-  });
+  const rows = files.map(
+    ({ path, load, seconds, measured }) =>
+      `${`${measured ? '' : '~'}${seconds}`.padStart(7)}  ${load.padEnd(7)}  ${path}`,
+  );
   const guesses = files.some(({ measured }) => !measured) ? ' A time with ~ is a guess.' : '';
   return [
     ...lines,
-    'seconds  suite     runs    file',
+    'seconds  load     file',
     ...rows,
     `${counted(files.length, 'file')}, about ${roughly(secondsFor(files))} on two cores.${guesses}`,
   ];

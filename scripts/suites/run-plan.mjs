@@ -10,14 +10,13 @@ import { say } from '../setup/report.mjs';
 import { setUp } from '../setup/setup.mjs';
 import { onCleanEngine, removeAll } from './engine-leftovers.mjs';
 import { namesIn } from './plan.mjs';
-import { batchesOf, roughly, runBatch, secondsFor } from './schedule.mjs';
-import { beginStages } from './stages.mjs';
+import { roughly, runAll, secondsFor } from './schedule.mjs';
+import { setUpFor } from './test-setup.mjs';
 import { runFile, runUnitTests } from './vitest.mjs';
 
 /** @import { TestFile } from './files.mjs' */
 /** @import { Journal, Result } from './journal.mjs' */
 /** @import { Check, Plan } from './plan.mjs' */
-/** @import { Stages } from './stages.mjs' */
 
 const PROGRESS_SECONDS = 60;
 const COMPILER = 'node_modules/@typescript/native/bin/tsc';
@@ -41,53 +40,49 @@ export async function runPlan(plan, journal) {
   process.once('exit', () => rmSync(temporary, { recursive: true, force: true, maxRetries: 10 }));
   process.env['TMPDIR'] = temporary;
   journal.forget(namesIn(plan));
-  const stages = beginStages(plan.files.map(({ needs }) => needs));
   await setUp({ engine: false, compile: false });
   const compiled = await check('types', process.execPath, 'scripts/build.mjs');
   const results = [compiled];
-  /** @param {Result} result */
-  const note = (result) => {
+  /** @type {(result: Result, isWhole?: boolean) => void} */
+  const note = (result, isWhole = true) => {
     results.push(result);
     // After a failed build, dist/ holds other code.
-    if (compiled.failed === 0) journal.note(result);
+    if (compiled.failed === 0 && isWhole) journal.note(result);
   };
   const checked = (async () => {
     for (const name of plan.checks) note(await CHECKS[name]());
   })();
   if (plan.files.length > 0 && compiled.failed > 0)
     say('\nEnd-to-end tests do not run: correct the types first.');
-  else if (plan.files.length > 0) results.push(...(await runFiles(plan.files, { stages, checked, note })));
-  await Promise.all([checked, stages.ended]);
+  else if (plan.files.length > 0) results.push(...(await runFiles(plan.files, checked, note)));
+  await checked;
   return results;
 }
 
 /**
  * @param {readonly TestFile[]} files
- * @param {{ stages: Stages, checked: Promise<void>, note: (result: Result) => void }} beside
+ * @param {Promise<void>} checked resolves when lint and unit tests have ended
+ * @param {(result: Result, isWhole: boolean) => void} note
  * @returns {Promise<Result[]>} failures that belong to no file
  */
-async function runFiles(files, { stages, checked, note }) {
-  if ((await stages.environmentOf('basic')) === undefined) {
+async function runFiles(files, checked, note) {
+  const environment = await setUpFor(files);
+  if (environment === undefined) {
     say('End-to-end tests cannot run without the set-up: counted as one failure');
     return [failure('set-up')];
   }
+  // Only the light files of `npm test` share the cores with lint and unit tests.
+  if (files.some(({ suite }) => suite !== 'quick')) await checked;
   const progress = progressOf(files);
   /** @param {TestFile} file */
   const runOne = async (file) => {
-    const environment = await stages.environmentOf(file.needs);
-    if (environment === undefined) say(`${file.path} cannot run without its images: counted as one failure`);
     progress.begin(file);
-    note(environment === undefined ? failure(file.path) : await runFile(file, environment));
+    note(await runFile(file, environment), file.variables === undefined);
     progress.end(file);
   };
   const volumes = await onCleanEngine(async () => {
-    for (const batch of batchesOf(files)) {
-      // Only the light files of `npm test` share the cores with lint and unit tests. No build runs beside a bound.
-      if (batch.some(({ suite, alone }) => alone || suite !== 'quick')) await checked;
-      if (batch.some(({ alone }) => alone)) await stages.ended;
-      await runBatch(batch, runOne, ({ needs }) => stages.isReady(needs));
-      await removeAll();
-    }
+    await runAll(files, runOne, removeAll);
+    await removeAll();
   }).finally(progress.stop);
   if (volumes === 0) return [];
   say(`${volumes} volumes without a name are left: a test removes its containers without --volumes`);

@@ -1,39 +1,44 @@
 // @ts-check
 // Decides which files run at the same time, and estimates how long all take.
-import { AT_A_TIME, SUITES } from './files.mjs';
 
 /** @import { TestFile } from './files.mjs' */
 
 /**
- * Groups files into batches that follow each other. A batch is one file that runs alone, the files of a suite that
- * run together, or its other files.
- * @param {readonly TestFile[]} files
- * @returns {TestFile[][]}
+ * Lists what each lane may run, in the order of its preference. So at most two clusters exist at a time, and one of
+ * them at most is heavy.
+ * @type {readonly (readonly TestFile['load'][])[]}
  */
-export function batchesOf(files) {
-  return SUITES.flatMap((suite) => {
-    const own = files.filter((file) => file.suite === suite);
-    const single = own.filter(({ alone, together }) => alone && !together).map((file) => [file]);
-    return [own.filter(({ alone }) => !alone), own.filter(({ together }) => together), ...single];
-  }).filter((batch) => batch.length > 0);
+const LANES = [['heavy', 'cluster', 'light'], ['cluster', 'light'], ['light']];
+
+/**
+ * Removes the next file of a lane from `waiting`.
+ * @param {readonly TestFile['load'][]} lane
+ * @param {TestFile[]} waiting
+ */
+function take(lane, waiting) {
+  const index = lane
+    .map((load) => waiting.findIndex((file) => file.load === load))
+    .find((found) => found >= 0);
+  return index === undefined ? undefined : waiting.splice(index, 1)[0];
 }
 
 /**
- * Runs the files of a batch, a few at a time. The first lane keeps their order. The others prefer a file whose
- * images are there, so that tests run while images are built.
- * @param {readonly TestFile[]} batch
+ * Runs the files in lanes, and then those that need the machine alone.
+ * @param {readonly TestFile[]} files
  * @param {(file: TestFile) => Promise<void>} run
- * @param {(file: TestFile) => boolean} isReady
+ * @param {() => Promise<void>} clean is called before each file that runs alone
  */
-export async function runBatch(batch, run, isReady) {
-  const waiting = [...batch];
-  /** @param {number} lane */
-  const take = (lane) => waiting.splice(lane === 0 ? 0 : Math.max(waiting.findIndex(isReady), 0), 1)[0];
+export async function runAll(files, run, clean) {
+  const waiting = [...files];
   await Promise.all(
-    Array.from({ length: AT_A_TIME }, async (_, lane) => {
-      for (let file = take(lane); file !== undefined; file = take(lane)) await run(file);
+    LANES.map(async (lane) => {
+      for (let file = take(lane, waiting); file !== undefined; file = take(lane, waiting)) await run(file);
     }),
   );
+  for (const file of waiting) {
+    await clean();
+    await run(file);
+  }
 }
 
 /**
@@ -41,8 +46,15 @@ export async function runBatch(batch, run, isReady) {
  * @param {readonly TestFile[]} files
  */
 export function secondsFor(files) {
-  const batches = batchesOf(files).map((batch) => batch.map(({ seconds }) => seconds));
-  return sum(batches.map((times) => Math.max(...times, sum(times) / AT_A_TIME)));
+  const waiting = [...files];
+  const lanes = LANES.map((loads) => ({ loads, end: 0 }));
+  let end = 0;
+  for (let lane = lanes.shift(); lane !== undefined; lane = lanes.sort((a, b) => a.end - b.end).shift()) {
+    const file = take(lane.loads, waiting);
+    if (file === undefined) end = Math.max(end, lane.end);
+    else lanes.push({ ...lane, end: lane.end + file.seconds });
+  }
+  return waiting.reduce((sum, { seconds }) => sum + seconds, end);
 }
 
 /**
@@ -51,8 +63,5 @@ export function secondsFor(files) {
  */
 export function roughly(seconds) {
   if (seconds < 100) return `${seconds.toFixed(0)} s`;
-  return seconds < 6000 ? `${(seconds / 60).toFixed(0)} min` : `${(seconds / 3600).toFixed(1)} h`;
+  return seconds < 10_000 ? `${(seconds / 60).toFixed(0)} min` : `${(seconds / 3600).toFixed(1)} h`;
 }
-
-/** @param {readonly number[]} values */
-const sum = (values) => values.reduce((so, value) => so + value, 0);

@@ -11,7 +11,7 @@ import { countResults } from '../setup/test-results.mjs';
 
 /** @import { TestFile } from './files.mjs' */
 /** @import { Result } from './journal.mjs' */
-/** @import { Environment } from './stages.mjs' */
+/** @import { Environment } from './test-setup.mjs' */
 
 /** Limits a run, so that a test that hangs does not keep the others from running. */
 const LIMITS = { seconds: 900, timesUsual: 5, unmeasuredSeconds: 3600 };
@@ -32,7 +32,7 @@ export async function runUnitTests() {
  * @param {Environment} environment
  * @returns {Promise<Result>}
  */
-export async function runFile({ path, suite, frugal, seconds, measured }, environment) {
+export async function runFile({ path, suite, load, seconds, measured, variables }, environment) {
   say(`\n== ${path}`);
   const started = performance.now();
   const args = [
@@ -41,7 +41,8 @@ export async function runFile({ path, suite, frugal, seconds, measured }, enviro
     `--reporter=${suite === 'quick' ? 'minimal' : 'verbose'}`,
     path,
   ];
-  const env = frugal ? environment : { ...environment, BROKERS_FRUGAL_IMAGE: undefined };
+  // Times are measured on the images that users run.
+  const env = { ...environment, ...variables, ...(load === 'alone' && { BROKERS_FRUGAL_IMAGE: undefined }) };
   const limit = measured ? Math.max(LIMITS.seconds, LIMITS.timesUsual * seconds) : LIMITS.unmeasuredSeconds;
   const counts = await vitest(path, args, env, limit);
   return { name: path, ...counts, seconds: { [path]: (performance.now() - started) / 1000 } };

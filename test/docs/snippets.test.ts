@@ -28,7 +28,7 @@ declare const cluster: RabbitMqCluster, near: RabbitMqCluster, far: RabbitMqClus
 `;
 /** Whole applications have tests of their own, and the checker is no part of the library. */
 const code = pages()
-  .filter(({ path }) => path.startsWith('docs/') && path !== 'docs/contributing/testing.md')
+  .filter(({ path }) => path.startsWith('docs/') && path !== 'docs/contributing/checker.md')
   .flatMap(({ text }) => codeOf(text).filter((code) => code.language === 'ts' && !isApplication(code)))
   .map(({ text }) => `{\n${text}}\n`);
 

@@ -1,20 +1,21 @@
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Connection } from 'rabbitmq-client';
-import { freeze } from './checker/host-faults';
 import { addressOf } from './checker/network-cut';
 import { evaluate } from './support/broker';
 import { eventually, must, run } from '../../scripts/command';
+import { ROOT } from '../../scripts/load';
+import { containers } from './support/containers';
 import { Deployment, Outputs } from './support/deployment';
-import { brokersOf, LocalCluster, proxiesOf } from './support/local-cluster';
+import { brokersOf, LocalCluster } from './support/local-cluster';
 import { ask, membersOf, NodeDescription, statusFor } from './support/management';
 import { stopInOrder } from './support/orderly-stop';
-import { reachability } from './support/probe';
 import { connect, drain, hold, publish } from './support/traffic';
 import { frugalImages } from './support/test-images';
 
 const PREFIX = 'e2e-c';
 const BROKERS = brokersOf(PREFIX);
-const PROXIES = proxiesOf(PREFIX);
 const MESSAGES = 20_000;
 
 const deployment = new Deployment({
@@ -30,14 +31,6 @@ async function start(proxy: string): Promise<void> {
   await eventually(`${proxy} runs again`, 30, async () =>
     (await run('docker', ['exec', proxy, '/opt/brokers/bin/proxy-ready'])).code === 0 ? true : undefined,
   );
-}
-
-async function makeHolder(proxy: string): Promise<void> {
-  const current = await local.holder();
-  if (current === proxy) return;
-  await must('docker', 'stop', '--time', '30', current);
-  await start(current);
-  expect(await local.holder()).toBe(proxy);
 }
 
 async function reset(): Promise<Connection> {
@@ -100,6 +93,16 @@ describe('a three-node cluster behind a proxy pair', () => {
     expect(membersOf(await local.queue('orders'))).toEqual(BROKERS.map((host) => `rabbit@${host}`));
   });
 
+  it.each([{}, { 'x-queue-type': 'classic' }] as const)(
+    'lets an application declare a queue that it has, as frameworks do: %j',
+    async (type) => {
+      const connection = connect(outputs);
+      const declared = await connection.queueDeclare({ queue: 'orders', durable: true, arguments: type });
+      await connection.close();
+      expect(declared).toMatchObject({ queue: 'orders', messageCount: 0 });
+    },
+  );
+
   it('loses no confirmed message when a broker and later the proxy with the address are killed', async () => {
     const connection = await reset();
     const leader = (await local.queue('orders')).leader.replace('rabbit@', '');
@@ -138,63 +141,82 @@ describe('a three-node cluster behind a proxy pair', () => {
   });
 });
 
-describe('the floating address', () => {
-  it('moves in under 1 s when its holder is killed and stays when the old holder returns', async () => {
-    const first = await local.holder();
-    const { gap, attempts } = await reachability(outputs.amqp_endpoint, async () => {
-      await must('docker', 'kill', '--signal', 'KILL', first);
-      await eventually('the other proxy holds the address', 10, async () =>
-        (await local.holders()).some((proxy) => proxy !== first) ? true : undefined,
-      );
-      await new Promise((resolve) => setTimeout(resolve, 500));
-    });
-    console.log(`killed ${first}: no connection for ${gap.toFixed(0)} ms (${attempts} attempts)`);
-    // Less than two intervals would mean that nothing was measured.
-    expect(gap).toBeGreaterThan(20);
-    expect(gap).toBeLessThan(1000);
-    const second = await local.holder();
-    expect(second).not.toBe(first);
+describe('cdktf output', () => {
+  it('writes all outputs into a file, the sensitive ones where that is asked for', async () => {
+    const file = join(deployment.directory, 'outputs.json');
+    const options = ['--outputs-file', file, '--outputs-file-include-sensitive-outputs'];
+    const { code } = await deployment.cdktf('output', 'local', ...options);
+    const written: unknown = JSON.parse(readFileSync(file, 'utf8'));
+    rmSync(file);
+    expect(code).toBe(0);
+    expect(written).toEqual({ local: outputs });
+    expect(outputs.administrator_password).toMatch(/^.{20,}$/);
+  });
+});
 
-    await start(first);
-    const until = Date.now() + 3000;
-    while (Date.now() < until) expect(await local.holders()).toEqual([second]);
+describe('cdktf diff', () => {
+  it('shows no changes right after a deploy', async () => {
+    const diff = await deployment.diff();
+    expect(diff.code).toBe(0);
+    expect(diff.output).toContain('No changes. Your infrastructure matches the configuration.');
   });
 
-  it('moves without a failed connection when its holder is stopped in an orderly way', async () => {
-    const first = await local.holder();
-    const { failed, gap } = await reachability(outputs.amqp_endpoint, async () => {
-      await must('docker', 'stop', '--time', '30', first);
-      await local.holder();
-    });
-    console.log(`stopped ${first}: ${failed} failed connections, longest wait ${gap.toFixed(0)} ms`);
-    expect(failed).toBe(0);
-    expect(await local.holder()).not.toBe(first);
-    await start(first);
+  it('shows a queue more as one changed text, for all brokers together', async () => {
+    deployment.change({ queues: ['orders', 'payments'] });
+    const { output } = await deployment.plan();
+    deployment.change({ queues: ['orders'] });
+    expect(output.match(/^ +\+ .*"payments"/gm), output).toHaveLength(1);
+    expect(output).toContain('Plan: 1 to add, 0 to change, 1 to destroy.');
   });
 
-  it.each(PROXIES)('is held once after %s was paused and resumed', async (paused) => {
-    await makeHolder(paused);
-    await freeze(paused);
-    const [other = ''] = PROXIES.filter((proxy) => proxy !== paused);
-    await eventually('the other proxy takes over', 10, async () => {
-      const listing = await run('docker', ['exec', other, 'cat', '/proc/net/fib_trie']);
-      return listing.stdout.includes(`${outputs.amqp_endpoint.split(':')[0] ?? ''}\n`) ? true : undefined;
-    });
-    const resumed = performance.now();
-    await must('docker', 'unpause', paused);
-    let doubled = 0;
-    const { gap, failed } = await reachability(outputs.amqp_endpoint, async () => {
-      while (performance.now() - resumed < 4000) {
-        const since = performance.now() - resumed;
-        if ((await local.holders()).length > 1) doubled = since;
-      }
-    });
-    console.log(
-      `resumed ${paused}: last seen twice ${doubled.toFixed(0)} ms after, ${failed} failed connections, longest wait ${gap.toFixed(0)} ms`,
+  it('shows a changed idle timeout as its line of haproxy.cfg, and applying it restarts nothing', async () => {
+    const before = await containers(BROKERS);
+    const started = await must('docker', 'inspect', '--format', '{{.State.StartedAt}}', `${PREFIX}-proxy-1`);
+    deployment.change({ idleTimeoutSeconds: 7201 });
+    const diff = await deployment.plan();
+    expect(diff.output).toMatch(/^.*- +timeout client +\S+$/m);
+    expect(diff.output).toMatch(/^.*\+ +timeout client +7201s$/m);
+
+    await deployment.mustApply();
+    const config = await must('docker', 'exec', `${PREFIX}-proxy-1`, 'cat', '/etc/haproxy/haproxy.cfg');
+    expect(config).toMatch(/timeout client +7201s/);
+    expect(await must('docker', 'inspect', '--format', '{{.State.StartedAt}}', `${PREFIX}-proxy-1`)).toBe(
+      started,
     );
-    expect(doubled).toBeLessThan(1000);
-    expect(await local.holders()).toHaveLength(1);
-    expect(gap).toBeLessThan(1000);
+    expect(await containers(BROKERS)).toEqual(before);
+  });
+});
+
+describe('a configuration that brokers do not take', () => {
+  it('is refused with their reason before anything is stopped or put in place', async () => {
+    const before = await containers(BROKERS);
+    deployment.change({ userLines: ['log.consle.level = info'] });
+    const { code, output } = await deployment.apply();
+    expect(code).not.toBe(0);
+    expect(output.replace(/[\s│]+/g, ' ')).toContain(
+      `${PREFIX}-rabbitmq-1: rabbitmq refuses its configuration: You've tried to set log.consle.level, but there is no ` +
+        'setting with that name.',
+    );
+    expect(await containers(BROKERS)).toEqual(before);
+    const conf = await must(
+      'docker',
+      'exec',
+      `${PREFIX}-rabbitmq-1`,
+      'cat',
+      '/etc/rabbitmq/conf.d/zz-90-user.conf',
+    );
+    expect(conf).not.toContain('consle');
+    // The next deploy takes it back.
+    deployment.change({ userLines: undefined as never });
+  });
+});
+
+describe('npm run cdktf -- diff', () => {
+  it('removes its saved plan, which has the secrets', async () => {
+    const diff = await run('npm', ['run', '--silent', 'cdktf', '--', 'diff', 'local'], { cwd: ROOT });
+    expect(diff.code, diff.output).toBe(0);
+    const synthesised = readdirSync(join(ROOT, 'cdktf.out/stacks/local'));
+    expect([synthesised.includes('cdk.tf.json'), synthesised.includes('plan')]).toEqual([true, false]);
   });
 });
 

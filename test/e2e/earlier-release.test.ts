@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ROOT } from '../../scripts/load';
 import { Deployment } from './support/deployment';
 import { deployedAt } from './support/earlier-version';
-import { expectServed, SteadyTraffic } from './support/steady-traffic';
+import { expectNoLoss, SteadyTraffic } from './support/steady-traffic';
 import { connect, drain, publish } from './support/traffic';
 import { containers } from './support/containers';
 import { frugalImages } from './support/test-images';
@@ -36,7 +36,7 @@ describe(`a cluster that commit ${COMMIT} deployed`, () => {
     deployment.use(`${ROOT}/dist/test/e2e/app.js`);
     await deployment.mustApply();
     await traffic.goesOn();
-    await expectServed(`a deploy over one of commit ${COMMIT}`, traffic);
+    await expectNoLoss(`a deploy over one of commit ${COMMIT}`, traffic);
     expect(deployment.transcript.slice(said)).not.toMatch(
       /docker_(network|volume)\.\S+: (Creating|Modifying|Destroying)/,
     );

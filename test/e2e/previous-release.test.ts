@@ -8,6 +8,7 @@ import { ServersSite } from './contract/servers-site';
 import { containerNames, ISite } from './contract/site';
 import { EcsProd, startedAnew } from './ecs/prod';
 import { EarlierVersion } from './support/earlier-version';
+import { frugalImages } from './support/test-images';
 
 const COMMIT = 'a9ac1bb9';
 
@@ -27,7 +28,11 @@ describe(`the first deploy over one of commit ${COMMIT}`, () => {
 
   it.each(SITES)('restarts nothing of %s on %s', async (product, _, makeSite) => {
     const site = await makeSite();
-    const deployment = await DeployedRow.of(product, { ...site.place, users: ['app'] });
+    const { proxy, ...others } = frugalImages();
+    const deployment = await DeployedRow.of(product, {
+      ...site.place,
+      images: { proxy, [product]: others[product] },
+    });
     onTestFinished(async () => {
       await site.remove?.();
       await deployment.remove();

@@ -20,7 +20,7 @@ let checkout: string;
 beforeEach(() => {
   // A checkout of its own, so that nothing of this one's set-up changes.
   checkout = mkdtempSync(join(tmpdir(), 'brokers-checkout-'));
-  for (const name of ['scripts', 'images', 'test/e2e/architectures', 'test/e2e/recovery'])
+  for (const name of ['scripts', 'images', 'soak/architectures', 'soak/recovery'])
     cpSync(join(ROOT, name), join(checkout, name), { recursive: true });
   mkdirSync(join(checkout, 'bin'));
 });

@@ -1,26 +1,39 @@
-import { App } from 'cdktf';
-import { ImageNames, Images, Secret } from '../../../lib';
+import { App, TerraformStack } from 'cdktf';
+import { Backup, ImageNames, Images, Monitoring, Notify, Secret } from '../../../lib';
 import { PairFiles } from '../../../lib/certificates/pair-folder';
-import { addOutputs, dockerStack, Place, ServersPlace, serversStack, unreadPair } from './stack';
-import { Row, Wanted } from '../contract/row';
+import { GroupSpec } from '../../../lib/core/model/host';
+import { Declared, Wanted } from '../contract/row';
 import { Product, ROWS } from '../contract/rows';
+import { addOutputs, dockerStack, Place, ServersPlace, serversStack, unreadPair } from './stack';
 
-/** Holds what the contract test varies. */
-export interface ContractSettings extends Place, Pick<Wanted, 'front'> {
+/** Holds what the life cycles vary. */
+export interface ContractSettings
+  extends Place, Pick<Wanted, 'front' | 'series' | 'hasExtras' | 'flushed' | 'confirmsAlone'> {
   readonly product: Product;
   /** @default the product runs on Docker */
   readonly servers?: ServersPlace;
+  /** @default those of the package */
   readonly images?: ImageNames;
   readonly users: readonly string[];
   /** Value of the row's setting. */
   readonly value: number;
-  /** Only the nodes see the pairs. @default none */
-  readonly tls?: {
-    readonly authority: string;
-    readonly shown: PairFiles;
-    readonly betweenNodes?: PairFiles;
-    readonly plain?: boolean;
-  };
+  /** Replaces props of the product. @default none */
+  readonly props?: object;
+  /** Only the nodes see the certificates. @default none */
+  readonly tls?:
+    | {
+        readonly authority: string;
+        readonly shown: PairFiles;
+        readonly betweenNodes?: PairFiles;
+        readonly plain?: boolean;
+      }
+    | undefined;
+  /** Folder of a `Backup`. @default there is none */
+  readonly backupTo?: string;
+  /** Whether a `Monitoring` watches the product, whose logs are JSON then. @default false */
+  readonly isWatched?: boolean;
+  /** Whether alerts go to the variable `webhook_url`. @default false */
+  readonly notifies?: boolean;
 }
 
 /** Describes the outputs of the stack. */
@@ -32,33 +45,65 @@ export interface ContractOutputs {
   readonly passwords: Readonly<Record<string, string>>;
 }
 
-export async function declare(app: App, settings: ContractSettings): Promise<void> {
-  declareRow(app, settings, (await ROWS[settings.product]()).ROW);
+/** Fires each alert after a tenth of its duration. The rule tests have the real durations. */
+class QuickMonitoring extends Monitoring {
+  protected override groupSpec(): GroupSpec {
+    const scaled = (text: string): string =>
+      text.replace(/(?<="for": ?")\d+(?=s")/g, (seconds) => String(Math.ceil(Number(seconds) / 10)));
+    const group = super.groupSpec();
+    const hosts = group.hosts.map((host) => ({
+      ...host,
+      services: host.services.map((service) => ({
+        ...service,
+        files: service.files.map((file) => ({ ...file, text: scaled(file.text) })),
+      })),
+    }));
+    return { ...group, hosts };
+  }
 }
 
-/** Declares the product of `row` with its users and outputs. */
-export function declareRow(app: App, settings: ContractSettings, row: Pick<Row, 'declare'>): void {
-  const { servers, front } = settings;
-  const images = Images.onEngine(settings.images ?? {});
+/** Declares the product of a row with its users and outputs. */
+export async function declare(app: App, settings: ContractSettings): Promise<void> {
+  const { ROW } = await ROWS[settings.product]();
+  const { prefix, servers, isWatched = false, props = {}, tls, ...others } = settings;
+  const images = settings.images && Images.onEngine(settings.images);
   const { stack, platform } = servers
     ? serversStack(app, servers, images)
     : dockerStack(app, settings, images);
   const users = settings.users.map((name) => [name, Secret.generate(stack, `${name}-password`)] as const);
-  const common = { platform, name: `${settings.prefix}-it`, readyTimeoutSeconds: 600 };
-  const { product, endpoint } = row.declare(stack, {
-    common,
-    ...(front && { front }),
-    users,
-    value: settings.value,
-    ...tlsOf(settings),
-  });
+  const logs = isWatched && { logFormat: 'json' as const };
+  const common = { platform, name: `${prefix}-it`, readyTimeoutSeconds: 600, ...logs };
+  const declared = ROW.declare(stack, { ...others, common, users, props: { ...tlsOf(tls), ...props } });
+  const { product, endpoint } = declared;
   const logins = [...users, [product.administratorName, product.administratorPassword] as const];
   const passwords = Object.fromEntries(logins.map(([name, { value }]) => [name, value]));
   const addresses = product.nodes.map(({ address }) => address);
   addOutputs(stack, { endpoint, administrator: product.administratorName, passwords, addresses });
+  if (settings.backupTo !== undefined)
+    new Backup(stack, 'backup', { of: [product], to: Backup.folder(settings.backupTo), every: '1d' });
+  if (isWatched) watch(stack, declared, platform, settings);
 }
 
-function tlsOf({ tls }: ContractSettings): Pick<Wanted, 'tls'> {
+function watch(
+  stack: TerraformStack,
+  { product, pair }: Declared,
+  platform: Wanted['common']['platform'],
+  { prefix, notifies = false }: ContractSettings,
+): void {
+  const notify = notifies ? [Notify.webhook({ url: Secret.fromVariable(stack, 'webhook_url') })] : [];
+  const monitoring = new QuickMonitoring(stack, 'monitoring', {
+    platform,
+    name: `${prefix}-monitoring`,
+    notify,
+  });
+  monitoring.watch(product, ...(pair ? [pair] : []));
+  addOutputs(stack, {
+    dashboard_url: monitoring.dashboardUrl,
+    monitoring_password: monitoring.administratorPassword.value,
+  });
+}
+
+function tlsOf(tls: ContractSettings['tls']): Wanted['props'] {
   if (tls === undefined) return {};
   const { authority, shown, betweenNodes, ...others } = tls;
   const inner = betweenNodes && { betweenNodes: { ...unreadPair(betweenNodes), authority } };

@@ -1,3 +1,4 @@
+import { KafkaCluster, RocketMqCluster, ZooKeeperEnsemble } from '../../../lib';
 import { GroupSpec } from '../../../lib/core/model/host';
 import { isAdded } from '../../../lib/core/model/sidecar';
 import { ServiceSpec } from '../../../lib/core/model/service';
@@ -14,4 +15,22 @@ function frugal(service: ServiceSpec): ServiceSpec {
   if (isAdded(service.name)) return service;
   const environment = { ...service.environment, JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1' };
   return { ...service, command: [...SLACK, ...service.command], environment };
+}
+
+export class FrugalKafka extends KafkaCluster {
+  protected override groupSpec(): GroupSpec {
+    return frugalJava(super.groupSpec());
+  }
+}
+
+export class FrugalRocketMq extends RocketMqCluster {
+  protected override groupSpec(): GroupSpec {
+    return frugalJava(super.groupSpec());
+  }
+}
+
+export class FrugalZooKeeper extends ZooKeeperEnsemble {
+  protected override groupSpec(): GroupSpec {
+    return frugalJava(super.groupSpec());
+  }
 }

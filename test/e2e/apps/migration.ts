@@ -2,7 +2,7 @@ import { App } from 'cdktf';
 import { LinkEndpoint, RabbitMqCluster, RabbitMqVersion, Secret } from '../../../lib';
 import { localImages } from '../../../stacks/images';
 import { LocalStack } from '../../../stacks/local';
-import { MigrationSettings, SUCCESSOR } from '../support/migration';
+import { MigrationSettings, SUCCESSOR } from '../../../soak/support/migration';
 import { addOutputs } from './stack';
 
 export function declare(app: App, { prefix, subnet, phase }: MigrationSettings): void {

@@ -1,6 +1,6 @@
 import { App, TerraformStack } from 'cdktf';
 import { DockerPlatform, KafkaSource, Secret } from '../../../lib';
-import { FrugalKafka } from './saved';
+import { FrugalKafka } from './frugal-java';
 import { addOutputs, Place } from './stack';
 
 /** Settings of the app `mirrored-kafka`. */

@@ -7,10 +7,8 @@ import {
   RabbitMqCluster,
   RabbitMqVersion,
   RemovalPolicy,
-  RocketMqCluster,
   Secret,
   ServerGroup,
-  ValkeyReplication,
 } from '../../../lib';
 import { FEW_PARTITIONS } from '../kafka/frugal-servers';
 import { addOutputs, dockerStack, Place } from './stack';
@@ -29,10 +27,8 @@ export interface RemovalSettings extends Place {
   readonly series?: string;
   /** Of RabbitMQ's queue `orders`. @default 5 */
   readonly maxLength?: number;
-  /** Of Kafka's brokers or Valkey's servers. @default none */
+  /** Of Kafka's brokers. @default none */
   readonly settings?: Readonly<Record<string, string | number>>;
-  /** @default 5000 */
-  readonly downAfterMilliseconds?: number;
 }
 
 interface Given extends RemovalSettings {
@@ -91,26 +87,7 @@ const kafka: Declare = (stack, { common, password, whole, settings, doomed: remo
   return cluster;
 };
 
-const rocketmq: Declare = (stack, { common, password, whole, doomed: removalPolicy = 'delete' }) => {
-  const cluster = new RocketMqCluster(stack, 'it', { ...common, hosts: 1, replication: 'async' });
-  const orders = cluster.addTopic('orders');
-  orders.grantProduce(cluster.addUser('app', { password }));
-  if (!whole) return cluster;
-  orders.grantProduce(cluster.addUser('leaver', { password }));
-  cluster.addTopic('kept');
-  cluster.addTopic('doomed', { removalPolicy });
-  cluster.addConsumerGroup('kept');
-  cluster.addConsumerGroup('doomed', { removalPolicy });
-  return cluster;
-};
-
-const valkey: Declare = (stack, { common, password, whole, settings = {}, downAfterMilliseconds = 5000 }) => {
-  const replication = new ValkeyReplication(stack, 'it', { ...common, settings, downAfterMilliseconds });
-  if (whole) replication.addUser('leaver', { password });
-  return replication;
-};
-
-const PRODUCTS = { rabbitmq, kafka, rocketmq, valkey };
+const PRODUCTS = { rabbitmq, kafka };
 
 export function declare(app: App, settings: RemovalSettings): void {
   const { stack, platform } = dockerStack(app, settings, Images.onEngine(settings.images));

@@ -1,12 +1,11 @@
 import { App, TerraformStack } from 'cdktf';
 import * as brokers from '../../../lib';
-import { GroupSpec } from '../../../lib/core/model/host';
-import { frugalJava } from './frugal-java';
 import { addOutputs, Place } from './stack';
 
 /** Holds what the tests of backups vary. */
 export interface SavedSettings extends Place {
-  readonly product: keyof typeof CLUSTERS;
+  /** The app of the previous release reads this. */
+  readonly product: 'valkey';
   /** Follows the prefix in the name of the cluster. */
   readonly name: string;
   readonly hosts: number;
@@ -25,50 +24,6 @@ export interface SavedOutputs {
   readonly password: string;
 }
 
-type Common = { readonly platform: brokers.DockerPlatform; readonly name: string; readonly hosts: number };
-
-/** Kafka with a Java that compiles less. */
-export class FrugalKafka extends brokers.KafkaCluster {
-  protected override groupSpec(): GroupSpec {
-    return frugalJava(super.groupSpec());
-  }
-}
-
-class FrugalRocketMq extends brokers.RocketMqCluster {
-  protected override groupSpec(): GroupSpec {
-    return frugalJava(super.groupSpec());
-  }
-}
-
-/** Declares each product with a user `app`, whose password is generated. */
-const CLUSTERS = {
-  valkey: (stack: TerraformStack, common: Common) => {
-    const cluster = new brokers.ValkeyReplication(stack, 'it', { ...common, downAfterMilliseconds: 5000 });
-    return { cluster, user: cluster.addUser('app') };
-  },
-  zookeeper: (stack: TerraformStack, common: Common) => {
-    const cluster = new brokers.ZooKeeperEnsemble(stack, 'it', { ...common, memoryMiB: 256 });
-    return { cluster, user: cluster.addUser('app') };
-  },
-  rabbitmq: (stack: TerraformStack, common: Common) => {
-    const cluster = new brokers.RabbitMqCluster(stack, 'it', { ...common, plugins: ['rabbitmq_shovel'] });
-    const permissions = [{ configure: '.*', write: '.*', read: '.*' }];
-    return { cluster, user: cluster.addUser('app', { permissions }) };
-  },
-  kafka: (stack: TerraformStack, common: Common) => {
-    const settings = { 'offsets.topic.num.partitions': 3 };
-    const cluster = new FrugalKafka(stack, 'it', { ...common, settings });
-    const user = cluster.addUser('app');
-    cluster.addTopic('declared').grantProduce(user);
-    return { cluster, user };
-  },
-  rocketmq: (stack: TerraformStack, common: Common) => {
-    const shape = { groups: common.hosts, copies: 1, replication: 'async' } as const;
-    const cluster = new FrugalRocketMq(stack, 'it', { ...common, ...shape });
-    return { cluster, user: cluster.addUser('app') };
-  },
-};
-
 /** Describes a folder, or the bucket `backups` of the S3 service at a URL. */
 export function targetOf(stack: TerraformStack, target: string): brokers.BackupTarget {
   const variable = (id: string): brokers.Secret => brokers.Secret.fromVariable(stack, id);
@@ -81,10 +36,12 @@ export function targetOf(stack: TerraformStack, target: string): brokers.BackupT
 }
 
 export function declare(app: App, settings: SavedSettings): void {
-  const { prefix, subnet, product, name, hosts, target, keep = 28 } = settings;
+  const { prefix, subnet, name, hosts, target, keep = 28 } = settings;
   const stack = new TerraformStack(app, 'local');
   const platform = new brokers.DockerPlatform(stack, 'docker', { subnet, networkName: `${prefix}-network` });
-  const { cluster, user } = CLUSTERS[product](stack, { platform, name: `${prefix}-${name}`, hosts });
+  const props = { platform, name: `${prefix}-${name}`, hosts, downAfterMilliseconds: 5000 };
+  const cluster = new brokers.ValkeyReplication(stack, 'it', props);
+  const user = cluster.addUser('app');
   if (target !== undefined) {
     const to = targetOf(stack, target);
     const key = settings.hasKey === true ? { key: brokers.Secret.fromVariable(stack, 'backup_key') } : {};

@@ -15,13 +15,13 @@ export interface Place {
 export function dockerStack(
   app: App,
   { prefix, subnet }: Place,
-  images: IImageSource,
+  images?: IImageSource,
   network = 'network',
 ): { readonly stack: TerraformStack; readonly platform: DockerPlatform } {
   const stack = new TerraformStack(app, 'local');
   const platform = new DockerPlatform(stack, 'docker', {
     subnet,
-    images,
+    ...(images && { images }),
     networkName: `${prefix}-${network}`,
   });
   return { stack, platform };
@@ -37,10 +37,13 @@ export interface ServersPlace {
 export function serversStack(
   app: App,
   { machines, sshConfig }: ServersPlace,
-  images: IImageSource,
+  images?: IImageSource,
 ): { readonly stack: TerraformStack; readonly platform: SshPlatform } {
   const stack = new TerraformStack(app, 'local');
-  return { stack, platform: new SshPlatform(stack, 'servers', { machines, sshConfig, images }) };
+  return {
+    stack,
+    platform: new SshPlatform(stack, 'servers', { machines, sshConfig, ...(images && { images }) }),
+  };
 }
 
 /** Adds outputs that no command prints. Tests read them from the state. */

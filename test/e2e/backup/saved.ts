@@ -26,27 +26,17 @@ export class Saved extends Deployment<SavedSettings> {
   }
 
   /** Types a command of `cdktf-brokers`, with `GROUP` for the cluster. Expects it to succeed. */
-  public async type(line: string, ...more: readonly string[]): Promise<string> {
-    const { code, output } = await this.brokers(...this.wordsOf(line), ...more);
-    expect(code, output).toBe(0);
-    return output;
+  public type(line: string, ...more: readonly string[]): Promise<string> {
+    return this.succeeds(...this.wordsOf(line), ...more);
   }
 
   /** Like `type`, but expects a failure. */
-  public async refusal(line: string, ...more: readonly string[]): Promise<string> {
-    const { code, output } = await this.brokers(...this.wordsOf(line), ...more);
-    expect(code, output).not.toBe(0);
-    return output;
+  public refusal(line: string, ...more: readonly string[]): Promise<string> {
+    return this.fails(...this.wordsOf(line), ...more);
   }
 
-  public async backups(): Promise<readonly StoredBackup[]> {
-    return (JSON.parse(await this.type('backup list --json')) as { backups: StoredBackup[] }).backups;
-  }
-
-  /** Restores the safety backup of the last restore. */
-  public async undo(): Promise<string> {
-    const safety = (await this.backups()).filter(({ reason }) => reason === 'restore').at(-1);
-    return this.type('restore GROUP --yes --at', safety?.id ?? '');
+  public backups(): Promise<readonly StoredBackup[]> {
+    return backupsOf(this);
   }
 
   /** Tells when each container has started. */
@@ -89,6 +79,12 @@ export class Saved extends Deployment<SavedSettings> {
   private wordsOf(line: string): readonly string[] {
     return line.split(' ').map((word) => (word === 'GROUP' ? this.group : word));
   }
+}
+
+/** Lists the backups of the only cluster of a deployment. */
+export async function backupsOf(deployment: Pick<Deployment, 'succeeds'>): Promise<readonly StoredBackup[]> {
+  const listed = await deployment.succeeds('backup', 'list', '--json');
+  return (JSON.parse(listed) as { backups: StoredBackup[] }).backups;
 }
 
 /** Deletes the state of a deployment, and all that Terraform keeps beside it. */

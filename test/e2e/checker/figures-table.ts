@@ -2,7 +2,7 @@ import { rowsOf, writeMeasurements } from '../../../bench/figures-page';
 import { COLUMNS, Outcome, outcomeAsRow } from './report';
 
 const HEADING = '## Checker';
-const INTRODUCTION = `[The checker](testing.md#the-checker) explains the columns.
+const INTRODUCTION = `[The checker](checker.md) explains the columns.
 \`npm run check -- --only NAME --minutes N --write\` writes a row.`;
 
 /** Puts the row of an outcome into the pages of measurements and figures. */

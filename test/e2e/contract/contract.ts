@@ -1,94 +1,104 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest';
 import { EFFECTS } from '../../../lib/rollout/delivery/effects';
+import { ODD_CURVE, RSA_1024 } from '../../certificates/pairs';
 import { announced, Triggers } from '../../rollout/announced';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
-import { Traffic } from '../traffic/traffic';
 import { DeployedRow } from './deployed-row';
-import { RSA_1024 } from '../../certificates/pairs';
-import { Deployed, Login } from './row';
+import { Deployed } from './row';
 import { Product } from './rows';
 import { CommandLines, generatedSecrets, shows, synthesisedText } from './secrets';
 import { containerNames, ISite } from './site';
+import { smokeStep, step } from './step';
 
-/** Lists the rows that run beside the others, since a roll-out mostly waits. Both lanes take about as long. */
-export const SECOND_LANE: readonly Product[] = ['kafka', 'zookeeper'];
-/** CI runs this row on servers only. */
-export const ON_SERVERS: Product = 'valkey';
+/** Is filled before the first step runs. */
+export interface LifeCycle<Site = ISite> {
+  readonly site: Site;
+  readonly cluster: DeployedRow;
+}
 
-/** Describes what every product must do, on each platform. */
-export function describeContract(product: Product, makeSite: () => ISite | Promise<ISite>): void {
+const commandLines = new CommandLines();
+
+/**
+ * Takes one cluster from its deploy to its destroy, through what every product must do on each platform.
+ * @param moreSteps declares the steps that come before the destroy
+ */
+export function describeLifeCycle<Site extends ISite>(
+  product: Product,
+  makeSite: () => Site | Promise<Site>,
+  moreSteps: (life: LifeCycle<Site>) => void,
+): void {
   describe(product, () => {
-    const commandLines = new CommandLines();
-    let site: ISite;
-    let deployment: DeployedRow;
-    let leaver: Login;
-
-    async function expectRoundTrip(user: string): Promise<void> {
-      const traffic = await Traffic.start(deployment.row.client(await deployment.loginOf(user)));
-      expect(await traffic.stop()).toMatchObject({ lost: [] });
-    }
-
-    async function described(): Promise<Deployed> {
-      const servers = await Promise.all(deployment.servers.map((name) => site.serverOf(name)));
-      return { administrator: await deployment.loginOf(), servers };
-    }
-
-    /**
-     * Deploys a change, and compares the restarts of all services with those that its diff has announced.
-     * @param shown the triggers of the last deploy that succeeded
-     */
-    async function expectAsAnnounced(
-      change: Partial<ContractSettings>,
-      shown?: readonly Triggers[],
-    ): Promise<void> {
-      const [began, before] = [Date.now(), shown ?? (await deployment.rollOuts())];
-      await commandLines.during(deployment.toldOf(change));
-      const services = announced(before, await deployment.rollOuts());
-      const names = containerNames(services);
-      const restarts = await site.restartsOf(names);
-      const found = services.map(({ effect }, index) => ({
-        name: names[index],
-        effect,
-        restarted: Number(restarts[index]?.startedAt) > began,
-      }));
-      expect(found.filter(({ effect }) => effect !== 'unchanged')).not.toEqual([]);
-      const surprises = found.filter(
-        ({ effect, restarted }) =>
-          effect !== EFFECTS.serverDecides && restarted !== (effect === EFFECTS.restart),
-      );
-      expect(surprises).toEqual([]);
-    }
+    const life = {} as { site: Site; cluster: DeployedRow };
 
     beforeAll(async () => {
-      site = await makeSite();
-      deployment = await DeployedRow.of(product, { ...site.place, users: ['app', 'leaver'] });
-      await commandLines.during(deployment.mustApply());
-      leaver = await deployment.loginOf('leaver');
+      life.site = await makeSite();
+      life.cluster = await DeployedRow.of(product, { ...life.site.place, users: ['app', 'leaver'] });
+      await commandLines.during(life.cluster.mustApply());
     });
 
     afterAll(async () => {
-      await site.remove?.();
-      await deployment.remove();
+      await life.site.remove?.();
+      await life.cluster.remove();
     });
 
-    it('serves a round trip when its deploy ends', () => expectRoundTrip('leaver'));
-
-    it('refuses a wrong password', async () => {
-      const { row } = deployment;
-      const login = await deployment.loginOf('app');
-      expect(await row.refusalOf({ ...login, password: 'wrong' })).toMatch(row.wrongPassword);
+    // A step that has failed must not leave its bad settings to the others.
+    afterEach(({ task }) => {
+      if (task.result?.state === 'fail') life.cluster.change({ tls: life.cluster.tls, props: {} });
     });
 
-    it('refuses a bad certificate, and changes users and a setting as its diff says, with nothing lost', async () => {
-      const { row, servers, pairs, tls } = deployment;
+    servingSteps(life);
+    changeSteps(life);
+    secretsStep(life);
+    moreSteps(life);
+
+    smokeStep('leaves nothing but retained data when it is destroyed', async () => {
+      const { site, cluster } = life;
+      expect(await site.leftovers(cluster)).toEqual(expect.arrayContaining([...cluster.servers]));
+      cluster.environment['BROKERS_KEY_COPIED'] = 'backup/key';
+      const { code, output } = await cluster.applyDestroy();
+      expect(code, output).toBe(0);
+      expect(await site.leftovers(cluster)).toEqual([]);
+      if (site.withData) expect(await site.withData()).toEqual(expect.arrayContaining([...cluster.servers]));
+    });
+  });
+}
+
+function servingSteps(life: LifeCycle): void {
+  smokeStep('serves a round trip when its deploy ends, and has an empty second diff', async () => {
+    await life.cluster.expectRoundTrip('leaver');
+    expect((await life.cluster.plan()).output).toContain('No changes.');
+  });
+
+  smokeStep('rejects a wrong password', async () => {
+    const { row } = life.cluster;
+    const login = await life.cluster.loginOf('app');
+    expect(await row.refusalOf({ ...login, password: 'wrong' })).toMatch(row.wrongPassword);
+  });
+}
+
+function changeSteps(life: LifeCycle): void {
+  step('adds and removes users as its diff says, with nothing lost', async () => {
+    const { cluster } = life;
+    const leaver = await cluster.loginOf('leaver');
+    // A server may now have the user in its cache.
+    expect(await cluster.row.refusalOf(leaver)).toBeUndefined();
+    await cluster.underTraffic('other users', () => expectAsAnnounced(life, { users: ['app', 'late'] }));
+    expect(await cluster.row.refusalOf(leaver)).toMatch(cluster.row.wrongPassword);
+    await cluster.expectRoundTrip('late');
+  });
+
+  step(
+    'rejects a weak TLS certificate, and restarts one by one for a setting, with nothing lost',
+    async () => {
+      const { site, cluster } = life;
+      const { row, servers, pairs, tls } = cluster;
       const [, value] = row.values;
-      await deployment.underTraffic(product, async (traffic) => {
-        await expectAsAnnounced({ users: ['app', 'late'] });
-        const [began, shown] = [Date.now(), await deployment.rollOuts()];
+      await cluster.underTraffic('a setting', async (traffic) => {
+        const [began, shown] = [Date.now(), await cluster.rollOuts()];
         const weak = { tls: { ...tls, shown: pairs.issue('weak', RSA_1024) } };
-        expect(await deployment.refusalOf(weak)).toMatch(/tls is refused: .*key too weak/);
-        expect(await deployment.shown()).toEqual(['first']);
-        await expectAsAnnounced({ tls, value }, shown);
+        expect(await cluster.refusalOf(weak)).toMatch(/tls is refused: .*key too weak/);
+        expect(await cluster.shown()).toEqual(['first']);
+        await expectAsAnnounced(life, { tls, value }, shown);
 
         const rolled = (await site.restartsOf(servers)).sort((one, other) => one.startedAt - other.startedAt);
         const times = [began, ...rolled.flatMap(({ stoppedAt, startedAt }) => [stoppedAt, startedAt])];
@@ -99,53 +109,82 @@ export function describeContract(product: Product, makeSite: () => ISite | Promi
         const [firstStart = 0, lastStop = 0] = [rolled[0]?.startedAt, rolled.at(-1)?.stoppedAt];
         expect(traffic.countBetween(firstStart, lastStop), 'acknowledged in the roll').toBeGreaterThan(0);
       });
-      expect(await row.valuesOf(await described())).toEqual(servers.map(() => value));
-    });
+      expect(await row.valuesOf(await described(life))).toEqual(servers.map(() => value));
+    },
+  );
 
-    it('refuses the removed user', async () => {
-      expect(await deployment.row.refusalOf(leaver)).toMatch(deployment.row.wrongPassword);
+  step('reverts a TLS certificate that makes no handshake, and renews one without a restart', async () => {
+    const { site, cluster } = life;
+    const { pairs, tls, servers } = cluster;
+    const before = await site.restartsOf(servers);
+    await cluster.underTraffic('certificates', async () => {
+      const refusal = await cluster.refusalOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
+      expect(refusal).toContain('the former certificate is back');
+      expect(await cluster.shown()).toEqual(['first']);
+      await cluster.toldOf({ tls: { ...tls, shown: pairs.joined(pairs.issue('renewed')) } });
     });
-
-    it('shows what was changed by hand, and repairs it', async () => {
-      await deployment.row.drift(await described());
-      const status = await deployment.command('status');
-      for (const line of deployment.row.drifted) expect(status.output).toMatch(line);
-      expect(status.code, status.output).toBe(3);
-      // The command compares again before it says this.
-      const repaired = await commandLines.during(deployment.command('repair'));
-      expect(repaired.output).toContain('is as declared again');
-      expect(repaired.code, repaired.output).toBe(0);
-    });
-
-    it('serves the new user', () => expectRoundTrip('late'));
-
-    it('has an empty second diff', async () => {
-      expect((await deployment.plan()).output).toContain('No changes.');
-    });
-
-    it('shows no secret', async () => {
-      const secrets = generatedSecrets(deployment.directory);
-      const { passwords } = await deployment.outputs<ContractOutputs>();
-      expect(secrets).toEqual(expect.arrayContaining(Object.values(passwords)));
-      const places = [
-        { place: 'transcript', text: deployment.transcript, sign: 'Apply complete!' },
-        { place: 'cdktf.out', text: synthesisedText(deployment.directory), sign: site.place.prefix },
-        ...(await site.publicTexts(deployment.servers, commandLines.text)),
-        { place: 'process list', text: commandLines.text, sign: deployment.directory },
-      ];
-      for (const { place, text, sign } of places) {
-        const shown = secrets.filter((secret) => shows(text, secret)).length;
-        expect({ place, read: text.includes(sign), shown }).toEqual({ place, read: true, shown: 0 });
-      }
-    });
-
-    it('leaves nothing but retained data when it is destroyed', async () => {
-      expect(await site.leftovers(deployment)).toEqual(expect.arrayContaining([...deployment.servers]));
-      const { code, output } = await deployment.applyDestroy();
-      expect(code, output).toBe(0);
-      expect(await site.leftovers(deployment)).toEqual([]);
-      const kept = (await site.withData?.()) ?? deployment.servers;
-      expect(kept).toEqual(expect.arrayContaining([...deployment.servers]));
-    });
+    expect(await cluster.shown()).toEqual(['renewed']);
+    expect(await site.restartsOf(servers)).toEqual(before);
   });
+
+  step('shows what was changed by hand, and repairs it', async () => {
+    const { cluster } = life;
+    await cluster.row.drift(await described(life));
+    const status = await cluster.command('status');
+    for (const line of cluster.row.drifted) expect(status.output).toMatch(line);
+    expect(status.code, status.output).toBe(3);
+    // The command compares again before it says this.
+    expect(await commandLines.during(cluster.succeeds('repair'))).toContain('is as declared again');
+    expect((await cluster.plan()).output).toContain('No changes.');
+  });
+}
+
+function secretsStep(life: LifeCycle): void {
+  smokeStep('shows no secret', async () => {
+    const { site, cluster } = life;
+    const secrets = generatedSecrets(cluster.directory);
+    const { passwords } = await cluster.outputs<ContractOutputs>();
+    expect(secrets).toEqual(expect.arrayContaining(Object.values(passwords)));
+    const places = [
+      { place: 'transcript', text: cluster.transcript, sign: 'Apply complete!' },
+      { place: 'cdktf.out', text: synthesisedText(cluster.directory), sign: site.place.prefix },
+      ...(await site.publicTexts(cluster.servers, commandLines.text)),
+      { place: 'process list', text: commandLines.text, sign: cluster.directory },
+    ];
+    for (const { place, text, sign } of places) {
+      const shown = secrets.filter((secret) => shows(text, secret)).length;
+      expect({ place, read: text.includes(sign), shown }).toEqual({ place, read: true, shown: 0 });
+    }
+  });
+}
+
+async function described({ site, cluster }: LifeCycle): Promise<Deployed> {
+  const servers = await Promise.all(cluster.servers.map((name) => site.serverOf(name)));
+  return { administrator: await cluster.loginOf(), servers };
+}
+
+/**
+ * Deploys a change, and compares the restarts of all services with those that its diff has announced.
+ * @param shown the triggers of the last deploy that succeeded
+ */
+async function expectAsAnnounced(
+  { site, cluster }: LifeCycle,
+  change: Partial<ContractSettings>,
+  shown?: readonly Triggers[],
+): Promise<void> {
+  const [began, before] = [Date.now(), shown ?? (await cluster.rollOuts())];
+  await commandLines.during(cluster.toldOf(change));
+  const services = announced(before, await cluster.rollOuts());
+  const names = containerNames(services);
+  const restarts = await site.restartsOf(names);
+  const found = services.map(({ effect }, index) => ({
+    name: names[index],
+    effect,
+    restarted: Number(restarts[index]?.startedAt) > began,
+  }));
+  expect(found.filter(({ effect }) => effect !== 'unchanged')).not.toEqual([]);
+  const surprises = found.filter(
+    ({ effect, restarted }) => effect !== EFFECTS.serverDecides && restarted !== (effect === EFFECTS.restart),
+  );
+  expect(surprises).toEqual([]);
 }

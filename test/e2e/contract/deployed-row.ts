@@ -1,52 +1,61 @@
-import { run } from '../../../scripts/command';
+import { Pairs } from '../../certificates/pairs';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
 import { Deployment } from '../support/deployment';
 import { expectNoLoss } from '../support/steady-traffic';
 import { Traffic } from '../traffic/traffic';
-import { Pairs } from '../../certificates/pairs';
 import { Login, Row } from './row';
 import { Product, ROWS } from './rows';
 
 /** The product of a row with TLS, whose first certificate has the name `first`. */
 export class DeployedRow extends Deployment<ContractSettings> {
+  /** The name of the cluster. */
+  public readonly group: string;
   public readonly servers: readonly string[];
   public readonly pairs: Pairs;
   public readonly tls: NonNullable<ContractSettings['tls']>;
 
   private constructor(
     public readonly row: Row,
-    private readonly image: string,
     settings: ContractSettings,
+    app: string,
   ) {
-    super(settings, 'contract');
-    const group = `${settings.prefix}-it`;
-    this.servers = row.servers.map((server) => `${group}-${server}`);
-    this.pairs = Pairs.within(settings.subnet, [`${group}-1`, `${group}-2`, `${group}-3`]);
+    super(settings, app);
+    this.group = `${settings.prefix}-it`;
+    this.servers = this.names(...row.servers);
+    this.pairs = Pairs.within(settings.subnet, this.names(1, 2, 3, 4, 5));
     this.tls = { authority: this.pairs.authority, shown: this.pairs.issue('first') };
     this.change({ tls: this.tls });
   }
 
-  /** Builds the images. Deploys nothing. */
+  /** Deploys nothing. The product has the user `app`, unless `settings` list others. */
   public static async of(
     product: Product,
-    place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'front' | 'users'>,
+    settings: Pick<ContractSettings, 'prefix' | 'subnet'> & Partial<ContractSettings>,
+    app = 'contract',
   ): Promise<DeployedRow> {
     const { ROW: row } = await ROWS[product]();
-    const image = `${place.prefix}:brief`;
-    const images = await row.images(image);
-    return new DeployedRow(row, image, { ...place, product, images, value: row.values[0] });
+    return new DeployedRow(row, { product, users: ['app'], value: row.values[0], ...settings }, app);
   }
 
-  /** Returns the login of `name`, or of the administrator. */
+  /** Names hosts or containers, e.g. for `1` or `1-broker`. */
+  public names(...suffixes: readonly (string | number)[]): string[] {
+    return suffixes.map((suffix) => `${this.group}-${suffix}`);
+  }
+
+  /** Returns the credentials of `name`, or of the administrator. */
   public async loginOf(name?: string): Promise<Login> {
     const { endpoint, administrator, passwords } = await this.outputs<ContractOutputs>();
     const user = name ?? administrator;
     return { endpoint, user, password: passwords[user] ?? '', authority: this.pairs.authority };
   }
 
+  public async addresses(): Promise<readonly string[]> {
+    return (await this.outputs<ContractOutputs>()).addresses;
+  }
+
   /** Lists the names of the certificates that the hosts show at `ports`. */
   public async shown(ports = this.row.tlsPorts): Promise<readonly string[]> {
-    return this.pairs.shownAt((await this.outputs<ContractOutputs>()).addresses, ports);
+    return this.pairs.shownAt(await this.addresses(), ports);
   }
 
   /** Runs `change` beside the traffic of the user `app`, and expects that nothing is lost. */
@@ -63,10 +72,14 @@ export class DeployedRow extends Deployment<ContractSettings> {
     return changed;
   }
 
+  /** Sends messages as `user`, and expects to receive them. */
+  public async expectRoundTrip(user = 'app'): Promise<void> {
+    const traffic = await Traffic.start(this.row.client(await this.loginOf(user)));
+    expect(await traffic.stop()).toMatchObject({ lost: [] });
+  }
+
   public override async remove(): Promise<void> {
     await super.remove();
     this.pairs.remove();
-    // Not every row builds one.
-    await run('docker', ['rmi', this.image]);
   }
 }

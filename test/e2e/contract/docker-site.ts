@@ -6,10 +6,10 @@ import { logsOf } from './secrets';
 import { ISite } from './site';
 
 /** Describes the place of a product on this machine's Docker engine. */
-export function dockerSite(product: Product, subnet: string): ISite {
+export function dockerSite(product: Product, subnet: string, series?: string): ISite {
   const prefix = `e2e-contract-${product}`;
   return {
-    place: { prefix, subnet },
+    place: { prefix, subnet, ...(series !== undefined && { series }) },
     serverOf: async (name) => ({
       // The services of a host share the network of the container that has its name.
       address: await addressOf(name.replace(/(?<=-\d+)-\D+$/, '')),

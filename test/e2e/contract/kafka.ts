@@ -1,28 +1,30 @@
-import { KafkaCluster } from '../../../lib';
+import { FrugalKafka } from '../apps/frugal-java';
 import { kafkaTool } from '../kafka/administration';
 import { KafkaLogin } from '../kafka/client-process';
-import { buildFrugalImage, FEW_PARTITIONS } from '../kafka/frugal-servers';
+import { FEW_PARTITIONS } from '../kafka/frugal-servers';
 import { kafkaClient, roundTrip } from '../traffic/kafka';
 import { Login, Row } from './row';
 
-function loginOf({ endpoint, ...user }: Login): KafkaLogin {
+export function loginOf({ endpoint, ...user }: Login): KafkaLogin {
   return { servers: endpoint, ...user };
 }
 
 export const ROW: Row = {
-  images: (kafka) => buildFrugalImage(kafka).then(() => ({ kafka })),
-  declare: (stack, { common, users, value, tls }) => {
-    const product = new KafkaCluster(stack, 'kafka', {
+  declare: (stack, { common, users, value, props, hasExtras, flushed }) => {
+    const product = new FrugalKafka(stack, 'kafka', {
       ...common,
-      ...(tls && { tls }),
-      dedicatedControllers: { hosts: 1 },
       memoryMiB: { broker: 512, controller: 256 },
       // Starts sooner with quick heartbeats. A busy machine must not fence a broker.
       timeouts: 'fast',
       controllerProperties: { 'broker.session.timeout.ms': 9000 },
       settings: { ...FEW_PARTITIONS, 'queued.max.requests': value },
+      ...props,
     });
-    const orders = product.addTopic('orders');
+    const orders = product.addTopic('orders', flushed === true ? { config: { 'flush.messages': 1 } } : {});
+    if (hasExtras === true) {
+      product.addTopic('kept');
+      product.addTopic('doomed', { removalPolicy: 'delete' });
+    }
     for (const [name, password] of users) {
       const user = product.addUser(name, { password });
       orders.grantProduce(user);
@@ -30,7 +32,7 @@ export const ROW: Row = {
     }
     return { product, endpoint: product.bootstrapServers.join(',') };
   },
-  servers: ['1', '2', '3'],
+  servers: ['1-broker', '2-broker', '3-broker'],
   values: [400, 450],
   valuesOf: async ({ administrator }) => {
     const all = ['--describe', '--all', '--entity-type=brokers'];

@@ -1,7 +1,5 @@
 import { once } from 'node:events';
-import { HaproxyPair, RabbitMqCluster, RabbitMqVersion } from '../../../lib';
-import { engineImages } from '../../../scripts/engine-images';
-import { frugalImages } from '../support/test-images';
+import { HaproxyPair, RabbitMqCluster } from '../../../lib';
 import { Access, open, rabbitMqClient } from '../traffic/rabbitmq';
 import { Login, reasonOf, Row } from './row';
 
@@ -16,19 +14,18 @@ export function accessOf({ endpoint, user, password }: Login): Access {
 }
 
 export const ROW: Row = {
-  images: () => {
-    const { rabbitmq, proxy } = frugalImages();
-    return Promise.resolve({ rabbitmq, proxy });
-  },
-  declare: (stack, { common, front, users, value, tls }) => {
+  declare: (stack, { common, front, users, value, props, hasExtras }) => {
     const product = new RabbitMqCluster(stack, 'rabbitmq', {
       ...common,
-      ...(tls && { tls }),
-      version: RabbitMqVersion.of(engineImages().rabbitmqVersion),
       memoryMiB: 1024,
       extraLines: [`channel_max = ${value}`],
+      ...props,
     });
     product.addQueue('orders');
+    if (hasExtras === true) {
+      product.addQueue('kept');
+      product.addQueue('doomed', { removalPolicy: 'delete' });
+    }
     const permissions = [{ write: '.*', read: '^orders$' }];
     for (const [name, password] of users) product.addUser(name, { password, permissions });
     const pair = new HaproxyPair(stack, 'proxy', {
@@ -37,7 +34,7 @@ export const ROW: Row = {
       name: `${common.name}-proxy`,
       listeners: product.listeners(),
     });
-    return { product, endpoint: pair.endpoint('amqp') };
+    return { product, pair, endpoint: pair.endpoint('amqp') };
   },
   servers: ['1', '2', '3'],
   values: [512, 1024],
@@ -49,7 +46,8 @@ export const ROW: Row = {
     /right of user app in vhost \/ differs in configure, read/,
   ],
   tlsPorts: [5671, 15_671],
-  client: (login) => rabbitMqClient(accessOf(login), 'orders'),
+  client: (login, consumeAfter) =>
+    rabbitMqClient(accessOf(login), 'orders', consumeAfter && { consumeAfter }),
   refusalOf: (login) => {
     const connection = open(accessOf(login), 30_000);
     return reasonOf(once(connection, 'connection')).finally(() => {

@@ -1,6 +1,4 @@
-import assert from 'node:assert';
-import { RocketMqCluster } from '../../../lib';
-import { buildFrugalImage } from '../rocketmq/frugal-servers';
+import { FrugalRocketMq } from '../apps/frugal-java';
 import { request } from '../rocketmq/servers';
 import { logIn, rocketMqClient } from '../traffic/rocketmq';
 import { reasonOf, Row } from './row';
@@ -8,34 +6,41 @@ import { reasonOf, Row } from './row';
 const [GET_BROKER_CONFIG, DELETE_GROUP, UPDATE_ACL] = [26, 207, 3007];
 
 export const ROW: Row = {
-  images: (rocketmq) => buildFrugalImage(rocketmq).then(() => ({ rocketmq })),
-  declare: (stack, { common, users, value, tls }) => {
-    const product = new RocketMqCluster(stack, 'rocketmq', {
+  declare: (stack, { common, users, value, props, hasExtras, flushed, confirmsAlone }) => {
+    const product = new FrugalRocketMq(stack, 'rocketmq', {
       ...common,
-      ...(tls && { tls }),
-      // One group takes the messages while the broker of the other restarts.
-      hosts: 2,
-      groups: 2,
-      copies: 1,
-      replication: 'async',
+      groups: 1,
+      copies: 3,
       settings: {
         maxTransferCountOnMessageInMemory: value,
         // A flush costs processor time, and a broker that stops waits for the next one.
-        timerFlushIntervalMs: 3000,
+        timerFlushIntervalMs: 15_000,
         // A name server that has missed a broker's start learns of it sooner.
         registerNameServerPeriod: 10_000,
+        minInSyncReplicas: confirmsAlone === true ? undefined : 2,
+        flushDiskType: flushed === true ? 'SYNC_FLUSH' : undefined,
       },
+      ...props,
     });
     const [orders, group] = [product.addTopic('orders'), product.addConsumerGroup('orders')];
+    if (hasExtras === true) {
+      for (const [name, options] of [
+        ['kept', {}],
+        ['doomed', { removalPolicy: 'delete' }],
+      ] as const) {
+        product.addTopic(name, options);
+        product.addConsumerGroup(name, options);
+      }
+    }
     for (const [name, password] of users) {
       const user = product.addUser(name, { password });
       orders.grantProduce(user);
       orders.grantConsume(user, { groups: [group] });
     }
-    // The client takes one proxy alone.
-    return { product, endpoint: product.endpoints[0] ?? '' };
+    // The client takes one proxy alone: that of the host which dies last in a recovery.
+    return { product, endpoint: product.endpoints.at(-1) ?? '' };
   },
-  servers: ['1-broker-a', '2-broker-b'],
+  servers: ['1-broker-a', '2-broker-a', '3-broker-a'],
   values: [33, 44],
   valuesOf: ({ servers }) =>
     Promise.all(
@@ -44,17 +49,19 @@ export const ROW: Row = {
         return Number(/^maxTransferCountOnMessageInMemory=(\d+)/m.exec(settings)?.[1]);
       }),
     ),
-  drift: async ({ servers: [server] }) => {
-    assert(server);
+  drift: async ({ servers }) => {
     const subject = 'User:app';
     const entries = [{ resource: 'Topic:*', actions: ['All'], decision: 'Allow' }];
     const policies = [{ policyType: 'Custom', entries }];
-    await request(server, UPDATE_ACL, { subject }, JSON.stringify({ subject, policies }));
-    await request(server, DELETE_GROUP, { groupName: 'orders' });
+    // A slave copies the consumer groups of its master, so each broker gets both changes.
+    for (const server of servers) {
+      await request(server, UPDATE_ACL, { subject }, JSON.stringify({ subject, policies }));
+      await request(server, DELETE_GROUP, { groupName: 'orders' });
+    }
   },
   drifted: [/right of user app on Topic:\* is not declared/, /consumer group orders is missing/],
   tlsPorts: [8080, 8081],
-  client: (login) => rocketMqClient(login, 'orders'),
+  client: (login, recovered) => rocketMqClient(login, 'orders', recovered),
   refusalOf: (login) => reasonOf(logIn(login)),
   // The client does not say why a proxy refuses it.
   wrongPassword: /Failed to fetch topic routes/,

@@ -1,9 +1,5 @@
 import { TerraformStack } from 'cdktf';
-import { ImageNames } from '../../../lib/core/images';
-import { ISecret } from '../../../lib/core/model/secret';
-import { HostAlias } from '../../../lib/core/model/host';
-import { ServerTlsOptions } from '../../../lib/core/model/tls';
-import { IPlatform } from '../../../lib/core/platform';
+import { HaproxyPair, IPlatform, ISecret, ServerGroup, ServerTlsOptions } from '../../../lib';
 import { ITrafficClient } from '../traffic/traffic';
 
 /** Holds what the contract gives to a product. */
@@ -13,6 +9,7 @@ export interface Wanted {
     readonly platform: IPlatform;
     readonly name: string;
     readonly readyTimeoutSeconds: number;
+    readonly logFormat?: 'json';
   };
   /** Goes into the props of a pair of proxies. @default none */
   readonly front?: { readonly floatingAddress: string } | { readonly hosts: number };
@@ -20,8 +17,12 @@ export interface Wanted {
   readonly users: readonly (readonly [string, ISecret])[];
   /** Value of the row's setting. */
   readonly value: number;
-  /** @default none */
-  readonly tls?: ServerTlsOptions;
+  /** Replaces props of the product. */
+  readonly props: { readonly tls?: ServerTlsOptions; readonly [other: string]: unknown };
+  /** Release series, if the row knows others than the default. */
+  readonly series?: string;
+  /** Whether things named `kept` and `doomed` are declared. Only `doomed` may be deleted. @default false */
+  readonly hasExtras?: boolean;
   /** Whether each message of `orders` is flushed before it is acknowledged. @default the product's way */
   readonly flushed?: boolean;
   /** Whether a new master may confirm before a copy has found it, where that is the product's way. @default false */
@@ -51,22 +52,17 @@ export interface Deployed {
   readonly servers: readonly RunningServer[];
 }
 
+/** Describes a declared product. */
+export interface Declared {
+  readonly endpoint: string;
+  readonly product: ServerGroup;
+  readonly pair?: HaproxyPair;
+}
+
 /** Tells the contract test all that is special about one product. */
 export interface Row {
-  /** Makes the images of a deployment. One that is built for it must be called `name`. */
-  readonly images: (name: string) => Promise<ImageNames>;
-  /** Declares the product, as small as still rolls. */
-  readonly declare: (
-    stack: TerraformStack,
-    wanted: Wanted,
-  ) => {
-    readonly endpoint: string;
-    readonly product: {
-      readonly administratorName: string;
-      readonly administratorPassword: ISecret;
-      readonly nodes: readonly HostAlias[];
-    };
-  };
+  /** Declares the product on three hosts, each of which has a replica of `orders`. */
+  readonly declare: (stack: TerraformStack, wanted: Wanted) => Declared;
   /** Containers that a change of the setting restarts, each without the product's name before it. */
   readonly servers: readonly string[];
   /** Values of the setting before and after the change. */
@@ -79,8 +75,11 @@ export interface Row {
   readonly drifted: readonly RegExp[];
   /** Lists the ports of each host that show the certificate. */
   readonly tlsPorts: readonly number[];
-  /** Makes a real client for `orders`. */
-  readonly client: (login: Login) => ITrafficClient;
+  /**
+   * Makes a real client for `orders`.
+   * @param recovered if given, a message counts only when two hosts have it, and stays there until this is fulfilled
+   */
+  readonly client: (login: Login, recovered?: Promise<unknown>) => ITrafficClient;
   /** Logs in with a real client. Resolves to the reason of a refusal. */
   readonly refusalOf: (login: Login) => Promise<string | undefined>;
   /** Matches the reason for a wrong password. */

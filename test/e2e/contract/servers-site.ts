@@ -29,7 +29,7 @@ export class ServersSite implements ISite {
     return new ServersSite(servers, name, await linesOf(servers, INVENTORY), front);
   }
 
-  public readonly place: Required<ISite['place']>;
+  public readonly place: Required<Omit<ISite['place'], 'series'>>;
 
   private constructor(
     public readonly servers: Servers,

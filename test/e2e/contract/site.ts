@@ -16,7 +16,7 @@ export type Restart = Pick<Container, 'stoppedAt' | 'startedAt'>;
 
 /** Tells the contract test all that is special about one platform. Servers are named `HOST` or `HOST-SERVICE`. */
 export interface ISite {
-  readonly place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'front'>;
+  readonly place: Pick<ContractSettings, 'prefix' | 'subnet' | 'servers' | 'front' | 'series'>;
   serverOf(name: string): Promise<RunningServer>;
   restartsOf(names: readonly string[]): Promise<Restart[]>;
   /** Reads what the platform shows of the deployment, whose `servers` run. */

@@ -1,7 +1,6 @@
-import { HaproxyPair, ValkeyReplication } from '../../../lib';
-import { engineImages } from '../../../scripts/engine-images';
+import { HaproxyPair, ValkeyReplication, ValkeyVersion } from '../../../lib';
 import { valkeyClient } from '../traffic/valkey';
-import { ask, imagesWith, Login as ValkeyLogin } from '../valkey/replication';
+import { ask, Login as ValkeyLogin } from '../valkey/replication';
 import { Login, reasonOf, Row } from './row';
 
 const TLS_PORT = 6380;
@@ -12,15 +11,15 @@ export function loginOf({ endpoint, user, password, authority }: Login): ValkeyL
 }
 
 export const ROW: Row = {
-  images: () => Promise.resolve(imagesWith(engineImages().valkey)),
-  declare: (stack, { common, front, users, value, tls }) => {
+  declare: (stack, { common, front, users, value, series, props }) => {
     const product = new ValkeyReplication(stack, 'valkey', {
       ...common,
-      ...(tls && { tls }),
+      ...(series !== undefined && { version: ValkeyVersion.of(series) }),
       memoryMiB: 128,
       // A busy machine must not cause a fail-over.
       downAfterMilliseconds: 5000,
       settings: { 'tcp-backlog': value },
+      ...props,
     });
     for (const [name, password] of users) product.addUser(name, { password, keys: ['orders:*'] });
     const pair = new HaproxyPair(stack, 'proxy', {
@@ -29,7 +28,7 @@ export const ROW: Row = {
       name: `${common.name}-proxy`,
       listeners: product.listeners(),
     });
-    return { product, endpoint: pair.endpoint('primary') };
+    return { product, pair, endpoint: pair.endpoint('primary') };
   },
   servers: ['1-server', '2-server', '3-server'],
   values: [400, 500],
@@ -51,7 +50,7 @@ export const ROW: Row = {
   },
   drifted: [/user app has other rights/, /appendfsync is no, declared is always/],
   tlsPorts: [TLS_PORT, 26_380],
-  client: (login) => valkeyClient(loginOf(login)),
+  client: (login, recovered) => valkeyClient(loginOf(login), recovered ? 'replica' : 'primary'),
   refusalOf: (login) => reasonOf(ask(loginOf(login), 'PING')),
   wrongPassword: /WRONGPASS/,
 };

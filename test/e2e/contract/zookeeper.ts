@@ -1,7 +1,7 @@
 import assert from 'node:assert';
-import { ZooKeeperEnsemble } from '../../../lib';
+import { FrugalZooKeeper } from '../apps/frugal-java';
 import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
-import { buildFrugalImage, PATIENT } from '../zookeeper/deployed-ensemble';
+import { PATIENT } from '../zookeeper/deployed-ensemble';
 import { Row, RunningServer } from './row';
 
 const NODE = '/opt/brokers/bin/zookeeper-node';
@@ -10,14 +10,13 @@ const answerOf = (server: RunningServer, word: string): Promise<string> =>
   server.exec('bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/2181; echo ${word} >&3; cat <&3`);
 
 export const ROW: Row = {
-  images: (zookeeper) => buildFrugalImage(zookeeper).then(() => ({ zookeeper })),
-  declare: (stack, { common, users, value, tls }) => {
-    const settings = { ...PATIENT, maxClientCnxns: value };
-    const product = new ZooKeeperEnsemble(stack, 'zookeeper', {
+  declare: (stack, { common, users, value, props }) => {
+    const product = new FrugalZooKeeper(stack, 'zookeeper', {
       ...common,
-      ...(tls && { tls: { ...tls, plain: true } }),
       memoryMiB: 256,
-      settings,
+      settings: { ...PATIENT, maxClientCnxns: value },
+      ...props,
+      ...(props.tls && { tls: { ...props.tls, plain: true } }),
     });
     for (const [name, password] of users) product.addUser(name, { password });
     return { product, endpoint: product.connectString };

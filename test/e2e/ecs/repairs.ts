@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { eventually } from '../../../scripts/command';
 import { BROKERS } from '../support/prod-settings';
-import { expectServed } from '../support/steady-traffic';
+import { expectNoLoss } from '../support/steady-traffic';
 import { connect, drain, publish } from '../support/traffic';
 import { EcsProd, startedAnew } from './prod';
 
@@ -92,7 +92,7 @@ export function describeRepairs(prod: () => EcsProd): void {
       expect((await prod().environments.plan('prod')).output).toMatch(/alicloud_ecs_disk\S+ will be created/);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
       await prod().deploy({ openFiles: 16_384, readyTimeoutSeconds: 600 });
-      await expectServed('a setting taken back', traffic);
+      await expectNoLoss('a setting taken back', traffic);
       expect(startedAnew(before, await prod().uptimes(), 'container')).toHaveLength(1);
       expect(await prod().membersOf('orders')).toEqual(BROKERS);
       // Its coordinator would not have outlived the second disk, had it not got a member on the first machine at once.

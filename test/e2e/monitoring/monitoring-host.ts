@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { eventually, must, run } from '../../../scripts/command';
-import { MonitoredPlace } from '../apps/monitored-stack';
 import { Deployment } from '../support/deployment';
 import { DashboardAccess, openDashboard } from './dashboard';
 
@@ -28,8 +27,12 @@ interface Dashboard {
   }[];
 }
 
-/** A deployment of an app that uses `monitoredStack`, and questions to its monitoring host. */
-export class Watched<Settings extends MonitoredPlace> extends Deployment<Settings> {
+/** Asks the monitoring host of a deployment that has the outputs `dashboard_url` and `monitoring_password`. */
+export class MonitoringHost {
+  public constructor(
+    private readonly deployment: Pick<Deployment, 'outputs' | 'leftovers' | 'transcript' | 'directory'>,
+  ) {}
+
   /** Asks for the present value of a PromQL expression. */
   public async query(expression: string): Promise<readonly Sample[]> {
     const { data } = await this.json<{ data: { result: { metric: Sample['labels']; value: string[] }[] } }>(
@@ -70,8 +73,20 @@ export class Watched<Settings extends MonitoredPlace> extends Deployment<Setting
     });
   }
 
-  /** Expects data for every query of a cluster's dashboard, and lines in every panel that Chromium shows. */
-  public async expectDashboard(cluster: string): Promise<void> {
+  /** Lists the series that a rule reads, and that no target has given. */
+  public async missingSeries(): Promise<readonly string[]> {
+    const { data } = await this.json<{ data: { groups: { rules: { query: string }[] }[] } }>(
+      '/vmalert/api/v1/rules',
+    );
+    const queries = data.groups.flatMap(({ rules }) => rules.map(({ query }) => query));
+    const read = new Set(queries.join('\n').match(/\w+(?=\{cluster=)/g));
+    const stored = await this.json<{ data: string[] }>('/api/v1/label/__name__/values');
+    expect(read.size).toBeGreaterThan(10);
+    return [...read].filter((name) => !stored.data.includes(name));
+  }
+
+  /** Expects data for every query of a cluster's dashboard. Resolves to the titles of its panels. */
+  public async expectPanelData(cluster: string): Promise<readonly string[]> {
     const { dashboardsSettings } = await this.json<{ dashboardsSettings: Dashboard[] }>(
       '/vmui/custom-dashboards',
     );
@@ -86,21 +101,30 @@ export class Watched<Settings extends MonitoredPlace> extends Deployment<Setting
           120,
           async () => (await this.query(expression))[0],
         );
+    return panels.map(({ title }) => title);
+  }
+
+  /** Also expects lines in every panel that Chromium shows. */
+  public async expectDashboard(cluster: string): Promise<void> {
+    const titles = await this.expectPanelData(cluster);
     const screenshot = join(tmpdir(), `dashboard-${cluster}.png`);
     const shown = await openDashboard(await this.access(), cluster, screenshot);
     console.log(`the dashboard is in ${screenshot}`);
-    expect(shown.map(({ title }) => title)).toEqual(panels.map(({ title }) => title));
+    expect(shown.map(({ title }) => title)).toEqual(titles);
     expect(shown.filter(({ legend }) => legend.length === 0)).toEqual([]);
   }
 
   /** Looks for the secrets that the hosts have in all logs, process lists, metrics and alerts, and in `more`. */
   public async expectNoSecrets(...more: readonly string[]): Promise<void> {
     const running = (await must('docker', 'ps', '--format={{.Names}}')).split('\n');
-    const containers = (await this.leftovers()).filter((name) => running.includes(name));
+    const containers = (await this.deployment.leftovers()).filter((name) => running.includes(name));
     const secrets = new Set<string>();
     const texts = new Map([
-      ['the deploy', this.transcript],
-      ['the stack', readFileSync(join(this.directory, 'cdktf.out/stacks/local/cdk.tf.json'), 'utf8')],
+      ['the deploy', this.deployment.transcript],
+      [
+        'the stack',
+        readFileSync(join(this.deployment.directory, 'cdktf.out/stacks/local/cdk.tf.json'), 'utf8'),
+      ],
       ['the series', await this.text(`/api/v1/series?match[]=${encodeURIComponent('{__name__!=""}')}`)],
       ['the targets', await this.text('/api/v1/targets')],
       ['the alerts', await this.text('/vmalert/api/v1/rules')],
@@ -127,7 +151,7 @@ export class Watched<Settings extends MonitoredPlace> extends Deployment<Setting
 
   /** Says where the pages are, and who may see them. */
   public async access(): Promise<DashboardAccess> {
-    const outputs = await this.outputs<{ dashboard_url: string; monitoring_password: string }>();
+    const outputs = await this.deployment.outputs<{ dashboard_url: string; monitoring_password: string }>();
     return { url: outputs.dashboard_url, username: 'administrator', password: outputs.monitoring_password };
   }
 

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isAdded } from '../../../lib/core/model/sidecar';
 import { containerName } from '../../../lib/docker/agent/container-name';
 import { HostStatus } from '../../../lib/rollout/agent/host-status';
 import { stackStatus } from '../../../lib/rollout/status/stack-status';
@@ -65,7 +66,7 @@ export class Hosts {
   /** Lists the different ids that the services have in their data. @throws Error if one has none */
   public async clusterIds(): Promise<readonly string[]> {
     const read = ['sh', '-c', 'head -n 1 /var/lib/*/cluster-id'];
-    const servers = this.services.filter(({ service }) => service !== 'sentinel');
+    const servers = this.services.filter(({ service }) => service !== 'sentinel' && !isAdded(service));
     const ids = await Promise.all(servers.map(({ container }) => must('docker', 'exec', container, ...read)));
     return [...new Set(ids.map((id) => id.trim()))];
   }
@@ -102,10 +103,9 @@ async function servicesOf(directory: string, group: string): Promise<readonly Se
   const all = groups.find(({ name }) => name === group)?.hosts;
   if (all === undefined) throw new Error(`no group ${group} among ${groups.map(({ name }) => name).join()}`);
   return all.map((each) => {
-    const host = {
-      name: each.host,
-      services: all.flatMap((other) => (other.host === each.host ? { name: other.service } : [])),
-    };
+    const own = all.filter(({ host, service }) => host === each.host && !isAdded(service));
+    // A sidecar does not change the name of a host's only container.
+    const host = { name: each.host, services: own.map(({ service }) => ({ name: service })) };
     return { ...each, container: containerName(host, { name: each.service }) };
   });
 }

@@ -30,13 +30,6 @@ export class ThreeServers extends Deployment<ThreeServersSettings> {
     this.change({ platform: this.platform });
   }
 
-  /** Resolves to the output of `cdktf-brokers`. @throws Error with that when it fails */
-  public async succeeds(...words: readonly string[]): Promise<string> {
-    const { code, output } = await this.brokers(...words);
-    if (code !== 0) throw new Error(`${words.join(' ')} has ended with ${code}:\n${output}`);
-    return output;
-  }
-
   /** Returns a machine by its number, from 1. */
   public machine(number: number): Machine {
     const machine = this.servers.machines[number - 1];

@@ -196,6 +196,20 @@ export class Deployment<S extends CommonSettings = Settings> {
     return this.run(process.execPath, join(ROOT, 'dist/lib/command/main.js'), ...words);
   }
 
+  /** Resolves to the output of `cdktf-brokers`. @throws Error with that when it fails */
+  public async succeeds(...words: readonly string[]): Promise<string> {
+    const { code, output } = await this.brokers(...words);
+    if (code !== 0) throw new Error(`${words.join(' ')} has ended with ${code}:\n${output}`);
+    return output;
+  }
+
+  /** Resolves to the output of `cdktf-brokers`. @throws Error with that when it succeeds */
+  public async fails(...words: readonly string[]): Promise<string> {
+    const { code, output } = await this.brokers(...words);
+    if (code === 0) throw new Error(`${words.join(' ')} has succeeded:\n${output}`);
+    return output;
+  }
+
   /** Takes away what `destroy` would, by Terraform itself. */
   public applyDestroy(): Promise<CommandResult> {
     return this.terraform('apply', '-destroy', '-auto-approve');
@@ -247,9 +261,9 @@ export class Deployment<S extends CommonSettings = Settings> {
   }
 
   /** Names of what the engine still has of this deployment. */
-  public async leftovers(): Promise<string[]> {
+  public async leftovers(prefix = `${this.settings.prefix}-`): Promise<string[]> {
     const listings = KINDS.map(({ list }) => must('docker', ...list).then((names) => names.split('\n')));
-    return (await Promise.all(listings)).flat().filter((name) => name.startsWith(`${this.settings.prefix}-`));
+    return (await Promise.all(listings)).flat().filter((name) => name.startsWith(prefix));
   }
 
   /** Removes all that has the prefix, e.g. what a run that was killed left behind, with no state to destroy it by. */

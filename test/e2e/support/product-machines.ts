@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { eventually } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { Machine, MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
@@ -6,8 +7,10 @@ import { prodSettings } from './prod-settings';
 
 /** Chooses the product, and the addresses of its test. */
 export interface ProductMachinesProps {
-  readonly architecture: 'zookeeper' | 'valkey';
-  readonly frontEnd: 'haproxy-keepalived' | 'none';
+  readonly architecture: 'zookeeper' | 'valkey' | 'kafka' | 'rocketmq';
+  readonly frontEnd: 'haproxy-keepalived' | 'slb' | 'none';
+  /** @default the package's */
+  readonly image?: string;
   readonly cidr: string;
   readonly registryAddress: string;
   /** More settings of the environment. @default none */
@@ -18,13 +21,24 @@ export interface ProductMachinesProps {
 export class ProductMachines {
   /** Starts the cloud and a registry with the images. Deploys nothing. */
   public static async start(props: ProductMachinesProps): Promise<ProductMachines> {
-    const { architecture, frontEnd, cidr, registryAddress: address } = props;
+    const {
+      architecture,
+      frontEnd,
+      cidr,
+      registryAddress: address,
+      image = engineImages()[architecture],
+    } = props;
     const network = await MachineNetwork.create(`e2e-${architecture}-ecs`, cidr);
     const cloud = await startMachineCloud(network);
-    const images = [engineImages()[architecture], ...(frontEnd === 'none' ? [] : [engineImages().proxy])];
+    const { proxy } = engineImages();
+    const images = [image, ...(frontEnd === 'haproxy-keepalived' ? [proxy] : [])];
     const registry = await Registry.start(network, { address, images });
     const own = { architecture, frontEnd, queues: undefined, memoryMiB: 256, ...props.settings };
-    const prod = { ...prodSettings(registry, engineImages(), cidr), ...own };
+    const prod = {
+      ...prodSettings(registry, engineImages(), cidr),
+      ...own,
+      images: { [architecture]: basename(image), proxy: basename(proxy) },
+    };
     const environments = new Environments(cloud.provider.environment, { prod });
     return new ProductMachines(architecture, network, cloud, environments);
   }

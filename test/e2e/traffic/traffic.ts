@@ -88,6 +88,11 @@ export class Traffic {
     return this.acknowledged.length;
   }
 
+  /** Lists the messages that are acknowledged so far, as `lost` names them. */
+  public get keys(): readonly string[] {
+    return this.acknowledged.map(({ key }) => key);
+  }
+
   /** Counts the acknowledgements between two times, in milliseconds since 1970. */
   public countBetween(from: number, to: number): number {
     return this.acknowledged.filter(({ acknowledgedAt: at = 0 }) => at > from && at < to).length;

@@ -55,13 +55,6 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
     return (await run('docker', ['exec', ...this.names(id), NODE, ...words])).output.trim();
   }
 
-  /** Runs ZooKeeper's shell on a member without a SASL login, one command a line. */
-  public async anonymously(id: number, ...commands: readonly string[]): Promise<string> {
-    const shell = `printf '%s\\n' "$@" quit | java -cp '/opt/zookeeper/lib/*' \
-      -Dlogback.configurationFile=/etc/zookeeper/logback.xml org.apache.zookeeper.ZooKeeperMain`;
-    return (await run('docker', ['exec', ...this.names(id), 'sh', '-c', shell, 'sh', ...commands])).output;
-  }
-
   /** Waits until `ids` serve, and returns the one that leads. */
   public leaderOf(...ids: readonly number[]): Promise<number> {
     return eventually('a leader and its followers', 60, async () => {
@@ -88,4 +81,11 @@ export class DeployedEnsemble extends Deployment<EnsembleSettings> {
       await must('docker', 'run', ...options, IMAGE, '/var/lib/zookeeper', '-mindepth', '1', '-delete');
     }
   }
+}
+
+/** Runs ZooKeeper's shell on a member without a SASL login, one command a line. */
+export async function anonymously(container: string, ...commands: readonly string[]): Promise<string> {
+  const shell = `printf '%s\\n' "$@" quit | java -cp '/opt/zookeeper/lib/*' \
+      -Dlogback.configurationFile=/etc/zookeeper/logback.xml org.apache.zookeeper.ZooKeeperMain`;
+  return (await run('docker', ['exec', container, 'sh', '-c', shell, 'sh', ...commands])).output;
 }

@@ -53,8 +53,8 @@ describe('renderDefinitions', () => {
     ];
     const text = renderDefinitions(builder().toDocument(ADMINISTRATOR, parameters));
     expect((JSON.parse(text) as { parameters: unknown }).parameters).toEqual(parameters);
-    expect(text.indexOf('"ack-mode"')).toBeLessThan(text.indexOf('"src-uri"'));
-    expect(text.indexOf('"exchange": "a"')).toBeLessThan(text.indexOf('"upstream": "b"'));
+    expect(text).toMatch(/"ack-mode"[^]*"src-uri"/);
+    expect(text).toMatch(/"exchange": "a"[^]*"upstream": "b"/);
     expect(renderDefinitions(builder().toDocument(ADMINISTRATOR))).not.toContain('parameters');
   });
 

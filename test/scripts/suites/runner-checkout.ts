@@ -5,14 +5,15 @@ import { onTestFinished } from 'vitest';
 import { ROOT } from '../../../scripts/load';
 import { ScratchRepository } from './scratch-repository';
 
-/** Notes the file and its image. Fails or hangs if `.setup/fails` or `.setup/hangs` names the file. */
+/** Notes the file, its image and its steps. Fails or hangs if `.setup/fails` or `.setup/hangs` names the file. */
 const VITEST = `
 import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 const name = process.argv.at(-1).endsWith('.test.ts') ? process.argv.at(-1) : 'unit';
+const steps = process.env.BROKERS_TEST_SMOKE ? 'smoke' : (process.env.BROKERS_TEST_STEP ?? 'whole');
 const does = (verb) => existsSync('.setup/' + verb) && readFileSync('.setup/' + verb, 'utf8') === name;
 if (does('hangs')) writeFileSync('.setup/worker', String(spawn('sleep', ['60'], { stdio: 'ignore' }).pid));
-appendFileSync('.setup/calls', name + ' ' + (process.env.BROKERS_FRUGAL_IMAGE ?? 'usual') + '\\n');
+appendFileSync('.setup/calls', name + ' ' + (process.env.BROKERS_FRUGAL_IMAGE ?? 'usual') + ' ' + steps + '\\n');
 if (does('hangs')) await new Promise((resolve) => setTimeout(resolve, 60_000));
 const test = { fullName: name, status: does('fails') ? 'failed' : 'passed', failureMessages: ['no'] };
 const report = process.argv.find((word) => word.startsWith('--outputFile.json=')).split('=')[1];
@@ -25,9 +26,10 @@ const STAND_INS = {
   'scripts/build.mjs': '',
   'scripts/setup/setup.mjs': 'export const setUp = async () => ({});',
   'scripts/setup/python-tools.mjs': 'export const provideCheckov = async () => {};',
+  'scripts/setup/apt.mjs': 'export const installPackages = async () => {};',
   'scripts/setup/images.mjs': `
-    export const engineImages = () => ({});
-    export const provideSeries = async (series) => console.log('builds RabbitMQ ' + series);`,
+    export const OLDER_SERIES = ['3.10'];
+    export const provideSeries = async (kind) => console.log('builds ' + kind);`,
   'scripts/setup/test-images.mjs': `
     export const provideTestImages = async () => {};
     export const provideFrugalBroker = async () => 'frugal';`,
@@ -65,7 +67,7 @@ export class RunnerCheckout extends ScratchRepository {
     return child;
   }
 
-  /** Lists each file that vitest was started for, with its image. */
+  /** Lists each file that vitest was started for, with its image and its steps. */
   public calls(): readonly string[] {
     const file = join(this.root, '.setup/calls');
     return existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : [];

@@ -1,19 +1,20 @@
 import { once } from 'node:events';
 import { RunnerCheckout } from './runner-checkout';
 
-/** In the order in which they run: two extended files, then two scenarios. */
-const [VALKEY, KAFKA, DAY_TWO, RESTARTS] = [
-  'test/e2e/valkey/valkey.test.ts',
-  'test/e2e/kafka/kafka.test.ts',
-  'test/e2e/kafka/day-two.test.ts',
-  'test/e2e/valkey/restarts.test.ts',
+/** The first two are soak tests, which run in this order. */
+const [FIRST, SECOND, CLUSTER, PAGE, KAFKA] = [
+  'soak/timed/first.test.ts',
+  'soak/timed/second.test.ts',
+  'test/e2e/cluster.test.ts',
+  'test/e2e/installed.test.ts',
+  'test/e2e/life-cycle/kafka.test.ts',
 ] as const;
 
 let checkout: RunnerCheckout;
 const lastLine = (output: string): string | undefined => output.trimEnd().split('\n').at(-1);
 
 beforeEach(() => {
-  checkout = new RunnerCheckout([VALKEY, KAFKA, DAY_TWO, RESTARTS]);
+  checkout = new RunnerCheckout([FIRST, SECOND, CLUSTER, PAGE, KAFKA]);
 });
 
 describe('npm test -- --all', () => {
@@ -21,7 +22,7 @@ describe('npm test -- --all', () => {
     checkout.write({ '.setup/fails': KAFKA });
     const first = checkout.test('--all');
     expect(first.status).toBe(1);
-    expect(first.stdout).toContain('builds RabbitMQ');
+    expect(first.stdout).toContain('builds rabbitmq');
     expect(first.stdout).toContain(`failed files\n  ${KAFKA}\n`);
     // Types, script types and lint count once each.
     const count = checkout.takeStarted().length + 3;
@@ -32,21 +33,23 @@ describe('npm test -- --all', () => {
     expect(checkout.takeStarted()).toEqual([KAFKA]);
     expect([second.status, lastLine(second.stdout)]).toEqual([0, `${count} passed, 0 failed`]);
 
+    checkout.write({ 'docs/kafka.md': 'new' });
     expect(checkout.test('--all').status).toBe(0);
-    expect(checkout.takeStarted()).toEqual([]);
+    const repeated = checkout.takeStarted();
+    expect([PAGE, 'unit', CLUSTER, KAFKA].filter((name) => repeated.includes(name))).toEqual([PAGE, 'unit']);
   });
 
   it.each(['SIGINT', 'SIGKILL'] as const)('leaves no test running after %s, and resumes', async (signal) => {
-    checkout.write({ '.setup/hangs': DAY_TWO });
-    const run = checkout.start('--all');
-    await expect.poll(() => checkout.calls().at(-1), { timeout: 120_000 }).toBe(`${DAY_TWO} usual`);
+    checkout.write({ '.setup/hangs': SECOND });
+    const run = checkout.start('--soak');
+    await expect.poll(() => checkout.calls().at(-1), { timeout: 120_000 }).toBe(`${SECOND} usual whole`);
     run.kill(signal);
     expect(await once(run, 'exit')).toEqual(signal === 'SIGINT' ? [130, null] : [null, signal]);
     await expect.poll(() => checkout.hasWorker(), { timeout: 20_000 }).toBe(false);
     checkout.takeStarted();
     checkout.remove('.setup/hangs');
-    expect(checkout.test('--all').status).toBe(0);
-    expect(checkout.takeStarted()).toEqual([DAY_TWO, RESTARTS]);
+    expect(checkout.test('--soak').status).toBe(0);
+    expect(checkout.takeStarted()).toEqual([SECOND]);
   });
 
   it('runs no end-to-end file and keeps no pass if the code does not compile', () => {
@@ -61,26 +64,30 @@ describe('npm test -- --all', () => {
       (shard) => checkout.test('--all', '--list', '--shard', shard).stdout,
     );
     const filesIn = (text: string) => text.match(/\S+\.test\.ts/g)?.sort();
+    expect(all).not.toContain(FIRST);
     expect(filesIn(first + second)).toEqual(filesIn(all));
     expect([first, second].map((text) => text.startsWith('Checks:'))).toEqual([true, false]);
   });
 });
 
 describe('npm test -- --changed', () => {
-  it("says which files and why, and gives scenarios the users' images", () => {
-    checkout.write({ 'lib/kafka/cluster.ts': '' });
-    const listed = checkout.test('--changed', '--list');
-    expect(listed.stdout.replace(/\(\w{7}\)/, '(commit)').split('\n')).toEqual([
-      '1 path changed since main (commit): that affects 2 files outside of CI.',
-      'seconds  suite     runs    file',
-      `   ~180  extended  alone   ${KAFKA}    because of lib/kafka/cluster.ts`,
-      `   ~180  scenario  alone   ${DAY_TWO}  because of lib/kafka/cluster.ts`,
-      '2 files, about 6 min on two cores. A time with ~ is a guess.',
+  it('lists every file for a change of the code, and only a changed test for its own', () => {
+    checkout.write({ [CLUSTER]: 'one' });
+    expect(
+      checkout
+        .test('--changed', '--list')
+        .stdout.replace(/\(\w{7}\)/, '(commit)')
+        .split('\n'),
+    ).toEqual([
+      '1 path changed since main (commit): that affects 1 file.',
+      'seconds  load     file',
+      `   ~180  cluster  ${CLUSTER}`,
+      '1 file, about 3 min on two cores. A time with ~ is a guess.',
       '',
     ]);
+    checkout.write({ 'lib/kafka/cluster.ts': '' });
+    expect(checkout.test('--changed', '--list').stdout).toContain(KAFKA);
     expect(checkout.calls()).toEqual([]);
-    expect(checkout.test('--changed').stdout.slice(0, listed.stdout.length)).toBe(listed.stdout);
-    expect(checkout.calls()).toEqual([`${KAFKA} frugal`, `${DAY_TWO} usual`]);
   });
 
   it('skips what passed, but not with --fresh or after an edit', () => {
@@ -96,24 +103,30 @@ describe('npm test -- --changed', () => {
   });
 
   it('ends well when nothing is affected', () => {
-    checkout.write({ 'README.md': '' });
+    checkout.write({ 'test/kafka/cluster.test.ts': '' });
     const { status, stdout } = checkout.test('--changed');
-    expect(stdout).toMatch(/^1 path changed since main .*: that affects no file outside of CI\.\n$/);
+    expect(stdout).toMatch(/^1 path changed since main .*: that affects no file\.\n$/);
     expect(status).toBe(0);
   });
 });
 
 describe('npm test', () => {
   it.each([
-    [['--long'], [DAY_TWO, RESTARTS]],
     [
-      ['--only', 'kafka/', '--only', 'restarts'],
-      [KAFKA, DAY_TWO, RESTARTS],
+      ['--only', 'second', '--only', 'e2e/cluster'],
+      [`${CLUSTER} frugal whole`, `${SECOND} usual whole`],
     ],
-    [['--unit'], ['unit']],
-  ])('with %j runs its files each time', (options, files) => {
+    [['--only', 'life-cycle/kafka', '--step', 'backup'], [`${KAFKA} frugal backup`]],
+    [['--unit'], ['unit usual whole']],
+  ])('with %j runs its files each time', (options, calls) => {
     expect([checkout.test(...options).status, checkout.test(...options).status]).toEqual([0, 0]);
-    expect(checkout.takeStarted()).toEqual([...files, ...files]);
+    expect(checkout.calls()).toEqual([...calls, ...calls]);
+  });
+
+  it('lists the life cycles for --long', () => {
+    expect(checkout.test('--long', '--list').stdout.match(/\w[\w-]+(?=\/\w+\.test\.ts)/g)).toEqual(
+      Array(6).fill('life-cycle'),
+    );
   });
 
   it.each([
@@ -121,7 +134,9 @@ describe('npm test', () => {
     [['--only', 'pulsar'], 'No end-to-end file has "pulsar" in its path'],
     [['--changed', '--all'], '--all and --changed exclude each other'],
     [['--all', 'main'], 'There is no place for main'],
-    [['--fresh'], '--fresh goes with --all or --changed'],
+    [['--fresh'], '--fresh goes with --all, --soak or --changed'],
+    [['--step', 'backup'], '--step goes with --only'],
+    [['--only', 'first', '--step', 'backup'], `${FIRST} has no steps`],
     [['--shard', '1/4'], '--shard goes with --all'],
     [['--all', '--shard', '5/4'], '--shard must be N/COUNT, with N from 1 to COUNT, got "5/4"'],
   ])('refuses %j', (options, sentence) => {
@@ -130,17 +145,17 @@ describe('npm test', () => {
     expect(status).toBe(2);
   });
 
-  it('fails the files whose images cannot be built, and runs the others', () => {
+  it('fails with the reason if an image cannot be built', () => {
     checkout.write({
       'scripts/setup/test-images.mjs': `
         import { SetupError } from './report.mjs';
         export const provideTestImages = async () => { throw new SetupError('No mirror answers.'); };
         export const provideFrugalBroker = () => {};`,
     });
-    const { status, stdout } = checkout.test('--only', 'package/api', '--only', 'e2e/contract.test');
+    const { status, stdout } = checkout.test('--only', 'e2e/cluster');
     expect(stdout).toContain('\nNo mirror answers.\n');
-    expect(checkout.takeStarted()).toEqual(['test/package/api.test.ts']);
-    expect([status, lastLine(stdout)]).toEqual([1, '2 passed, 1 failed']);
+    expect(checkout.takeStarted()).toEqual([]);
+    expect([status, lastLine(stdout)]).toEqual([1, '1 passed, 1 failed']);
   });
 });
 
@@ -148,13 +163,14 @@ describe('.ci/run', () => {
   it('closes with the time and the numbers of both its commands, and builds no older series', () => {
     checkout.write({ '.setup/fails': 'unit' });
     const { status, stdout } = checkout.run('.ci/run');
+    expect(checkout.calls()).toContain(`${KAFKA} frugal smoke`);
     const started = checkout.takeStarted();
-    expect(started.slice(3, 4)).toEqual(['test/e2e/one-cluster.test.ts']);
-    expect(started.slice(-2)).toContain('test/e2e/contract.test.ts');
     expect(stdout).toMatch(
       new RegExp(`\ntotal time +\\d+ min \\d+ s\n${started.length + 2} passed, 1 failed\n$`),
     );
-    expect(stdout).not.toContain('builds RabbitMQ');
+    expect(stdout).not.toContain('builds rabbitmq');
     expect(status).toBe(1);
+    // A part of a life cycle is no pass of the whole.
+    expect(checkout.test('--all', '--list').stdout).toContain(KAFKA);
   });
 });

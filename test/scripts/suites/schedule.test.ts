@@ -2,78 +2,53 @@ import { setImmediate } from 'node:timers/promises';
 import { loadSuites, TestFile } from './test-files';
 
 interface Schedule {
-  readonly batchesOf: (files: readonly TestFile[]) => TestFile[][];
   readonly secondsFor: (files: readonly TestFile[]) => number;
   readonly roughly: (seconds: number) => string;
-  readonly runBatch: (
-    batch: readonly TestFile[],
+  readonly runAll: (
+    files: readonly TestFile[],
     run: (file: TestFile) => Promise<void>,
-    isReady: (file: TestFile) => boolean,
+    clean: () => Promise<void>,
   ) => Promise<void>;
 }
 
-function file(path: string, differences: Partial<TestFile> = {}): TestFile {
-  return {
-    path,
-    suite: 'ci',
-    alone: false,
-    needs: 'basic',
-    frugal: false,
-    seconds: 30,
-    measured: true,
-    ...differences,
-  };
-}
-
 const schedule = (): Promise<Schedule> => loadSuites('schedule');
+/** Makes a file of 30 s for each word, which is its load. */
+const filesOf = (loads: string): TestFile[] =>
+  loads
+    .split(' ')
+    .map((load, index) => ({ path: String(index), suite: 'all', load, seconds: 30, measured: true }));
 
 describe('the schedule', () => {
-  it('gives a file that runs alone a batch of its own, and keeps suites apart', async () => {
-    const files = [
-      file('a', { alone: true }),
-      file('b'),
-      file('c', { suite: 'quick' }),
-      file('d'),
-      file('e', { alone: true }),
-      ...['f', 'g'].map((path) => file(path, { alone: true, together: true })),
-    ];
-    const batches = (await schedule()).batchesOf(files);
-    expect(batches.map((batch) => batch.map(({ path }) => path).join(''))).toEqual([
-      'c',
-      'bd',
-      'fg',
-      'a',
-      'e',
-    ]);
+  it('runs at most two clusters and one heavy file at a time, and nothing beside a timed one', async () => {
+    const files = filesOf('alone cluster cluster heavy light heavy cluster alone light');
+    const running = new Set<TestFile>();
+    const moments: string[] = [];
+    const run = async (file: TestFile): Promise<void> => {
+      moments.push(
+        [...running.add(file)]
+          .map(({ load }) => load)
+          .sort()
+          .join(' '),
+      );
+      await setImmediate();
+      running.delete(file);
+    };
+    await (await schedule()).runAll(files, run, () => Promise.resolve());
+    expect(moments).toHaveLength(files.length);
+    expect(moments).toContain('cluster heavy light');
+    expect(
+      moments.filter((loads) => /heavy heavy|cluster cluster (cluster|heavy)|alone ./.test(loads)),
+    ).toEqual([]);
+    expect(moments.slice(-2)).toEqual(['alone', 'alone']);
   });
 
-  it('starts three files: the longest, and two whose images are there', async () => {
-    const batch = [
-      file('a', { needs: 'images' }),
-      file('b', { needs: 'images' }),
-      file('c'),
-      file('d'),
-      file('e'),
-    ];
-    const started: string[] = [];
-    const all = (await schedule()).runBatch(
-      batch,
-      async ({ path }) => {
-        started.push(path);
-        await setImmediate();
-      },
-      ({ needs }) => needs === 'basic',
-    );
-    expect(started).toEqual(['a', 'c', 'd']);
-    await all;
-    expect(started.sort()).toEqual(['a', 'b', 'c', 'd', 'e']);
-  });
-
-  it('estimates a batch by its longest file or by a third of all, and adds the others', async () => {
-    const { secondsFor } = await schedule();
-    const six = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => file(name));
-    expect(secondsFor(six)).toBe(60);
-    expect(secondsFor([...six, file('g', { seconds: 500 }), file('h', { alone: true })])).toBe(530);
+  it.each([
+    ['light light light light light light', 60],
+    ['cluster cluster cluster light', 60],
+    ['heavy heavy heavy cluster', 90],
+    ['heavy cluster light alone', 60],
+  ])('estimates %s at %i s', async (loads, seconds) => {
+    expect((await schedule()).secondsFor(filesOf(loads))).toBe(seconds);
   });
 
   it('rounds times', async () => {

@@ -1,74 +1,41 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { ROOT, textFiles } from '../../docs/repository';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PRODUCTS } from '../../../lib/environments/products';
+import { ROOT } from '../../docs/repository';
 import { ScratchRepository } from './scratch-repository';
-import { loadSuites, testFiles } from './test-files';
+import { loadSuites, TestFile, testFiles } from './test-files';
 
-interface Table {
-  readonly FOLDERS: readonly string[];
-  readonly WITHOUT_EFFECT: readonly string[];
-  readonly TABLE: readonly { readonly files: readonly string[]; readonly affectedBy?: readonly string[] }[];
+/** Lists the files whose text matches. Fails for a file of the table that does not exist. */
+async function filesWith(pattern: RegExp): Promise<readonly TestFile[]> {
+  const files = (await testFiles()).filter(({ path }) =>
+    pattern.test(readFileSync(join(ROOT, path), 'utf8')),
+  );
+  expect(files.length).toBeGreaterThan(5);
+  return files;
 }
 
-const paths = textFiles().map(({ path }) => path);
-const textOf = (path: string): string =>
-  existsSync(join(ROOT, path)) ? readFileSync(join(ROOT, path), 'utf8') : '';
-
 describe('the table of suites', () => {
-  it('puts every end-to-end file in exactly one suite', async () => {
-    const { FOLDERS, TABLE } = await loadSuites<Table>('table');
-    const named = TABLE.flatMap(({ files }) => files);
-    expect(named.filter((path, index) => named.indexOf(path) !== index)).toEqual([]);
-    const present = paths.filter(
-      (path) => path.endsWith('.test.ts') && FOLDERS.some((folder) => path.startsWith(`${folder}/`)),
-    );
-    expect(present.length).toBeGreaterThan(100);
-    const listed = (await testFiles()).map(({ path }) => path).filter((path) => paths.includes(path));
-    expect(listed.sort()).toEqual(present.sort());
-  });
-
-  it('names only folders that exist', async () => {
-    const { TABLE, WITHOUT_EFFECT } = await loadSuites<Table>('table');
-    const beginnings = [...WITHOUT_EFFECT, ...TABLE.flatMap(({ affectedBy = [] }) => affectedBy)];
-    expect(beginnings.filter((beginning) => !paths.some((path) => path.startsWith(beginning)))).toEqual([]);
-  });
-
-  it('keeps the contract, the package, prod and the linters in CI', async () => {
+  it("keeps each product's life cycle, the package, prod and the linters in CI", async () => {
     const inCi = (await testFiles()).filter(({ suite }) => suite === 'ci').map(({ path }) => path);
     expect(inCi).toEqual(
       expect.arrayContaining([
-        ...['contract', 'prod', 'laptop/readme'].map((name) => `test/e2e/${name}.test.ts`),
+        ...Object.keys(PRODUCTS).map((name) => `test/e2e/life-cycle/${name}.test.ts`),
+        ...['prod', 'laptop/readme'].map((name) => `test/e2e/${name}.test.ts`),
         ...['shell-scripts', 'python-scripts', 'workflows'].map((name) => `test/parsers/${name}.test.ts`),
-        ...paths.filter((path) => /^test\/package\/.*\.test\.ts$/.test(path)),
+        'test/package/package.test.ts',
       ]),
     );
   });
 
-  it('lets a file run alone that holds a wait against a promise', async () => {
-    const bounded = (await testFiles()).filter(({ path }) => /\b(expectServed|broken)\(/.test(textOf(path)));
-    expect(bounded.length).toBeGreaterThan(10);
-    expect(bounded.filter(({ alone }) => !alone).map(({ path }) => path)).toEqual([]);
+  it('lets a file run alone, as a soak test, if it holds a wait against a promise', async () => {
+    const bounded = await filesWith(/\bbroken\(|import .*\bexpectServed\b/);
+    expect(bounded.filter(({ load, suite }) => load !== 'alone' || suite !== 'soak')).toEqual([]);
   });
 
-  it('lists for a file each product and platform that it imports', async () => {
-    const { TABLE } = await loadSuites<Table>('table');
-    const listed = [...new Set(TABLE.flatMap(({ affectedBy = [] }) => affectedBy))];
-    const unlisted = (await testFiles()).flatMap(({ path, affectedBy = listed }) => {
-      const imports = [...textOf(path).matchAll(/ from '(\.[^']+)'/g)].map(
-        ([, name = '']) => `${join(dirname(path), name)}/`,
-      );
-      return listed
-        .filter(
-          (folder) => !affectedBy.includes(folder) && imports.some((target) => target.startsWith(folder)),
-        )
-        .map((folder) => `${path} imports ${folder}`);
-    });
-    expect(unlisted).toEqual([]);
-  });
-
-  it("gives the users' images to scenarios and to npm test", async () => {
-    const frugal = (await testFiles()).filter((file) => file.frugal).map(({ suite }) => suite);
-    expect([...new Set(frugal)]).toEqual(['ci', 'extended']);
+  it('knows the files that read a page', async () => {
+    const { READS_DOCUMENTATION } = await loadSuites<{ READS_DOCUMENTATION: RegExp }>('table');
+    const readers = await filesWith(/['/](README|docs\/[\w-]+)\.md'|[rR]eadme\w*\(/);
+    expect(readers.map(({ path }) => path).filter((path) => !READS_DOCUMENTATION.test(path))).toEqual([]);
   });
 });
 
@@ -76,16 +43,13 @@ describe('a checkout that differs from the table', () => {
   const filesOf = (): ReturnType<typeof testFiles> =>
     testFiles(new ScratchRepository({ 'test/seconds.json': '{}', 'test/e2e/new/thing.test.ts': '' }).root);
 
-  it('runs a new file alone and outside of CI, on any change', async () => {
+  it('runs a new file as a cluster in --all', async () => {
     expect((await filesOf()).filter(({ suite }) => !['quick', 'ci'].includes(suite))).toEqual([
-      {
-        ...{ path: 'test/e2e/new/thing.test.ts', suite: 'scenario', alone: true, needs: 'everything' },
-        ...{ together: false, frugal: false, affectedBy: undefined, seconds: 180, measured: false },
-      },
+      { path: 'test/e2e/new/thing.test.ts', suite: 'all', load: 'cluster', seconds: 180, measured: false },
     ]);
   });
 
   it('still asks for a file of CI that is gone', async () => {
-    expect((await filesOf()).map(({ path }) => path)).toContain('test/e2e/contract.test.ts');
+    expect((await filesOf()).map(({ path }) => path)).toContain('test/e2e/prod.test.ts');
   });
 });

@@ -4,11 +4,7 @@ import { load } from '../../../scripts/load';
 export interface TestFile {
   readonly path: string;
   readonly suite: string;
-  readonly alone: boolean;
-  readonly together?: boolean;
-  readonly needs: string;
-  readonly frugal: boolean;
-  readonly affectedBy?: readonly string[];
+  readonly load: string;
   readonly seconds: number;
   readonly measured: boolean;
 }

@@ -1,0 +1,196 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
+import { diskAlarm } from '../../test/e2e/checker/disk-alarm';
+import { Findings } from '../../test/e2e/checker/findings';
+import { anyOf, kill, killAll, pause, stop } from '../../test/e2e/checker/host-faults';
+import { cutOff } from '../../test/e2e/checker/network-cut';
+import { broken } from '../../test/e2e/checker/report';
+import { run } from '../../test/e2e/checker/run';
+import { boundOf, ELECTION_BOUND } from '../../test/e2e/checker/wait-bounds';
+import { pinnedPublishers, programOf, siteOf } from '../../test/e2e/support/broker';
+import { Deployment, Outputs } from '../../test/e2e/support/deployment';
+import { brokersOf, LocalCluster } from '../../test/e2e/support/local-cluster';
+import { frugalImages, provideImages } from '../../test/e2e/support/test-images';
+import { connect } from '../../test/e2e/support/traffic';
+
+const PREFIX = 'e2e-k';
+const BROKERS = brokersOf(PREFIX);
+const QUEUE = 'orders';
+
+const deployment = new Deployment({
+  prefix: PREFIX,
+  subnet: '172.30.60.0/24',
+  rabbitmqImage: frugalImages().rabbitmq,
+});
+let outputs: Outputs;
+let cluster: LocalCluster;
+
+beforeAll(async () => {
+  await provideImages();
+  await deployment.mustApply();
+  outputs = await deployment.outputs();
+  cluster = new LocalCluster(PREFIX, outputs);
+});
+
+afterAll(async () => {
+  await deployment.remove();
+});
+
+describe('quorum queues under the checker', () => {
+  it(
+    'lose nothing that they confirmed, and a minority accepts nothing',
+    async () => {
+      const leader = (): Promise<string> => cluster.leader(QUEUE);
+      const outcome = await check({
+        architecture: 'quorum',
+        programs: [await programOf(BROKERS[0] ?? '')],
+        publishers: [
+          { group: 'publishers', site: siteOf(outputs), count: 4, routingKey: QUEUE },
+          ...(await pinnedPublishers(outputs, BROKERS, QUEUE)),
+        ],
+        consumers: [{ group: 'consumers', site: siteOf(outputs), count: 3, queue: QUEUE }],
+        faults: [
+          kill('kill leader', leader),
+          stop('stop leader', leader),
+          pause('pause leader', leader),
+          cutOff('cut leader off', leader, BROKERS),
+          kill('kill proxy with the address', () => cluster.holder()),
+          diskAlarm(anyOf(BROKERS)),
+          killAll(BROKERS),
+        ],
+        moreFaults: [kill('kill a broker', anyOf(BROKERS))],
+        whole: async () => ((await cluster.isWhole(QUEUE)) ? true : undefined),
+        promises: {
+          lost: { atMost: 0 },
+          reordered: { atMost: 0 },
+          acceptedWhileIsolated: { atMost: 0 },
+          unhealed: { atMost: 0 },
+        },
+      });
+      expect(broken(outcome)).toEqual([]);
+      expect(outcome.findings.confirmed).toBeGreaterThan(1000);
+    },
+    CHECK_TIMEOUT_MILLISECONDS,
+  );
+});
+
+describe('a quorum queue', () => {
+  it('serves every client again while its killed leader stays dead', async () => {
+    const bound = boundOf('quorum', 'kill leader');
+    const pinned = await pinnedPublishers(outputs, BROKERS, QUEUE);
+    const { faults, lost } = await run({
+      publishers: [{ group: 'publishers', site: siteOf(outputs), count: 4, routingKey: QUEUE }, ...pinned],
+      consumers: [{ group: 'consumers', site: siteOf(outputs), count: 3, queue: QUEUE }],
+      faults: [kill('kill leader', () => cluster.leader(QUEUE), [bound + 2, bound + 2])],
+      whole: async () => ((await cluster.isWhole(QUEUE)) ? true : undefined),
+      seconds: 0,
+      seed: 1,
+    });
+    const [killed] = faults;
+    console.log(`waits in ms without ${killed?.target}:`, killed?.waits);
+    const others = pinned.filter(({ pinnedTo }) => pinnedTo !== killed?.target);
+    expect(others).toHaveLength(2);
+    for (const { group } of others) expect(killed?.waits.get(group)).toBeLessThan(ELECTION_BOUND * 1000);
+    for (const group of ['publishers', 'consumers'])
+      expect(killed?.waits.get(group)).toBeLessThan(bound * 1000);
+    expect(lost).toBe(0);
+  });
+});
+
+describe('messages that wait inside the brokers', () => {
+  /** Lets messages expire into a second queue, whose consumers hold each for a while, and kills brokers meanwhile. */
+  async function expiringUnderFaults(strategy: 'at-least-once' | 'at-most-once'): Promise<Findings> {
+    const [waiting, due] = [`waiting-${strategy}`, `due-${strategy}`];
+    const connection = connect(outputs);
+    const quorum = { 'x-queue-type': 'quorum', 'x-queue-leader-locator': 'balanced' } as const;
+    await connection.queueDeclare({ queue: due, durable: true, arguments: quorum });
+    await connection.queueDeclare({
+      queue: waiting,
+      durable: true,
+      arguments: {
+        ...quorum,
+        'x-message-ttl': 3000,
+        'x-dead-letter-exchange': '',
+        'x-dead-letter-routing-key': due,
+        'x-dead-letter-strategy': strategy,
+        'x-overflow': 'reject-publish',
+      },
+    });
+    await connection.close();
+    const site = siteOf(outputs);
+    const findings = await run({
+      publishers: [{ group: 'publishers', site, count: 2, routingKey: waiting }],
+      consumers: [{ group: 'consumers', site, count: 3, queue: due, holdSeconds: 1 }],
+      faults: [
+        kill('kill leader of the expiring messages', () => cluster.leader(waiting)),
+        kill('kill leader of the dead letters', () => cluster.leader(due)),
+        killAll(BROKERS, [3, 4]),
+      ],
+      whole: async () =>
+        (await cluster.isWhole(waiting)) && (await cluster.isWhole(due)) ? true : undefined,
+      // A queue sends an unconfirmed dead letter again after three minutes, and holds back the later ones.
+      healSeconds: 240,
+      quietSeconds: strategy === 'at-least-once' ? 200 : 10,
+      seconds: 0,
+      seed: 1,
+      say: console.log,
+    });
+    console.log(
+      `${strategy}: ${findings.confirmed} confirmed, ${findings.lost} lost`,
+      findings.duplicates,
+      findings.faults,
+    );
+    return findings;
+  }
+
+  it('all arrive with at-least-once dead-lettering, also those that were unacknowledged', async () => {
+    const { confirmed, lost, faults } = await expiringUnderFaults('at-least-once');
+    expect([lost, faults.flatMap(({ notHealed }) => notHealed ?? [])]).toEqual([0, []]);
+    expect(confirmed).toBeGreaterThan(1000);
+  });
+
+  it('get lost with at-most-once dead-lettering, the default of RabbitMQ', async () => {
+    expect((await expiringUnderFaults('at-most-once')).lost).toBeGreaterThan(0);
+  });
+
+  it('are counted by a drill', async () => {
+    const { code, output } = await deployment.brokers('drill', `${PREFIX}-rabbitmq`, '--yes');
+    console.log(output);
+    expect(code, output).toBe(0);
+    for (const kind of ['plain', 'dead-lettered', 'unacknowledged'])
+      expect(output).toMatch(new RegExp(`${kind}: [1-9]\\d* confirmed, 0 lost`));
+  });
+});
+
+describe('the checker', () => {
+  it('finds what is lost where something is: transient messages, on a node that stops', async () => {
+    const queue = 'transient';
+    const connection = connect(outputs);
+    await connection.queueDeclare({ queue, durable: true, arguments: { 'x-queue-type': 'classic' } });
+    await connection.close();
+    const { confirmed, lost, examples } = await run({
+      publishers: [
+        {
+          group: 'publishers',
+          site: siteOf(outputs),
+          count: 2,
+          routingKey: queue,
+          persistent: false,
+        },
+      ],
+      consumers: [{ group: 'consumers', site: siteOf(outputs), count: 1, queue, start: 'after publishing' }],
+      faults: [
+        stop('stop the node of the queue', async () =>
+          (await cluster.queue(queue)).node.replace('rabbit@', ''),
+        ),
+      ],
+      whole: async () => ((await cluster.isWhole(QUEUE)) ? true : undefined),
+      seconds: 0,
+      seed: 1,
+    });
+    console.log(`transient messages: ${confirmed} confirmed, ${lost} lost`);
+    expect(lost).toBeGreaterThan(0);
+    expect(lost).toBeLessThan(confirmed);
+    expect(examples[0]).toMatch(/^lost: [01]\.\d+ for all$/);
+  });
+});

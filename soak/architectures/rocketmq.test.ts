@@ -1,0 +1,82 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
+import { begin, end } from '../../test/e2e/checker/fault';
+import { kill, killAll, pause, stop, Target } from '../../test/e2e/checker/host-faults';
+import { cutOff } from '../../test/e2e/checker/network-cut';
+import { broken } from '../../test/e2e/checker/report';
+import type { RocketMqSettings } from '../../test/e2e/apps/products';
+import { clientsOf, fillDisk, loseDisk } from '../rocketmq/checked';
+import { expectSameLog } from '../rocketmq/log';
+import { allServe, whichever } from '../../test/e2e/rocketmq/servers';
+import { checkWithWaiting } from '../rocketmq/waiting';
+import { RocketMqAccess } from '../../test/e2e/traffic/rocketmq';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { takeAway } from '../../test/e2e/support/take-away';
+
+const PREFIX = 'e2e-mq4';
+/** Containers that hold the addresses of the hosts. */
+const HOSTS = [1, 2, 3].map((host) => `${PREFIX}-rocketmq-${host}`);
+const BROKERS = HOSTS.slice(0, 2).map((host) => `${host}-broker-a`);
+const NAME_SERVERS = HOSTS.map((host) => `${host}-name-server`);
+const SERVERS = [...NAME_SERVERS, ...HOSTS.map((host) => `${host}-proxy`), ...BROKERS];
+
+const deployment = new Deployment<RocketMqSettings>(
+  { prefix: PREFIX, subnet: '172.30.97.0/24', groups: 1, waiting: true, readyTimeoutSeconds: 600 },
+  'rocketmq',
+);
+let access: RocketMqAccess;
+
+const master = whichever(BROKERS, 'master of');
+const itsHost: Target = async (draw) => (await master(draw)).replace('-broker-a', '');
+
+beforeAll(async () => {
+  await deployment.mustApply();
+  access = await deployment.outputs();
+});
+
+afterAll(() => takeAway(deployment));
+
+describe('one group of RocketMQ under the checker', () => {
+  it(
+    'loses nothing that it confirmed, and lets a copy take over, whatever fails',
+    async () => {
+      const outcome = await checkWithWaiting(access, {
+        ...clientsOf(access),
+        architecture: 'rocketmq',
+        faults: [
+          kill('kill master', master),
+          stop('stop master', master),
+          pause('pause master', master, [20, 25]),
+          cutOff('cut the host of the master off', itsHost, HOSTS, [25, 30]),
+          kill('kill leader of the controllers', whichever(NAME_SERVERS, 'leads the controllers')),
+          fillDisk('fill disk of the master', master),
+          killAll(BROKERS),
+        ],
+        moreFaults: [loseDisk('lose disk of the master', master)],
+        whole: () => allServe(SERVERS),
+        promises: {
+          lost: { atMost: 0 },
+          unhealed: { atMost: 0 },
+          // The controllers miss a broker after 10 s, and clients ask for its successor.
+          waits: { 'stop master': { publishers: { atMost: 30 } } },
+        },
+      });
+      expect(broken(outcome)).toEqual([]);
+      expect(outcome.findings.confirmed).toBeGreaterThan(1000);
+      await expectSameLog(BROKERS);
+      expect((await deployment.plan()).output).toContain('No changes.');
+    },
+    CHECK_TIMEOUT_MILLISECONDS + 600_000,
+  );
+
+  it('is not deployed while a controller is missing', async () => {
+    const [, , host = ''] = HOSTS;
+    const cut = await cutOff('cut off', () => Promise.resolve(host), HOSTS).aim(0);
+    deployment.change({ topics: ['orders', 'returns'], readyTimeoutSeconds: 30 });
+    await begin(cut);
+    const { code, output } = await deployment.apply().finally(() => end(cut));
+    expect(code, output).not.toBe(0);
+    expect(output).toContain(`${host}, name-server: no controller leads`);
+    await deployment.mustApply();
+  });
+});

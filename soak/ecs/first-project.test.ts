@@ -1,0 +1,66 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { MachineCloud, MachineNetwork, startMachineCloud } from '../../simulator/lib';
+import { EmptyProject } from '../../test/package/empty-project';
+import { FirstProject, succeeding, toolsOf } from '../../test/e2e/support/first-project';
+import { nightCommands } from '../support/night-commands';
+
+const CIDR = '172.26.80.0/22';
+const installed = new EmptyProject([]);
+
+/** Changes the little that the simulator needs in a first program. */
+function simulated(program: string): string {
+  return (
+    program
+      // This machine may be in that network itself.
+      .replaceAll('10.0.0.0/16', CIDR)
+      // RabbitMQ keeps as much disk free as it sees memory. A simulated disk has 8 GiB.
+      .replace('{ platform, version }', '{ platform, version, memoryMiB: 1024 }')
+  );
+}
+
+beforeAll(() => installed.install('.'));
+
+afterAll(() => {
+  installed.remove();
+});
+
+// The other products have a first boot in test/e2e/ecs.
+describe.each(toolsOf('').filter(([group]) => group === 'rabbitmq'))(
+  '%s in an empty folder, on machines without a registry',
+  (group, tool, told) => {
+    const project = new FirstProject(installed, group);
+    let services: string;
+    let network: MachineNetwork;
+    let cloud: MachineCloud;
+
+    beforeAll(async () => {
+      services = mkdtempSync(join(tmpdir(), 'services-'));
+      network = await MachineNetwork.create('e2e-new-ecs', CIDR);
+      cloud = await startMachineCloud(network, undefined, { servicesFolder: services });
+      project.environment = cloud.environment;
+    });
+
+    afterAll(async () => {
+      cloud.stop();
+      await network.remove();
+      rmSync(services, { recursive: true });
+    });
+
+    it('is deployed as init writes it, and has an empty second diff', async () => {
+      await project.init(simulated, '--platform', 'alicloud');
+      expect(await succeeding(project.cdktf('deploy', '--auto-approve'))).toContain('is uploaded');
+      expect(await succeeding(project.cdktf('diff'))).toContain('No changes.');
+    });
+
+    nightCommands({
+      project,
+      group,
+      tool: [group, tool, told],
+      endpoint: /^172\.26\.8[0-3]\./,
+      stop: (host) =>
+        cloud.instances.machine(host).must(`systemctl stop $(docker ps --format '{{.Names}}.service')`),
+    });
+  },
+);

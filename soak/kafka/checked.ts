@@ -1,0 +1,211 @@
+import { cpus } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
+import { eventually, must } from '../../scripts/command';
+import { engineImages } from '../../scripts/engine-images';
+import { CheckProps } from '../../test/e2e/checker/check';
+import { Fault } from '../../test/e2e/checker/fault';
+import { Target } from '../../test/e2e/checker/host-faults';
+import { addressOf, cut, TOOLS_IMAGE } from '../../test/e2e/checker/network-cut';
+import { pick } from '../../test/e2e/checker/schedule';
+import { ClusterState, KafkaAdmin } from '../../test/e2e/kafka/administration';
+import { administratorOf, appOf, KafkaAccess } from '../../test/e2e/kafka/client-process';
+import { KafkaClients, TRANSACTIONS } from '../../test/e2e/kafka/kafka-clients';
+
+const TOPIC = 'orders';
+const DISK = '/var/lib/kafka';
+/** The controller of host N has the id 100 + N, and its broker the id N. */
+const CONTROLLER_IDS = 100;
+const NUMBERS = [1, 2, 3];
+const CALM_SHARE = 0.4;
+
+/** Longer than the controllers need to miss a broker, and than a client waits for an answer. */
+export const UNTIL_FAIL_OVER: Fault['holdSeconds'] = [7, 9];
+
+/** Bounds the waits of plain publishers. The controllers miss a broker after 2.5 s, and a client leaves a silent one after 3 s. */
+export const PLAIN_WAITS = {
+  'kill leader': { publishers: { atMost: 4 } },
+  // The session begins anew after an election, which a split vote may repeat.
+  'cut leader and active controller off': { publishers: { atMost: 8 } },
+};
+
+/**
+ * Begins `fault` once the cores have room, or after a minute. Servers that have just started keep them busy with
+ * compiling, and all hosts share them.
+ */
+export function whenCalm(fault: Fault): Fault {
+  return {
+    ...fault,
+    aim: async (draw) => {
+      await eventually('idle cores', 60, async () => (await idleShare()) > CALM_SHARE || undefined).catch(
+        () => undefined,
+      );
+      return fault.aim(draw);
+    },
+  };
+}
+
+/** Measures for two seconds how much of their time the cores are idle. */
+async function idleShare(): Promise<number> {
+  const idle = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0) / cpus().length;
+  const before = idle();
+  await setTimeout(2000);
+  return (idle() - before) / 2000;
+}
+
+/** The stack `kafka` with three hosts, as the checker sees it. */
+export class CheckedKafka {
+  /** Containers that hold the addresses of the hosts. */
+  public readonly hosts: readonly string[];
+  public readonly brokers: readonly string[];
+  public readonly controllers: readonly string[];
+  public readonly clients: KafkaClients;
+  public readonly admin: KafkaAdmin;
+
+  /** @param name of the cluster */
+  public constructor(
+    private readonly name: string,
+    access: KafkaAccess,
+  ) {
+    this.hosts = NUMBERS.map((number) => `${name}-${number}`);
+    this.brokers = this.hosts.map((host) => `${host}-broker`);
+    this.controllers = this.hosts.map((host) => `${host}-controller`);
+    this.clients = new KafkaClients(appOf(access), TOPIC);
+    this.admin = new KafkaAdmin(administratorOf(access));
+  }
+
+  /**
+   * Describes the clients of a check: a publisher for each partition, one of transactions, and two consumer groups.
+   * The second group starts after the last fault, so it shows what the brokers have kept.
+   */
+  public workload(
+    messagesPerSecond: number,
+  ): Pick<
+    CheckProps,
+    'programs' | 'clients' | 'publishers' | 'consumers' | 'whole' | 'healSeconds' | 'quietSeconds'
+  > {
+    // The clients have their login already.
+    const site = { endpoints: [], username: '', password: '' };
+    return {
+      programs: ['Kafka 4.4.0'],
+      clients: this.clients,
+      publishers: [
+        { group: 'publishers', site, count: 3, routingKey: TOPIC, messagesPerSecond },
+        { group: TRANSACTIONS, site, count: 1, routingKey: TOPIC, messagesPerSecond: 4 },
+      ],
+      consumers: [
+        { group: 'consumers', site, count: 2, queue: TOPIC },
+        { group: 'latecomers', site, count: 1, queue: TOPIC, audience: 'late', start: 'after publishing' },
+      ],
+      whole: () => this.admin.whole(),
+      // Six Java processes may begin anew, on the cores that the clients work on.
+      healSeconds: 180,
+      quietSeconds: 45,
+    };
+  }
+
+  /** A broker that leads a partition of the publishers. */
+  public readonly leader: Target = async (draw) =>
+    `${this.name}-${pick(leadersIn(await this.state()), draw)}-broker`;
+
+  public readonly activeController: Target = async () =>
+    `${this.name}-${activeIn(await this.state())}-controller`;
+
+  /** Cuts a host off from the other hosts and from the clients. Its broker leads a partition. */
+  public cutOff(name: string, controller: 'active' | 'standby'): Fault {
+    return cut(name, async (draw) => {
+      const active = activeIn(await this.state());
+      const number =
+        controller === 'active'
+          ? active
+          : pick(
+              NUMBERS.filter((each) => each !== active),
+              draw,
+            );
+      await this.letLead(number);
+      const host = `${this.name}-${number}`;
+      const others = await Promise.all(
+        this.hosts.filter((each) => each !== host).map((each) => addressOf(each)),
+      );
+      // Clients on the engine's machine come from the gateway.
+      const format = '--format={{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}';
+      return {
+        hosts: [host],
+        from: [...others, await must('docker', 'inspect', format, host)],
+        isolated: [host],
+      };
+    });
+  }
+
+  /**
+   * Fills the disk of a broker that leads a partition. Writes only to a file system in memory, never to a shared disk.
+   * Needs the container of `holdDisk`.
+   */
+  public fillDisk(name: string, number: number): Fault {
+    const broker = `${this.name}-${number}-broker`;
+    const fill = `[ "$(stat -f -c %T ${DISK})" = tmpfs ] && ! head -c 1G /dev/zero >${DISK}/full`;
+    return {
+      name,
+      holdSeconds: [15, 20],
+      aim: async () => {
+        await this.letLead(number);
+        return {
+          target: broker,
+          inject: [{ command: ['docker', 'exec', `${broker}-disk`, 'sh', '-c', fill] }],
+          heal: [{ command: ['docker', 'exec', `${broker}-disk`, 'rm', '-f', `${DISK}/full`] }],
+        };
+      },
+    };
+  }
+
+  /** Waits until a broker leads a partition of the publishers. Leaders gather on the brokers that ran the longest. */
+  private async letLead(number: number): Promise<void> {
+    await eventually(`broker ${number} leads`, 60, async () => {
+      if (leadersIn(await this.admin.state()).includes(number)) return true;
+      await this.admin.electPreferredLeaders();
+      return undefined;
+    });
+  }
+
+  private state(): Promise<ClusterState> {
+    return eventually('the state of the cluster', 60, () => this.admin.state());
+  }
+}
+
+/** Keeps a broker's volume mounted, since one in memory is emptied when its last container stops. Returns the way to end that. */
+export async function holdDisk(broker: string): Promise<() => Promise<string>> {
+  const name = `${broker}-disk`;
+  const options = [`--name=${name}`, '--network=none', `--volume=${broker}-data:${DISK}`];
+  await must('docker', 'run', '--detach', ...options, TOOLS_IMAGE, 'sleep', 'infinity');
+  return () => must('docker', 'rm', '--force', name);
+}
+
+/** Kills a server and empties its disk. It comes back with a new one. */
+export function loseDisk(name: string, target: Target): Fault {
+  return {
+    name,
+    holdSeconds: [1, 4],
+    aim: async (draw) => {
+      const server = await target(draw);
+      const options = ['--rm', '--network=none', `--volumes-from=${server}`, '--entrypoint=find'];
+      return {
+        target: server,
+        inject: [
+          { command: ['docker', 'kill', '--signal', 'KILL', server], doneAlready: /is not running/ },
+          {
+            command: ['docker', 'run', ...options, engineImages().kafka, DISK, '-mindepth', '1', '-delete'],
+          },
+        ],
+        heal: [{ command: ['docker', 'start', server] }],
+      };
+    },
+  };
+}
+
+function leadersIn({ partitions }: ClusterState): number[] {
+  return partitions.filter(({ topic }) => topic === TOPIC).map(({ leader }) => leader);
+}
+
+/** Number of the host with the active controller. */
+function activeIn({ voters }: ClusterState): number {
+  return (voters.find(({ leads }) => leads)?.id ?? 0) - CONTROLLER_IDS;
+}

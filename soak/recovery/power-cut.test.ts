@@ -1,0 +1,59 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { expect, it, onTestFinished } from 'vitest';
+import { DeployedRow } from '../../test/e2e/contract/deployed-row';
+import { Product } from '../../test/e2e/contract/rows';
+import { Disks } from './disks';
+import { Hosts } from '../../test/e2e/recovery/hosts';
+import { RECOVERY_SECONDS, unconsumedTraffic } from '../../test/e2e/recovery/scenario';
+
+const PLACE = { prefix: 'e2e-power-cut', subnet: '172.31.85.0/24' };
+/** Linux writes a changed page within 35 s, by `vm.dirty_expire_centisecs` and `vm.dirty_writeback_centisecs`. */
+const WRITE_BACK_MILLISECONDS = 45_000;
+
+/** Has the promises of the manual: the product, whether it is told to flush, and whether it keeps all. */
+const PROMISES: readonly (readonly [Product, 'as it comes' | 'flushed', 'all' | 'all but the newest'])[] = [
+  ['rabbitmq', 'as it comes', 'all'],
+  ['valkey', 'as it comes', 'all'],
+  ['zookeeper', 'as it comes', 'all'],
+  ['kafka', 'as it comes', 'all but the newest'],
+  ['kafka', 'flushed', 'all'],
+  ['rocketmq', 'as it comes', 'all but the newest'],
+  ['rocketmq', 'flushed', 'all'],
+];
+
+// For a product that keeps all, the cut comes right after the first deploy, while files that nobody has flushed
+// are in memory alone.
+it.for(PROMISES)(
+  '%s, %s, keeps %s and serves after a power cut of all copies',
+  async ([product, setting, keeps]) => {
+    const disks = new Disks('e2e-disks-power-cut');
+    const settings = { ...PLACE, flushed: setting === 'flushed', confirmsAlone: true };
+    const cluster = await DeployedRow.of(product, settings, 'power-cut');
+    onTestFinished(async () => {
+      await cluster.remove();
+      await disks.remove();
+    });
+    await disks.add((await cluster.plan()).output.match(/docker_volume\.\S+ will be created/g)?.length ?? 0);
+    cluster.environment['DEVICES'] = disks.devices.join(' ');
+    await cluster.mustApply();
+
+    const hosts = await Hosts.of(cluster.directory, cluster.group);
+    const [traffic, consume] = await unconsumedTraffic(cluster);
+    await traffic.goesOn(100);
+    const older = traffic.keys;
+    if (keeps !== 'all') await pause(WRITE_BACK_MILLISECONDS);
+    await hosts.freeze();
+    const before = traffic.keys;
+    await disks.cutPower(() => hosts.kill(...hosts.names));
+    await hosts.start(hosts.names);
+    await hosts.recover(RECOVERY_SECONDS);
+    consume();
+
+    const { lost } = await traffic.stop();
+    console.log(`${product}, ${setting}: ${before.length} acknowledged before the cut, ${lost.length} lost`);
+    expect(hosts.followed).toEqual([]);
+    expect(keeps === 'all' ? lost : lost.filter((key) => older.includes(key))).toEqual([]);
+    // Proves that the cut loses what is not flushed. RocketMQ may just have flushed.
+    if (product === 'kafka' && keeps !== 'all') expect(lost).not.toEqual([]);
+  },
+);

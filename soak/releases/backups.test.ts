@@ -1,0 +1,106 @@
+// Uses the backups of the previous release, before and after the first deploy of this one.
+import { rmSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually, must } from '../../scripts/command';
+import { ROOT } from '../../scripts/load';
+import { EarlierVersion } from '../../test/e2e/support/earlier-version';
+import { ask } from '../../test/e2e/valkey/replication';
+import { Saved } from '../../test/e2e/backup/saved';
+
+const target = Saved.folder();
+const saved = new Saved({
+  prefix: 'e2e-bup',
+  subnet: '172.29.179.0/24',
+  product: 'valkey',
+  name: 'old',
+  hosts: 3,
+  target,
+});
+let earlier: EarlierVersion;
+let logins: readonly Parameters<typeof ask>[0][];
+
+/** Only the primary takes a write. */
+function swap(value: string): Promise<unknown> {
+  return eventually('the primary', 60, () =>
+    Promise.any(logins.map((login) => ask(login, 'GETSET', 'greeting', value))),
+  );
+}
+
+async function serverStarts(): Promise<readonly string[]> {
+  return (await saved.starts()).split('\n').filter((line) => !line.includes('-backup '));
+}
+
+beforeAll(async () => {
+  earlier = await EarlierVersion.at('a9ac1bb9', { apps: ['saved'] });
+  saved.use(earlier.app, 'saved');
+  await saved.mustApply();
+  const { addresses, password } = await saved.access();
+  logins = addresses.map((host) => ({ host, port: 6379, username: 'app', password }));
+  await swap('saved');
+  const take = ['/opt/brokers/bin/backup-node', 'take', 'command'];
+  await eventually('a backup of a replica', 60, () =>
+    must('docker', 'exec', `${saved.group}-2-backup`, ...take),
+  );
+  saved.use(`${ROOT}/dist/test/e2e/app.js`, 'saved');
+});
+
+afterAll(async () => {
+  await saved.remove();
+  earlier.remove();
+  rmSync(target, { recursive: true });
+});
+
+describe('a backup of the previous release', () => {
+  it('is restored on hosts that still run that release', async () => {
+    await swap('later');
+    expect(await saved.type('restore GROUP --yes')).toMatch(
+      /run an earlier release[^]*read it back.* --at \w{8}\n[^]*1 restored, 1 recorded, 1 before/,
+    );
+    expect(await swap('later')).toBe('saved');
+  });
+
+  it("is this cluster's after a deploy that restarts no server, and is verified", async () => {
+    const before = await serverStarts();
+    await saved.mustApply();
+    expect(await serverStarts()).toEqual(before);
+    const id = (
+      await must('docker', 'exec', `${saved.group}-1-server`, 'cat', '/var/lib/valkey/cluster-id')
+    ).slice(0, 32);
+    expect(new Set((await saved.backups()).map(({ cluster, isOwn }) => `${cluster} ${isOwn}`))).toEqual(
+      new Set([`${id} true`]),
+    );
+    expect(await saved.type('backup verify')).toContain('lasting keys: 1 restored, 1 recorded');
+  });
+
+  it('outlives the repair of a later backup', async () => {
+    const shell = (line: string): Promise<string> =>
+      must('docker', 'exec', `${saved.group}-1-backup`, 'sh', '-c', line);
+    await shell('touch /run/before');
+    await saved.type('backup now');
+    await shell('find /var/backups/brokers/*/data -type f -newer /run/before | xargs truncate --size=99');
+    expect(await saved.refusal('backup now')).toContain(`${target}/${saved.group} is damaged`);
+    expect(await saved.refusal('status')).toMatch(/repository is damaged[^]*backup repair/);
+    expect(await saved.type('backup repair --yes')).toMatch(/deleted the unreadable[^]*are readable/);
+    const later = (await saved.backups()).filter(({ stack }) => stack !== undefined).map(({ id }) => id);
+    await saved.type('backup delete --yes --id', ...later);
+    await saved.type('status');
+  });
+
+  it("is restored after all hosts are lost, as another cluster's", async () => {
+    const named = async (...words: readonly string[]): Promise<readonly string[]> =>
+      (await must('docker', ...words, '--quiet', `--filter=name=${saved.group}`)).split('\n');
+    await must('docker', 'rm', '--force', ...(await named('ps', '--all')));
+    await must('docker', 'volume', 'rm', ...(await named('volume', 'ls')));
+    saved.environment = { BROKERS_START_EMPTY: saved.group };
+    await saved.mustApply();
+    saved.environment = {};
+    expect(await saved.type('restore GROUP --yes')).toMatch(
+      /of another cluster[^]*1 restored, 1 recorded, 0 before/,
+    );
+    expect(await swap('later')).toBe('saved');
+    await saved.type('backup now');
+    expect(await saved.refusal('restore GROUP')).toMatch(
+      /takes this backup:\n.*of this cluster[^]*Add --yes/,
+    );
+  });
+});

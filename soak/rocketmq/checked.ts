@@ -1,0 +1,114 @@
+import { engineImages } from '../../scripts/engine-images';
+import { eventually, must } from '../../scripts/command';
+import { CheckProps } from '../../test/e2e/checker/check';
+import { Fault, Step } from '../../test/e2e/checker/fault';
+import { Target } from '../../test/e2e/checker/host-faults';
+import { TOOLS_IMAGE } from '../../test/e2e/checker/network-cut';
+import { RemotingClients } from '../../test/e2e/rocketmq/remoting-clients';
+import { loginOf, RocketMqAccess } from '../../test/e2e/traffic/rocketmq';
+
+const IMAGE = engineImages().rocketmq;
+const TOPIC = 'orders';
+/** Some tens of messages. */
+const UNWRITTEN_BYTES = 16 * 1024;
+const DATA = '/var/lib/rocketmq';
+const LOG = `${DATA}/store/commitlog`;
+/** A broker looks at its disk for the first time a minute after its start, which takes some seconds, and every 10 s from then on. */
+const LOOKS_AFTER_SECONDS = 75;
+
+/** Clients of a check: four publishers, each of which keeps to one queue, and two consumers. */
+export function clientsOf(
+  access: RocketMqAccess,
+): Pick<CheckProps, 'programs' | 'clients' | 'publishers' | 'consumers' | 'healSeconds' | 'quietSeconds'> {
+  const site = {
+    endpoints: [access.remoting_endpoint],
+    username: access.app_name,
+    password: access.app_password,
+  };
+  return {
+    programs: ['RocketMQ 5.5.0'],
+    clients: new RemotingClients({ ...loginOf(access), endpoint: access.remoting_endpoint }),
+    publishers: [{ group: 'publishers', site, count: 4, routingKey: TOPIC }],
+    consumers: [{ group: 'consumers', site, count: 2, queue: TOPIC }],
+    // Two Java processes a host begin anew, on the cores that the clients work on.
+    healSeconds: 240,
+    // A consumer asks every 20 s which queues are its own.
+    quietSeconds: 45,
+  };
+}
+
+/**
+ * The disk of a broker is full: a file system of its own, which has no room left, covers the folder whose disk a broker looks at. Nothing is
+ * written to the disk itself, which others use as well.
+ */
+export function fillDisk(name: string, target: Target): Fault {
+  return {
+    name,
+    holdSeconds: [15, 20],
+    aim: async (draw) => {
+      const broker = await eventually('a broker looks at its disk', 2 * LOOKS_AFTER_SECONDS, async () => {
+        const found = await target(draw);
+        const started = await must('docker', 'inspect', '--format={{.State.StartedAt}}', found);
+        return Date.now() - Date.parse(started.trim()) > 1000 * LOOKS_AFTER_SECONDS ? found : undefined;
+      });
+      const inFolders = (script: string): Step['command'] => [
+        'docker',
+        ...['run', '--rm', '--network=none', `--pid=container:${broker}`, '--cap-drop=ALL'],
+        ...['SYS_ADMIN', 'SYS_CHROOT', 'SYS_PTRACE'].map((name) => `--cap-add=${name}`),
+        ...[TOOLS_IMAGE, 'nsenter', '--target=1', '--mount', 'sh', '-c', script],
+      ];
+      const fill = `mount -t tmpfs -o size=1m none ${LOG} && head -c 1M /dev/zero >${LOG}/full`;
+      return {
+        target: broker,
+        inject: [{ command: inFolders(fill) }],
+        // A broker that was started again meanwhile has its own folder again.
+        heal: [{ command: inFolders(`umount ${LOG}`), doneAlready: /not mounted|not running/ }],
+      };
+    },
+  };
+}
+
+/** Has a broker lose its power, and with it the end of its log, which was in memory alone. */
+export function cutPower(name: string, target: Target): Fault {
+  const forget = [
+    'import glob, os',
+    `for path in sorted(glob.glob("${LOG}/*"), reverse=True):`,
+    '  with open(path, "r+b") as file:',
+    '    end = os.lseek(file.fileno(), 0, os.SEEK_HOLE)',
+    '    if end:',
+    `      file.seek(max(0, end - ${UNWRITTEN_BYTES}))`,
+    `      file.write(bytes(min(end, ${UNWRITTEN_BYTES})))`,
+    '      break',
+  ].join('\n');
+  return onDisk(name, target, ['python3', '-c', forget]);
+}
+
+/** Kills a broker and empties its disk. It comes back with a new one. */
+export function loseDisk(name: string, target: Target): Fault {
+  return onDisk(name, target, ['find', DATA, '-mindepth', '1', '-delete']);
+}
+
+/** Kills a broker and runs `command` on its disk before it comes back. */
+function onDisk(name: string, target: Target, command: readonly string[]): Fault {
+  return {
+    name,
+    holdSeconds: [1, 4],
+    aim: async (draw) => {
+      const broker = await target(draw);
+      const [program = '', ...words] = command;
+      return {
+        target: broker,
+        inject: [
+          { command: ['docker', 'kill', '--signal', 'KILL', broker], doneAlready: /is not running/ },
+          {
+            command: [
+              ...(['docker', 'run', '--rm', '--network=none', `--volumes-from=${broker}`] as const),
+              ...[`--entrypoint=${program}`, IMAGE, ...words],
+            ],
+          },
+        ],
+        heal: [{ command: ['docker', 'start', broker] }],
+      };
+    },
+  };
+}

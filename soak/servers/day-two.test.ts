@@ -1,0 +1,119 @@
+import { rmSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { Servers } from '../../simulator/lib';
+import { open } from '../../test/e2e/traffic/rabbitmq';
+import { ask } from '../../test/e2e/valkey/replication';
+import { loginsOf, underTraffic } from './both-products';
+import { ThreeServers } from '../../test/e2e/servers/three-servers';
+
+const CONTAINERS = 'docker ps --quiet';
+let servers: Servers;
+let deployment: ThreeServers;
+
+/** Declares the machines with these numbers, in this order. */
+function use(...numbers: number[]): void {
+  deployment.place({ machines: numbers.map((number) => `ops@${deployment.machine(number).address}`) });
+}
+
+beforeAll(async () => {
+  servers = await Servers.start('e2e-servers-day-two', '172.25.2.0/24', { count: 5 });
+  const pair = { floatingAddress: servers.network.addressAt(100) };
+  deployment = new ThreeServers(servers, { brokers: 3, caches: 3, pair });
+  await deployment.mustApply();
+  const { orders, cache } = await loginsOf(deployment);
+  await ask(cache, 'SET', 'kept', 'first');
+  const connection = open(orders, 30_000);
+  const publisher = connection.createPublisher({ confirm: true });
+  await publisher.send({ routingKey: 'kept', durable: true }, 'first');
+  await publisher.close();
+  await connection.close();
+});
+
+afterAll(async () => {
+  await servers.remove();
+  await deployment.remove();
+});
+
+it('refuses whatever would start a host without its data', async () => {
+  const before = await deployment.onEach(CONTAINERS);
+  use(2, 1, 3);
+  expect(await deployment.refusalOf({})).toContain(
+    'orders-1 has its data here, and would start empty on 172.25.2.12',
+  );
+  use(1, 2, 4);
+  expect(await deployment.refusalOf({})).toContain(
+    'cache-3 has its data here, and would start empty on 172.25.2.14',
+  );
+  use(1, 2, 3);
+  deployment.place({ dataDirectory: '/data' });
+  expect(await deployment.refusalOf({})).toContain('the data is in /var/lib/brokers/data, not in /data');
+  deployment.place({ dataDirectory: '/var/lib/brokers/data', name: 'other' });
+  expect(await deployment.refusalOf({})).toContain('this deployment has the name local here');
+  deployment.place({ name: 'local' });
+  await deployment.mustApply();
+  expect(await deployment.onEach(CONTAINERS)).toEqual(before);
+});
+
+it('grows to five machines and shrinks to three, and loses nothing', () =>
+  underTraffic(deployment, 'growing and shrinking', async () => {
+    use(1, 2, 3, 4, 5);
+    const grown = await deployment.toldOf({ brokers: 5, caches: 5 });
+    expect(grown.match(/^\S+(?=: gets )/gm)?.sort()).toEqual(servers.logins.slice(3));
+    expect(grown).toContain('orders-5: serves');
+    use(1, 2, 3);
+    expect(await deployment.toldOf({ brokers: 3, caches: 3 })).toContain('orders: orders-5 leaves');
+    expect(await deployment.machine(5).must(`${CONTAINERS}; docker images --quiet; ls /opt`)).toBe('');
+    expect(await deployment.machine(5).must('ls /var/lib/brokers/data/local')).toMatch(
+      /^orders-5\.rabbitmq\.left-/m,
+    );
+  }));
+
+it('replaces a dead machine by a new address, and loses nothing', () =>
+  underTraffic(deployment, 'a replaced machine', async (goesOn) => {
+    await deployment.machine(1).powerOff();
+    await goesOn();
+    expect((await deployment.brokers('reboot')).output).toContain(
+      'No machine is rebooted while another is away',
+    );
+    use(4, 2, 3);
+    expect(await deployment.toldOf({})).toContain('ops@172.25.2.11: is given up');
+    expect((await deployment.succeeds('status')).match(/^\w+: .*/gm)).toEqual([
+      'cache: 3 of 3 serve',
+      'front: 2 of 2 serve',
+      'orders: 3 of 3 serve',
+    ]);
+    // The new machine is a part of each majority now.
+    await deployment.machine(2).powerOff();
+    await goesOn();
+    await deployment.machine(2).boot();
+    await servers.waitFor(deployment.machine(2));
+  }));
+
+it('refuses another state, and adopts its clusters without a restart', async () => {
+  rmSync(deployment.stateFile);
+  expect(await deployment.refusalOf({})).toContain('another state has deployed local here');
+  await deployment.succeeds('adopt', '--yes');
+  const before = await deployment.onEach(CONTAINERS);
+  await deployment.mustApply();
+  expect(await deployment.onEach(CONTAINERS)).toEqual(before);
+});
+
+it('has its first data after all that, a destroy and a new deploy', async () => {
+  expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });
+  use(2, 4, 3);
+  expect(await deployment.refusalOf({})).toContain('orders-2 has left its data here');
+  use(4, 2, 3);
+  await deployment.mustApply();
+  const { orders, cache } = await loginsOf(deployment);
+  expect(await ask(cache, 'GET', 'kept')).toBe('first');
+  const connection = open(orders, 30_000);
+  expect(await connection.basicGet('kept').finally(() => connection.close())).toMatchObject({
+    body: 'first',
+  });
+});
+
+it('deletes the data when it is told to', async () => {
+  deployment.place({ removalPolicy: 'delete' });
+  expect(await deployment.applyDestroy()).toMatchObject({ code: 0 });
+  expect(await deployment.machine(2).must('ls /var/lib/brokers/data')).toBe('');
+});

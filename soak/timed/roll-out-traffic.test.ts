@@ -1,0 +1,131 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { stretched } from '../../scripts/patience';
+import { anotherBuild } from '../../test/e2e/support/another-build';
+import { endpointOf } from '../../test/e2e/support/broker';
+import { CommandResult, must, run } from '../../scripts/command';
+import { containers } from '../../test/e2e/support/containers';
+import { brokersOf, proxiesOf } from '../../test/e2e/support/local-cluster';
+import { reachability } from '../../test/e2e/support/probe';
+import { expectOneAfterTheOther, linesOfHosts } from '../support/rolled-hosts';
+import { RollOutOutputs, rollOutDeployment } from '../../test/e2e/support/roll-out-deployment';
+import { expectNoLoss, expectServed, SteadyTraffic } from '../../test/e2e/support/steady-traffic';
+import { connect, publish } from '../../test/e2e/support/traffic';
+import { frugalImages } from '../../test/e2e/support/test-images';
+
+const PREFIX = 'e2e-rt';
+const MEMORY_MIB = 1050;
+/** Enough for a broker that starts again: only then its own reason is told. */
+const FAILING_SECONDS = 45;
+const images = frugalImages();
+const deployment = rollOutDeployment({ prefix: PREFIX, subnet: '172.30.17.0/24', images });
+const BROKERS = brokersOf(PREFIX) as [string, string, string];
+const made: string[] = [];
+let outputs: RollOutOutputs;
+/** Clients that publish and consume all the time that a test takes. */
+let traffic: SteadyTraffic;
+
+/** Another build of an image, by its name. */
+async function built(image: string): Promise<string> {
+  const name = `cdktf-brokers-test/another-build:${PREFIX}-${made.length}`;
+  await anotherBuild(image, name);
+  made.push(name);
+  return name;
+}
+
+/** Deploys, and returns what the agent printed, in its order. */
+async function deploy(): Promise<readonly string[]> {
+  const { code, output } = await deployment.apply();
+  expect(code, output).toBe(0);
+  return linesOfHosts(output, PREFIX);
+}
+
+/** Deploys what cannot work, and returns what was printed on one line, since Terraform wraps its errors. */
+async function failingDeploy(): Promise<string> {
+  const { code, output } = await deployment.apply();
+  expect(code).not.toBe(0);
+  return output.replace(/[\s│]+/g, ' ');
+}
+
+/**
+ * Proxies in the order in which they have to go, by what each said until its end: the one that then had the floating address comes
+ * last, so that it moves once. It may have come there since the deploy began, as on a machine that is too busy to announce it.
+ */
+function standbyFirst(proxies: readonly string[], logs: readonly CommandResult[]): readonly string[] {
+  const states = logs.map(({ output }) => [...output.matchAll(/Entering (\w+) STATE/g)].at(-1)?.[1]);
+  expect([...states].sort()).toEqual(['BACKUP', 'MASTER']);
+  return states[0] === 'BACKUP' ? proxies : [...proxies].reverse();
+}
+
+beforeAll(async () => {
+  await deployment.mustApply();
+  outputs = await deployment.outputs();
+});
+
+beforeEach(() => {
+  traffic = new SteadyTraffic(outputs, 'orders');
+});
+
+afterAll(async () => {
+  await deployment.remove();
+  for (const image of made) await must('docker', 'rmi', image);
+});
+
+describe('another build of the images, and another memory limit', () => {
+  it('roll over the hosts one by one, and no connection fails but while the floating address moves', async () => {
+    const before = await containers(BROKERS);
+    const proxies = proxiesOf(PREFIX);
+    const logs = Promise.all(proxies.map((proxy) => run('docker', ['logs', '--follow', proxy])));
+    const [rabbitmq, proxy] = [await built(images.rabbitmq), await built(images.proxy)];
+    deployment.change({ images: { ...images, rabbitmq, proxy }, memoryMiB: MEMORY_MIB });
+    let lines: readonly string[] = [];
+    const reached = await reachability(outputs.amqp_endpoint, async () => {
+      lines = await deploy();
+    });
+    await expectServed('other containers for three brokers and two proxies', traffic);
+
+    expectOneAfterTheOther(lines, BROKERS, /: replaced \(image, memoryMiB\)$/);
+    const after = await containers(BROKERS);
+    const id = await must('docker', 'image', 'inspect', '--format', '{{.Id}}', rabbitmq);
+    expect(after.map(({ image }) => image)).toEqual([id, id, id]);
+    expect(after.filter(({ id: one }) => before.some(({ id: other }) => one === other))).toEqual([]);
+    const limits = await must('docker', 'inspect', '--format', '{{.HostConfig.Memory}}', ...BROKERS);
+    expect(limits.split('\n')).toEqual(BROKERS.map(() => String(MEMORY_MIB * 1024 * 1024)));
+
+    expectOneAfterTheOther(lines, standbyFirst(proxies, await logs), /proxy-\d: replaced \(image\)$/);
+    console.log(`${reached.attempts} connections, ${reached.failed} failed`);
+    expect(reached.attempts).toBeGreaterThan(500);
+    expect(reached.failedWithin).toBeLessThan(1000);
+  });
+});
+
+describe('a setting that makes a node unready', () => {
+  it('fails at the first node with the reason; publishers wait, consumers do not, until a deploy takes it back', async () => {
+    const before = await containers(BROKERS);
+    const stock = connect(outputs);
+    await publish(stock, 'stock', 3);
+    await stock.close();
+    deployment.change({ diskFreeLimitMiB: 9_000_000, readyTimeoutSeconds: stretched(FAILING_SECONDS) });
+    expect(await failingDeploy()).toMatch(
+      new RegExp(
+        `${BROKERS[0]}: .*has an alarm.* rabbit@${BROKERS[0]}: \\d+ MiB of disk are free, the limit is 9000000 MiB`,
+      ),
+    );
+    expect((await containers(BROKERS)).slice(1)).toEqual(before.slice(1));
+    // An alarm is the whole cluster's.
+    const { count } = traffic;
+    const others = await Promise.all(BROKERS.slice(1).map(endpointOf));
+    for (const amqp_endpoint of [outputs.amqp_endpoint, ...others]) {
+      const connection = connect({ ...outputs, amqp_endpoint });
+      const taken = await connection.basicGet({ queue: 'stock', noAck: true });
+      expect(taken).toMatchObject({ routingKey: 'stock' });
+      await connection.close();
+    }
+    expect(traffic.count).toBe(count);
+
+    deployment.change({ diskFreeLimitMiB: undefined, readyTimeoutSeconds: 600 });
+    await deployment.mustApply();
+    await traffic.goesOn();
+    await expectNoLoss('an alarm of one broker', traffic);
+    expect((await containers(BROKERS)).slice(1)).toEqual(before.slice(1));
+  });
+});

@@ -1,0 +1,118 @@
+import { eventually } from '../../scripts/command';
+import { CheckProps } from '../../test/e2e/checker/check';
+import { Site } from '../../test/e2e/checker/clients';
+import { Target } from '../../test/e2e/checker/host-faults';
+import { pick } from '../../test/e2e/checker/schedule';
+import { ask, Confirmation, SENTINEL_CLIENTS, ValkeyClients } from '../../test/e2e/valkey/checked-clients';
+
+const KEYS = 'orders';
+const PORT = 6379;
+
+/** The publishers of this group know the floating address of the pair, and no sentinel. */
+export const PAIR_CLIENTS = 'pair clients';
+/** Only one of them asks the sentinels: its search for a primary takes the processor from the others. */
+export const PUBLISHERS = 4;
+
+/** Outputs of the stack `valkey`. */
+export interface ValkeyAccess {
+  readonly primary_address: string;
+  readonly sentinels: string;
+  readonly primary_name: string;
+  readonly app_name: string;
+  readonly app_password: string;
+  readonly administrator_name: string;
+  readonly administrator_password: string;
+}
+
+/** The stack `valkey`, as the checker sees it. */
+export class CheckedValkey {
+  /** Containers that hold the addresses of the hosts. */
+  public readonly hosts: readonly string[];
+  private readonly sentinels: readonly string[];
+  private readonly servers: readonly string[];
+
+  /** @param name of the replication */
+  public constructor(
+    name: string,
+    private readonly access: ValkeyAccess,
+  ) {
+    this.sentinels = access.sentinels.split(',');
+    this.servers = this.sentinels.map((sentinel) => sentinel.replace(/\d+$/, String(PORT)));
+    this.hosts = this.sentinels.map((_, index) => `${name}-${index + 1}`);
+  }
+
+  /**
+   * Describes the clients of a check: publishers through the pair, and publishers that ask the sentinels.
+   * Nobody reads before the last fault has healed, since an old primary also shows what it is about to lose.
+   */
+  public workload(
+    confirmation: Confirmation,
+  ): Pick<CheckProps, 'programs' | 'clients' | 'publishers' | 'consumers' | 'whole' | 'quietSeconds'> {
+    const { primary_address, primary_name, app_name: username, app_password: password } = this.access;
+    const pair: Site = { endpoints: [primary_address], username, password };
+    return {
+      programs: ['Valkey 8.1.1'],
+      clients: new ValkeyClients(primary_name, confirmation),
+      publishers: [
+        { group: PAIR_CLIENTS, count: PUBLISHERS - 1, routingKey: KEYS, site: pair },
+        { group: SENTINEL_CLIENTS, count: 1, routingKey: KEYS, site: { ...pair, endpoints: this.sentinels } },
+      ],
+      consumers: [{ group: 'reader', site: pair, count: 1, queue: KEYS, start: 'after publishing' }],
+      whole: () => this.primaryIndex().then(() => true),
+      quietSeconds: 3,
+    };
+  }
+
+  /** The host of the primary. */
+  public readonly primary: Target = async () => this.hosts[await this.settledPrimary()] ?? '';
+
+  /** The host of a replica. */
+  public readonly replica: Target = async (draw) => {
+    const primary = await this.settledPrimary();
+    const others = this.hosts.filter((_, index) => index !== primary);
+    return pick(others, draw);
+  };
+
+  private settledPrimary(): Promise<number> {
+    return eventually('a primary', 60, () => this.primaryIndex());
+  }
+
+  /** @throws Error unless one server feeds all others, and each sentinel knows that and sees everybody */
+  private async primaryIndex(): Promise<number> {
+    const states = await Promise.all(this.servers.map((server) => this.ask(server, 'INFO', 'replication')));
+    const index = states.findIndex((state) => state.match(/state=online/g)?.length === states.length - 1);
+    const primary = this.servers[index];
+    if (primary === undefined) throw new Error(`no server feeds all others: ${states.join()}`);
+    if (states.join().includes('slave_priority:0')) throw new Error('a replica cannot be promoted yet');
+    await Promise.all(this.sentinels.map((sentinel) => this.agrees(sentinel, primary)));
+    return index;
+  }
+
+  private async agrees(sentinel: string, primary: string): Promise<void> {
+    const { primary_name: name } = this.access;
+    const state = await this.ask(sentinel, 'INFO', 'sentinel');
+    if (!state.includes(`status=ok,address=${primary},`) || !state.includes('sentinel_tilt:0'))
+      throw new Error(`${sentinel} is not ready to watch ${primary}: ${state}`);
+    for (const others of ['REPLICAS', 'SENTINELS']) {
+      const seen = await this.ask(sentinel, 'SENTINEL', others, name);
+      if (/s_down|disconnected|"master-link-status":"err"/.test(seen))
+        throw new Error(`${sentinel} misses one of ${seen}`);
+    }
+  }
+
+  /** Asks as the administrator, and returns the answer as JSON. */
+  private async ask(endpoint: string, ...command: string[]): Promise<string> {
+    const { administrator_name: username, administrator_password: password } = this.access;
+    return JSON.stringify(await ask({ endpoints: [endpoint], username, password }, ...command));
+  }
+}
+
+/** The containers of a host's server and sentinel. */
+export function servicesOf(host: string): readonly string[] {
+  return [`${host}-server`, `${host}-sentinel`];
+}
+
+/** The server on the host that `target` chooses. */
+export function serverOn(target: Target): Target {
+  return async (draw) => `${await target(draw)}-server`;
+}

@@ -1,0 +1,16 @@
+import { it } from 'vitest';
+
+/** `npm test` sets these for `--step` and for CI. */
+const { BROKERS_TEST_STEP: WANTED = '', BROKERS_TEST_SMOKE: SMOKE } = process.env;
+/** Against a step that hangs: ten servers of RocketMQ restart for many minutes beside another cluster. */
+const LIMIT_MILLISECONDS = 1_800_000;
+
+/** Declares a step of a life cycle. It must also pass when it is the only step after the first deploy. */
+export function step(title: string, body: () => Promise<unknown>): void {
+  if (SMOKE === undefined) smokeStep(title, body);
+}
+
+/** Declares a step that CI runs too. */
+export function smokeStep(title: string, body: () => Promise<unknown>): void {
+  if (title.toLowerCase().includes(WANTED.toLowerCase())) it(title, body, LIMIT_MILLISECONDS);
+}

@@ -1,0 +1,35 @@
+import { describeMachines } from './machines';
+import { EcsProd } from './prod';
+import { describeRepairs } from './repairs';
+import { describeTrouble } from './trouble';
+
+let prod: EcsProd;
+
+beforeAll(async () => {
+  prod = await EcsProd.start('e2e-ecs', '172.30.32.0/20');
+});
+
+afterAll(async () => {
+  await prod.remove();
+});
+
+// prod.test.ts looks closer at this first deploy.
+describe('an environment', () => {
+  it('is deployed when it serves', async () => {
+    const deployed = await prod.environments.deploy('prod');
+    expect(deployed.code, deployed.output).toBe(0);
+    await prod.instances.ready(prod.hosts, 1);
+  });
+});
+
+describeMachines(() => prod);
+describeRepairs(() => prod);
+describeTrouble(() => prod);
+
+describe('an environment that is destroyed after all that', () => {
+  it('leaves nothing', async () => {
+    const destroyed = await prod.environments.destroy('prod');
+    expect(destroyed.code, destroyed.output).toBe(0);
+    expect(prod.provider.size()).toBe(0);
+  });
+});

@@ -1,0 +1,75 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ProductMachines } from '../support/product-machines';
+import { ZooKeeperLogin } from '../zookeeper/client-process';
+import { roundTrip, zooKeeperClient } from '../traffic/zookeeper';
+import { Traffic } from '../traffic/traffic';
+
+let machines: ProductMachines;
+
+beforeAll(async () => {
+  machines = await ProductMachines.start({
+    architecture: 'zookeeper',
+    frontEnd: 'none',
+    cidr: '172.26.48.0/22',
+    registryAddress: '172.26.51.5',
+  });
+});
+
+afterAll(() => machines.remove());
+
+function app(): ZooKeeperLogin {
+  const {
+    connect_string: servers,
+    app_name: user,
+    app_password: password,
+  } = machines.environments.outputs('prod');
+  return { servers, user, password } as ZooKeeperLogin;
+}
+
+describe('ZooKeeper on machines', () => {
+  it('is deployed when it serves, and has no changes after it', async () => {
+    const { environments } = machines;
+    const deployed = await environments.deploy('prod');
+    expect(deployed.code, deployed.output).toBe(0);
+    expect(await roundTrip(app())).toEqual({});
+    expect((await environments.plan('prod')).output).toContain('No changes.');
+    expect(environments.transcript).not.toContain(app().password);
+  });
+
+  it("loses nothing when the power of the leader's machine is cut, which comes back by itself", async () => {
+    const leader = await machines.leader('zookeeper');
+    let readFrom = app().servers;
+    const traffic = await Traffic.start(zooKeeperClient(app(), () => readFrom));
+    const cut = async (): Promise<void> => {
+      await leader.powerOff();
+      expect((await machines.leader('zookeeper')).name).not.toBe(leader.name);
+      expect(await roundTrip(app())).toEqual({});
+      await leader.boot();
+      console.log(await machines.whole());
+    };
+    const [changed] = await Promise.allSettled([cut()]);
+    // The member that was away must have every write.
+    if (changed.status === 'fulfilled') readFrom = `${leader.address}:2181`;
+    const written = await traffic.stop();
+    if (changed.status === 'rejected') throw changed.reason;
+    console.log(`a machine without power: ${JSON.stringify(written)}`);
+    expect(written.lost).toEqual([]);
+    expect((await machines.environments.plan('prod')).output).toContain('No changes.');
+  });
+
+  it('stops the empty ensemble of three new machines, until it is told to start empty', async () => {
+    const { environments, cloud } = machines;
+    const hosts = [1, 2, 3].map((number) => `prod-zookeeper-${number}`);
+    for (const host of hosts) await cloud.instances.lose(host, 'lost');
+    const refused = await environments.apply('prod');
+    expect(refused.output).toContain('BROKERS_START_EMPTY=prod-zookeeper npx cdktf deploy prod');
+    expect(refused.code).toBe(1);
+    for (const host of hosts) expect(await cloud.instances.machine(host).must('docker ps --quiet')).toBe('');
+    const started = await environments.type(
+      'BROKERS_START_EMPTY=prod-zookeeper npm run cdktf -- deploy prod',
+    );
+    expect(started.code, started.output).toBe(0);
+    expect(await roundTrip(app())).toEqual({});
+    expect((await environments.plan('prod')).output).toContain('No changes.');
+  });
+});

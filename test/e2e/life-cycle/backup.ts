@@ -1,0 +1,75 @@
+import { afterAll, expect } from 'vitest';
+import { backupsOf } from '../backup/saved';
+import { SmallFolder } from '../backup/small-folder';
+import { LifeCycle } from '../contract/contract';
+import { step } from '../contract/step';
+import { expectStartOnlyWhenTold } from '../recovery/scenario';
+
+/** Runs the command `restore` on the backup of the steps. */
+export interface Restore {
+  /** Expects that it asks for `--yes`. Resolves to what it prints, as the other two do. */
+  readonly asks: () => Promise<string>;
+  readonly run: (...options: readonly string[]) => Promise<string>;
+  /** Restores the safety backup of the last restore. */
+  readonly undo: () => Promise<string>;
+}
+
+/** Describes what the backups of a product hold. */
+export interface BackupCase {
+  /** Makes by hand what the backup must bring back. */
+  readonly fill: () => Promise<unknown>;
+  /** Matches the counts that `backup verify` prints. */
+  readonly verified: RegExp;
+  /** Changes those things, and restores them. */
+  readonly restoreAfterMistake: (restore: Restore) => Promise<void>;
+  readonly restoreIntoEmptyCluster: (restore: Restore) => Promise<void>;
+}
+
+/** Declares the steps that add a `Backup`. Returns a function by which later steps get its folder. */
+export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise<SmallFolder | undefined> {
+  let folder: SmallFolder | undefined;
+  afterAll(() => folder?.remove());
+  let taken: Promise<Restore> | undefined;
+  const backup = (): Promise<Restore> => (taken ??= take());
+
+  async function take(): Promise<Restore> {
+    const { cluster } = life;
+    const last = async (wanted: string): Promise<string> =>
+      (await backupsOf(cluster)).filter(({ reason }) => reason === wanted).at(-1)?.id ?? '';
+    await product.fill();
+    folder = await SmallFolder.create(cluster.group.replace('e2e-', 'e2e-backups-'));
+    await cluster.toldOf({ backupTo: folder.path });
+    await cluster.succeeds('backup', 'now');
+    // The schedule takes a backup too, at a time of its own.
+    const words = ['restore', cluster.group, '--at', await last('command')];
+    return {
+      asks: () => cluster.fails(...words),
+      run: (...options) => cluster.succeeds(...words, '--yes', ...options),
+      undo: async () => cluster.succeeds('restore', cluster.group, '--yes', '--at', await last('restore')),
+    };
+  }
+
+  step('gets backups while it runs, and verifies one in a cluster that leaves nothing behind', async () => {
+    await backup();
+    const told = await life.cluster.succeeds('backup', 'verify');
+    expect(told).toMatch(product.verified);
+    const [name = 'no name'] = /verify-\w+/.exec(told) ?? [];
+    expect(told).toContain(name);
+    expect(await life.cluster.leftovers(name)).toEqual([]);
+  });
+
+  step('restores a backup after a mistake', async () => {
+    await product.restoreAfterMistake(await backup());
+    await life.cluster.succeeds('status');
+  });
+
+  step(
+    'starts empty after the loss of all disks only when it is told to, and restores a backup',
+    async () => {
+      const restore = await backup();
+      await expectStartOnlyWhenTold(life.cluster);
+      await product.restoreIntoEmptyCluster(restore);
+    },
+  );
+  return () => backup().then(() => folder);
+}

@@ -1,0 +1,150 @@
+import { expect } from 'vitest';
+import { eventually, must } from '../../../scripts/command';
+import { describeLifeCycle, LifeCycle } from '../contract/contract';
+import { dockerSite } from '../contract/docker-site';
+import { loginOf } from '../contract/kafka';
+import { step } from '../contract/step';
+import { ClusterState, KafkaAdmin, kafkaTool } from '../kafka/administration';
+import { roundTrip } from '../traffic/kafka';
+import { backupSteps } from './backup';
+import { growthStep } from './growth';
+import { kill, monitoringSteps } from './monitoring';
+import { recoveryStep } from './recovery';
+import { removalStep } from './removal';
+
+const GROUPS = 'consumer.group.ConsumerGroupCommand';
+const SERVERS = [1, 2, 3].flatMap((host) => [`${host}-broker`, `${host}-controller`]);
+let life: LifeCycle;
+
+const login = async (user?: string) => loginOf(await life.cluster.loginOf(user));
+const tool = async (name: string, line: string): Promise<string> =>
+  kafkaTool(await login(), name, ...line.split(' '));
+
+async function state(): Promise<ClusterState> {
+  const admin = new KafkaAdmin(await login());
+  return admin.state().finally(() => admin.close());
+}
+
+const replicasOn = async (broker: number): Promise<number> =>
+  (await state()).partitions.filter(({ replicas }) => replicas.includes(broker)).length;
+
+describeLifeCycle(
+  'kafka',
+  () => dockerSite('kafka', '172.31.113.0/24'),
+  (given) => {
+    life = given;
+
+    step('has three replicas and three voters, and keeps a user out of other topics', async () => {
+      const { partitions, voters } = await state();
+      const orders = partitions.filter(({ topic }) => topic === 'orders');
+      expect(orders.map(({ replicas }) => replicas.length)).toEqual([3, 3, 3]);
+      expect(voters.map(({ id }) => id).sort()).toEqual([101, 102, 103]);
+      const { sent, error } = await roundTrip(await login('app'), 'other');
+      expect([sent, error]).toEqual([0, expect.stringContaining('TopicAuthorizationException')]);
+    });
+
+    removalStep(life, ['topic'], () => tool('TopicCommand', '--list'));
+
+    step(
+      'loses no transaction and no committed offset in a drill, which leaves no group behind',
+      async () => {
+        const told = await life.cluster.succeeds('drill', life.cluster.group, '--yes');
+        for (const kind of ['plain', 'transactional', 'committed-offset'])
+          expect(told).toMatch(new RegExp(`${kind}: [1-9]\\d* confirmed, 0 lost`));
+        expect(await tool(GROUPS, '--list')).not.toContain('cdktf-brokers-drill');
+      },
+    );
+
+    growthStep(life, {
+      props: { hosts: 4, rebalance: true },
+      added: /-it-4/,
+      whenGrown: async (told) => {
+        expect(told).toMatch(/moved \S+ off broker \d to broker 4: partitions?/);
+        expect(await replicasOn(4)).toBeGreaterThan(1);
+      },
+      whenShrunk: async (told) => {
+        expect(told).toMatch(/moved \S+ off broker 4 [^]*holds no replicas[^]*unregistered broker 4/);
+        expect(await replicasOn(4)).toBe(0);
+      },
+    });
+    recoveryStep(life);
+    metadataBackupSteps();
+    const watched = monitoringSteps(life, { servers: SERVERS });
+
+    step(
+      'fires alerts for the lag of a group, for a dead broker, and for controllers without a majority',
+      async () => {
+        const [monitoring, { cluster }] = [await watched(), life];
+        // A client may give its group any name.
+        const group = 'billing "a\\b" {{ $value }} 订单';
+        await roundTrip(await login(), 'orders', { group });
+        const labels = async (): Promise<string> =>
+          JSON.stringify((await monitoring.query('brokers_kafka_consumer_lag')).map((each) => each.labels));
+        await eventually(
+          'the lag',
+          120,
+          async () => (await labels()).includes(JSON.stringify(group)) || undefined,
+        );
+        await kill(...cluster.names('3-broker'));
+        expect((await monitoring.fires('PartitionUnderReplicated')).labels['role']).toBe('consequence');
+        await kill(...cluster.names('1-controller', '2-controller'));
+        expect((await monitoring.fires('NoActiveController')).labels['severity']).toBe('critical');
+        await must('docker', 'start', ...cluster.names('1-controller', '2-controller'));
+      },
+    );
+  },
+);
+
+function metadataBackupSteps(): void {
+  const offset = async (): Promise<string | undefined> =>
+    /^billing +own +0 +(\d+)/m.exec(await tool(GROUPS, '--describe --group billing'))?.[1];
+  const setOffset = (to: number): Promise<string> =>
+    tool(GROUPS, `--reset-offsets --group billing --topic own --to-offset ${to} --execute`);
+  const acls = (): Promise<string> => tool('AclCommand', '--list --topic own');
+  const quota = (): Promise<string> => tool('ConfigCommand', '--describe --user night');
+
+  backupSteps(life, {
+    fill: async () => {
+      await tool('TopicCommand', '--create --topic own --partitions 1 --config retention.ms=123456789');
+      await tool('AclCommand', '--add --allow-principal User:night --operation Read --topic own');
+      await tool('ConfigCommand', '--alter --user night --add-config producer_byte_rate=4096');
+      await tool('ConfigCommand', '--alter --user night --add-config SCRAM-SHA-512=[password=by-hand]');
+      await tool('TopicCommand', '--alter --topic orders --partitions 5');
+      await tool('ConfigCommand', '--alter --topic orders --add-config max.message.bytes=3000000');
+      expect(await roundTrip(await login(), 'own')).toEqual({ sent: 6, read: 6 });
+      await setOffset(4);
+    },
+    verified: /topics: ([2-9]) restored, \1 recorded[^]*groups: ([1-9]) restored, \2 rec/,
+    restoreAfterMistake: async (restore) => {
+      await setOffset(6);
+      await tool('AclCommand', '--remove --force --allow-principal User:night --operation Read --topic own');
+      await tool('ConfigCommand', '--alter --user night --delete-config producer_byte_rate');
+      await tool('ConfigCommand', '--alter --topic own --add-config retention.ms=999999999');
+      const asked = await restore.asks();
+      expect(asked).toMatch(/ACLs to add: 1\n.*allow User:night Read on topic own\n/);
+      expect(asked).toMatch(/offsets to rewind: 1\n.*group billing on topic own: by 2,/);
+      expect(asked).toContain('retention.ms is 999999999, 123456789 in the backup');
+      await restore.run();
+      expect([await offset(), await acls()]).toEqual(['4', expect.stringContaining('User:night')]);
+      expect(await tool('TopicCommand', '--describe --topic own')).toContain('retention.ms=999999999');
+
+      await restore.undo();
+      expect([await offset(), await acls()]).toEqual(['6', expect.not.stringContaining('User:night')]);
+      expect(await quota()).not.toContain('producer_byte_rate');
+      expect(await restore.run('--no-offsets')).toContain('ACLs added: 1');
+      expect(await offset()).toBe('6');
+    },
+    restoreIntoEmptyCluster: async (restore) => {
+      expect(await restore.run()).toContain('make the users night again');
+      const topics = await tool('TopicCommand', '--describe');
+      expect(topics).toMatch(/Topic: own\s.*retention.ms=123456789/);
+      expect(topics).toMatch(/Topic: orders\s.*PartitionCount: 5.*max.message.bytes=3000000/);
+      expect(await acls()).toContain('User:night');
+      expect(await quota()).toContain('producer_byte_rate=4096');
+      // The messages are gone, so the saved offset would skip new ones.
+      expect(await offset()).toBe('0');
+      await restore.run('--saved-offsets');
+      expect(await offset()).toBe('4');
+    },
+  });
+}

@@ -1,0 +1,68 @@
+import { expect } from 'vitest';
+import { must } from '../../../scripts/command';
+import { LifeCycle } from '../contract/contract';
+import { step } from '../contract/step';
+import { logOf } from '../monitoring/faults';
+import { MonitoringHost } from '../monitoring/monitoring-host';
+import { startsDuring } from '../support/containers';
+import { Traffic } from '../traffic/traffic';
+
+/** Exist only for a standby, for a container with a memory limit, and with receivers. */
+const OPTIONAL = /^brokers_(service_standby|memory_limit_bytes|receiver_failing)$/;
+
+/** Describes what is special about watching a product. */
+export interface MonitoringCase {
+  /** The containers that restart for `watch`, without the name of the cluster. @default the row's servers */
+  readonly servers?: readonly string[];
+  /** The groups with a dashboard, as what follows the name of the cluster. @default the cluster alone */
+  readonly groups?: readonly string[];
+  /** Matches the series that rules read, and that a healthy cluster does not have. @default none */
+  readonly absent?: RegExp;
+}
+
+/** Declares the steps that add a `Monitoring`. Returns a function by which later steps get it. */
+export function monitoringSteps(
+  life: LifeCycle,
+  product: MonitoringCase = {},
+): () => Promise<MonitoringHost> {
+  const { groups = [''], absent = /^$/ } = product;
+  let added: Promise<unknown> | undefined;
+  const watched = async (): Promise<MonitoringHost> => {
+    await (added ??= life.cluster.toldOf({ isWatched: true }));
+    return new MonitoringHost(life.cluster);
+  };
+
+  step('gets monitoring with one restart of each server, with nothing lost, and logs JSON', async () => {
+    const { cluster } = life;
+    const servers = cluster.names(...(product.servers ?? cluster.row.servers));
+    expect(await startsDuring(servers, () => cluster.underTraffic('watch', watched))).toEqual(servers.sort());
+    for (const server of servers) {
+      const { objects, texts } = await logOf(server);
+      expect(objects, server).not.toEqual([]);
+      // Start scripts print a few lines, and Java its stack traces.
+      const others = texts.filter((line) => !/^(?:\t|java\.|Caused by)/.test(line));
+      expect(others.length, `${server}: ${others.join('\n')}`).toBeLessThan(20);
+    }
+  });
+
+  step('has monitoring data for each panel and rule, no alert, and no secret in either', async () => {
+    const [monitoring, { cluster }] = [await watched(), life];
+    const traffic = await Traffic.start(cluster.row.client(await cluster.loginOf('app')));
+    try {
+      for (const group of groups) await monitoring.expectPanelData(cluster.group + group);
+      expect(
+        (await monitoring.missingSeries()).filter((name) => !OPTIONAL.test(name) && !absent.test(name)),
+      ).toEqual([]);
+    } finally {
+      await traffic.stop();
+    }
+    await monitoring.calm();
+    await monitoring.expectNoSecrets();
+  });
+  return watched;
+}
+
+/** Kills containers. The engine does not start them again. */
+export async function kill(...containers: readonly string[]): Promise<void> {
+  await must('docker', 'kill', ...containers);
+}

@@ -1,0 +1,25 @@
+import { expect } from 'vitest';
+import { LifeCycle } from '../contract/contract';
+import { step } from '../contract/step';
+
+/** Ends the line about something that was removed from the code, and is kept. */
+export const STAYS = "has left the code, and stays: to delete it, deploy it with removalPolicy: 'delete'";
+
+/**
+ * @param kinds what the row declares as `kept` and `doomed`, e.g. `topic`
+ * @param list asks the servers for the names of these things
+ */
+export function removalStep(life: LifeCycle, kinds: readonly string[], list: () => Promise<string>): void {
+  step('deletes what is removed from the code only if its removalPolicy says so', async () => {
+    const { cluster } = life;
+    await cluster.toldOf({ hasExtras: true });
+    expect(await list()).toContain('doomed');
+    const told = await cluster.toldOf({ hasExtras: false });
+    for (const kind of kinds) {
+      expect(told).toContain(`deleted ${kind} doomed`);
+      expect(told).toMatch(new RegExp(`${kind} kept .*${STAYS}`));
+    }
+    const names = await list();
+    expect([names.includes('kept'), names.includes('doomed')]).toEqual([true, false]);
+  });
+}

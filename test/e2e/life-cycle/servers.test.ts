@@ -1,0 +1,42 @@
+import { expect } from 'vitest';
+import { eventually } from '../../../scripts/command';
+import { describeLifeCycle } from '../contract/contract';
+import { ServersSite } from '../contract/servers-site';
+import { step } from '../contract/step';
+import { unconsumedTraffic } from '../recovery/scenario';
+
+// Valkey is the cheapest product. One proxy without a virtual IP spares three containers.
+describeLifeCycle(
+  'valkey',
+  () => ServersSite.start('valkey', '172.25.21.0/24', ['docker', 'current-docker'], { hosts: 1 }),
+  (life) => {
+    const bootIds = (): Promise<string[]> =>
+      Promise.all(life.site.servers.machines.map((each) => each.must('cat /proc/sys/kernel/random/boot_id')));
+
+    step(
+      'serves through a power cut of a server, which comes back by itself, with nothing lost',
+      async () => {
+        const { servers } = life.site;
+        const [traffic] = await unconsumedTraffic(life.cluster);
+        // The first server has the only proxy.
+        for (const machine of servers.machines.slice(-1)) {
+          await machine.powerOff();
+          await traffic.goesOn();
+          await machine.boot();
+          await servers.waitFor(machine);
+        }
+        await eventually('all serve', 180, () => life.cluster.succeeds('status'));
+        expect(await traffic.stop()).toMatchObject({ lost: [] });
+      },
+    );
+
+    step('reboots all servers in turn, with nothing lost', async () => {
+      const before = await bootIds();
+      const told = await life.cluster.underTraffic('a reboot', () => life.cluster.succeeds('reboot'));
+      expect(told.match(/^\S+: (?:reboots|is back)/gm)).toEqual(
+        life.site.servers.logins.flatMap((login) => [`${login}: reboots`, `${login}: is back`]),
+      );
+      expect(new Set([...before, ...(await bootIds())]).size).toBe(6);
+    });
+  },
+);
