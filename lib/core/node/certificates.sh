@@ -12,6 +12,8 @@ set -euf
 readonly LIST=/etc/brokers/certificates FORMER=/etc/brokers/former DELIVERED=/etc/brokers/delivered
 # Java looks for a new pair once a second, and a busy machine lets it wait.
 readonly RELOAD_SECONDS=60 TRIES=3
+# Kafka's network threads load a new pair one after the other, and take connections in turn.
+readonly JAVA_HANDSHAKES=10
 action=$1 staged=${2:-}
 
 refuse() {
@@ -189,8 +191,11 @@ handshake() {
 
 # Whether a port must be open is a question of readiness: a standby has none.
 assert_handshake() {
-  failures=0 deadline=$(($(date +%s) + RELOAD_SECONDS))
-  while handshake "$1" && [ $outcome != served ] && [ $outcome != closed ]; do
+  failures=0 in_a_row=0 needed=1 deadline=$(($(date +%s) + RELOAD_SECONDS))
+  if has java && [ -e "$FORMER$file" ]; then needed=$JAVA_HANDSHAKES; fi
+  while [ $in_a_row -lt $needed ] && handshake "$1" && [ $outcome != closed ]; do
+    if [ $outcome = served ]; then in_a_row=$((in_a_row + 1)) && continue; fi
+    in_a_row=0
     # After a revert, handshakes fail for as long as the server has not loaded the previous certificate again.
     [ $outcome = another ] || [ -e "$FORMER$file.back" ] || failures=$((failures + 1))
     if [ $failures -ge $TRIES ] || [ "$(date +%s)" -ge $deadline ]; then
