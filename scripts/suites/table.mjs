@@ -26,13 +26,13 @@ export const CI = [
 
 /**
  * Says how much of the machine a file takes. The first pattern that matches its path counts.
- * - `alone` holds a time against a bound, so nothing runs beside it.
+ * - `alone` holds a time against a bound, or has the names of a life cycle. Nothing runs beside it.
  * - `heavy` runs several servers on Java. One such file runs at a time.
  * - `light` deploys no cluster, and may run beside two files that do.
  * @type {readonly (readonly [RegExp, 'alone' | 'heavy' | 'light'])[]}
  */
 export const LOADS = [
-  [/^soak\/(architectures|timed)\//, 'alone'],
+  [/^soak\/(architectures|more-steps|timed)\//, 'alone'],
   [/^(test\/(parsers|node|package)|simulator)\/|^test\/e2e\/(alicloud-|cdktn|scan|checker)/, 'light'],
   [
     /kafka|rocketmq|first-boots|newcomer|takeover|power-cut|dead-machine|pages|several-clusters|shop|\/tls\./,

@@ -2,6 +2,7 @@ import { KafkaCluster, RocketMqCluster, ZooKeeperEnsemble } from '../../../lib';
 import { GroupSpec } from '../../../lib/core/model/host';
 import { isAdded } from '../../../lib/core/model/sidecar';
 import { ServiceSpec } from '../../../lib/core/model/service';
+import { FRUGAL_JAVA_OPTIONS } from '../support/frugal-java-options';
 
 /** Lets the kernel wake a sleeping thread 10 ms late. Threads of RocketMQ poll every millisecond. */
 const SLACK = ['/bin/sh', '-c', 'echo 10000000 >/proc/self/timerslack_ns; exec "$@"', 'sh'];
@@ -13,7 +14,7 @@ export function frugalJava(group: GroupSpec): GroupSpec {
 
 function frugal(service: ServiceSpec): ServiceSpec {
   if (isAdded(service.name)) return service;
-  const environment = { ...service.environment, JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1' };
+  const environment = { ...service.environment, JAVA_TOOL_OPTIONS: FRUGAL_JAVA_OPTIONS };
   return { ...service, command: [...SLACK, ...service.command], environment };
 }
 

@@ -1,14 +1,15 @@
 import { afterAll, afterEach, beforeAll, describe, expect } from 'vitest';
 import { EFFECTS } from '../../../lib/rollout/delivery/effects';
 import { ODD_CURVE, RSA_1024 } from '../../certificates/pairs';
-import { announced, Triggers } from '../../rollout/announced';
+import { announced } from '../../rollout/announced';
 import type { ContractOutputs, ContractSettings } from '../apps/contract';
+import { slowDownTraffic } from '../traffic/pace';
 import { DeployedRow } from './deployed-row';
 import { Deployed } from './row';
 import { Product } from './rows';
 import { CommandLines, generatedSecrets, shows, synthesisedText } from './secrets';
 import { containerNames, ISite } from './site';
-import { smokeStep, step } from './step';
+import { smokeStep, soakStep, step } from './step';
 
 /** Is filled before the first step runs. */
 export interface LifeCycle<Site = ISite> {
@@ -31,8 +32,13 @@ export function describeLifeCycle<Site extends ISite>(
     const life = {} as { site: Site; cluster: DeployedRow };
 
     beforeAll(async () => {
+      slowDownTraffic(5);
       life.site = await makeSite();
-      life.cluster = await DeployedRow.of(product, { ...life.site.place, users: ['app', 'leaver'] });
+      life.cluster = await DeployedRow.of(product, {
+        ...life.site.place,
+        users: ['app', 'leaver'],
+        hasExtras: true,
+      });
       await commandLines.during(life.cluster.mustApply());
     });
 
@@ -42,8 +48,10 @@ export function describeLifeCycle<Site extends ISite>(
     });
 
     // A step that has failed must not leave its bad settings to the others.
-    afterEach(({ task }) => {
-      if (task.result?.state === 'fail') life.cluster.change({ tls: life.cluster.tls, props: {} });
+    afterEach(async ({ task }) => {
+      if (task.result?.state !== 'fail') return;
+      life.cluster.change({ tls: life.cluster.tls, props: {} });
+      await life.cluster.apply();
     });
 
     servingSteps(life);
@@ -87,31 +95,34 @@ function changeSteps(life: LifeCycle): void {
     await cluster.expectRoundTrip('late');
   });
 
-  step(
-    'rejects a weak TLS certificate, and restarts one by one for a setting, with nothing lost',
-    async () => {
-      const { site, cluster } = life;
-      const { row, servers, pairs, tls } = cluster;
-      const [, value] = row.values;
-      await cluster.underTraffic('a setting', async (traffic) => {
-        const [began, shown] = [Date.now(), await cluster.rollOuts()];
-        const weak = { tls: { ...tls, shown: pairs.issue('weak', RSA_1024) } };
-        expect(await cluster.refusalOf(weak)).toMatch(/tls is refused: .*key too weak/);
-        expect(await cluster.shown()).toEqual(['first']);
-        await expectAsAnnounced(life, { tls, value }, shown);
+  step('restarts one by one for a setting, with nothing lost', async () => {
+    const { site, cluster } = life;
+    const { row, servers } = cluster;
+    const [, value] = row.values;
+    await cluster.underTraffic('a setting', async (traffic) => {
+      const began = Date.now();
+      await expectAsAnnounced(life, { value });
 
-        const rolled = (await site.restartsOf(servers)).sort((one, other) => one.startedAt - other.startedAt);
-        const times = [began, ...rolled.flatMap(({ stoppedAt, startedAt }) => [stoppedAt, startedAt])];
-        expect(times).not.toContain(NaN);
-        expect(times, 'each server stops after the one before has started').toEqual(
-          [...times].sort((one, other) => one - other),
-        );
-        const [firstStart = 0, lastStop = 0] = [rolled[0]?.startedAt, rolled.at(-1)?.stoppedAt];
-        expect(traffic.countBetween(firstStart, lastStop), 'acknowledged in the roll').toBeGreaterThan(0);
-      });
-      expect(await row.valuesOf(await described(life))).toEqual(servers.map(() => value));
-    },
-  );
+      const rolled = (await site.restartsOf(servers)).sort((one, other) => one.startedAt - other.startedAt);
+      const times = [began, ...rolled.flatMap(({ stoppedAt, startedAt }) => [stoppedAt, startedAt])];
+      expect(times).not.toContain(NaN);
+      expect(times, 'each server stops after the one before has started').toEqual(
+        [...times].sort((one, other) => one - other),
+      );
+      const [firstStart = 0, lastStop = 0] = [rolled[0]?.startedAt, rolled.at(-1)?.stoppedAt];
+      expect(traffic.countBetween(firstStart, lastStop), 'acknowledged in the roll').toBeGreaterThan(0);
+    });
+    expect(await row.valuesOf(await described(life))).toEqual(servers.map(() => value));
+  });
+
+  soakStep('rejects a weak TLS certificate before a server shows it', async () => {
+    const { cluster } = life;
+    const { pairs, tls } = cluster;
+    const [shown, weak] = [await cluster.shown(), { ...tls, shown: pairs.issue('weak', RSA_1024) }];
+    expect(await cluster.refusalOf({ tls: weak })).toMatch(/tls is refused: .*key too weak/);
+    expect(await cluster.shown()).toEqual(shown);
+    await cluster.toldOf({ tls });
+  });
 
   step('reverts a TLS certificate that makes no handshake, and renews one without a restart', async () => {
     const { site, cluster } = life;
@@ -163,16 +174,12 @@ async function described({ site, cluster }: LifeCycle): Promise<Deployed> {
   return { administrator: await cluster.loginOf(), servers };
 }
 
-/**
- * Deploys a change, and compares the restarts of all services with those that its diff has announced.
- * @param shown the triggers of the last deploy that succeeded
- */
+/** Deploys a change, and compares the restarts of all services with those that its diff has announced. */
 async function expectAsAnnounced(
   { site, cluster }: LifeCycle,
   change: Partial<ContractSettings>,
-  shown?: readonly Triggers[],
 ): Promise<void> {
-  const [began, before] = [Date.now(), shown ?? (await cluster.rollOuts())];
+  const [began, before] = [Date.now(), await cluster.rollOuts()];
   await commandLines.during(cluster.toldOf(change));
   const services = announced(before, await cluster.rollOuts());
   const names = containerNames(services);

@@ -1,16 +1,22 @@
-import { it } from 'vitest';
+import { expect, it } from 'vitest';
 
 /** `npm test` sets these for `--step` and for CI. */
-const { BROKERS_TEST_STEP: WANTED = '', BROKERS_TEST_SMOKE: SMOKE } = process.env;
+const { BROKERS_TEST_STEP: WANTED, BROKERS_TEST_SMOKE: SMOKE } = process.env;
+const IS_SOAK = /\/soak\/more-steps\/[^/]+$/.test(expect.getState().testPath ?? '');
 /** Against a step that hangs: ten servers of RocketMQ restart for many minutes beside another cluster. */
 const LIMIT_MILLISECONDS = 1_800_000;
 
 /** Declares a step of a life cycle. It must also pass when it is the only step after the first deploy. */
 export function step(title: string, body: () => Promise<unknown>): void {
-  if (SMOKE === undefined) smokeStep(title, body);
+  if (SMOKE === undefined && !IS_SOAK) smokeStep(title, body);
 }
 
-/** Declares a step that CI runs too. */
+/** Declares a step that CI and the soak tests run too. */
 export function smokeStep(title: string, body: () => Promise<unknown>): void {
-  if (title.toLowerCase().includes(WANTED.toLowerCase())) it(title, body, LIMIT_MILLISECONDS);
+  if (title.toLowerCase().includes(WANTED?.toLowerCase() ?? '')) it(title, body, LIMIT_MILLISECONDS);
+}
+
+/** Declares a step that runs only from `soak/more-steps`, or when `--step` names it. */
+export function soakStep(title: string, body: () => Promise<unknown>): void {
+  if (IS_SOAK || WANTED !== undefined) smokeStep(title, body);
 }

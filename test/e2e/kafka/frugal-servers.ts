@@ -1,6 +1,7 @@
 // Keeps servers of Kafka from taking the processor from other tests. The checker and the bench run them unchanged.
 import { engineImages } from '../../../scripts/engine-images';
 import { anotherBuild } from '../support/another-build';
+import { FRUGAL_JAVA_OPTIONS } from '../support/frugal-java-options';
 
 /** Gives Kafka's own topics 3 partitions in place of 50 each. */
 export const FEW_PARTITIONS = {
@@ -10,5 +11,5 @@ export const FEW_PARTITIONS = {
 
 /** Builds the image of Kafka as `name`, with a Java that compiles less. */
 export async function buildFrugalImage(name: string): Promise<void> {
-  await anotherBuild(engineImages().kafka, name, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
+  await anotherBuild(engineImages().kafka, name, `ENV JAVA_TOOL_OPTIONS="${FRUGAL_JAVA_OPTIONS}"`);
 }

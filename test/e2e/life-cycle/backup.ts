@@ -2,7 +2,7 @@ import { afterAll, expect } from 'vitest';
 import { backupsOf } from '../backup/saved';
 import { SmallFolder } from '../backup/small-folder';
 import { LifeCycle } from '../contract/contract';
-import { step } from '../contract/step';
+import { soakStep, step } from '../contract/step';
 import { expectStartOnlyWhenTold } from '../recovery/scenario';
 
 /** Runs the command `restore` on the backup of the steps. */
@@ -20,6 +20,8 @@ export interface BackupCase {
   readonly fill: () => Promise<unknown>;
   /** Matches the counts that `backup verify` prints. */
   readonly verified: RegExp;
+  /** Whether `backup verify` runs outside the soak tests. @default false */
+  readonly isCheap?: boolean;
   /** Changes those things, and restores them. */
   readonly restoreAfterMistake: (restore: Restore) => Promise<void>;
   readonly restoreIntoEmptyCluster: (restore: Restore) => Promise<void>;
@@ -49,7 +51,9 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
     };
   }
 
-  step('gets backups while it runs, and verifies one in a cluster that leaves nothing behind', async () => {
+  // The command deploys a second cluster, which is cheap only for Valkey.
+  const verifyStep = product.isCheap === true ? step : soakStep;
+  verifyStep('verifies a backup in a cluster that leaves nothing behind', async () => {
     await backup();
     const told = await life.cluster.succeeds('backup', 'verify');
     expect(told).toMatch(product.verified);
@@ -58,7 +62,7 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
     expect(await life.cluster.leftovers(name)).toEqual([]);
   });
 
-  step('restores a backup after a mistake', async () => {
+  step('gets backups while it runs, and restores one after a mistake', async () => {
     await product.restoreAfterMistake(await backup());
     await life.cluster.succeeds('status');
   });

@@ -3,7 +3,7 @@ import { eventually, must } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
 import { loginOf } from '../contract/kafka';
-import { step } from '../contract/step';
+import { soakStep, step } from '../contract/step';
 import { ClusterState, KafkaAdmin, kafkaTool } from '../kafka/administration';
 import { roundTrip } from '../traffic/kafka';
 import { backupSteps } from './backup';
@@ -45,7 +45,7 @@ describeLifeCycle(
 
     removalStep(life, ['topic'], () => tool('TopicCommand', '--list'));
 
-    step(
+    soakStep(
       'loses no transaction and no committed offset in a drill, which leaves no group behind',
       async () => {
         const told = await life.cluster.succeeds('drill', life.cluster.group, '--yes');

@@ -7,8 +7,8 @@ import { MonitoringHost } from '../monitoring/monitoring-host';
 import { startsDuring } from '../support/containers';
 import { Traffic } from '../traffic/traffic';
 
-/** Exist only for a standby, for a container with a memory limit, and with receivers. */
-const OPTIONAL = /^brokers_(service_standby|memory_limit_bytes|receiver_failing)$/;
+/** Exist only for a standby, for a container with a memory limit, with receivers, and with backups. */
+const OPTIONAL = /^brokers_(service_standby|memory_limit_bytes|receiver_failing|backup_\w+)$/;
 
 /** Describes what is special about watching a product. */
 export interface MonitoringCase {
@@ -39,9 +39,9 @@ export function monitoringSteps(
     for (const server of servers) {
       const { objects, texts } = await logOf(server);
       expect(objects, server).not.toEqual([]);
-      // Start scripts print a few lines, and Java its stack traces.
-      const others = texts.filter((line) => !/^(?:\t|java\.|Caused by)/.test(line));
-      expect(others.length, `${server}: ${others.join('\n')}`).toBeLessThan(20);
+      // A server logs a few lines before it has read its settings. Banners and stack traces have no time.
+      const others = texts.filter((line) => /\d\d:\d\d:\d\d/.test(line));
+      expect(others.length, `${server}: ${others.join('\n')}`).toBeLessThan(10);
     }
   });
 

@@ -7,7 +7,7 @@ import { diskAlarm } from '../checker/disk-alarm';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
 import { accessOf } from '../contract/rabbitmq';
-import { step } from '../contract/step';
+import { soakStep, step } from '../contract/step';
 import { apart, hold, logFilesOf } from '../monitoring/faults';
 import { accepts, endpointOf, evaluate } from '../support/broker';
 import { ask, membersOf, QueueDescription, statusFor, tell } from '../support/management';
@@ -146,7 +146,7 @@ function definitionsBackupSteps(): void {
     restoreIntoEmptyCluster: (restore) => restore.run().then(expectDefinitions),
   });
 
-  step('restores a file of definitions, and starts no link in the test of a backup', async () => {
+  soakStep('restores a file of definitions, and starts no link in the test of a backup', async () => {
     await backedUp();
     const { cluster } = life;
     const [file, node = ''] = [join(cluster.directory, 'definitions.json'), ...cluster.servers];
@@ -188,6 +188,7 @@ function alertSteps(): void {
   const watched = monitoringSteps(life, {
     servers: ['1', '2', '3', 'proxy-1', 'proxy-2'],
     groups: ['', '-proxy'],
+    absent: /^brokers_rabbitmq_queue_(without_leader|stalled)$/,
   });
 
   step("shows monitoring's dashboard in a browser, and logs into no file", async () => {

@@ -12,7 +12,6 @@ export const STAYS = "has left the code, and stays: to delete it, deploy it with
 export function removalStep(life: LifeCycle, kinds: readonly string[], list: () => Promise<string>): void {
   step('deletes what is removed from the code only if its removalPolicy says so', async () => {
     const { cluster } = life;
-    await cluster.toldOf({ hasExtras: true });
     expect(await list()).toContain('doomed');
     const told = await cluster.toldOf({ hasExtras: false });
     for (const kind of kinds) {

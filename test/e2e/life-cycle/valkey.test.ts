@@ -3,7 +3,7 @@ import { expect, onTestFinished } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
-import { step } from '../contract/step';
+import { soakStep, step } from '../contract/step';
 import { loginOf } from '../contract/valkey';
 import { apart, hold } from '../monitoring/faults';
 import { Robots } from '../monitoring/robot';
@@ -81,6 +81,7 @@ describeLifeCycle(
     backupSteps(life, {
       fill: () => tellPrimary('SET', 'saved', 'yes'),
       verified: /lasting keys: ([1-9]\d*) restored, \1 recorded/,
+      isCheap: true,
       restoreAfterMistake: async (restore) => {
         await tellPrimary('RENAME', 'saved', 'later');
         expect(await restore.asks()).toMatch(/all their keys are replaced.*Add --yes/);
@@ -219,7 +220,7 @@ function alertSteps(): void {
     await must('docker', 'start', ...killed);
   });
 
-  step(
+  soakStep(
     'starts dead servers with restart, and dead proxies with repair, beside the sidecars of monitoring',
     async () => {
       const { cluster } = life;
@@ -240,7 +241,7 @@ function alertSteps(): void {
     },
   );
 
-  step('loses its monitoring, the sidecars and their user, with nothing lost', async () => {
+  soakStep('loses its monitoring, the sidecars and their user, with nothing lost', async () => {
     const { cluster } = life;
     await watched();
     await cluster.underTraffic('no watch', () => cluster.toldOf({ isWatched: false }));

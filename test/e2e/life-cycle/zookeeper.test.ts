@@ -5,7 +5,7 @@ import { eventually, must, run } from '../../../scripts/command';
 import { backupsOf } from '../backup/saved';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
-import { step } from '../contract/step';
+import { soakStep, step } from '../contract/step';
 import { anonymously } from '../zookeeper/deployed-ensemble';
 import { installKazoo, Kazoo } from '../zookeeper/kazoo';
 import { backupSteps } from './backup';
@@ -98,7 +98,7 @@ function znodeBackupSteps(): void {
     },
   });
 
-  step(
+  soakStep(
     'ends the session of a client in the restore of a backup, and deletes its ephemeral znode',
     async () => {
       await backedUp();
@@ -112,7 +112,7 @@ function znodeBackupSteps(): void {
     },
   );
 
-  step('takes a data folder for a backup, but none without a snapshot or without logs', async () => {
+  soakStep('takes a data folder for a backup, but none without a snapshot or without logs', async () => {
     await backedUp();
     const { cluster } = life;
     cpSync(inFolder('data'), inFolder('bare'), {
@@ -128,7 +128,7 @@ function znodeBackupSteps(): void {
     expect(await version()).toBe('51');
   });
 
-  step('fails a backup on a full target, which keeps the earlier ones', async () => {
+  soakStep('fails a backup on a full target, which keeps the earlier ones', async () => {
     const [folder, { cluster }] = [await backedUp(), life];
     const before = await backupsOf(cluster);
     expect(await folder?.whileFull(() => cluster.fails('backup', 'now'))).toContain(

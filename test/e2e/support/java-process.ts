@@ -1,8 +1,9 @@
 import { ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { FRUGAL_JAVA_OPTIONS } from './frugal-java-options';
 
 /** Saves a short-lived Java process processor time: an optimising compiler and a parallel collector never pay off. */
-export const BRIEF_JAVA = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+export const BRIEF_JAVA = `${FRUGAL_JAVA_OPTIONS} -XX:+UseSerialGC`;
 /** Limits how much of the clients' log an error quotes. */
 const LOG_CHARACTERS = 4000;
 

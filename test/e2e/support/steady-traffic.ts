@@ -1,6 +1,7 @@
 import { expect, onTestFailed } from 'vitest';
 import { Access, rabbitMqClient } from '../traffic/rabbitmq';
 import { Traffic, TrafficReport } from '../traffic/traffic';
+import { paced } from '../traffic/pace';
 
 /** Fewer messages would not show that a change loses none. */
 const LEAST_ACKNOWLEDGED = 100;
@@ -33,7 +34,7 @@ export async function expectNoLoss(
   mostSeconds = Infinity,
 ): Promise<TrafficReport> {
   // A quick change ends before so many are sent.
-  await traffic.goesOn(LEAST_ACKNOWLEDGED - traffic.count);
+  await traffic.goesOn(paced(LEAST_ACKNOWLEDGED) - traffic.count);
   const report = await traffic.stop();
   const { acknowledged, lost, retried, longestWaitSeconds } = report;
   console.log(

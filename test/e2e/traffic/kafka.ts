@@ -2,6 +2,7 @@ import { defined } from '../../../lib/core/model/options';
 import { ClientProcess, KafkaLogin } from '../kafka/client-process';
 import { passOnKafka } from '../kafka/kafka-clients';
 import { JavaClient } from './java-client';
+import { paced } from './pace';
 
 const MESSAGES_PER_SECOND = 10;
 
@@ -14,7 +15,7 @@ export function kafkaClient(login: KafkaLogin, topic: string, publishers = 3): J
           passOnKafka(line, observer);
         },
       }),
-    publish: (run, number) => ['publish', number, run, topic, MESSAGES_PER_SECOND],
+    publish: (run, number) => ['publish', number, run, topic, paced(MESSAGES_PER_SECOND)],
     read: (run) => ['read', 0, run, topic],
   });
 }

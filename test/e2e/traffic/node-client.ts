@@ -2,9 +2,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Observer } from '../checker/clients';
 import { formatId, parseId } from '../checker/message-id';
 import { ITrafficClient } from './traffic';
+import { paced } from './pace';
 
 /** Each message costs the servers some milliseconds of a processor that the change needs. */
-const PERIOD_MILLISECONDS = 50;
+const MESSAGES_PER_SECOND = 20;
 const LOGGED_FAILURES = 10;
 
 /** Stands for a client library that reconnects by itself. */
@@ -71,7 +72,7 @@ export class NodeClient implements ITrafficClient {
         this.failures.push(`message ${sequence}: ${String(error)}`);
         failed = true;
       }
-      await pause(PERIOD_MILLISECONDS);
+      await pause(1000 / paced(MESSAGES_PER_SECOND));
     }
   }
 }

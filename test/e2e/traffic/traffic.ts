@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { eventually } from '../../../scripts/command';
 import { Observer } from '../checker/clients';
 import { formatId, MessageId } from '../checker/message-id';
+import { paced } from './pace';
 
 const PATIENCE_SECONDS = 120;
 /**
@@ -99,7 +100,7 @@ export class Traffic {
   }
 
   /** Waits for so many more acknowledgements, and for one to each publisher. */
-  public async goesOn(messages = 20): Promise<void> {
+  public async goesOn(messages = paced(20)): Promise<void> {
     const before = this.count;
     await this.started;
     await this.until('more is acknowledged', PATIENCE_SECONDS, () => {

@@ -2,6 +2,7 @@ import { defined } from '../../../lib/core/model/options';
 import { passOn } from '../checker/java-clients';
 import { ClientProcess, ZooKeeperLogin } from '../zookeeper/client-process';
 import { JavaClient } from './java-client';
+import { paced } from './pace';
 
 const WRITERS = 2;
 const WRITES_PER_SECOND = 10;
@@ -19,7 +20,7 @@ export function zooKeeperClient(
       new ClientProcess(login, (line) => {
         passOn(line, observer);
       }),
-    publish: (run, number) => ['write', number, run, login.servers, WRITES_PER_SECOND],
+    publish: (run, number) => ['write', number, run, login.servers, paced(WRITES_PER_SECOND)],
     read: async (run) => ['read', 0, run, await readFrom()],
   });
 }

@@ -1,6 +1,7 @@
 import { engineImages } from '../../../scripts/engine-images';
 import { eventually, must, run } from '../../../scripts/command';
 import { anotherBuild } from '../support/another-build';
+import { FRUGAL_JAVA_OPTIONS } from '../support/frugal-java-options';
 import { Deployment } from '../support/deployment';
 import { ZooKeeperLogin } from './client-process';
 import type { EnsembleSettings } from '../apps/ensemble';
@@ -12,7 +13,7 @@ export const PATIENT = { syncLimit: 20 };
 
 /** Builds the image of ZooKeeper as `name`, with a Java that compiles less. */
 export function buildFrugalImage(name: string): Promise<void> {
-  return anotherBuild(IMAGE, name, 'ENV JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1');
+  return anotherBuild(IMAGE, name, `ENV JAVA_TOOL_OPTIONS="${FRUGAL_JAVA_OPTIONS}"`);
 }
 
 /** A deployment of `test/e2e/apps/ensemble.ts`. Its methods name members by their server ids. */

@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { resourcesIn } from '../../lib/rollout/status/stack-resources';
 import { MachineCloud, MachineNetwork, startMachineCloud } from '../../simulator/lib';
-import type { SavedOutputs } from './apps/saved';
-import type { SavedMachinesSettings } from './apps/saved-machines';
-import { S3Service } from './backup/s3-service';
-import { Deployment } from './support/deployment';
-import { ask } from './valkey/replication';
+import type { SavedOutputs } from '../../test/e2e/apps/saved';
+import type { SavedMachinesSettings } from '../../test/e2e/apps/saved-machines';
+import { S3Service } from '../../test/e2e/backup/s3-service';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { ask } from '../../test/e2e/valkey/replication';
 
 const SUBNET = '172.25.44.0/24';
 const MACHINES = [1, 2, 3].map((number) => `local-ecs-${number}`);

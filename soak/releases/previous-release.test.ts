@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/load';
-import { announced } from '../rollout/announced';
-import { DeployedRow } from './contract/deployed-row';
-import { dockerSite } from './contract/docker-site';
-import { Product } from './contract/rows';
-import { ServersSite } from './contract/servers-site';
-import { containerNames, ISite } from './contract/site';
-import { EcsProd, startedAnew } from './ecs/prod';
-import { EarlierVersion } from './support/earlier-version';
-import { frugalImages } from './support/test-images';
+import { announced } from '../../test/rollout/announced';
+import { DeployedRow } from '../../test/e2e/contract/deployed-row';
+import { dockerSite } from '../../test/e2e/contract/docker-site';
+import { Product } from '../../test/e2e/contract/rows';
+import { ServersSite } from '../../test/e2e/contract/servers-site';
+import { containerNames, ISite } from '../../test/e2e/contract/site';
+import { EcsProd, startedAnew } from '../../test/e2e/ecs/prod';
+import { EarlierVersion } from '../../test/e2e/support/earlier-version';
+import { frugalImages } from '../../test/e2e/support/test-images';
 
 const COMMIT = 'a9ac1bb9';
 

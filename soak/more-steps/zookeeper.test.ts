@@ -1,0 +1,2 @@
+// Runs the smoke steps and the soak steps of the life cycle.
+import '../../test/e2e/life-cycle/zookeeper.test';
