@@ -53,6 +53,12 @@ export async function provideFrugalBroker() {
   return name;
 }
 
+/** Builds the image of Prometheus's `promtool`. */
+export function providePromtool() {
+  const [name, directory] = ['cdktf-brokers-test/promtool:forky', join(ROOT, 'test/parsers/promtool-image')];
+  return provideOwnImage('test images', { name, directory, suite: 'forky', expected: '10 s' });
+}
+
 /** Builds those that the engine does not have as they are described now. */
 export async function provideTestImages() {
   const provide = (image) => provideOwnImage('test images', image);

@@ -8,7 +8,10 @@
  * them at most is heavy.
  * @type {readonly (readonly TestFile['load'][])[]}
  */
-const LANES = [['heavy', 'cluster', 'light'], ['cluster', 'light'], ['light']];
+const LANES = [
+  ['heavy', 'cluster', 'light'],
+  ['cluster', 'light'],
+];
 
 /**
  * Removes the next file of a lane from `waiting`.

@@ -1,9 +1,13 @@
 // @ts-check
 // Starts vitest as the leader of a process group, and passes SIGTERM on to that group.
 // The kernel tells only this process of a killed runner. Its workers would go on deploying, beside the run that resumes.
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../setup/paths.mjs';
 
+// Where Linux schedules by session, each test file would get as much CPU as all containers together, and starve the
+// servers that it waits for. So this session takes less.
+await writeFile('/proc/self/autogroup', '5').catch(() => undefined);
 process.once('SIGTERM', () => process.kill(-process.pid, 'SIGTERM'));
 await import(pathToFileURL(join(ROOT, 'node_modules/vitest/vitest.mjs')).href);

@@ -19,7 +19,7 @@ export const LIFE_CYCLES = inFolder(
 /** Run in CI, after `npm test`. */
 export const CI = [
   ...LIFE_CYCLES,
-  ...inFolder('test/e2e', 'laptop/readme', 'prod'),
+  ...inFolder('test/e2e', 'prod'),
   ...inFolder('test/package', 'alicloud', 'api', 'package'),
   ...inFolder('test/parsers', 'python-scripts', 'shell-scripts', 'workflows'),
 ];
@@ -28,11 +28,13 @@ export const CI = [
  * Says how much of the machine a file takes. The first pattern that matches its path counts.
  * - `alone` holds a time against a bound, or has the names of a life cycle. Nothing runs beside it.
  * - `heavy` runs several servers on Java. One such file runs at a time.
- * - `light` deploys no cluster, and may run beside two files that do.
- * @type {readonly (readonly [RegExp, 'alone' | 'heavy' | 'light'])[]}
+ * - `cluster` deploys one, and is the default.
+ * - `light` deploys none, and starts last.
+ * @type {readonly (readonly [RegExp, 'alone' | 'heavy' | 'cluster' | 'light'])[]}
  */
 export const LOADS = [
   [/^soak\/(architectures|more-steps|timed)\//, 'alone'],
+  [/\/cluster-scripts\./, 'cluster'],
   [/^(test\/(parsers|node|package)|simulator)\/|^test\/e2e\/(alicloud-|cdktn|scan|checker)/, 'light'],
   [
     /kafka|rocketmq|first-boots|newcomer|takeover|power-cut|dead-machine|pages|several-clusters|shop|\/tls\./,

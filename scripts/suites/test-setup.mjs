@@ -9,7 +9,7 @@ import { provideCheckov } from '../setup/python-tools.mjs';
 import { SetupError, say, step } from '../setup/report.mjs';
 import { setUp } from '../setup/setup.mjs';
 import { hasApt, isRoot } from '../setup/system.mjs';
-import { provideFrugalBroker, provideTestImages } from '../setup/test-images.mjs';
+import { provideFrugalBroker, providePromtool, provideTestImages } from '../setup/test-images.mjs';
 import { together } from '../setup/together.mjs';
 
 /** @import { TestFile } from './files.mjs' */
@@ -46,6 +46,7 @@ async function provideTheRest() {
   await together(
     () => step('checkov', checkov),
     () => hasBrowser || !isRoot() || !hasApt() || installPackages(['chromium']).catch(() => undefined),
+    providePromtool,
     ...OLDER_SERIES.map((series) => () => provideSeries('rabbitmq', series)),
     ...['monitoring', 'exporter', 'backup'].map((kind) => () => provideSeries(kind)),
   );

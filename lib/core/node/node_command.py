@@ -37,12 +37,14 @@ def until(seconds: float, attempt: Callable[[], Answer]) -> Answer:
     """Repeats an attempt while it has trouble, and raises the last trouble when the time is over."""
     deadline = time.monotonic() + seconds
     while True:
+        began = time.process_time()
         try:
             return attempt()
         except Trouble:
             if time.monotonic() >= deadline:
                 raise
-        time.sleep(0.3)
+        # Leaves the CPU to the server that is awaited.
+        time.sleep(min(max(0.3, 20 * (time.process_time() - began)), 2))
 
 
 def main(actions: Mapping[str, Callable[..., object]]) -> None:

@@ -27,6 +27,7 @@ export function describeLifeCycle<Site extends ISite>(
   product: Product,
   makeSite: () => Site | Promise<Site>,
   moreSteps: (life: LifeCycle<Site>) => void,
+  { hasMonitoring = true } = {},
 ): void {
   describe(product, () => {
     const life = {} as { site: Site; cluster: DeployedRow };
@@ -55,7 +56,7 @@ export function describeLifeCycle<Site extends ISite>(
     });
 
     servingSteps(life);
-    changeSteps(life);
+    changeSteps(life, hasMonitoring);
     secretsStep(life);
     moreSteps(life);
 
@@ -84,7 +85,7 @@ function servingSteps(life: LifeCycle): void {
   });
 }
 
-function changeSteps(life: LifeCycle): void {
+function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
   step('adds and removes users as its diff says, with nothing lost', async () => {
     const { cluster } = life;
     const leaver = await cluster.loginOf('leaver');
@@ -95,7 +96,9 @@ function changeSteps(life: LifeCycle): void {
     await cluster.expectRoundTrip('late');
   });
 
-  step('restarts one by one for a setting, with nothing lost', async () => {
+  // The step that adds monitoring changes the setting too.
+  const rollStep = hasMonitoring ? soakStep : step;
+  rollStep('restarts one by one for a setting, with nothing lost', async () => {
     const { site, cluster } = life;
     const { row, servers } = cluster;
     const [, value] = row.values;
@@ -124,16 +127,24 @@ function changeSteps(life: LifeCycle): void {
     await cluster.toldOf({ tls });
   });
 
-  step('reverts a TLS certificate that makes no handshake, and renews one without a restart', async () => {
+  soakStep('reverts a TLS certificate that makes no handshake, with nothing lost', async () => {
     const { site, cluster } = life;
     const { pairs, tls, servers } = cluster;
-    const before = await site.restartsOf(servers);
-    await cluster.underTraffic('certificates', async () => {
+    const seen = (): Promise<unknown> => Promise.all([cluster.shown(), site.restartsOf(servers)]);
+    const before = await seen();
+    await cluster.underTraffic('a revert', async () => {
       const refusal = await cluster.refusalOf({ tls: { ...tls, shown: pairs.issue('odd', ODD_CURVE) } });
       expect(refusal).toContain('the former certificate is back');
-      expect(await cluster.shown()).toEqual(['first']);
-      await cluster.toldOf({ tls: { ...tls, shown: pairs.joined(pairs.issue('renewed')) } });
+      expect(await seen()).toEqual(before);
+      await cluster.toldOf({ tls });
     });
+  });
+
+  step('renews its TLS certificate without a restart, with nothing lost', async () => {
+    const { site, cluster } = life;
+    const { pairs, tls, servers } = cluster;
+    const [before, shown] = [await site.restartsOf(servers), pairs.joined(pairs.issue('renewed'))];
+    await cluster.underTraffic('a renewal', () => cluster.toldOf({ tls: { ...tls, shown } }));
     expect(await cluster.shown()).toEqual(['renewed']);
     expect(await site.restartsOf(servers)).toEqual(before);
   });
@@ -169,7 +180,8 @@ function secretsStep(life: LifeCycle): void {
   });
 }
 
-async function described({ site, cluster }: LifeCycle): Promise<Deployed> {
+/** Tells a row where the servers run. */
+export async function described({ site, cluster }: LifeCycle): Promise<Deployed> {
   const servers = await Promise.all(cluster.servers.map((name) => site.serverOf(name)));
   return { administrator: await cluster.loginOf(), servers };
 }

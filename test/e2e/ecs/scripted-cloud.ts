@@ -15,6 +15,8 @@ const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export
 }) as string;
 /** Finds the command within the script that the agent sends. */
 const COMMAND = /^set -- \d+ (.*) (?:plain|sealed)(?: \S+)*\n#!/ms;
+/** Finds the action, the data folder and the id in a command about the cluster's id. */
+const CLUSTER_ID = /# rollout-cluster-id\nset -- (inspect|store|record) (\S+) \S+ \W*(\w+ \w+\n[^']*)?/;
 
 /** Makes the events that match fail. */
 export interface Refusal {
@@ -38,6 +40,8 @@ export class ScriptedCloud {
   public app = join(ROOT, 'dist/test/e2e/app.js');
   private readonly folder = new TerraformFolder();
   private readonly hosts = new Map<string, string>();
+  /** The cluster ids in the data folders, which outlive the machines. */
+  private readonly ids = new Map<string, string>();
   private started: AlicloudProvider | undefined;
 
   public get provider(): AlicloudProvider {
@@ -154,10 +158,18 @@ export class ScriptedCloud {
     const refusal = this.refusalOf(event);
     const fails = refusal !== undefined;
     const printed = [
-      command.includes('systemctl show') ? 'ActiveState=active\n' : '',
+      command.includes('systemctl show') ? 'ActiveState=active\n' : this.dataOf(host, command),
       fails ? 'refused' : '',
     ];
     const packed = printed.map((text) => gzipSync(text).toString('base64'));
     return [fails ? (refusal.code ?? 1) : 0, ...packed].join('\n');
+  }
+
+  private dataOf(host: string, command: string): string {
+    const [, action, folder = '', text = ''] = CLUSTER_ID.exec(command) ?? [];
+    if (action === undefined) return '';
+    if (action !== 'inspect') this.ids.set(host + folder, text.replace('\n', ' '));
+    const id = this.ids.get(host + folder);
+    return id === undefined ? '' : `stored ${id}\n`;
   }
 }

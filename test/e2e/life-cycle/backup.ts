@@ -20,7 +20,7 @@ export interface BackupCase {
   readonly fill: () => Promise<unknown>;
   /** Matches the counts that `backup verify` prints. */
   readonly verified: RegExp;
-  /** Whether `backup verify` runs outside the soak tests. @default false */
+  /** Whether `backup verify` and the restore after a mistake run outside the soak tests. @default false */
   readonly isCheap?: boolean;
   /** Changes those things, and restores them. */
   readonly restoreAfterMistake: (restore: Restore) => Promise<void>;
@@ -51,9 +51,8 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
     };
   }
 
-  // The command deploys a second cluster, which is cheap only for Valkey.
-  const verifyStep = product.isCheap === true ? step : soakStep;
-  verifyStep('verifies a backup in a cluster that leaves nothing behind', async () => {
+  const costlyStep = product.isCheap === true ? step : soakStep;
+  costlyStep('verifies a backup in a cluster that leaves nothing behind', async () => {
     await backup();
     const told = await life.cluster.succeeds('backup', 'verify');
     expect(told).toMatch(product.verified);
@@ -62,13 +61,13 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
     expect(await life.cluster.leftovers(name)).toEqual([]);
   });
 
-  step('gets backups while it runs, and restores one after a mistake', async () => {
+  costlyStep('restores a backup after a mistake', async () => {
     await product.restoreAfterMistake(await backup());
     await life.cluster.succeeds('status');
   });
 
   step(
-    'starts empty after the loss of all disks only when it is told to, and restores a backup',
+    'takes a backup, loses all disks, starts empty only when it is told to, and restores the backup',
     async () => {
       const restore = await backup();
       await expectStartOnlyWhenTold(life.cluster);

@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
 import { must } from '../../../scripts/command';
-import { LifeCycle } from '../contract/contract';
+import { described, LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
 import { logOf } from '../monitoring/faults';
 import { MonitoringHost } from '../monitoring/monitoring-host';
-import { startsDuring } from '../support/containers';
+import { restartsDuring, startsAmong } from '../support/containers';
 import { Traffic } from '../traffic/traffic';
 
 /** Exist only for a standby, for a container with a memory limit, with receivers, and with backups. */
@@ -32,10 +32,18 @@ export function monitoringSteps(
     return new MonitoringHost(life.cluster);
   };
 
-  step('gets monitoring with one restart of each server, with nothing lost, and logs JSON', async () => {
+  step('restarts one by one for a setting, monitoring and JSON logs, with nothing lost', async () => {
     const { cluster } = life;
     const servers = cluster.names(...(product.servers ?? cluster.row.servers));
-    expect(await startsDuring(servers, () => cluster.underTraffic('watch', watched))).toEqual(servers.sort());
+    const [, value] = cluster.row.values;
+    cluster.change({ value });
+    const restarts = await restartsDuring(servers, () => cluster.underTraffic('watch', watched));
+    expect(startsAmong(restarts).sort()).toEqual(servers.sort());
+    const ofData = restarts.filter((line) => cluster.servers.some((name) => line.endsWith(` ${name}`)));
+    expect(ofData, 'each server ends after the one before has started').toEqual(
+      startsAmong(ofData).flatMap((name) => [`die ${name}`, `start ${name}`]),
+    );
+    expect(await cluster.row.valuesOf(await described(life))).toEqual(cluster.servers.map(() => value));
     for (const server of servers) {
       const { objects, texts } = await logOf(server);
       expect(objects, server).not.toEqual([]);

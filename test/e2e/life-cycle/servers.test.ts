@@ -39,4 +39,5 @@ describeLifeCycle(
       expect(new Set([...before, ...(await bootIds())]).size).toBe(6);
     });
   },
+  { hasMonitoring: false },
 );

@@ -22,17 +22,28 @@ export async function containers(names: readonly string[]): Promise<Container[]>
   });
 }
 
+/** Lists in order when `containers` end and start during `work`, as `die NAME` and `start NAME`. */
+export async function restartsDuring(
+  containers: readonly string[],
+  work: () => Promise<unknown>,
+): Promise<string[]> {
+  const format = '--format={{.Action}} {{.Actor.Attributes.name}}';
+  const events = spawn('docker', ['events', '--filter=event=die', '--filter=event=start', format]);
+  let lines = '';
+  events.stdout.setEncoding('utf8').on('data', (text: string) => (lines += text));
+  await work().finally(() => events.kill());
+  return lines.split('\n').filter((line) => containers.includes(line.replace(/^\w+ /, '')));
+}
+
 /** Lists the starts of `containers` during `work`, sorted. The engine keeps too few past events to ask later. */
 export async function startsDuring(
   containers: readonly string[],
   work: () => Promise<unknown>,
 ): Promise<string[]> {
-  const events = spawn('docker', ['events', '--filter=event=start', '--format={{.Actor.Attributes.name}}']);
-  let started = '';
-  events.stdout.setEncoding('utf8').on('data', (text: string) => (started += text));
-  await work().finally(() => events.kill());
-  return started
-    .split('\n')
-    .filter((name) => containers.includes(name))
-    .sort();
+  return startsAmong(await restartsDuring(containers, work)).sort();
+}
+
+/** Lists the names of a list of `restartsDuring`, once for each start. */
+export function startsAmong(restarts: readonly string[]): string[] {
+  return restarts.flatMap((line) => /(?<=^start ).*/.exec(line) ?? []);
 }

@@ -32,6 +32,7 @@ const STAND_INS = {
     export const provideSeries = async (kind) => console.log('builds ' + kind);`,
   'scripts/setup/test-images.mjs': `
     export const provideTestImages = async () => {};
+    export const providePromtool = async () => {};
     export const provideFrugalBroker = async () => 'frugal';`,
 };
 

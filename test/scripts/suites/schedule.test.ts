@@ -19,7 +19,7 @@ const filesOf = (loads: string): TestFile[] =>
     .map((load, index) => ({ path: String(index), suite: 'all', load, seconds: 30, measured: true }));
 
 describe('the schedule', () => {
-  it('runs at most two clusters and one heavy file at a time, and nothing beside a timed one', async () => {
+  it('runs at most two files and one heavy file at a time, and nothing beside a timed one', async () => {
     const files = filesOf('alone cluster cluster heavy light heavy cluster alone light');
     const running = new Set<TestFile>();
     const moments: string[] = [];
@@ -35,18 +35,16 @@ describe('the schedule', () => {
     };
     await (await schedule()).runAll(files, run, () => Promise.resolve());
     expect(moments).toHaveLength(files.length);
-    expect(moments).toContain('cluster heavy light');
-    expect(
-      moments.filter((loads) => /heavy heavy|cluster cluster (cluster|heavy)|alone ./.test(loads)),
-    ).toEqual([]);
+    expect(moments).toContain('cluster heavy');
+    expect(moments.filter((loads) => /heavy heavy|\w+ \w+ \w|alone ./.test(loads))).toEqual([]);
     expect(moments.slice(-2)).toEqual(['alone', 'alone']);
   });
 
   it.each([
-    ['light light light light light light', 60],
+    ['light light light light light light', 90],
     ['cluster cluster cluster light', 60],
     ['heavy heavy heavy cluster', 90],
-    ['heavy cluster light alone', 60],
+    ['heavy cluster light alone', 90],
   ])('estimates %s at %i s', async (loads, seconds) => {
     expect((await schedule()).secondsFor(filesOf(loads))).toBe(seconds);
   });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { WaysInSettings } from './apps/ways-in';
-import { ScriptedCloud } from './ecs/scripted-cloud';
+import { WaysInSettings } from '../../test/e2e/apps/ways-in';
+import { ScriptedCloud } from '../../test/e2e/ecs/scripted-cloud';
 
 const SPOT = { spot_strategy: 'SpotWithPriceLimit', spot_price_limit: 0.35 };
 const SUBSCRIPTION = { instance_charge_type: 'PrePaid', period: 12 };

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
-import { useProgram } from './engine/program';
-import { anotherBuild } from './support/another-build';
-import { Deployment } from './support/deployment';
+import { useProgram } from '../../test/e2e/engine/program';
+import { anotherBuild } from '../../test/e2e/support/another-build';
+import { Deployment } from '../../test/e2e/support/deployment';
 
 const PREFIX = 'e2e-images';
 const SUBNET = '172.30.79.0/24';

@@ -1,10 +1,10 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { eventually, must } from '../../../scripts/command';
-import { Servers } from '../../../simulator/lib';
-import { generatedSecrets } from '../contract/secrets';
-import { ThreeServers } from './three-servers';
+import { eventually, must } from '../../scripts/command';
+import { Servers } from '../../simulator/lib';
+import { generatedSecrets } from '../../test/e2e/contract/secrets';
+import { ThreeServers } from '../../test/e2e/servers/three-servers';
 
 const TRACES =
   'ls -d /etc/brokers /opt/brokers /var/lib/brokers 2>/dev/null || :; docker images --quiet; ip -4 -o address';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { WaysInSettings } from './apps/ways-in';
-import { ScriptedCloud } from './ecs/scripted-cloud';
+import { WaysInSettings } from '../../test/e2e/apps/ways-in';
+import { ScriptedCloud } from '../../test/e2e/ecs/scripted-cloud';
 
 /** Any operation of the cloud. */
 const OPERATION = /^(create|update|delete) /;

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { stackStatus } from '../../lib/rollout/status/stack-status';
 import { eventually, must, run } from '../../scripts/command';
-import type { PublishSettings } from './apps/publish';
-import { evaluate } from './support/broker';
-import { containers } from './support/containers';
-import { Deployment } from './support/deployment';
-import { Administrator, statusFor } from './support/management';
-import { takeAway } from './support/take-away';
-import { frugalImages } from './support/test-images';
-import { open } from './support/traffic';
+import type { PublishSettings } from '../../test/e2e/apps/publish';
+import { evaluate } from '../../test/e2e/support/broker';
+import { containers } from '../../test/e2e/support/containers';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { Administrator, statusFor } from '../../test/e2e/support/management';
+import { takeAway } from '../../test/e2e/support/take-away';
+import { frugalImages } from '../../test/e2e/support/test-images';
+import { open } from '../../test/e2e/support/traffic';
 
 // One broker behind a pair. Each test goes on from the one before.
 const PREFIX = 'e2e-publish';

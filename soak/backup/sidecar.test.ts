@@ -1,7 +1,7 @@
 // Follows one repository from the previous release over a collapse, a lost cluster and damage, with real restic.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { eventually } from '../../../scripts/command';
-import { Sidecar } from './sidecar';
+import { eventually } from '../../scripts/command';
+import { Sidecar } from '../../test/e2e/backup/sidecar';
 
 const [UPGRADED, EMPTY] = ['a'.repeat(32), 'b'.repeat(32)];
 const ID_FILE = '/var/lib/files/cluster-id';

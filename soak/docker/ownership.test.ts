@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { must } from '../../scripts/command';
-import { containers } from './support/containers';
-import { Deployment, Outputs } from './support/deployment';
-import { connect, drain, open, publish } from './support/traffic';
-import { frugalImages } from './support/test-images';
+import { containers } from '../../test/e2e/support/containers';
+import { Deployment, Outputs } from '../../test/e2e/support/deployment';
+import { connect, drain, open, publish } from '../../test/e2e/support/traffic';
+import { frugalImages } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-own';
 const BROKER = `${PREFIX}-rabbitmq-1`;

@@ -1,13 +1,13 @@
 import { afterAll, afterEach, beforeAll, vi } from 'vitest';
-import { brokerKilled } from './clients/broker-killed';
-import { copies } from './clients/copies';
-import { delayRules } from './clients/delay-rules';
-import { failingWork } from './clients/failing-work';
-import { proxyKilled } from './clients/proxy-killed';
-import { Shop } from './clients/shop';
-import { unroutable } from './clients/unroutable';
-import { waiting } from './clients/waiting';
-import { provideImages } from './support/test-images';
+import { brokerKilled } from '../../test/e2e/clients/broker-killed';
+import { copies } from '../../test/e2e/clients/copies';
+import { delayRules } from '../../test/e2e/clients/delay-rules';
+import { failingWork } from '../../test/e2e/clients/failing-work';
+import { proxyKilled } from '../../test/e2e/clients/proxy-killed';
+import { Shop } from '../../test/e2e/clients/shop';
+import { unroutable } from '../../test/e2e/clients/unroutable';
+import { waiting } from '../../test/e2e/clients/waiting';
+import { provideImages } from '../../test/e2e/support/test-images';
 
 // Clients under test say on the error stream what went wrong: here it has to.
 vi.spyOn(console, 'error').mockImplementation(() => undefined);

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, vi } from 'vitest';
-import { delayRules } from './clients/delay-rules';
-import { killedWorkers } from './clients/killed-workers';
-import { primaryLost } from './clients/primary-lost';
-import { RedisLogin } from './clients/redis-clients';
-import { Deployment } from './support/deployment';
-import { provideImages } from './support/test-images';
-import type { ValkeySettings } from './apps/products';
+import { delayRules } from '../../test/e2e/clients/delay-rules';
+import { killedWorkers } from '../../test/e2e/clients/killed-workers';
+import { primaryLost } from '../../test/e2e/clients/primary-lost';
+import { RedisLogin } from '../../test/e2e/clients/redis-clients';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { provideImages } from '../../test/e2e/support/test-images';
+import type { ValkeySettings } from '../../test/e2e/apps/products';
 
 // Clients under test say on the error stream what went wrong: here it has to.
 vi.spyOn(console, 'error').mockImplementation(() => undefined);

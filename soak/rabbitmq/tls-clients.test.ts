@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Connection } from 'rabbitmq-client';
-import { eventually, must } from '../../../scripts/command';
-import { ODD_CURVE, Pairs } from '../../certificates/pairs';
-import type { TlsClientsSettings } from '../apps/tls-clients';
-import { reasonOf } from '../contract/row';
-import { containers } from '../support/containers';
-import { Deployment } from '../support/deployment';
+import { eventually, must } from '../../scripts/command';
+import { ODD_CURVE, Pairs } from '../../test/certificates/pairs';
+import type { TlsClientsSettings } from '../../test/e2e/apps/tls-clients';
+import { reasonOf } from '../../test/e2e/contract/row';
+import { containers } from '../../test/e2e/support/containers';
+import { Deployment } from '../../test/e2e/support/deployment';
 
 const PREFIX = 'e2e-tls-clients';
 const [FAR, NEAR] = [`${PREFIX}-far-1`, `${PREFIX}-near-1`];

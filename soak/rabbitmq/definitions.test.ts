@@ -6,10 +6,10 @@ import { serveOrders } from '../../examples/order-service/service';
 import { Definitions } from '../../lib';
 import { DefinitionsDocument } from '../../lib/rabbitmq/config/definitions';
 import { eventually, must, run } from '../../scripts/command';
-import { documentOf, oneNode } from '../rabbitmq/handles/declared';
-import { EXPORTED, HASHES, ODD_USER, PASSWORDS } from '../rabbitmq/import/exported';
-import { Deployment, Outputs } from './support/deployment';
-import { ask, statusFor } from './support/management';
+import { documentOf, oneNode } from '../../test/rabbitmq/handles/declared';
+import { EXPORTED, HASHES, ODD_USER, PASSWORDS } from '../../test/rabbitmq/import/exported';
+import { Deployment, Outputs } from '../../test/e2e/support/deployment';
+import { ask, statusFor } from '../../test/e2e/support/management';
 
 const SETTINGS = { prefix: 'e2e-definitions', subnet: '172.27.10.0/24' };
 const deployment = new Deployment<typeof SETTINGS>(SETTINGS, 'definitions');

@@ -4,8 +4,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { stretched } from '../../scripts/patience';
-import type { ProxyHostsSettings } from './apps/proxy-hosts';
-import { Deployment } from './support/deployment';
+import type { ProxyHostsSettings } from '../../test/e2e/apps/proxy-hosts';
+import { Deployment } from '../../test/e2e/support/deployment';
 
 const PREFIX = 'e2e-proxy-hosts';
 /** The server listens on the network's first address, which this machine has. */

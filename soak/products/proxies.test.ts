@@ -8,8 +8,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { CommandResult, eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { stretched } from '../../scripts/patience';
-import { Authority, Pair } from '../certificates/authority';
-import { Deployment } from './support/deployment';
+import { Authority, Pair } from '../../test/certificates/authority';
+import { Deployment } from '../../test/e2e/support/deployment';
 import {
   FLOATING,
   LISTENERS,
@@ -18,7 +18,7 @@ import {
   ProxiesSettings,
   SERVER_NAME,
   SERVERS,
-} from './support/proxies-settings';
+} from '../../test/e2e/support/proxies-settings';
 
 const PREFIX = 'e2e-proxies';
 const HOST = `${PREFIX}-proxy-1`;

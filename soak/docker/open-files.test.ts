@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, must, run } from '../../scripts/command';
-import { containers } from './support/containers';
-import { Deployment } from './support/deployment';
-import { frugalImages } from './support/test-images';
+import { containers } from '../../test/e2e/support/containers';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { frugalImages } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-files';
 const BROKER = `${PREFIX}-rabbitmq-1`;

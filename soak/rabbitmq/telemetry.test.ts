@@ -11,12 +11,12 @@ import {
 } from '../../lib/certificates/issue';
 import { PortSpec } from '../../lib/core/model/service';
 import { eventually, must } from '../../scripts/command';
-import { expire } from '../rabbitmq/certificates';
-import { evaluate } from './support/broker';
-import { containers } from './support/containers';
-import { Deployment } from './support/deployment';
-import { shownCertificate } from './support/tls-client';
-import { TelemetrySettings } from './apps/telemetry';
+import { expire } from '../../test/rabbitmq/certificates';
+import { evaluate } from '../../test/e2e/support/broker';
+import { containers } from '../../test/e2e/support/containers';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { shownCertificate } from '../../test/e2e/support/tls-client';
+import { TelemetrySettings } from '../../test/e2e/apps/telemetry';
 import { copyFile } from 'node:fs/promises';
 
 const PREFIX = 'e2e-telemetry';

@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { stretched } from '../../scripts/patience';
 import { must } from '../../scripts/command';
-import { Deployment, Settings } from './support/deployment';
+import { Deployment, Settings } from '../../test/e2e/support/deployment';
 import { engineImages } from '../../scripts/engine-images';
-import { rollOutDeployment } from './support/roll-out-deployment';
-import { frugalImages, provideSeries } from './support/test-images';
+import { rollOutDeployment } from '../../test/e2e/support/roll-out-deployment';
+import { frugalImages, provideSeries } from '../../test/e2e/support/test-images';
 
 const PREFIX = 'e2e-f';
 const SUBNET = '172.30.12.0/24';

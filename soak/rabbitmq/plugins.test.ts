@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { must } from '../../scripts/command';
-import { PluginSettings } from './apps/plugins';
-import { TinyPlugin } from './plugins/tiny-plugin';
-import { evaluate } from './support/broker';
-import { containers } from './support/containers';
-import { Deployment } from './support/deployment';
-import { frugalImages } from './support/test-images';
-import { announce, connect, drain } from './support/traffic';
+import { PluginSettings } from '../../test/e2e/apps/plugins';
+import { TinyPlugin } from '../../test/e2e/plugins/tiny-plugin';
+import { evaluate } from '../../test/e2e/support/broker';
+import { containers } from '../../test/e2e/support/containers';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { frugalImages } from '../../test/e2e/support/test-images';
+import { announce, connect, drain } from '../../test/e2e/support/traffic';
 
 const image = frugalImages().rabbitmq;
 const prefix = 'e2e-plugins';
