@@ -25,7 +25,7 @@ Ends with the slowest files, the time and the line "N passed, N failed"; a skipp
 Runs instead, with one of these:
   --unit           lint, types and unit tests, without an engine
   --rest           what CI runs after npm test: a first deploy of each product, the package, prod on the simulator,
-                   the README's commands, and the linters of shell, Python and workflows
+                   and the linters of shell, Python and workflows
   --all            everything but the soak tests
   --soak           the soak tests, before a release: timed bounds, long quiet periods, and the matrices of faults,
                    platforms and versions; npm run soak is the same

@@ -193,11 +193,11 @@ handshake() {
 assert_handshake() {
   failures=0 in_a_row=0 needed=1 deadline=$(($(date +%s) + RELOAD_SECONDS))
   if has java && [ -e "$FORMER$file" ]; then needed=$JAVA_HANDSHAKES; fi
-  while [ $in_a_row -lt $needed ] && handshake "$1" && [ $outcome != closed ]; do
-    if [ $outcome = served ]; then in_a_row=$((in_a_row + 1)) && continue; fi
+  while [ "$in_a_row" -lt "$needed" ] && handshake "$1" && [ "$outcome" != closed ]; do
+    if [ "$outcome" = served ]; then in_a_row=$((in_a_row + 1)) && continue; fi
     in_a_row=0
     # After a revert, handshakes fail for as long as the server has not loaded the previous certificate again.
-    [ $outcome = another ] || [ -e "$FORMER$file.back" ] || failures=$((failures + 1))
+    [ "$outcome" = another ] || [ -e "$FORMER$file.back" ] || failures=$((failures + 1))
     if [ $failures -ge $TRIES ] || [ "$(date +%s)" -ge $deadline ]; then
       refuse "port ${1#+} makes no handshake with it (${reason:-no answer})"
     fi

@@ -14,7 +14,7 @@ export const ROW: Row = {
       settings: {
         maxTransferCountOnMessageInMemory: value,
         // A flush costs processor time, and a broker that stops waits for the next one.
-        timerFlushIntervalMs: 15_000,
+        timerFlushIntervalMs: 20_000,
         // A name server that has missed a broker's start learns of it sooner.
         registerNameServerPeriod: 10_000,
         minInSyncReplicas: confirmsAlone === true ? undefined : 2,

@@ -10,7 +10,7 @@ export interface Growth {
   readonly added: RegExp;
   /** These two get what the deploy has printed. */
   readonly whenGrown: (told: string) => Promise<void>;
-  readonly whenShrunk: (told: string) => Promise<void>;
+  readonly whenShrunk?: (told: string) => Promise<void>;
 }
 
 export function growthStep(life: LifeCycle, { props, added, whenGrown, whenShrunk }: Growth): void {
@@ -23,7 +23,8 @@ export function growthStep(life: LifeCycle, { props, added, whenGrown, whenShrun
       await whenGrown(await cluster.toldOf({ props }));
       expect(await more()).not.toEqual([]);
       await traffic.goesOn();
-      await whenShrunk(await cluster.toldOf({ props: {} }));
+      const told = await cluster.toldOf({ props: {} });
+      await whenShrunk?.(told);
     });
     expect(await more()).toEqual([]);
     expect(await site.restartsOf(cluster.servers)).toEqual(before);

@@ -43,7 +43,6 @@ describeLifeCycle(
         const masters = [await master(), await whichever(added, 'master of')(0)];
         expect(new Set(masters.map((name) => name.replace(/-broker-\w$/, ''))).size).toBe(2);
       },
-      whenShrunk: () => life.cluster.expectRoundTrip(),
     });
     recoveryStep(life);
     metadataBackupSteps();

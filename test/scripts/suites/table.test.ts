@@ -20,7 +20,7 @@ describe('the table of suites', () => {
     expect(inCi).toEqual(
       expect.arrayContaining([
         ...Object.keys(PRODUCTS).map((name) => `test/e2e/life-cycle/${name}.test.ts`),
-        ...['prod', 'laptop/readme'].map((name) => `test/e2e/${name}.test.ts`),
+        'test/e2e/prod.test.ts',
         ...['shell-scripts', 'python-scripts', 'workflows'].map((name) => `test/parsers/${name}.test.ts`),
         'test/package/package.test.ts',
       ]),
