@@ -25,13 +25,25 @@ function keepingScripts(group: GroupSpec, kept: (service: ServiceSpec) => readon
     const { command, healthCheck, operations, scripts } = service;
     const needed = reached(scripts, [...command, ...healthCheck.command, ...kept(service)]);
     const ofRollOut = reached(scripts, [...commandsOf(operations).flat(), ...ofGroup]);
-    return { ...service, scripts: scripts.filter((script) => needed.has(script) || !ofRollOut.has(script)) };
+    const left = scripts.filter((script) => needed.has(script) || !ofRollOut.has(script));
+    return { ...service, scripts: withoutUnusedModules(left) };
   };
   return withServices(group, trimmed);
 }
 
 function withServices(group: GroupSpec, changed: (service: ServiceSpec) => ServiceSpec): GroupSpec {
   return { ...group, hosts: group.hosts.map((host) => ({ ...host, services: host.services.map(changed) })) };
+}
+
+/** Drops the Python modules that no program of `scripts` names, directly or through another module. */
+function withoutUnusedModules(scripts: readonly ScriptSpec[]): readonly ScriptSpec[] {
+  const used = new Set(scripts.filter(({ name }) => !name.endsWith('.py')));
+  // The loop also visits the modules that it adds.
+  for (const { text } of used) {
+    const words = new Set(text.match(/\w+/g));
+    for (const script of scripts) if (words.has(script.name.replace(/\.py$/, ''))) used.add(script);
+  }
+  return scripts.filter((script) => used.has(script));
 }
 
 /** Finds the scripts that `words` name, and all scripts that they run or read in turn. */
