@@ -3,7 +3,10 @@
 import { createRequire } from 'node:module';
 
 type Tables = Record<'stringTokenMap' | 'numberTokenMap', Map<unknown, unknown>>;
-const { TokenMap } = createRequire(__filename)('cdktf/lib/tokens/private/token-map') as {
+const load = createRequire(__filename);
+// CDKTF's modules import each other in a circle, which only resolves from its entry point.
+load('cdktf');
+const { TokenMap } = load('cdktf/lib/tokens/private/token-map') as {
   readonly TokenMap: { instance(): Tables };
 };
 

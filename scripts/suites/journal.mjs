@@ -23,7 +23,9 @@ const DECISIVE = /^(BROKERS_(?!TEST_TALLY$).*|TERRAFORM_BINARY_NAME|DOCKER_HOST|
 export class Journal {
   #root;
   #variables;
+  /** @type {string | undefined} */
   #code;
+  /** @type {string | undefined} */
   #pages;
   /** @type {Map<string, Result>} */
   #passed = new Map();

@@ -104,7 +104,7 @@ describe('numbers of a test run', () => {
 describe('seconds of a test run', () => {
   const results = [
     { seconds: { 'test/docs/texts.test.ts': 0.3, 'test/core/secret.test.ts': 2.6 } },
-    { seconds: { 'test/gone.test.ts': 5, 'test/e2e/ecs.test.ts': 386.2 } },
+    { seconds: { 'test/gone.test.ts': 5, 'test/e2e/prod.test.ts': 386.2 } },
   ];
   const times = () =>
     load<{
@@ -115,22 +115,22 @@ describe('seconds of a test run', () => {
   it('are told of the slowest files first, and not of those that take none', async () => {
     const { slowest } = await times();
     expect(slowest(results)).toEqual([
-      '    386  test/e2e/ecs.test.ts',
+      '    386  test/e2e/prod.test.ts',
       '      5  test/gone.test.ts',
       '      3  test/core/secret.test.ts',
     ]);
-    expect(slowest(results, 1)).toEqual(['    386  test/e2e/ecs.test.ts']);
+    expect(slowest(results, 1)).toEqual(['    386  test/e2e/prod.test.ts']);
   });
 
   it('are kept beside those of files that did not run, unless these are gone', async () => {
     const { withTimes } = await times();
     const before = JSON.stringify({
-      'test/e2e/ecs.test.ts': 1,
+      'test/e2e/prod.test.ts': 1,
       'test/e2e/scan.test.ts': 7,
       'test/old.ts': 9,
     });
     expect(JSON.parse(withTimes(before, results))).toEqual({
-      'test/e2e/ecs.test.ts': 386,
+      'test/e2e/prod.test.ts': 386,
       'test/e2e/scan.test.ts': 7,
       'test/core/secret.test.ts': 3,
     });

@@ -150,6 +150,7 @@ describe('npm test', () => {
       'scripts/setup/test-images.mjs': `
         import { SetupError } from './report.mjs';
         export const provideTestImages = async () => { throw new SetupError('No mirror answers.'); };
+        export const providePromtool = () => {};
         export const provideFrugalBroker = () => {};`,
     });
     const { status, stdout } = checkout.test('--only', 'e2e/cluster');
