@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { App, Testing } from 'cdktf';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,6 +26,8 @@ const MORE = {
 };
 /** Rules of checkov itself that know a resource of ours. */
 const OWN_RULES = ['CKV_ALI_2', 'CKV_ALI_3'];
+/** Matches lines that the scanner takes for secrets: the digest of a script, and the name of a secret in KMS. */
+const NO_SECRET = /^ *"[\w/-]*(secrets": "[0-9a-f]{12}|password": "KMS secret \\"[\w-]+\\")",?$/;
 
 /** Without what is about Terraform and its state alone, which checkov 3.3 cannot read in JSON. */
 function prod(changes: object): string {
@@ -51,21 +52,18 @@ function wrong(): string {
 }
 
 let results: readonly ScanResult[];
-/** What the scanner calls digests of scripts with "secret" in their names, which it takes for secrets where their letters are mixed enough. */
-let digests: readonly string[];
-const ofProd = (): readonly ScanResult[] =>
-  results.filter(({ stack, resource }) => stack !== 'wrong' && !digests.includes(resource));
+const ofProd = (): readonly ScanResult[] => results.filter(({ stack }) => stack !== 'wrong');
 
 beforeAll(async () => {
-  const stacks = FRONT_ENDS.flatMap((frontEnd) => [
-    [frontEnd, prod({ frontEnd })],
-    [`${frontEnd}-and-more`, prod({ frontEnd, ...MORE })],
-  ]);
-  const digested = stacks.flatMap(([, text = '']) => [
-    ...text.matchAll(/"\/opt\/brokers\/[\w/-]*secrets": "([0-9a-f]{12})"/g),
-  ]);
-  digests = digested.map(([, digest = '']) => createHash('sha1').update(digest).digest('hex'));
-  results = await scan({ ...(Object.fromEntries(stacks) as Record<string, string>), wrong: wrong() });
+  const stacks = Object.fromEntries(
+    FRONT_ENDS.flatMap((frontEnd): [string, string][] => [
+      [frontEnd, prod({ frontEnd })],
+      [`${frontEnd}-and-more`, prod({ frontEnd, ...MORE })],
+    ]),
+  );
+  const isFalseAlarm = ({ stack, rule, line }: ScanResult): boolean =>
+    rule === 'CKV_SECRET_6' && NO_SECRET.test(stacks[stack]?.split('\n')[line - 1] ?? '');
+  results = (await scan({ ...stacks, wrong: wrong() })).filter((result) => !isFalseAlarm(result));
 });
 
 it.each(POLICIES)('$id tells what breaks it', ({ id, violation }) => {

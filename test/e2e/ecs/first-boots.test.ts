@@ -23,7 +23,7 @@ async function deployed<Outputs>(props: Omit<ProductMachinesProps, keyof typeof 
     if (props.image !== undefined) await run('docker', ['rmi', props.image]);
   });
   const { environments } = machines;
-  const { code, output } = await environments.apply('prod');
+  const { code, output } = await environments.deploy('prod');
   expect(code, output).toBe(0);
   expect((await environments.plan('prod')).output).toContain('No changes.');
   expect(environments.transcript).not.toContain(environments.outputs('prod')['app_password']);

@@ -72,6 +72,7 @@ export function backupSteps(life: LifeCycle, product: BackupCase): () => Promise
       const restore = await backup();
       await expectStartOnlyWhenTold(life.cluster);
       await product.restoreIntoEmptyCluster(restore);
+      await life.cluster.expectRoundTrip();
     },
   );
   return () => backup().then(() => folder);

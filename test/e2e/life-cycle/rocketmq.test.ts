@@ -114,6 +114,9 @@ function metadataBackupSteps(): void {
       await eventually('the user', 60, () => logIn(login).then(() => true));
       await restore.run('--saved-offsets');
       expect(await offset()).toBe('1');
+      // With the saved offsets, the clients of later steps would skip messages.
+      await restore.run();
+      expect(await offset()).toBe('0');
     },
   });
 }

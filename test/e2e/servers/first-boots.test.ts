@@ -1,4 +1,4 @@
-// Boots each product once on a server. Valkey has a whole life cycle there.
+// Boots each product once on as few servers as it takes. Valkey has a whole life cycle there.
 import { expect, it, onTestFinished } from 'vitest';
 import { Servers } from '../../../simulator/lib';
 import { DeployedRow } from '../contract/deployed-row';
@@ -6,15 +6,15 @@ import { DeployedRow } from '../contract/deployed-row';
 const SUBNET = '172.25.25.0/24';
 
 it.for([
-  ['rabbitmq', {}],
-  ['zookeeper', {}],
-  ['kafka', {}],
-  ['rocketmq', { copies: 1, replication: 'async', settings: {} }],
-] as const)('%s serves on a server, and has an empty second diff', async ([product, props]) => {
-  const servers = await Servers.start('e2e-servers-first-boot', SUBNET, { count: 1 });
+  ['rabbitmq', 1, {}],
+  ['zookeeper', 3, {}],
+  ['kafka', 1, {}],
+  ['rocketmq', 1, { copies: 1, replication: 'async', settings: {} }],
+] as const)('%s serves on servers, and has an empty second diff', async ([product, hosts, props]) => {
+  const servers = await Servers.start('e2e-servers-first-boot', SUBNET, { count: hosts });
   onTestFinished(() => servers.remove());
   const cluster = await DeployedRow.of(product, {
-    ...{ prefix: 'e2e-ssh-first-boot', subnet: SUBNET, front: { hosts: 1 }, props: { hosts: 1, ...props } },
+    ...{ prefix: 'e2e-ssh-first-boot', subnet: SUBNET, front: { hosts: 1 }, props: { hosts, ...props } },
     servers: { machines: servers.logins, sshConfig: servers.sshConfig },
   });
   onTestFinished(() => cluster.remove());

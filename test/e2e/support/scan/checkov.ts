@@ -12,6 +12,8 @@ export interface ScanResult {
   /** Id of the rule. */
   readonly rule: string;
   readonly resource: string;
+  /** Number of the first line that the result is about. */
+  readonly line: number;
   readonly passed: boolean;
 }
 
@@ -20,6 +22,7 @@ interface Check {
   readonly check_id: string;
   readonly resource: string;
   readonly file_path: string;
+  readonly file_line_range: readonly [number, number];
 }
 
 interface Report {
@@ -82,6 +85,12 @@ function resultsOf(stdout: string): ScanResult[] {
   });
 }
 
-function resultOf({ check_id: rule, resource, file_path: path }: Check, passed: boolean): ScanResult {
-  return { stack: path.split('/').at(-2) ?? '', rule, resource, passed };
+function resultOf(check: Check, passed: boolean): ScanResult {
+  const {
+    check_id: rule,
+    resource,
+    file_path: path,
+    file_line_range: [line],
+  } = check;
+  return { stack: path.split('/').at(-2) ?? '', rule, resource, line, passed };
 }
