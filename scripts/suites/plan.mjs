@@ -33,7 +33,7 @@ import { DOCUMENTATION, LIFE_CYCLES, READS_DOCUMENTATION } from './table.mjs';
 /** @type {readonly Check[]} */
 const CHECKS = ['script types', 'lint', 'unit'];
 /** The smoke steps take about this share of a life cycle's time. */
-const SMOKE_SHARE = 0.12;
+const SMOKE_SHARE = 0.1;
 
 /**
  * @param {Options} options

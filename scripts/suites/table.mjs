@@ -11,16 +11,16 @@ const inFolder = (folder, ...names) => names.map((name) => `${folder}/${name}.te
 
 /** Run in `npm test`. */
 export const QUICK = inFolder('test/parsers', 'proxy-files', 'rabbitmq');
-/** CI runs their smoke steps, and `--all` runs all steps. */
+/** CI runs the smoke steps of each product, and `--all` runs all steps. */
 export const LIFE_CYCLES = inFolder(
   'test/e2e/life-cycle',
   ...['kafka', 'rabbitmq', 'rocketmq', 'servers', 'valkey', 'zookeeper'],
 );
 /** Run in CI, after `npm test`. */
 export const CI = [
-  ...LIFE_CYCLES,
+  ...LIFE_CYCLES.filter((path) => !path.includes('/servers.')),
   ...inFolder('test/e2e', 'prod'),
-  ...inFolder('test/package', 'alicloud', 'api', 'package'),
+  ...inFolder('test/package', 'api', 'package'),
   ...inFolder('test/parsers', 'python-scripts', 'shell-scripts', 'workflows'),
 ];
 
@@ -34,7 +34,6 @@ export const CI = [
  */
 export const LOADS = [
   [/^soak\/(architectures|more-steps|timed)\//, 'alone'],
-  [/\/cluster-scripts\./, 'cluster'],
   [/^(test\/(parsers|node|package)|simulator)\/|^test\/e2e\/(alicloud-|cdktn|scan|checker)/, 'light'],
   [
     /kafka|rocketmq|first-boots|newcomer|takeover|power-cut|dead-machine|pages|several-clusters|shop|\/tls\./,

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf, firstCommands, sectionsOf } from '../../test/docs/repository';
 import { succeeding } from '../../test/e2e/support/first-project';
-import { Laptop, NEWEST, Tools } from '../../test/e2e/laptop/laptop';
+import { Laptop, NEWEST, Tools } from './laptop';
 
 const [INSTALL, INIT] = firstCommands();
 /** Needs neither Docker nor a provider. */

@@ -124,6 +124,7 @@ describe('npm test', () => {
   });
 
   it('lists the life cycles for --long', () => {
+    checkout.write({ 'test/e2e/life-cycle/servers.test.ts': '' });
     expect(checkout.test('--long', '--list').stdout.match(/\w[\w-]+(?=\/\w+\.test\.ts)/g)).toEqual(
       Array(6).fill('life-cycle'),
     );

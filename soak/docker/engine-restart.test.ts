@@ -9,7 +9,7 @@ import { AgentGroup } from '../../lib/docker/agent/request';
 import { eventually, must, run } from '../../scripts/command';
 import { engineImages } from '../../scripts/engine-images';
 import { Machine, MachineNetwork } from '../../simulator/lib';
-import { AGENT_GROUP, AGENT_SETTINGS } from '../docker/fake-engine';
+import { AGENT_GROUP, AGENT_SETTINGS } from '../../test/docker/fake-engine';
 
 const SERVICES = ['one', 'two', 'three', 'four'];
 const { proxy: image } = engineImages();

@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { CommandResult, must, run } from '../../../scripts/command';
-import { load } from '../../../scripts/load';
-import { stretched } from '../../../scripts/patience';
-import { commitRepository } from '../../package/empty-project';
+import { CommandResult, must, run } from '../../scripts/command';
+import { load } from '../../scripts/load';
+import { stretched } from '../../scripts/patience';
+import { commitRepository } from '../../test/package/empty-project';
 
 /** Major versions. */
 export interface Tools {

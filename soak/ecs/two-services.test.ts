@@ -20,9 +20,9 @@ import {
   startAlicloudProvider,
 } from '../../simulator/lib';
 import { eventually } from '../../scripts/command';
-import { resourcesAlone } from './support/resources-alone';
-import { TerraformFolder } from './support/terraform';
-import { NEIGHBOUR, PAGE_PORT, TWO_IMAGES, TwoServices } from './support/two-services';
+import { resourcesAlone } from '../../test/e2e/support/resources-alone';
+import { TerraformFolder } from '../../test/e2e/support/terraform';
+import { NEIGHBOUR, PAGE_PORT, TWO_IMAGES, TwoServices } from '../../test/e2e/support/two-services';
 
 const CIDR = '172.30.26.0/24';
 const SERVICES = ['page', 'store'] as const;

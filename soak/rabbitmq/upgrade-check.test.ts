@@ -1,8 +1,8 @@
 import { UpgradeCondition } from '../../lib/rabbitmq/upgrades';
 import { engineImages } from '../../scripts/engine-images';
-import { provideSeries } from '../e2e/support/test-images';
-import { Outcome } from './proxy-container';
-import { Broker } from './rabbitmq-broker';
+import { provideSeries } from '../../test/e2e/support/test-images';
+import { Outcome } from '../../test/parsers/proxy-container';
+import { Broker } from '../../test/parsers/rabbitmq-broker';
 
 const BIN = '/opt/brokers/bin';
 const QUEUE =

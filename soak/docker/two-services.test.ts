@@ -2,10 +2,10 @@ import { createConnection } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { must } from '../../scripts/command';
-import { Deployment } from './support/deployment';
-import { NEIGHBOUR, PAGE_PORT } from './support/two-services';
-import { takeAway } from './support/take-away';
-import type { ServicesSettings } from './apps/services';
+import { Deployment } from '../../test/e2e/support/deployment';
+import { NEIGHBOUR, PAGE_PORT } from '../../test/e2e/support/two-services';
+import { takeAway } from '../../test/e2e/support/take-away';
+import type { ServicesSettings } from '../../test/e2e/apps/services';
 
 const PREFIX = 'e2e-sv';
 const HOSTS = [`${PREFIX}-two-1`, `${PREFIX}-two-2`] as const;

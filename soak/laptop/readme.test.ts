@@ -1,8 +1,8 @@
-import { MachineNetwork } from '../../../simulator/lib';
-import { firstCommands } from '../../docs/repository';
-import { CurrentEngine } from '../engine/current-engine';
-import { runningOn } from '../engine/restart';
-import { succeeding } from '../support/first-project';
+import { MachineNetwork } from '../../simulator/lib';
+import { firstCommands } from '../../test/docs/repository';
+import { CurrentEngine } from '../../test/e2e/engine/current-engine';
+import { runningOn } from '../../test/e2e/engine/restart';
+import { succeeding } from '../../test/e2e/support/first-project';
 import { Laptop, NEWEST } from './laptop';
 
 const [INSTALL, INIT, DEPLOY] = firstCommands();

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { must, run } from '../../../scripts/command';
-import { installPythonPackages } from '../support/python-packages';
-import { ask, Replication } from './replication';
+import { must, run } from '../../scripts/command';
+import { installPythonPackages } from '../../test/e2e/support/python-packages';
+import { ask, Replication } from '../../test/e2e/valkey/replication';
 
 // The rights are those of the manual.
 const valkey = new Replication({

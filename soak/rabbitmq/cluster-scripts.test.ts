@@ -6,12 +6,12 @@ import { AgentGroup } from '../../lib/docker/agent/request';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { rollOut } from '../../lib/rollout/rules/roll-out';
-import { agentRequests } from '../docker/agent-view';
-import { platformIn, resourcesOf, stack } from '../docker/fixture';
-import { endpointOf, evaluate } from '../e2e/support/broker';
+import { agentRequests } from '../../test/docker/agent-view';
+import { platformIn, resourcesOf, stack } from '../../test/docker/fixture';
+import { endpointOf, evaluate } from '../../test/e2e/support/broker';
 import { must, run } from '../../scripts/command';
-import { connect, drain, publish } from '../e2e/support/traffic';
-import { frugalImages } from '../e2e/support/test-images';
+import { connect, drain, publish } from '../../test/e2e/support/traffic';
+import { frugalImages } from '../../test/e2e/support/test-images';
 
 const NAME = `e2e-left-${process.pid}`;
 const SUBNET = '172.31.84.0/24';
