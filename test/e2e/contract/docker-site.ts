@@ -5,14 +5,19 @@ import { Product } from './rows';
 import { logsOf } from './secrets';
 import { ISite } from './site';
 
+/** The services and sidecars of a host share the network of one container. */
+async function networkOwnerOf(container: string): Promise<string> {
+  const mode = await must('docker', 'inspect', '--format={{.HostConfig.NetworkMode}}', container);
+  return /^container:(.+)/.exec(mode)?.[1] ?? container;
+}
+
 /** Describes the place of a product on this machine's Docker engine. */
 export function dockerSite(product: Product, subnet: string, series?: string): ISite {
   const prefix = `e2e-contract-${product}`;
   return {
     place: { prefix, subnet, ...(series !== undefined && { series }) },
     serverOf: async (name) => ({
-      // The services of a host share the network of the container that has its name.
-      address: await addressOf(name.replace(/(?<=-\d+)-\D+$/, '')),
+      address: await addressOf(await networkOwnerOf(name)),
       exec: (...words) => must('docker', 'exec', name, ...words),
     }),
     restartsOf: containers,

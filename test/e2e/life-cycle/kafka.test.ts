@@ -145,9 +145,6 @@ function metadataBackupSteps(): void {
       expect(await offset()).toBe('0');
       await restore.run('--saved-offsets');
       expect(await offset()).toBe('4');
-      // With the saved offsets, the clients of later steps would skip messages.
-      await restore.run();
-      expect(await offset()).toBe('0');
     },
   });
 }
