@@ -6,13 +6,13 @@ import { RequestFile } from '../../lib/rollout/delivery/request-file';
 import { PLACEMENT } from '../../lib/rollout/delivery/shown-group';
 import { rollOutsAmong, Triggers } from './announced';
 
-/** Has the requests of all stacks of a test file. Their names differ by their digests. */
+/** Has the requests of all test files that a worker has run. Find one by its name, which has its digest. */
 export const REQUESTS = mkdtempSync(join(tmpdir(), 'requests-'));
 
-/** Synthesises a stack in memory, and writes its requests to `REQUESTS`. */
-export function synthWithRequests(stack: TerraformStack): string {
+/** Synthesises a stack in memory, and writes its requests to `folder`. */
+export function synthWithRequests(stack: TerraformStack, folder = REQUESTS): string {
   const text = Testing.synth(stack, true);
-  for (const each of stack.node.findAll()) if (each instanceof RequestFile) each.write(REQUESTS);
+  for (const each of stack.node.findAll()) if (each instanceof RequestFile) each.write(folder);
   return text;
 }
 

@@ -1,5 +1,6 @@
 import { App, TerraformStack, Testing } from 'cdktf';
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as brokers from '../../lib';
 import { GroupSpec } from '../../lib/core/model/host';
@@ -9,7 +10,7 @@ import { renderDot } from '../../lib/diagram/dot';
 import { layOut } from '../../lib/diagram/layout';
 import { pictureOf } from '../../lib/diagram/picture';
 import { lastingFolders, PoolRequest } from '../../lib/machine/agent/pool/request';
-import { REQUESTS, synthWithRequests } from '../rollout/requests';
+import { synthWithRequests } from '../rollout/requests';
 
 const machines = ['ops@10.0.0.11', 'ops@10.0.0.12', 'ops@10.0.0.13'];
 const floatingAddress = '10.0.0.100';
@@ -56,8 +57,9 @@ describe('all products with a pair, monitoring and backups', () => {
   });
 
   it('need their data folder and the folder of backups after a boot', () => {
-    synthWithRequests(everything().stack);
-    const folder = join(REQUESTS, 'requests');
+    const output = mkdtempSync(join(tmpdir(), 'all-products-'));
+    synthWithRequests(everything().stack, output);
+    const folder = join(output, 'requests');
     const folders = readdirSync(folder)
       .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Partial<PoolRequest>)
       .flatMap(({ pool, groups }) => (pool && groups ? lastingFolders(pool, groups, '10.0.0.13') : []));
