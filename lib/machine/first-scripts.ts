@@ -37,27 +37,38 @@ function withServices(group: GroupSpec, changed: (service: ServiceSpec) => Servi
 
 /** Drops the Python modules that no program of `scripts` names, directly or through another module. */
 function withoutUnusedModules(scripts: readonly ScriptSpec[]): readonly ScriptSpec[] {
-  const used = new Set(scripts.filter(({ name }) => !name.endsWith('.py')));
-  // The loop also visits the modules that it adds.
-  for (const { text } of used) {
-    const words = new Set(text.match(/\w+/g));
-    for (const script of scripts) if (words.has(script.name.replace(/\.py$/, ''))) used.add(script);
-  }
+  const programs = scripts.filter(({ name }) => !name.endsWith('.py'));
+  const used = withDependencies(programs, scripts, modulesIn);
   return scripts.filter((script) => used.has(script));
 }
 
 /** Finds the scripts that `words` name, and all scripts that they run or read in turn. */
 function reached(scripts: readonly ScriptSpec[], words: readonly string[]): ReadonlySet<ScriptSpec> {
-  const found = new Set(scripts.filter(({ name }) => words.includes(`${SCRIPTS_DIRECTORY}/${name}`)));
+  const named = scripts.filter(({ name }) => words.includes(`${SCRIPTS_DIRECTORY}/${name}`));
+  return withDependencies(named, scripts, pathSegmentsIn);
+}
+
+/** Adds to `first` each of `scripts` that they name, directly or through another script. */
+function withDependencies(
+  first: readonly ScriptSpec[],
+  scripts: readonly ScriptSpec[],
+  namesIn: (text: string) => readonly string[],
+): ReadonlySet<ScriptSpec> {
+  const found = new Set(first);
   // The loop also visits the scripts that it adds.
   for (const { text } of found) {
-    const names = namesIn(text);
+    const names = new Set(namesIn(text));
     for (const script of scripts) if (names.has(script.name)) found.add(script);
   }
   return found;
 }
 
 /** Lists the path segments in `text` that follow a slash. */
-function namesIn(text: string): ReadonlySet<string> {
-  return new Set(text.match(/(?<=\/)[\w-]+/g));
+function pathSegmentsIn(text: string): readonly string[] {
+  return text.match(/(?<=\/)[\w-]+/g) ?? [];
+}
+
+/** Lists the file name that each word in `text` would have as a Python module. */
+function modulesIn(text: string): readonly string[] {
+  return (text.match(/\w+/g) ?? []).map((word) => `${word}.py`);
 }
