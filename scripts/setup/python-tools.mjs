@@ -32,11 +32,13 @@ export async function providePythonLinters() {
 /** Resolves to the folder with the programs of the environment `name`. */
 function provide(name) {
   const marker = join(SETUP, name, 'installed');
-  const versions = Object.values(ENVIRONMENTS[name]).join(' ');
+  // The programs name their interpreter by its absolute path, and that is a link to the system's Python.
+  // So they stop working when the checkout is moved, or when that Python is removed.
+  const wanted = [...Object.values(ENVIRONMENTS[name]), pythonOf(name)].join(' ');
   return exclusively(name, async () => {
-    if (!existsSync(marker) || readFileSync(marker, 'utf8') !== versions) {
+    if (!existsSync(pythonOf(name)) || !existsSync(marker) || readFileSync(marker, 'utf8') !== wanted) {
       await install(name);
-      writeFileSync(marker, versions);
+      writeFileSync(marker, wanted);
     }
     return join(SETUP, name, 'bin');
   });
