@@ -10,8 +10,13 @@ export default defineConfig({
     alias: PACKAGE_ENTRIES,
     globals: true,
     setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts', 'test/forget-tokens.ts'],
-    // A synth reads the Docker context of whoever runs it.
-    env: { DOCKER_CONFIG: 'no-such-folder', DOCKER_CONTEXT: '' },
+    env: {
+      // A synth reads the Docker context of whoever runs it.
+      DOCKER_CONFIG: 'no-such-folder',
+      DOCKER_CONTEXT: '',
+      // A top-level `bash -c` reads ~/.bashrc when its input is a socket, as the pipes of Node.js are.
+      SHLVL: '1',
+    },
     pool: 'threads',
     maxWorkers: 2,
     // Loading cdktf once a worker instead of once a file halves the time; what a test changes of its process it puts back.

@@ -10,8 +10,12 @@ export default defineConfig({
     alias: PACKAGE_ENTRIES,
     globals: true,
     setupFiles: ['test/property-seed.ts', 'test/without-creation-stacks.ts'],
-    // Terraform and the docker command end within seconds: they may collect less garbage.
-    env: { GOGC: '400' },
+    env: {
+      // Terraform and the docker command end within seconds: they may collect less garbage.
+      GOGC: '400',
+      // Keeps `bash -c` from reading ~/.bashrc, as in vitest.config.mts.
+      SHLVL: '1',
+    },
     // Against what hangs for ever: waits have limits of their own, and a busy machine needs three times as long for a deploy.
     testTimeout: 900_000,
     hookTimeout: 900_000,
