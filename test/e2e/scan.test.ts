@@ -26,8 +26,6 @@ const MORE = {
 };
 /** Rules of checkov itself that know a resource of ours. */
 const OWN_RULES = ['CKV_ALI_2', 'CKV_ALI_3'];
-/** Matches lines that the scanner takes for secrets: the digest of a script, and the name of a secret in KMS. */
-const NO_SECRET = /^ *"[\w/-]*(secrets": "[0-9a-f]{12}|password": "KMS secret \\"[\w-]+\\")",?$/;
 
 /** Without what is about Terraform and its state alone, which checkov 3.3 cannot read in JSON. */
 function prod(changes: object): string {
@@ -61,9 +59,7 @@ beforeAll(async () => {
       [`${frontEnd}-and-more`, prod({ frontEnd, ...MORE })],
     ]),
   );
-  const isFalseAlarm = ({ stack, rule, line }: ScanResult): boolean =>
-    rule === 'CKV_SECRET_6' && NO_SECRET.test(stacks[stack]?.split('\n')[line - 1] ?? '');
-  results = (await scan({ ...stacks, wrong: wrong() })).filter((result) => !isFalseAlarm(result));
+  results = await scan({ ...stacks, wrong: wrong() });
 });
 
 it.each(POLICIES)('$id tells what breaks it', ({ id, violation }) => {
@@ -79,7 +75,7 @@ it('every rule is asked of some stack', () => {
 describe.each(FRONT_ENDS)('prod behind %s', (frontEnd) => {
   it.each([frontEnd, `${frontEnd}-and-more`])('has no finding without an explanation: %s', (name) => {
     const found = ofProd().filter(({ stack, passed }) => stack === name && !passed);
-    expect(ofProd().filter(({ stack }) => stack === name).length).toBeGreaterThan(20);
+    expect(ofProd().filter(({ stack, passed }) => stack === name && passed).length).toBeGreaterThan(20);
     expect(
       found.filter((finding) => !EXPLAINED.some((explanation) => explains(explanation, finding))),
     ).toEqual([]);

@@ -12,8 +12,8 @@ export interface ScanResult {
   /** Id of the rule. */
   readonly rule: string;
   readonly resource: string;
-  /** Number of the first line that the result is about. */
-  readonly line: number;
+  /** Text of the first line that the result is about. */
+  readonly line: string;
   readonly passed: boolean;
 }
 
@@ -62,7 +62,7 @@ export async function scan(stacks: Readonly<Record<string, string>>): Promise<Sc
     );
     // 1: there are findings.
     if (code > 1) throw new Error(`checkov failed:\n${output}`);
-    return resultsOf(stdout);
+    return resultsOf(stdout, stacks);
   } finally {
     rmSync(root, { recursive: true });
   }
@@ -74,7 +74,13 @@ function write(directory: string, files: Readonly<Record<string, string>>): void
 }
 
 /** One report a framework that found a file for itself; a single one stands alone. */
-function resultsOf(stdout: string): ScanResult[] {
+function resultsOf(stdout: string, stacks: Readonly<Record<string, string>>): ScanResult[] {
+  const lines = new Map(Object.entries(stacks).map(([name, text]) => [name, text.split('\n')]));
+  const resultOf = (check: Check, passed: boolean): ScanResult => {
+    const stack = check.file_path.split('/').at(-2) ?? '';
+    const line = lines.get(stack)?.[check.file_line_range[0] - 1] ?? '';
+    return { stack, rule: check.check_id, resource: check.resource, line, passed };
+  };
   const said = JSON.parse(stdout) as Report | readonly Report[];
   return [said].flat().flatMap(({ results, summary }) => {
     if (summary.parsing_errors > 0) throw new Error(`checkov could not read every stack:\n${stdout}`);
@@ -83,14 +89,4 @@ function resultsOf(stdout: string): ScanResult[] {
       ...results.failed_checks.map((check) => resultOf(check, false)),
     ];
   });
-}
-
-function resultOf(check: Check, passed: boolean): ScanResult {
-  const {
-    check_id: rule,
-    resource,
-    file_path: path,
-    file_line_range: [line],
-  } = check;
-  return { stack: path.split('/').at(-2) ?? '', rule, resource, line, passed };
 }

@@ -1,18 +1,22 @@
+import { ScanResult } from './checkov';
+
 /** A finding of the scanner that stays, and why. */
 export interface ExplainedFinding {
   /** The id of the rule. */
   readonly rule: string;
   /** Which resources it is about. @default all */
   readonly resources?: RegExp;
+  /** Which lines of the stack it is about. @default all */
+  readonly lines?: RegExp;
   readonly reason: string;
 }
 
 /** Whether `finding` is explained by `explanation`. */
 export function explains(
-  { rule, resources = /./ }: ExplainedFinding,
-  finding: { readonly rule: string; readonly resource: string },
+  { rule, resources = /./, lines = /^/ }: ExplainedFinding,
+  finding: ScanResult,
 ): boolean {
-  return rule === finding.rule && resources.test(finding.resource);
+  return rule === finding.rule && resources.test(finding.resource) && lines.test(finding.line);
 }
 
 /** Every finding in a stack of `stacks/prod.ts`, whatever its settings. */
@@ -32,6 +36,12 @@ export const EXPLAINED: readonly ExplainedFinding[] = [
     CKV_ALI_12:
       'Access logs need a second bucket, which the account chooses. `imageBucket` names a bucket that has them.',
   }).map(([rule, reason]) => ({ rule, resources: /_image-archives_bucket_/, reason })),
+  {
+    rule: 'CKV_SECRET_6',
+    lines: /^ *"[\w/-]*(secrets": "[0-9a-f]{12}|password": "KMS secret \\"[\w-]+\\")",?$/,
+    reason:
+      'These are no secrets: one is the digest of a script, and the other is the name of a secret in KMS.',
+  },
   {
     rule: 'BROKERS_DATA_DISK_OWN_KEY',
     reason:
