@@ -99,6 +99,7 @@ export class MachineRollOut extends Construct {
       provisioners: [agent.onCreate('roll-out', this.request.withValues(record.variables))],
     });
     record.comeJustBefore(this.ready);
+    agent.onCommand('group', this.ready, 'operate', () => this.request.forCommands());
   }
 
   /**

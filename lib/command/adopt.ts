@@ -3,13 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { STATE_LABEL } from '../docker/agent/labels';
 import { AgentGroup } from '../docker/agent/request';
 import { DockerCommand } from '../rollout/agent/docker-command';
-import {
-  askAgent,
-  GroupAgent,
-  isRollOut,
-  machineAgents,
-  provisionersOf,
-} from '../rollout/status/stack-agents';
+import { askAgent, GroupAgent, machineAgents } from '../rollout/status/stack-agents';
 import { resourcesIn, StackResource } from '../rollout/status/stack-resources';
 import { confirm } from './confirm';
 import { derivedSecretsOf, GeneratedSecret, generatedSecretsOf, valuesOf } from './generated-secrets';
@@ -36,8 +30,7 @@ export function adoptCommand(): Command {
       const [agents, resources] = [project.groups(stack), resourcesIn(stack.directory)];
       const terraform = await Terraform.forState(stack);
       const state = await TerraformState.pull(terraform);
-      const rollOuts = resources.filter((each) => provisionersOf(each).some(isRollOut));
-      if (rollOuts.some((each) => state.has(`${each.type}.${each.name}`)))
+      if (agents.some(({ resource }) => state.has(`terraform_data.${resource}`)))
         throw new Error(
           `the state of ${stack.name} has its clusters already: npx cdktf deploy ${stack.name}`,
         );
@@ -59,7 +52,7 @@ export function adoptCommand(): Command {
       );
       for (const { owner, ownerId } of networks) state.setId(owner, ownerId);
       for (const agent of machineAgents(stack.directory))
-        state.setId(agent.owner, String(await askAgent(agent, { command: 'owner' })));
+        state.setId(agent.resource, String(await askAgent(agent, { command: 'owner' })));
       // Only on servers does a renamed platform leave no resource behind that the next deploy would delete.
       if (!resources.some(({ type }) => /^(?:docker|alicloud)_/.test(type))) state.forgetNames();
       await state.push();

@@ -21,7 +21,7 @@ export function alertsCommand(): Command {
     .option('--json', 'print JSON')
     .option('--monitoring <NAME>', 'ask this one, where the stack has several')
     .action(async (name: string | undefined, { test = false, json = false, monitoring }: Options) => {
-      const project = Project.synthesise();
+      const project = Project.forReading();
       const stack = project.stack(name);
       const all = project
         .groups(stack)

@@ -42,7 +42,7 @@ export function backupCommand(): Command {
       if (at !== undefined && action !== 'verify')
         throw new UsageError(`--at is for verify, not for ${action}`);
       if ((id !== undefined) !== (action === 'delete')) throw new UsageError('delete and --id go together');
-      const project = Project.synthesise();
+      const project = action === 'list' ? Project.forReading() : Project.synthesise();
       const stack = project.stack(name);
       if (action === 'key') return printKey(stack, only);
       const saved = project.groups(stack).filter(({ request }) => request.backup !== undefined);

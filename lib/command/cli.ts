@@ -20,7 +20,7 @@ export function cliCommand(): Command {
       const [name, ...rest] = dashes === -1 ? [] : process.argv.slice(dashes + 1);
       const own = words.slice(0, words.length - rest.length - (name === undefined ? 0 : 1));
       if (own.length > 2) throw new UsageError(`put -- before the tool, got ${own.join(' ')}`);
-      const { agent } = Project.synthesise().choose(own, 'group');
+      const { agent } = Project.forReading().choose(own, 'group');
       const { operator, hosts, name: group } = agent.request;
       const tools = Object.keys(operator?.tools ?? {});
       if (tools.length === 0) throw new UsageError(`${group} has no tools: name a cluster`);

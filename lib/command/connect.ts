@@ -25,7 +25,7 @@ export function connectCommand(): Command {
     .option('--as <FORMAT>', 'one of the formats below (default: the first that the product has)')
     .option('--at <HOST:PORT>', 'name this endpoint instead', endpoint)
     .action(async (words: string[], options: Options) => {
-      const { agent } = Project.synthesise().choose(words, 'group');
+      const { agent } = Project.forReading().choose(words, 'group');
       const { operator, name } = agent.request;
       if (operator === undefined) throw new UsageError(`${name} has no users: name a cluster`);
       const formats = Object.keys(operator.texts) as ClientFormat[];

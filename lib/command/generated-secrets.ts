@@ -1,7 +1,8 @@
 /** Finds out which resources of a stack generate the secrets that its hosts have. */
 import { createHash } from 'node:crypto';
-import { Marker, REQUEST_VARIABLE, VALUE_VARIABLE } from '../rollout/agent/request';
-import { GroupAgent, isRollOut, provisionersIn } from '../rollout/status/stack-agents';
+import { Marker, VALUE_VARIABLE } from '../rollout/agent/request';
+import { GroupAgent } from '../rollout/status/stack-agents';
+import { agentVariablesOf, resourcesIn } from '../rollout/status/stack-resources';
 
 /** Matches a value that is a generated secret itself, and not derived from one. */
 const GENERATED = /^\$\{[\w(]+\(terraform_data\.(?<resource>[\w-]+)\.triggers_replace\)+\}$/;
@@ -50,10 +51,10 @@ export function derivedSecretsOf(agent: GroupAgent): readonly DerivedSecret[] {
 }
 
 /** Lists the secrets whose Terraform expression matches `pattern`, with the groups of the match. */
-function secretsMatching({ request, directory, environment }: GroupAgent, pattern: RegExp): readonly Match[] {
-  const values = provisionersIn(directory).find(
-    (each) => isRollOut(each) && each.environment?.[REQUEST_VARIABLE] === environment?.[REQUEST_VARIABLE],
-  )?.environment;
+function secretsMatching({ request, directory, resource }: GroupAgent, pattern: RegExp): readonly Match[] {
+  const [values] = resourcesIn(directory)
+    .filter(({ name }) => name === resource)
+    .map(agentVariablesOf);
   const found = new Map<string, Match>();
   for (const { name: service, secrets } of request.hosts.flatMap(({ services }) => services)) {
     for (const { name, value } of secrets) {

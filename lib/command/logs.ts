@@ -33,7 +33,7 @@ export function logsCommand(): Command {
     )
     .option('--service <NAME>', 'print one service only')
     .action(async (words: string[], { follow = false, since, tail, service }: Options) => {
-      const { agent, host = '' } = Project.synthesise().choose(words, 'host');
+      const { agent, host = '' } = Project.forReading().choose(words, 'host');
       const services = agent.request.hosts.find(({ name }) => name === host)?.services ?? [];
       if (service !== undefined)
         known(

@@ -2,8 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { DEPLOYED_FOLDER, MANIFEST } from '../rollout/status/manifest';
 import { GroupAgent, groupAgents, MachineAgent, machineAgents } from '../rollout/status/stack-agents';
 import { known, unknown, UsageError } from './usage';
+
+const OUTPUT = 'cdktf.out';
 
 /** A synthesised stack. */
 export interface Stack {
@@ -25,17 +28,7 @@ export class Project {
    * @throws Error when the stacks cannot be synthesised
    */
   public static synthesise(): Project {
-    if (!existsSync('cdktf.json'))
-      throw new Error('there is no cdktf.json here: go to the folder of the stacks');
-    const {
-      app,
-      context = {},
-      output: configured = 'cdktf.out',
-    } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as {
-      readonly app?: string;
-      readonly context?: object;
-      readonly output?: string;
-    };
+    const { app, context = {}, output: configured = OUTPUT } = settings();
     if (app === undefined) throw new Error('cdktf.json names no app');
     const output = mkdtempSync(join(tmpdir(), 'brokers-stacks-'));
     process.once('exit', () => {
@@ -51,6 +44,29 @@ export class Project {
     // An app with an `outdir` of its own ignores the variable. For cdktf, cdktf.json must name it.
     const hasOwn = !existsSync(join(output, 'stacks')) && writtenAt() !== before;
     return new Project(resolve(hasOwn ? configured : output, 'stacks'));
+  }
+
+  /**
+   * Works as `synthesise`, for a command that changes no host. If the app fails, says so, and uses the
+   * manifest of the last deploy from this folder.
+   */
+  public static forReading(): Project {
+    const deployed = resolve(settings().output ?? OUTPUT, DEPLOYED_FOLDER);
+    try {
+      return Project.synthesise();
+    } catch (error) {
+      const project = new Project(deployed);
+      const times = project.names.flatMap(
+        (name) => statSync(join(deployed, name, MANIFEST), { throwIfNoEntry: false })?.mtimeMs ?? [],
+      );
+      if (times.length === 0) throw error;
+      const time = new Date(Math.max(...times)).toISOString().slice(0, 16).replace('T', ' ');
+      console.error(
+        `Warning: the program fails, so this command uses the last deploy from this folder (${time} UTC).\n` +
+          'To see the error: npx cdktf synth\n',
+      );
+      return project;
+    }
   }
 
   private readonly names: readonly string[];
@@ -109,4 +125,11 @@ export class Project {
     const owners = found.map(({ agent }) => agent.request.stack).join(', ');
     throw new UsageError(`${name} is in several stacks: put one of ${owners} before it`);
   }
+}
+
+/** Reads `cdktf.json`. @throws Error in a folder without one */
+function settings(): { readonly app?: string; readonly context?: object; readonly output?: string } {
+  if (!existsSync('cdktf.json'))
+    throw new Error('there is no cdktf.json here: go to the folder of the stacks');
+  return JSON.parse(readFileSync('cdktf.json', 'utf8')) as ReturnType<typeof settings>;
 }

@@ -1,12 +1,14 @@
 import { Command } from 'commander';
 import { pause } from '../rollout/agent/engine';
 import { stackStatus } from '../rollout/status/stack-status';
-import { statusText, verdictOf } from '../rollout/status/status-text';
+import { statusText } from '../rollout/status/status-text';
+import { verdictOf } from '../rollout/status/verdict';
 import { Project, Stack } from './project';
 import { command } from './usage';
 
 const WATCH_MILLISECONDS = 5000;
-const MORE = `Tells of each host whether it serves or why not, its role, its memory and disk, and whether it may stop now.
+const MORE = `Says whether each cluster is healthy, degraded, or out of service. Then says of each host whether it serves or
+why not, its memory, disk and role, and whether it must not stop now.
 Lists the users, rights, queues, topics and settings that differ from their declarations. Changes nothing.
 
 Exit code: 0 all serve as declared, 1 one does not serve or cannot be asked, 2 wrong usage,
@@ -15,15 +17,17 @@ Exit code: 0 all serve as declared, 1 one does not serve or cannot be asked, 2 w
 interface Options {
   readonly json?: boolean;
   readonly watch?: boolean;
+  readonly verbose?: boolean;
 }
 
 export function statusCommand(): Command {
-  return command('status', 'Show how each cluster and its hosts stand', MORE)
+  return command('status', 'Show cluster and host health', MORE)
     .argument('[STACK]', 'may be left out where there is one')
     .option('--json', 'print one line of JSON')
+    .option('--verbose', 'show each service and sidecar, with its release, start time and files')
     .option('--watch', 'ask again every 5 s, until Ctrl-C')
     .action(async (name: string | undefined, options: Options) => {
-      const project = Project.synthesise();
+      const project = Project.forReading();
       const stack = project.stack(name);
       project.groups(stack);
       if (options.watch !== true) return show(stack, options);
@@ -37,7 +41,10 @@ export function statusCommand(): Command {
     });
 }
 
-async function show({ name: stack, directory }: Stack, { json, watch }: Options): Promise<void> {
+async function show(
+  { name: stack, directory }: Stack,
+  { json, watch, verbose = false }: Options,
+): Promise<void> {
   const groups = await stackStatus(directory);
   const { code, advice } = verdictOf(groups, stack);
   process.exitCode = code;
@@ -46,5 +53,6 @@ async function show({ name: stack, directory }: Stack, { json, watch }: Options)
     return;
   }
   if (watch === true) console.clear();
-  console.log([statusText(groups), ...advice].join('\n'));
+  const more = verbose ? [] : [`For each service and sidecar: npx cdktf-brokers status ${stack} --verbose`];
+  console.log(statusText(groups, { advice: advice.length > 0 ? advice : more, isVerbose: verbose }));
 }

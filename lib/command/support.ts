@@ -14,7 +14,7 @@ export function supportCommand(): Command {
     .argument('[STACK]', 'may be left out where there is one')
     .option('--output <FILE>', 'default: support-STACK-TIME.tar.gz')
     .action(async (name: string | undefined, { output }: { readonly output?: string }) => {
-      const project = Project.synthesise();
+      const project = Project.forReading();
       const stack = project.stack(name);
       const gathered = await Promise.all(
         project.groups(stack).map((agent) =>

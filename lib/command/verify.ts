@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KEEPER } from '../core/model/backup';
+import { engineLock } from '../docker/agent/engine-lock';
 import { STACK_LABEL } from '../docker/agent/labels';
 import { DockerCommand } from '../rollout/agent/docker-command';
 import { Counts, TargetAccess } from '../rollout/operator/backups';
 import { Preview } from '../rollout/operator/restore';
-import { StackTurn } from '../rollout/operator/turn';
 import { askAgent, GroupAgent, groupAgents, tellAgent } from '../rollout/status/stack-agents';
 import { comparisonLines, whyUnverified } from './backup-counts';
 import { At } from './backup-time';
@@ -61,7 +61,7 @@ export async function verify(agent: GroupAgent, at: At | undefined): Promise<num
 
 /** Removes all of the stack `name` after `work`, and before it what a killed run has left. */
 async function asThrowAway(name: string, work: (folder: string) => Promise<void>): Promise<void> {
-  await new StackTurn([name]).alone('backup-verify', async () => {
+  await engineLock(new DockerCommand(), name).hold({ command: 'backup verify' }, async () => {
     await sweep(name);
     const folder = mkdtempSync(join(tmpdir(), 'brokers-verify-'));
     // Ctrl-C ends the child processes, and this one cleans up after them.

@@ -241,6 +241,7 @@ export class DockerGroup extends Construct implements IPlacedGroup, ITopologySou
       provisioners: [agent.onCreate('roll-out', this.request.withValues(record.variables))],
     });
     record.comeJustBefore(rollOut);
+    agent.onCommand('group', rollOut, 'operate', () => this.request.forCommands());
     return rollOut;
   }
 

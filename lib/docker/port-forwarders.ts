@@ -157,7 +157,7 @@ export class PortForwarders extends Construct {
         .flatMap(([{ at }, { name }]) => (advertisedAddresses.isTold(at) ? [name] : []))
         .sort(),
     });
-    return new TerraformData(this, id, {
+    const step = new TerraformData(this, id, {
       triggersReplace: Lazy.anyValue({ produce: triggers }),
       provisioners: [
         agent.onCreate(action, {
@@ -165,5 +165,8 @@ export class PortForwarders extends Construct {
         }),
       ],
     });
+    if (action === 'publish')
+      agent.onCommand('ports', step, 'publish-status', () => ({ BROKERS_PORTS: JSON.stringify(request()) }));
+    return step;
   }
 }

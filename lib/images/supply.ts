@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { ValidationError } from '../core/model/errors';
 import { DockerCommand, EngineName } from '../rollout/agent/docker-command';
 import { AgentError, Engine } from '../rollout/agent/engine';
-import { provisionersIn } from '../rollout/status/stack-agents';
+import { agentVariablesOf, resourcesIn } from '../rollout/status/stack-resources';
 import { defaultArchitecture, TRANSFER_SECONDS } from './architectures';
 import { Mirrors } from './mirrors';
 import { ImageOrder } from './order';
@@ -66,8 +66,8 @@ function ofServers(directory: string): readonly Job[] {
 }
 
 function ofEngines(directory: string): readonly Job[] {
-  return provisionersIn(directory).flatMap(({ environment }) => {
-    const request = JSON.parse(environment?.['BROKERS_PREFLIGHT'] ?? '{}') as EngineOrders;
+  return resourcesIn(directory).flatMap((resource) => {
+    const request = JSON.parse(agentVariablesOf(resource)['BROKERS_PREFLIGHT'] ?? '{}') as EngineOrders;
     const { orders = [], mirrors = {} } = request;
     return orders.map((order) => ({ name: order.name, order, mirrors, engine: new DockerCommand(request) }));
   });

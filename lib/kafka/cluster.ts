@@ -247,14 +247,16 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   protected override productMetrics(): ProductMetrics {
-    const { brokers, controllers } = this.#servers;
+    const { brokers, controllers, settings } = this.#servers;
+    const cluster = { alarms: this.#declared.alarms, minInSyncReplicas: settings.minInSyncReplicas };
     return {
       product: KAFKA.kind,
       endpoints: [
         ...endpointsOf('broker', brokers),
         ...endpointsOf('controller', this.#dedicated === undefined ? controllers : []),
       ],
-      alerts: (series) => kafkaAlerts(series, this.hostGroupName, this.#declared.alarms),
+      thresholdOptions: ['consumerLag'],
+      alerts: (series, thresholds) => kafkaAlerts(series, cluster, thresholds),
       panels: kafkaPanels,
     };
   }

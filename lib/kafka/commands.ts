@@ -17,5 +17,9 @@ const TOOLS = {
 export function kafkaCommands(): ProductCommands {
   const drill = pythonProgram('kafka-drill');
   const tools = Object.entries(TOOLS).map(([name, tool]) => [name, [...drill, 'tool', tool]] as const);
-  return { tools: Object.fromEntries(tools), drill };
+  return {
+    tools: Object.fromEntries(tools),
+    drill,
+    takesWrites: pythonProgram('kafka-takes-writes', 'check'),
+  };
 }

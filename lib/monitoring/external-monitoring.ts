@@ -4,6 +4,7 @@ import { ValidationError } from '../core/model/errors';
 import { kindOf } from '../core/model/option-kinds';
 import { assertOptions } from '../core/model/options';
 import { IWatchable } from '../core/watching/watchable';
+import { AlertOptions, PanelOptions, ThresholdOptions } from './additions';
 import { OPTIONS } from './options.generated';
 import { WatchList } from './watch-list';
 import { wordingOf, WordingOptions } from './wording';
@@ -44,5 +45,26 @@ export class ExternalMonitoring extends Construct {
    */
   public watch(...groups: readonly IWatchable[]): void {
     for (const group of groups) this.#watched.add(group);
+  }
+
+  /**
+   * Sets thresholds for the queues, topics or consumer groups of a watched cluster, by a pattern of names.
+   * @throws ValidationError for a threshold that its product does not have
+   */
+  public addThreshold(cluster: IWatchable, options: ThresholdOptions): void {
+    this.#watched.addThreshold(cluster, options);
+  }
+
+  /**
+   * Adds an alert of your own to a watched cluster or pair.
+   * @throws ValidationError for a bad option, and for a name that is taken
+   */
+  public addAlert(cluster: IWatchable, options: AlertOptions): void {
+    this.#watched.addAlert(cluster, options);
+  }
+
+  /** Adds a chart to the dashboard of a watched cluster or pair. @throws ValidationError for a bad option */
+  public addPanel(cluster: IWatchable, options: PanelOptions): void {
+    this.#watched.addPanel(cluster, options);
   }
 }

@@ -1,6 +1,9 @@
+export type { AlertOptions, PanelOptions, ThresholdOptions } from './additions';
 export {
   type EmailOptions,
   Notify,
+  type ReceiverOptions,
+  type RobotOptions,
   type SignedRobotOptions,
   type UrlReceiverOptions,
   type WebhookOptions,

@@ -12,6 +12,7 @@ import { IPlatform } from '../core/platform';
 import { ServerGroup, ServerGroupProps } from '../core/server-group';
 import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { IWatchable } from '../core/watching/watchable';
+import { AlertOptions, PanelOptions, ThresholdOptions } from './additions';
 import { Notify } from './alerting/notify';
 import { AlertingPorts, SHARED_ALERTING_PORTS, USUAL_ALERTING_PORTS } from './alerting/ports';
 import { alertingServices, alertingTools } from './alerting/services';
@@ -24,9 +25,10 @@ import { MONITORING, MONITORING_PORTS } from './product';
 import { ruleEvaluator, victoriaMetrics } from './store-services';
 import { MonitoringVersion } from './version';
 import { WatchList } from './watch-list';
-import { wordingOf, WordingOptions } from './wording';
+import { assertPublicUrl, wordingOf, WordingOptions } from './wording';
 
-const DASHBOARDS = '/vmui/#/dashboards';
+/** The parameters keep the queries and their statistics out of the legends. */
+const DASHBOARDS = '/vmui/#/dashboards?legend_group=dashboard&legend_hide_stats=true';
 
 /** Settings of a `Monitoring`. */
 export interface MonitoringProps
@@ -35,6 +37,8 @@ export interface MonitoringProps
   readonly notify?: readonly Notify[];
   /** URL that is called once a minute while alerts can be sent. Its service tells you when that ends. */
   readonly heartbeat?: ISecret;
+  /** Where people reach the dashboards, for the link in messages, e.g. behind a pair. @default the host's address */
+  readonly externalUrl?: string;
   /** For how many days metrics are kept. @default 30, or less on a data disk under 39 GiB */
   readonly retentionDays?: number;
 }
@@ -67,12 +71,15 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
     this.#platform = props.platform;
     this.#wording = wordingOf(this, props);
     this.#retentionDays = props.retentionDays;
-    const { notify = [], heartbeat } = props;
-    const { stack, language } = this.#wording;
-    const alerting = { notify, language, stack, ...defined({ heartbeat }) };
-    this.#alerting = alertingServices(this, this.commonSettings, alerting, alertingPortsOn(props.platform));
     this.nodes = this.reserveHosts({ count: 1, kinds: [MONITORING.kind] });
     [this.#host] = this.nodes as [HostAlias];
+    const { notify = [], heartbeat, externalUrl } = props;
+    assertPublicUrl(this, 'externalUrl', externalUrl, 'https://monitoring.example.com');
+    const { stack, language } = this.#wording;
+    const dashboard =
+      externalUrl === undefined ? this.dashboardUrl : externalUrl.replace(/\/$/, '') + DASHBOARDS;
+    const alerting = { notify, language, stack, dashboard, ...defined({ heartbeat }) };
+    this.#alerting = alertingServices(this, this.commonSettings, alerting, alertingPortsOn(props.platform));
     const scraper = Peer.ipv4(this.#host.address);
     this.#watched = new WatchList(this, scraper);
     this.#watched.export(this.#wording, 'own');
@@ -102,6 +109,27 @@ export class Monitoring extends ServerGroup<MonitoringVersion> {
    */
   public watch(...groups: readonly IWatchable[]): void {
     for (const group of groups) if (group !== this) this.#watched.add(group);
+  }
+
+  /**
+   * Sets thresholds for the queues, topics or consumer groups of a watched cluster, by a pattern of names.
+   * @throws ValidationError for a threshold that its product does not have
+   */
+  public addThreshold(cluster: IWatchable, options: ThresholdOptions): void {
+    this.#watched.addThreshold(cluster, options);
+  }
+
+  /**
+   * Adds an alert of your own to a watched cluster or pair.
+   * @throws ValidationError for a bad option, and for a name that is taken
+   */
+  public addAlert(cluster: IWatchable, options: AlertOptions): void {
+    this.#watched.addAlert(cluster, options);
+  }
+
+  /** Adds a chart to the dashboard of a watched cluster or pair. @throws ValidationError for a bad option */
+  public addPanel(cluster: IWatchable, options: PanelOptions): void {
+    this.#watched.addPanel(cluster, options);
   }
 
   protected override specInputs(): readonly ClusterView[] {

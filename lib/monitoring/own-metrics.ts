@@ -1,5 +1,6 @@
 import { HostAlias } from '../core/model/host';
 import { GroupMetrics } from '../core/model/metrics';
+import { measured } from '../core/model/promql';
 import { AlertingPorts } from './alerting/ports';
 import { MONITORING } from './product';
 
@@ -24,6 +25,7 @@ export function ownMetrics(cluster: string, host: HostAlias, ports: AlertingPort
       {
         name: 'ReceiverRefuses',
         expression: `max by (receiver) (${series('brokers_receiver_failing')}) == 1`,
+        measuredBy: measured(series('brokers_receiver_failing'), 'receiver'),
         forSeconds: 120,
         severity: 'warning',
         summary: { en: 'The receiver {receiver} takes no messages', zh: '接收方 {receiver} 拒收消息' },

@@ -6,7 +6,7 @@ import { FileSpec, SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service'
 import { nodeScript } from '../core/node/script';
 import { CommonSettings } from '../core/server-group';
 import { ClusterView } from './config/cluster-view';
-import { renderDashboard } from './config/dashboard';
+import { renderDashboard, renderOverview } from './config/dashboard';
 import { AlertWording, HEARTBEAT, ruleGroup } from './config/rule-groups';
 import { passwordName, scrapeJobs } from './config/scrape-jobs';
 import { MONITORING, MONITORING_PORTS } from './product';
@@ -66,6 +66,7 @@ export function victoriaMetrics({ settings, administrator, views, retentionDays 
     ports: [tcpPort('pages', pages, 'clients')],
     files: [
       jsonFile('scrape.json', { scrape_configs: jobs }),
+      readableFile(`${FOLDER}/dashboards/all-clusters.json`, renderOverview(views), 'none'),
       ...views.map((view) =>
         readableFile(`${FOLDER}/dashboards/${dashboardName(view)}.json`, renderDashboard(view), 'none'),
       ),

@@ -1,16 +1,29 @@
 import { Construct } from 'constructs';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
+import { GroupMetrics } from '../core/model/metrics';
 import { has, kindOf } from '../core/model/option-kinds';
 import { listBesideStack } from '../core/terraform/beside-stack';
 import { IWatchable, WatchedGroup } from '../core/watching/watchable';
-import { ClusterView, clusterViews } from './config/cluster-view';
+import { alertOf, AlertOptions, panelOf, PanelOptions, ThresholdOptions, thresholdsOf } from './additions';
+import { Addition, ClusterView, clusterViews } from './config/cluster-view';
 import { AlertWording } from './config/rule-groups';
 import { exportedCluster, MONITORING_FILE, Scraper } from './export/exported-cluster';
+
+/** Names of alerts that exist only with a threshold, or that are sent to nobody. */
+const RESERVED_ALERTS = [
+  'QueueBacklog',
+  'QueueDeadLetters',
+  'ConsumerLag',
+  'DeadLetters',
+  'RollOut',
+  'Heartbeat',
+];
 
 /** Lists the clusters and pairs that one scraper watches. */
 export class WatchList {
   private readonly watched = new Map<IWatchable, readonly WatchedGroup[]>();
+  private readonly additions: Addition[] = [];
 
   public constructor(
     private readonly owner: Construct,
@@ -50,6 +63,30 @@ export class WatchList {
     return groups;
   }
 
+  public addThreshold(watchable: IWatchable, options: ThresholdOptions): void {
+    const metrics = this.metricsOf(watchable);
+    this.additions.push({ cluster: metrics.cluster, thresholds: thresholdsOf(this.owner, metrics, options) });
+  }
+
+  /** @throws ValidationError for the name of another alert of that cluster */
+  public addAlert(watchable: IWatchable, options: AlertOptions): void {
+    const { cluster } = this.metricsOf(watchable);
+    const alert = alertOf(this.owner, cluster, options);
+    const taken = this.views().flatMap((view) => (view.cluster === cluster ? view.alerts : []));
+    if ([...taken.map(({ name }) => name), ...RESERVED_ALERTS].includes(alert.name)) {
+      throw new ValidationError(
+        this.owner,
+        `alerts of ${cluster} must differ in name, got ${alert.name} twice: choose another name`,
+      );
+    }
+    this.additions.push({ cluster, alerts: [alert] });
+  }
+
+  public addPanel(watchable: IWatchable, options: PanelOptions): void {
+    const { cluster } = this.metricsOf(watchable);
+    this.additions.push({ cluster, panels: [panelOf(this.owner, cluster, options)] });
+  }
+
   /** Leaves the clusters beside the synthesised stack, for the command `export-monitoring`. */
   public export(wording: AlertWording, scraper: Scraper): void {
     listBesideStack(this.owner, MONITORING_FILE, () =>
@@ -59,7 +96,20 @@ export class WatchList {
 
   /** Describes the clusters in the order of the calls. Ask it at synth. */
   public views(): readonly ClusterView[] {
-    return clusterViews(this.groups.map(({ metrics }) => metrics()));
+    return clusterViews(
+      this.groups.map(({ metrics }) => metrics()),
+      this.additions,
+    );
+  }
+
+  /** @throws ValidationError for what is not watched */
+  private metricsOf(watchable: IWatchable): GroupMetrics {
+    const [group] = this.watched.get(watchable) ?? [];
+    if (group !== undefined) return group.metrics();
+    throw new ValidationError(
+      this.owner,
+      `thresholds, alerts and panels belong to a watched cluster or pair, got ${titleOf(watchable)}: call watch with it first`,
+    );
   }
 }
 

@@ -18,12 +18,20 @@ export interface WordingOptions {
 /** @throws ValidationError for another language, and for an address that cannot have a section appended */
 export function wordingOf(scope: Construct, { language = 'en', manualUrl }: WordingOptions): AlertWording {
   assertOneOf(scope, 'language', language, ['en', 'zh']);
-  if (manualUrl !== undefined && !/^https?:\/\/[^\s#@]+$/.test(manualUrl)) {
-    // An address may hold a password.
-    throw new ValidationError(
-      scope,
-      'manualUrl must be an HTTP address without a login or a #: write e.g. https://wiki.example.com/alerts.md',
-    );
-  }
+  assertPublicUrl(scope, 'manualUrl', manualUrl, 'https://wiki.example.com/alerts.md');
   return { stack: TerraformStack.of(scope).node.id, language, manualUrl: manualUrl ?? INSTALLED_MANUAL };
+}
+
+/** @throws ValidationError for an address that messages cannot link to. Does not repeat it: it may hold a password */
+export function assertPublicUrl(
+  scope: Construct,
+  option: string,
+  url: string | undefined,
+  example: string,
+): void {
+  if (url === undefined || /^https?:\/\/[^\s#@]+$/.test(url)) return;
+  throw new ValidationError(
+    scope,
+    `${option} must be an HTTP address without a login or a #: write e.g. ${example}`,
+  );
 }

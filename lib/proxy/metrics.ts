@@ -1,5 +1,9 @@
 import { HostAlias } from '../core/model/host';
 import { AlertRule, Panel, ProductMetrics, Series } from '../core/model/metrics';
+import { literalPattern, matching, measured } from '../core/model/promql';
+import { byListener, connectionAlerts } from '../core/watching/connection-alerts';
+import { OUTAGE, tooFewServers } from '../core/watching/outages';
+import { CONDITION } from '../core/watching/recorded-series';
 import { HaproxyListenerConfig, METRICS_SECTION, RESERVED_SECTION_NAMES } from './config/haproxy-config';
 import { PROXY_KIND } from './proxy-service';
 
@@ -28,7 +32,9 @@ export function pairMetrics({ hosts, port, listeners, floatingAddress }: Watched
     product: 'haproxy',
     endpoints: hosts.map((host) => ({ name: 'haproxy', host, service: PROXY_KIND, port, keep: KEPT })),
     alerts: (series) => [
-      ...needed.map(({ name }) => withoutServer(series, name)),
+      tooFewServers(series, PROXY_KIND, 1),
+      ...(needed.length === 0 ? [] : [withoutServer(series, needed), proxyWithoutServer(series, needed)]),
+      ...connectionAlerts(byListener(shareOfLimit(series), 'proxy')),
       ...(floatingAddress === undefined ? [] : addressAlerts(series, floatingAddress)),
     ],
     panels: (series) => [
@@ -38,19 +44,59 @@ export function pairMetrics({ hosts, port, listeners, floatingAddress }: Watched
   };
 }
 
-function withoutServer(series: Series, proxy: string): AlertRule {
-  const [active, backup] = ['active', 'backup'].map((kind) =>
-    series(`haproxy_backend_${kind}_servers`, { proxy }),
-  );
+/** Has one series for each listener whose servers belong to a cluster that is out of service. */
+function explained(series: Series): string {
+  const servers = `label_replace(${series('haproxy_server_status')}, "target", "$1", "server", "(.+)")`;
+  const hosts = `label_replace(up, "target", "$1", "host", "(.+)")`;
+  const outages = `last_over_time(${CONDITION}{role="outage"}[2m]) unless on (cluster) ${series('up')}`;
+  return `group by (proxy) (${servers} and on (target) (${hosts} and on (cluster) (${outages})))`;
+}
+
+function withoutServer(series: Series, listeners: readonly HaproxyListenerConfig[]): AlertRule {
+  const healthy = `max by (proxy) (${healthyServers(series, listeners)})`;
   return {
+    ...OUTAGE,
     name: 'ListenerWithoutServer',
-    expression: `min by (proxy) (${active} + ${backup}) == 0`,
+    expression: `${healthy} == 0 unless ${explained(series)}`,
+    measuredBy: measured(`${healthy} > 0`, 'proxy'),
+    forSeconds: 30,
+    summary: { en: 'listener {proxy} has no healthy server', zh: '监听器 {proxy} 没有可用的后端服务器' },
+  };
+}
+
+/** One proxy that is cut off from the servers leaves the pair without a spare. */
+function proxyWithoutServer(series: Series, listeners: readonly HaproxyListenerConfig[]): AlertRule {
+  const healthy = healthyServers(series, listeners);
+  return {
+    name: 'ProxyWithoutServer',
+    expression: `max by (host, proxy) (${healthy}) == 0 and on (proxy) (${healthy}) > 0`,
+    measuredBy: measured(`(${healthy}) > 0`, 'host', 'proxy'),
     forSeconds: 30,
     severity: 'critical',
-    role: 'clients',
-    summary: { en: 'Listener {proxy} has no living server', zh: '监听器 {proxy} 没有可用的后端服务器' },
+    role: 'impact',
+    summary: {
+      en: '{host} reaches no server of listener {proxy}, although another proxy does',
+      zh: '{host} 无法连通监听器 {proxy} 的任何后端服务器，而另一个代理可以',
+    },
     next: 'status',
   };
+}
+
+function healthyServers(series: Series, listeners: readonly HaproxyListenerConfig[]): string {
+  const names = listeners.map(({ name }) => literalPattern(name)).join('|');
+  return ['active', 'backup']
+    .map((kind) => matching(series(`haproxy_backend_${kind}_servers`), 'proxy', names))
+    .join(' + ');
+}
+
+/** Selects a metric of the listeners that clients use. */
+function ofListeners(series: Series, metric: string): string {
+  const own = [...RESERVED_SECTION_NAMES, METRICS_SECTION].join('|');
+  return matching(series(`haproxy_${metric}`), 'proxy', own, '!~');
+}
+
+function shareOfLimit(series: Series): string {
+  return `100 * ${ofListeners(series, 'frontend_current_sessions')} / ${ofListeners(series, 'frontend_limit_sessions')}`;
 }
 
 /** Has one series for each holder. The address may be a token, so it is not quoted as a text. */
@@ -62,23 +108,24 @@ function addressAlerts(series: Series, address: string): readonly AlertRule[] {
   const count = `count(${holders(series, address)})`;
   return [
     {
+      ...OUTAGE,
       name: 'FloatingAddressNotHeld',
-      expression: `count(${series('up', { service: '' })} == 1) unless ${count}`,
+      // A proxy gives the address up while an essential listener has no server.
+      expression: `count(${series('up', { service: '' })} == 1) unless ${count} unless on () ${explained(series)}`,
+      measuredBy: measured(count),
       forSeconds: 30,
-      severity: 'critical',
-      role: 'clients',
-      summary: { en: 'No proxy holds the floating address', zh: '没有任何代理持有浮动地址' },
-      next: 'status',
+      summary: { en: 'no proxy holds the virtual IP', zh: '没有任何代理持有虚拟 IP' },
     },
     {
       name: 'FloatingAddressHeldTwice',
       expression: `${count} > 1`,
+      measuredBy: measured(count),
       forSeconds: 30,
       severity: 'critical',
-      role: 'consequence',
+      role: 'impact',
       summary: {
-        en: '{value} proxies hold the floating address at once',
-        zh: '{value} 个代理同时持有浮动地址',
+        en: '{value} proxies hold the virtual IP at once',
+        zh: '{value} 个代理同时持有虚拟 IP',
       },
       next: 'status',
     },
@@ -86,21 +133,15 @@ function addressAlerts(series: Series, address: string): readonly AlertRule[] {
 }
 
 function listenerPanels(series: Series): readonly Panel[] {
-  const own = [...RESERVED_SECTION_NAMES, METRICS_SECTION].join('|');
-  const of = (metric: string): string => `${series(`haproxy_${metric}`).slice(0, -1)},proxy!~"${own}"}`;
+  const of = (metric: string): string => ofListeners(series, metric);
   const panel = (title: string, unit: Panel['unit'], expression: string): Panel => ({
     title,
     unit,
     queries: [{ expression, legend: '{proxy}' }],
   });
-  const open = of('frontend_current_sessions');
   return [
-    panel('Connections', 'count', `sum by (proxy) (${open})`),
-    panel(
-      'Share of maxConnections',
-      'percent',
-      `max by (proxy) (100 * ${open} / ${of('frontend_limit_sessions')})`,
-    ),
+    panel('Connections', 'count', `sum by (proxy) (${of('frontend_current_sessions')})`),
+    panel('Share of maxConnections', 'percent', `max by (proxy) (${shareOfLimit(series)})`),
     panel('New connections', 'per second', `sum by (proxy) (rate(${of('frontend_connections_total')}[1m]))`),
     panel(
       'Living servers',

@@ -132,7 +132,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
       subject: this,
     });
     this.definitions.useExchangeTypes(this.#community.exchangeTypes);
-    this.#metrics = new BrokerMetrics(this, this.definitions, this.#setup.lines);
+    this.#metrics = new BrokerMetrics(this, this.definitions, this.#setup.lines, shape);
     // Plugins and files may be added until the synth.
     this.node.addValidation({
       validate: () => {

@@ -14,6 +14,7 @@ export function rabbitMqCommands(): ProductCommands {
   return {
     tools: Object.fromEntries(TOOLS.map(tool)),
     drill: bashProgram('rabbitmq-drill'),
+    takesWrites: bashProgram('rabbitmq-takes-writes'),
     leads: bashProgram('rabbitmq-drill', 'leads-most'),
   };
 }

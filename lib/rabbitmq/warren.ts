@@ -55,7 +55,7 @@ const STORE_PATH = '/var/lib/rabbitmq/mnesia';
 const HOLDS_STORE = '/run/brokers/holds-store';
 /** Tells monitoring that the broker rests on purpose, while the other one has the store. */
 const STANDBY_REPORT: Report = {
-  command: ['bash', '-c', `${ifActive(['false']).join(' ')} && echo brokers_service_standby 1`],
+  command: ['bash', '-c', `! ${ifActive(['false']).join(' ')} || echo brokers_service_standby 1`],
   everySeconds: 10,
 };
 

@@ -321,11 +321,12 @@ export class RocketMqCluster
   }
 
   protected override productMetrics(): ProductMetrics {
-    const cluster = { name: this.hostGroupName, alarms: this.declared.alarms, ...this.#replicas };
+    const cluster = { alarms: this.declared.alarms, ...this.#replicas };
     return {
       product: ROCKETMQ.kind,
       endpoints: endpointsOf(this.groupSpec().hosts),
-      alerts: (series) => rocketMqAlerts(series, cluster),
+      thresholdOptions: ['consumerLag', 'deadLetters'],
+      alerts: (series, thresholds) => rocketMqAlerts(series, cluster, thresholds),
       panels: (series) => rocketMqPanels(series, cluster),
     };
   }

@@ -19,7 +19,7 @@ import { renderNameServerConf } from './config/name-server-conf';
 import { renderProxyJson } from './config/proxy-json';
 import { ServerSettings } from './config/server-settings';
 import { RocketMqDeclarations } from './declarations/declarations';
-import { withReports } from './metrics/sources';
+import { BROKER_REPORTS, NAME_SERVER_REPORTS, ServerReport, withReports } from './metrics/sources';
 import { BrokerGroup } from './placement';
 import { brokerMetricsPort, brokerPort, brokerPorts, METRICS_PORT_NAME, ROCKETMQ_PORTS } from './ports';
 import { withCertificate } from './proxy-certificate';
@@ -84,10 +84,10 @@ export class ClusterHosts {
     return hosts.map((host, index) => ({
       ...host,
       services: [
-        this.reporting(this.nameServer(host, cluster, declared), { masters: 20 }),
+        this.reporting(this.nameServer(host, cluster, declared), NAME_SERVER_REPORTS),
         ...groups.flatMap((group, place) =>
           group.hosts.includes(index)
-            ? [this.reporting(this.broker(host, group, place, cluster), { copies: 20, consumers: 30 })]
+            ? [this.reporting(this.broker(host, group, place, cluster), BROKER_REPORTS)]
             : [],
         ),
         this.proxy(host, cluster),
@@ -201,8 +201,8 @@ export class ClusterHosts {
     return serversOn(hosts.slice(0, controllers), ROCKETMQ_PORTS.controller);
   }
 
-  private reporting(server: ServiceSpec, seconds: Readonly<Record<string, number>>): ServiceSpec {
-    return this.props.isWatched === true ? withReports(server, seconds) : server;
+  private reporting(server: ServiceSpec, reports: readonly ServerReport[]): ServiceSpec {
+    return this.props.isWatched === true ? withReports(server, reports) : server;
   }
 
   private nameServer(host: RocketMqHost, cluster: FileSpec, declared: RocketMqDeclarations): ServiceSpec {
@@ -315,6 +315,7 @@ export class ClusterHosts {
       ],
       memoryMiB: this.props.memoryMiB.proxy,
       files: [file('proxy.json', text), cluster],
+      scripts: [{ ...pythonScript('rocketmq-writes'), needsRollOut: true }],
     });
     return tls === undefined ? service : withCertificate(service, host.address, tls);
   }

@@ -22,6 +22,7 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
   commands: () => ({
     tools: { mqadmin: pythonProgram('rocketmq-mqadmin') },
     drill: pythonProgram('rocketmq-drill'),
+    takesWrites: pythonProgram('rocketmq-writes', 'check'),
   }),
   backup: () => ({
     file: 'metadata.json',

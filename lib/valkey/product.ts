@@ -21,6 +21,7 @@ export const VALKEY: Product<ValkeyVersion> = {
   commands: () => ({
     tools: { 'valkey-cli': bashProgram('valkey-drill', 'cli') },
     drill: bashProgram('valkey-drill'),
+    takesWrites: bashProgram('valkey-takes-writes'),
   }),
   backup: () => ({
     file: 'dump.rdb',

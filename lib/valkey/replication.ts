@@ -153,7 +153,7 @@ export class ValkeyReplication
   }
 
   protected override productMetrics(): ProductMetrics {
-    return valkeyMetrics(this.nodes);
+    return valkeyMetrics(this.nodes, this.#settings.directives);
   }
 
   /** Describes the hosts, each with its sentinel and its server. */

@@ -51,6 +51,7 @@ describe('Kafka under the checker', () => {
           pause('pause leader', leader, UNTIL_FAIL_OVER),
           whenCalm(kafka.cutOff('cut leader off', 'standby')),
           whenCalm(kafka.cutOff('cut leader and active controller off', 'active')),
+          whenCalm(kafka.cutOff('cut leader off from its peers', 'active', { keepsClients: true })),
           kill('kill active controller', activeController),
           stop('stop active controller', activeController),
           pause('pause active controller', activeController),

@@ -1,12 +1,15 @@
+import { setTimeout as pauseFor } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
 import { diskAlarm } from '../../test/e2e/checker/disk-alarm';
 import { Findings } from '../../test/e2e/checker/findings';
-import { anyOf, kill, killAll, pause, stop } from '../../test/e2e/checker/host-faults';
+import { anyOf, kill, killAll, pause, stop, Target } from '../../test/e2e/checker/host-faults';
 import { cutOff } from '../../test/e2e/checker/network-cut';
 import { broken } from '../../test/e2e/checker/report';
 import { run } from '../../test/e2e/checker/run';
 import { boundOf, ELECTION_BOUND } from '../../test/e2e/checker/wait-bounds';
+import { hold } from '../../test/e2e/monitoring/faults';
+import { clientOn, expectMinorityAvoided } from '../../test/e2e/support/minority';
 import { pinnedPublishers, programOf, siteOf } from '../../test/e2e/support/broker';
 import { Deployment, Outputs } from '../../test/e2e/support/deployment';
 import { brokersOf, LocalCluster } from '../../test/e2e/support/local-cluster';
@@ -94,6 +97,30 @@ describe('a quorum queue', () => {
     for (const group of ['publishers', 'consumers'])
       expect(killed?.waits.get(group)).toBeLessThan(bound * 1000);
     expect(lost).toBe(0);
+  });
+});
+
+describe('a broker that is cut off from its peers', () => {
+  it('disconnects its clients within 20 s, gets no new ones, and rejoins by itself', async () => {
+    const seconds = await expectMinorityAvoided(outputs, BROKERS);
+    console.log(`its client was disconnected after ${seconds.toFixed(1)} s`);
+    expect(seconds).toBeLessThan(20);
+  });
+
+  it.each([
+    ['pause', (broker: Target) => pause('pause', broker)],
+    ['cut', (broker: Target) => cutOff('cut', broker, BROKERS)],
+  ])('keeps its clients through a %s of 5 s', async (_, faultOf) => {
+    const [broker = ''] = BROKERS;
+    const client = await clientOn(outputs, broker);
+    const errors: unknown[] = [];
+    client.on('error', (error) => errors.push(error));
+    const heal = await hold(faultOf(() => Promise.resolve(broker)));
+    await pauseFor(5000);
+    await heal();
+    await pauseFor(10_000);
+    await client.close();
+    expect(errors).toEqual([]);
   });
 });
 

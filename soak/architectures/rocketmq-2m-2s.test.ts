@@ -47,7 +47,7 @@ const BROKERS = ([1, 2] as const).flatMap((host) =>
 const MORE_FAULTS = [
   stop('stop master', master),
   pause('pause master', master, [20, 25]),
-  cutOff('cut the host of the master off', () => Promise.resolve(`${PREFIX}-rocketmq-1`), HOSTS, [25, 30]),
+  cutOff('cut the host of the master off', () => Promise.resolve(`${PREFIX}-rocketmq-1`), HOSTS),
   fillDisk('fill disk of the master', master),
   killAll(BROKERS),
 ];

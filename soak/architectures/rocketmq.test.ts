@@ -47,7 +47,7 @@ describe('one group of RocketMQ under the checker', () => {
           kill('kill master', master),
           stop('stop master', master),
           pause('pause master', master, [20, 25]),
-          cutOff('cut the host of the master off', itsHost, HOSTS, [25, 30]),
+          cutOff('cut the host of the master off', itsHost, HOSTS),
           kill('kill leader of the controllers', whichever(NAME_SERVERS, 'leads the controllers')),
           fillDisk('fill disk of the master', master),
           killAll(BROKERS),

@@ -39,7 +39,7 @@ function faults(): Fault[] {
     stop('stop primary', serverOn(primary), UNTIL_FAIL_OVER),
     pause('pause primary', serverOn(primary), UNTIL_FAIL_OVER),
     // The pair and the clients still reach the primary and its sentinel.
-    cutOff(CUT, primary, hosts, UNTIL_FAIL_OVER),
+    cutOff(CUT, primary, hosts),
     // Its container starts again at once.
     kill('crash primary', serverOn(primary), [0, 0]),
     killTogether('kill replica', (draw) => replica(draw).then(servicesOf)),

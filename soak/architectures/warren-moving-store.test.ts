@@ -128,7 +128,7 @@ describe('a warren whose store moves under the checker', () => {
         programs: [await programOf((await roles()).active)],
         publishers: [{ group: 'publishers', site: siteOf(outputs), count: 4, routingKey: QUEUE }],
         consumers: [{ group: 'consumers', site: siteOf(outputs), count: 3, queue: QUEUE }],
-        faults: [cutOff('cut active off', active, [...HOSTS, ...proxiesOf(PREFIX)], [8, 12]), killAll(HOSTS)],
+        faults: [cutOff('cut active off', active, [...HOSTS, ...proxiesOf(PREFIX)]), killAll(HOSTS)],
         moreFaults: [
           kill('kill active', active),
           stop('stop active', active),

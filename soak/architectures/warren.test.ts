@@ -142,7 +142,7 @@ describe('a warren with independent stores under the checker', () => {
         ],
         faults: [
           stop('stop active', active),
-          cutOff('cut active off', active, [...HOSTS, ...proxiesOf(PREFIX)], [9, 14]),
+          cutOff('cut active off', active, [...HOSTS, ...proxiesOf(PREFIX)]),
           kill('kill proxy with the address', () => new LocalCluster(PREFIX, outputs).holder()),
         ],
         moreFaults: [

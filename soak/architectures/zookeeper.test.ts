@@ -37,7 +37,7 @@ describe('ZooKeeper under the checker', () => {
           kill('kill leader', leader, UNTIL_FAIL_OVER),
           stop('stop leader', leader, UNTIL_FAIL_OVER),
           pause('pause leader', leader, UNTIL_FAIL_OVER),
-          cutOff('cut leader off', leader, hosts, UNTIL_FAIL_OVER),
+          cutOff('cut leader off', leader, hosts),
           kill('kill follower', follower),
           killAll(hosts),
         ],

@@ -110,8 +110,8 @@ export class CheckedKafka {
   public readonly activeController: Target = async () =>
     `${this.name}-${activeIn(await this.state())}-controller`;
 
-  /** Cuts a host off from the other hosts and from the clients. Its broker leads a partition. */
-  public cutOff(name: string, controller: 'active' | 'standby'): Fault {
+  /** Cuts a host off from the other hosts and by default from the clients. Its broker leads a partition. */
+  public cutOff(name: string, controller: 'active' | 'standby', { keepsClients = false } = {}): Fault {
     return cut(name, async (draw) => {
       const active = activeIn(await this.state());
       const number =
@@ -130,7 +130,7 @@ export class CheckedKafka {
       const format = '--format={{range .NetworkSettings.Networks}}{{.Gateway}}{{end}}';
       return {
         hosts: [host],
-        from: [...others, await must('docker', 'inspect', format, host)],
+        from: [...others, ...(keepsClients ? [] : [await must('docker', 'inspect', format, host)])],
         isolated: [host],
       };
     });

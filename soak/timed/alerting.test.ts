@@ -68,7 +68,7 @@ beforeAll(async () => {
     ...[Notify.weCom(at('wecom')), Notify.slack(at('slack')), Notify.webhook(at('webhook'))],
     ...[mailTo(starttls), mailTo(implicit)],
   ];
-  alerting = { notify, language: 'en', heartbeat: at('heartbeat').url, stack: 'prod' };
+  alerting = { notify, language: 'en', heartbeat: at('heartbeat').url, stack: 'prod', dashboard: '' };
   await host.start(alerting);
   await host.fire([HEARTBEAT]);
 });

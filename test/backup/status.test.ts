@@ -1,5 +1,6 @@
 import { backupStatusOf, KeeperState } from '../../lib/rollout/operator/backup-status';
-import { statusText, verdictOf } from '../../lib/rollout/status/status-text';
+import { statusText } from '../../lib/rollout/status/status-text';
+import { verdictOf } from '../../lib/rollout/status/verdict';
 
 const WELL = { newest: 100, overdue: 300, failed: 0, failure: '' };
 const FAILING = { ...WELL, failed: 150, failure: 'no room' };

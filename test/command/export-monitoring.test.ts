@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { RuleGroup } from '../../lib/monitoring/config/rule-groups';
+import { RenderedRule } from '../../lib/monitoring/config/rule-groups';
 import { exportMonitoring } from '../../lib/monitoring/export/export-files';
 import { ROOT } from '../docs/repository';
 import { watchedStack } from '../monitoring/export/watched-app';
@@ -101,7 +101,9 @@ describe('the exported files', () => {
   });
 
   it('have the rules in the language of the ExternalMonitoring, and no heartbeat', () => {
-    const { groups } = yamlOf('prometheus/rules.yaml') as { groups: RuleGroup[] };
+    const { groups } = yamlOf('prometheus/rules.yaml') as {
+      groups: { name: string; rules: RenderedRule[] }[];
+    };
     expect(groups.map(({ name }) => name)).toEqual(['orders', 'on']);
     expect(groups[0]?.rules.find(({ alert }) => alert === 'HostDown')?.annotations).toMatchObject({
       summary: '{{ $labels.host }} 没有响应',

@@ -45,10 +45,16 @@ describe('a watched Kafka cluster', () => {
       const [group] = cluster.exposeMetrics(SCRAPER);
       cluster.addTopic('orders', { alarm: { consumerLag } });
       const files = hosts().flatMap(({ services }) => services.flatMap((each) => each.files));
-      return { files, rule: group?.metrics().alerts(seriesOf('kafka')).at(-1)?.expression };
+      return {
+        files,
+        rule: group
+          ?.metrics()
+          .alerts(seriesOf('kafka'), [])
+          .find(({ name }) => name === 'ConsumerLag')?.expression,
+      };
     });
     expect(one?.files).toEqual(other?.files);
-    expect(other?.rule).toMatch(/topic="orders"\}\) >= 200$/);
+    expect(other?.rule).toMatch(/topic=~"orders"\}\) >= 200$/);
   });
 
   it.each([

@@ -9,7 +9,7 @@ import {
   RabbitMqCluster,
   ValkeyReplication,
 } from '../../lib';
-import { RuleGroup } from '../../lib/monitoring/config/rule-groups';
+import { RenderedRule } from '../../lib/monitoring/config/rule-groups';
 import { agentServices } from '../docker/agent-view';
 import { addressOf, one, resourcesOf, stack } from '../docker/fixture';
 
@@ -23,7 +23,9 @@ function made(props: Partial<MonitoringProps> = {}, scope: TerraformStack = stac
       .flatMap(({ files }) => files)
       .find(({ path }) => path === `/etc/monitoring/${name}`)?.text ?? '';
   const rules = () =>
-    (JSON.parse(file('rules.json')) as { groups: RuleGroup[] }).groups.flatMap((each) => each.rules);
+    (JSON.parse(file('rules.json')) as { groups: { rules: RenderedRule[] }[] }).groups.flatMap(
+      (each) => each.rules,
+    );
   return { scope, platform, orders, monitoring, services, file, rules };
 }
 
@@ -84,7 +86,7 @@ describe('a Monitoring', () => {
       labels: { cluster: 'orders', product: 'rabbitmq', severity: 'critical', role: 'cause' },
       annotations: {
         summary: '{{ $labels.host }} 上的 {{ $labels.service }} 已停止服务',
-        next: 'npx cdktf-brokers logs stack {{ $labels.host }}',
+        next: 'npx cdktf-brokers status stack',
         manual: String.raw`https://wiki.example.com/{{ "\x25{" }}X}#servicedown`,
       },
     });

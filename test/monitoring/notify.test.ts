@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 
 function receiversOf(...notify: readonly Notify[]): readonly object[] {
-  const { text } = relayConfig({ notify, language: 'en', stack: 'prod' }, 'text');
+  const { text } = relayConfig({ notify, language: 'en', stack: 'prod', dashboard: '' }, 'text');
   return (JSON.parse(text) as { receivers: object[] }).receivers;
 }
 

@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DockerPlatform, Peer } from '../../lib';
 import { seriesOf } from '../../lib/core/model/promql';
+import { OBSERVED } from '../../lib/core/watching/recorded-series';
 import { ClusterView, clusterViews } from '../../lib/monitoring/config/cluster-view';
 import { commonAlerts } from '../../lib/monitoring/config/common-alerts';
-import { INSTALLED_MANUAL, RenderedRule, ruleGroup } from '../../lib/monitoring/config/rule-groups';
-import { RuleCase, RuleCases } from '../monitoring/rule-cases/rule-cases';
+import { INSTALLED_MANUAL, RuleGroup, ruleGroup } from '../../lib/monitoring/config/rule-groups';
+import { RuleCases } from '../monitoring/rule-cases/rule-cases';
 import { promtool } from './promtool';
+import { flappingTest, plainTests, vanishingTest } from './rule-timelines';
 
 const CASES_FOLDER = join(__dirname, '../monitoring/rule-cases');
 const NAMES = readdirSync(CASES_FOLDER)
@@ -22,31 +24,12 @@ function viewOf({ declare }: RuleCases): ClusterView {
   return clusterViews(groups.map(({ metrics }) => metrics()))[0] as ClusterView;
 }
 
-/** Expects `count` alerts, each with all labels that its texts show. */
-function testOf(cluster: string, rule: RenderedRule, samples: RuleCase['faulty'], count: number): object {
-  const shown = count === 0 ? [] : (JSON.stringify(rule.annotations).match(/(?<=\$labels\.)\w+/g) ?? []);
-  const matchers = [
-    `alertname="${rule.alert}"`,
-    'alertstate="firing"',
-    ...shown.map((label) => `${label}!=""`),
-  ];
-  return {
-    name: `${rule.alert} ${count === 0 ? 'is silent' : 'fires'} with ${JSON.stringify(samples)}`,
-    interval: '10s',
-    input_series: Object.entries(samples)
-      .filter(([, values]) => values !== undefined)
-      .map(([series, values]) => ({
-        series: series.replace(/\{|$/, (brace) => `{cluster="${cluster}"${brace === '' ? '}' : ','}`),
-        values: typeof values === 'number' ? `${values}x120` : values,
-      })),
-    promql_expr_test: [
-      {
-        expr: `count(ALERTS{${matchers.join(',')}}) or vector(0)`,
-        eval_time: '20m',
-        exp_samples: [{ labels: '{}', value: count }],
-      },
-    ],
-  };
+/** Leaves out the rules of other alerts, which would only take time. */
+function groupFor(group: RuleGroup, name: string): RuleGroup {
+  const rules = group.rules.filter((rule) =>
+    'alert' in rule ? rule.alert === name : rule.record === OBSERVED || rule.labels['alert'] === name,
+  );
+  return { ...group, rules };
 }
 
 describe.each(NAMES)('the rules of %s', (name) => {
@@ -71,37 +54,37 @@ describe.each(NAMES)('the rules of %s', (name) => {
     for (const { summary } of view.alerts) expect(labels(summary.zh), summary.en).toEqual(labels(summary.en));
   });
 
-  it('fire for a fault, and only then', async () => {
+  it('fire for a fault, also one that flaps, and end only with a good value', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'brokers-rules-'));
     onTestFinished(() => {
       rmSync(folder, { recursive: true });
     });
     const group = ruleGroup(view, { stack: 'local', language: 'en', manualUrl: INSTALLED_MANUAL });
-    const tests = Object.entries(given.cases).flatMap(([alert, cases]) => {
-      const rule = group.rules.find((each) => each.alert === alert);
-      if (rule === undefined) throw new Error(`there is no rule ${alert}`);
-      return [cases]
-        .flat()
-        .flatMap(({ healthy, faulty }) => [
-          testOf(view.cluster, rule, healthy, 0),
-          testOf(view.cluster, rule, { ...healthy, ...faulty }, 1),
-        ]);
+    const save = (file: string, content: object): string => {
+      writeFileSync(join(folder, file), JSON.stringify(content));
+      return file;
+    };
+    const testFiles = Object.entries(given.cases).map(([alert, cases]) => {
+      const own = groupFor(group, alert);
+      const rule = own.rules.find((each) => 'alert' in each);
+      const [first] = [cases].flat();
+      if (rule === undefined || first === undefined) throw new Error(`${alert} has no rule, or no case`);
+      return save(`${alert}.test.json`, {
+        rule_files: [save(`${alert}.json`, { groups: [own] })],
+        evaluation_interval: group.interval,
+        tests: [
+          ...[cases].flat().flatMap((each) => plainTests(rule, each)),
+          vanishingTest(rule, first),
+          flappingTest(rule, first),
+        ],
+      });
     });
     // The expressions of panels are parsed along.
     const panels = view.rows.flatMap((row) => row.panels).flatMap(({ queries }) => queries);
     const records = panels.map(({ expression }, index) => ({ record: `panel_${index}`, expr: expression }));
-    writeFileSync(
-      join(folder, 'panels.json'),
-      JSON.stringify({ groups: [{ name: 'panels', rules: records }] }),
-    );
-    writeFileSync(join(folder, 'rules.json'), JSON.stringify({ groups: [group] }));
-    writeFileSync(
-      join(folder, 'tests.json'),
-      JSON.stringify({ rule_files: ['rules.json'], evaluation_interval: '10s', tests }),
-    );
     for (const words of [
-      ['check', 'rules', 'rules.json', 'panels.json'],
-      ['test', 'rules', 'tests.json'],
+      ['check', 'rules', save('all.json', { groups: [group, { name: 'panels', rules: records }] })],
+      ['test', 'rules', ...testFiles],
     ]) {
       const { code, output } = await promtool(folder, ...words);
       expect(code, output).toBe(0);

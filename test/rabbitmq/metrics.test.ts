@@ -20,16 +20,20 @@ function deadLetterLimits(declare: (cluster: RabbitMqCluster) => void): readonly
   for (const name of ['a', 'b', 'c']) cluster.addQueue(name);
   declare(cluster);
   return metricsOf(cluster)
-    .alerts(seriesOf('mq'))
+    .alerts(seriesOf('mq'), [])
     .filter(({ name }) => name === 'QueueDeadLetters')
     .map(({ expression }) => expression.replace(/.*queue=~"(.*)"\}\)/, '$1'));
 }
 
 describe('the pages of watched brokers', () => {
-  it('are the totals, and only the lengths of queues', () => {
+  it('are the totals, and only the lengths and consumers of queues', () => {
     expect(pagesOf({})).toMatchObject([
       { port: 15_692, path: '/metrics', hasTls: false },
-      { port: 15_692, path: '/metrics/detailed', query: { family: ['queue_coarse_metrics'] } },
+      {
+        port: 15_692,
+        path: '/metrics/detailed',
+        query: { family: ['queue_coarse_metrics', 'queue_consumer_count'] },
+      },
     ]);
   });
 

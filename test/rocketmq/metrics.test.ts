@@ -27,13 +27,16 @@ describe('a watched RocketMQ cluster', () => {
     expect(proxySettings(cluster)).toMatchObject({ metricsPromExporterPort: 5557 });
   });
 
-  it('asks no name server without a controller, and blames a missing fixed master on its host', () => {
+  it('asks no name server without a controller, and has no alert for controllers', () => {
     const metrics = watch(clusterOf({ hosts: 2, groups: 1, replication: 'sync' }))();
     expect(pagesOf(metrics, 'mq-1')).toEqual(['broker-a 10913', 'proxy 5557']);
-    expect(metrics.alerts(seriesOf('mq')).map(({ name, role }) => [name, role])).toEqual([
-      ['BrokerGroupWithoutMaster', 'consequence'],
+    expect(metrics.alerts(seriesOf('mq'), []).map(({ name, role }) => [name, role])).toEqual([
+      ['TooFewServers', 'outage'],
+      ['NoWritableBrokerGroup', 'outage'],
+      ['BrokerGroupWithoutMaster', 'impact'],
       ['InSyncSetShrunk', 'consequence'],
-      ['WritesStopped', undefined],
+      ['WritesStopped', 'impact'],
+      ['ConsumersStopped', undefined],
     ]);
   });
 
@@ -41,7 +44,7 @@ describe('a watched RocketMQ cluster', () => {
     const cluster = clusterOf();
     const metrics = watch(cluster);
     cluster.addConsumerGroup('billing', { alarm: { deadLetters: 7 } });
-    expect(metrics().alerts(seriesOf('mq')).at(-1)?.expression).toMatch(/"billing"\}\)\) >= 7$/);
+    expect(metrics().alerts(seriesOf('mq'), []).at(-1)?.expression).toMatch(/"billing"\}\)\) >= 7$/);
     const declared: unknown = JSON.parse(fileOf(cluster, 'name-server', 'declared.json') ?? '');
     expect(declared).toHaveProperty('consumerGroups', [{ name: 'billing' }]);
   });

@@ -1,7 +1,7 @@
-import { whileAtWork } from '../../rollout/agent/at-work';
 import { Member, takeOut } from '../../rollout/agent/leave';
 import { AgentError, lastLine } from '../../rollout/agent/engine';
 import { otherMainService } from '../../rollout/agent/main-service';
+import { PlannedStops } from '../../rollout/agent/planned-stops';
 import { mainServiceOf } from '../../core/model/host';
 import { DATA_DIRECTORY, serviceFolder } from '../../core/node/machine-folders';
 import { CloudAssistant } from './cloud-assistant';
@@ -52,11 +52,12 @@ export async function leave(
     memberOf(name)
       .filter(({ isUnreachable }) => isUnreachable !== true)
       .map(({ engine }) => ({
+        name,
         services: services.map((each) => ({ engine, container: each.name, declared: each })),
       })),
   );
   const ending = reduced.flatMap(({ host, ended }) => ended.map((service) => `${host}/${service}`));
-  await whileAtWork(staying, () => takeOut(group, members, gone, ending));
+  await takeOut(group, members, gone, ending, new PlannedStops(staying));
   await Promise.all([
     ...gone.map(async ({ machine }) => {
       await stopMachine(machine, { forGood: true });

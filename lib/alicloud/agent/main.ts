@@ -3,14 +3,14 @@
  * It needs Node.js and the provider's Alibaba Cloud credentials.
  * The build bundles it into one file, since only this folder is copied beside the synthesised stack.
  */
-import { whileAtWork } from '../../rollout/agent/at-work';
 import { deployCluster, FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
 import { groupControlOf } from '../../rollout/agent/group-control';
+import { Lock } from '../../rollout/lock/lock';
 import { operate } from '../../rollout/operator/operate';
-import { StackTurn } from '../../rollout/operator/turn';
+import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { RollOutError } from '../../rollout/rules/control';
 import { admitOneOlderDisk } from '../../rollout/rules/older-disks';
 import { rollOut } from '../../rollout/rules/roll-out';
@@ -21,6 +21,7 @@ import { EcsApi } from './ecs-api';
 import { awaitFirstBoot } from './first-boot';
 import { uploadImages } from './image-upload';
 import { Instance } from './instance';
+import { instanceLock } from './instance-lock';
 import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
@@ -37,22 +38,18 @@ import { taggedUntilDone } from './unfinished';
 /** Actions that get the values of their request. */
 const DELIVERING = ['roll-out', 'resume', 'set-up', 'renew'];
 
-function turnOf({ stack, region }: MachineAgentGroup): StackTurn {
-  return new StackTurn([stack, region, process.env['ALIBABA_CLOUD_ENDPOINT_ECS'] ?? '']);
-}
-
 async function main(action: string | undefined): Promise<void> {
   if (action === FIRST_DEPLOY) {
     noteFirstDeploy();
     return;
   }
   if (action === 'upload-images') return uploadImages(process.env, IO);
+  keepDeployedManifest();
   const group = readRequest(process.env, DELIVERING.includes(action ?? '')) as
     | MachineAgentGroup
     | SharedRequest;
   if ('pool' in group) return actOnShared(action, group);
-  const work = (): Promise<void> => act(action, group);
-  await (action === 'operate' ? work() : turnOf(group).deploying(IO, work)).catch((error: unknown) => {
+  await act(action, group).catch((error: unknown) => {
     fail(error, action === 'roll-out' ? group.stack : undefined);
   });
 }
@@ -64,13 +61,19 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
   }
   const api = await apiOf(group);
   const assistant = new CloudAssistant(api);
+  const lockOn = (machines: readonly PlacedMachine[]): Lock =>
+    instanceLock(
+      assistant,
+      group.name,
+      machines.map(({ instanceId }) => instanceId),
+    );
   switch (action) {
     case 'roll-out':
-      await rollOutMachines(api, assistant, group);
-      return;
-    case 'operate':
-      await operate(group, await foundMachines(api, assistant, group), turnOf(group));
-      return;
+      return lockOn(group.hosts).hold({}, () => rollOutMachines(api, assistant, group));
+    case 'operate': {
+      const found = await foundMachines(api, assistant, group);
+      return operate(group, found, instanceLock(assistant, group.name, found.instanceIds));
+    }
     case 'remove-rules':
       return removeRules(api, group.name);
     case 'check-deletion': {
@@ -95,8 +98,9 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
         api,
         Object.entries(machines).filter(([host]) => isFormer(host)),
       );
-      await leave(assistant, group, machines, Object.fromEntries(before));
-      return;
+      return lockOn(Object.values(machines)).hold({}, () =>
+        leave(assistant, group, machines, Object.fromEntries(before)),
+      );
     }
     default:
       throw new AgentError(
@@ -144,7 +148,7 @@ async function rollOutMachines(
         stopMachine(new Machine(assistant, name, instanceId), { forGood: true }),
       );
     };
-    await whileAtWork(reached, () => deployCluster(group, run, work, { stopUnrecorded }));
+    await deployCluster(group, run, work, { stopUnrecorded });
   });
 }
 

@@ -8,11 +8,12 @@ import { CloudAssistant } from './cloud-assistant';
 import { assertDeletable } from './deletion';
 import { IEcsApi } from './ecs-api';
 import { findInstances, FoundInstance } from './instance';
+import { idsOf, instanceLock } from './instance-lock';
 import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
 import { MachineAgentGroup } from './request';
-import { hasLeft, isDissolved, oneAtATime } from './run-notes';
+import { hasLeft, isDissolved } from './run-notes';
 import { IO } from '../../rollout/agent/console';
 
 /**
@@ -51,13 +52,14 @@ export async function release(
   const isDeclared = group.hosts.some(({ name }) => name === host);
   // A declared host may get only another disk, which a subscription allows.
   if (own !== undefined) assertDeletable(host, own, isDeclared || forceDelete);
-  if (!isDeclared) {
-    // A machine may have been silent while its host left.
-    if (hasLeft(group.name, instance)) await stopMachine(machine, { forGood: true });
-    else await takeOutUndeclared(assistant, group, machine, found);
-    return;
-  }
-  await oneAtATime(group.name, () => standDown(api, assistant, group, machine, found));
+  // A machine may have been silent while its host left.
+  if (!isDeclared && hasLeft(group.name, instance)) return stopMachine(machine, { forGood: true });
+  // Terraform releases machines side by side, and each must see that the others have stopped.
+  await instanceLock(assistant, group.name, idsOf(found)).hold({ isSerial: true }, () =>
+    isDeclared
+      ? standDown(api, assistant, group, machine, found)
+      : takeOutUndeclared(assistant, group, machine, found),
+  );
 }
 
 /** Takes out a host that the `leave` step missed, e.g. after a deploy failed while the group grew. */
@@ -98,6 +100,7 @@ async function standDown(
       `${error.message}\n${machine.name} keeps its machine: deploy until all hosts serve, then replace one machine a deploy`,
     );
   }
+  await run.group.plannedStops?.leaveStopped([machine.name], 'restart');
   IO.print(`${machine.name}: stops, since its machine is replaced`);
   await stopMachine(machine, { forGood: false });
 }

@@ -3,6 +3,7 @@ import { FoundHosts } from '../../rollout/operator/reached-group';
 import { CloudAssistant } from './cloud-assistant';
 import { IEcsApi, Parameters } from './ecs-api';
 import { findInstances } from './instance';
+import { idsOf } from './instance-lock';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
 import { MachineAgentHost, MachineAgentGroup } from './request';
@@ -16,7 +17,7 @@ export async function foundMachines(
   api: IEcsApi,
   assistant: CloudAssistant,
   group: MachineAgentGroup,
-): Promise<FoundHosts> {
+): Promise<FoundHosts & { readonly instanceIds: readonly string[] }> {
   const instances = await findInstances(api, byTags(group.tags));
   const asked = await Promise.all(
     group.hosts.map(async (host) => {
@@ -31,7 +32,7 @@ export async function foundMachines(
   );
   const reached = asked.filter((each) => 'services' in each);
   const gone = asked.flatMap((each) => ('services' in each ? [] : each));
-  return { reached, gone };
+  return { reached, gone, instanceIds: idsOf(instances) };
 }
 
 /** Returns the search for instances by those of `tags` that are known without Terraform. */

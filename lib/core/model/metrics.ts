@@ -31,28 +31,54 @@ export interface MetricsEndpoint {
 }
 
 /**
- * Says how an alert relates to the others of its cluster:
- * - `cause`: a host or a service is down.
- * - `consequence`: follows from a `cause`, so nobody is told while there is one.
- * - `clients`: follows from the roll-out of any cluster, e.g. a proxy without a server.
+ * Says what an alert means for the state of its cluster. Without a role, the cluster stays healthy.
+ * - `outage`: clients cannot publish or write, so the cluster is out of service. Nothing inhibits it.
+ * - `impact`: some clients are affected, or the next failure cannot be handled. The cluster is degraded.
+ * - `cause`: a host or a service is down. The cluster is degraded.
+ * - `consequence`: a replica is missing, which is not sent while a `cause` or a planned stop explains it.
  */
-export type AlertRole = 'cause' | 'consequence' | 'clients';
+export type AlertRole = 'outage' | 'impact' | 'cause' | 'consequence';
 
-/** Something that hurts. */
+/** Selects the series that exist while the value of an alert is measured. */
+export interface Measurement {
+  /** PromQL. */
+  readonly expression: string;
+  /** The labels that it shares with the alert. */
+  readonly labels: readonly string[];
+}
+
+/** A condition that people must be told of. */
 export interface AlertRule {
   /** In PascalCase. Names its section of the manual's page `alerts.md`, too. */
   readonly name: string;
   /** PromQL with one series for each thing that is wrong. Select series with `Series`. */
   readonly expression: string;
-  /** How long it must last. From 20 on, a roll-out is known before the alert fires. */
+  /**
+   * Tells a recovery from a series that has disappeared. The alert stays while this has no series for it.
+   * @default the alert stays until every target of the cluster answers
+   */
+  readonly measuredBy?: Measurement;
+  /** How long it must last. A condition that comes and goes must hold for three times as long in total. */
   readonly forSeconds: number;
   readonly severity: 'critical' | 'warning';
-  /** @default it stands by itself */
+  /** @default it does not change the state of the cluster */
   readonly role?: AlertRole;
   /** One sentence without a full stop. `{LABEL}` stands for a series' label, `{value}` for its value. */
   readonly summary: Texts;
-  /** Words after `cdktf-brokers` that help next, e.g. `logs {host}`. Name no queue or topic in it. */
+  /** Arguments of `cdktf-brokers` that help next, e.g. `logs {host}`. Write `'{LABEL}'` for a client's name. */
   readonly next: string;
+  /** Whether the manual has no section for it. @default false */
+  readonly isCustom?: boolean;
+}
+
+/** A number of messages at which an alert fires, for the queues, topics or groups whose names match. */
+export interface PatternThreshold {
+  /** Regular expression for whole names. */
+  readonly names: string;
+  /** @default all */
+  readonly vhost?: string;
+  readonly option: 'backlog' | 'withoutConsumer' | 'consumerLag' | 'deadLetters';
+  readonly messages: number;
 }
 
 /** One line, or one for each series, of a chart. */
@@ -80,12 +106,15 @@ export interface ProductMetrics {
   /** Value of the label `cluster`. @default the name of the group */
   readonly cluster?: string;
   readonly endpoints: readonly MetricsEndpoint[];
-  readonly alerts: (series: Series) => readonly AlertRule[];
+  /** The thresholds that can be set by pattern. @default none */
+  readonly thresholdOptions?: readonly PatternThreshold['option'][];
+  readonly alerts: (series: Series, thresholds: readonly PatternThreshold[]) => readonly AlertRule[];
   readonly panels: (series: Series) => readonly Panel[];
 }
 
 /** All that monitoring knows of one group. */
-export interface GroupMetrics extends Required<ProductMetrics> {
+export interface GroupMetrics extends ProductMetrics {
+  readonly cluster: string;
   readonly hosts: readonly HostAlias[];
   /** Port of the hosts' node exporters, which also have the reports of the services. @default 9100 */
   readonly nodeExporterPort?: number;

@@ -43,6 +43,11 @@ export interface ProductCommands {
    * @default the product carries no messages
    */
   readonly drill?: Command;
+  /**
+   * Exits 0 if clients can publish or write, as far as this host can tell. Otherwise prints why not.
+   * @default they can while any server of the group serves
+   */
+  readonly takesWrites?: Command;
   /** Exits 0 on a host that `switch-over` restarts. @default `ServiceOperations.leads` */
   readonly leads?: Command;
 }

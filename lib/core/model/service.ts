@@ -96,6 +96,9 @@ export interface SoftwareSpec {
   readonly versionIsChecked: boolean;
 }
 
+/** Says why a host is stopped on purpose: it comes back, or it has left its cluster. */
+export type StopReason = 'restart' | 'removed';
+
 /** How a platform asks a running service. Each command runs in the service's container. */
 export interface ServiceOperations {
   /**
@@ -151,7 +154,8 @@ export interface ServiceOperations {
    */
   readonly describe?: Command;
   /**
-   * Tells monitoring that the group is changed on purpose. Runs every 20 s during a deploy or a command.
+   * Tells monitoring that hosts are stopped on purpose. Gets the `StopReason`, the seconds for which that
+   * holds, the name of its own host, and the names of the stopped hosts.
    * @default nobody is told
    */
   readonly atWork?: Command;

@@ -2,13 +2,13 @@
 # Offers the machine's metrics, and the reports of the host's services.
 #   serve SERVICE...   runs the node exporter, and takes reports at a port of the loopback interface
 #   store              stores the report on standard input: a line with service and start time, then metrics
-#   at-work            notes that a deploy or a command changes the group; the note ends by itself
+#   at-work REASON SECONDS OWN_HOST HOST...   records that these hosts are stopped on purpose, for so long
 set -euo pipefail
 folder=/tmp/reports
 lease=/tmp/at-work
 # A service reports every 10 s.
 silent_seconds=25
-# An agent renews the note every 20 s.
+# For this long after a planned stop of this host, a start of its services is not counted.
 lease_seconds=60
 
 is_younger() {
@@ -56,6 +56,16 @@ expire() {
   done
 }
 
+# Reports the end as a time, so that nothing has to remove the record of a killed deploy.
+record_stops() {
+  local host
+  for host in "${@:4}"; do
+    [[ $host != "$3" ]] || touch "$lease"
+    echo "brokers_planned_stop_end_seconds{stopped=\"$host\",reason=\"$1\"} $((EPOCHSECONDS + $2))" |
+      publish "stop.$host"
+  done
+}
+
 serve() {
   local service
   mkdir -p "$folder"
@@ -74,6 +84,6 @@ serve() {
 case ${1:-} in
   serve) serve "${@:2}" ;;
   store) store ;;
-  at-work) touch "$lease" ;;
+  at-work) record_stops "${@:2}" ;;
   *) exit 2 ;;
 esac

@@ -3,6 +3,7 @@
 #   start SERVICE FOLDER MEMORY_MIB COMMAND...   reports in the background, and becomes COMMAND
 #   run SERVICE FOLDER MEMORY_MIB                reports every 10 s
 #   may-stop COMMAND...                          prints the answer of COMMAND as a metric
+#   open-files                                   prints the open files of the process that has most, and its limit
 #   certificates                                 prints when each certificate expires
 set -u
 folder=/run/brokers/reports
@@ -21,7 +22,9 @@ every() {
   if ((EPOCHSECONDS < ${due[number]:-0})) || kill -0 "${running[number]:-}" 2>/dev/null; then return; fi
   due[number]=$((EPOCHSECONDS + $1))
   {
-    if nice timeout -k 5 "$limit_seconds" "${@:2}" >"$file.new"; then mv "$file.new" "$file.prom"; else rm -f "$file.prom"; fi
+    nice timeout -k 5 "$limit_seconds" "${@:2}" >"$file.new" ||
+      echo "brokers_report_failed{report=\"$number\"} 1" >"$file.new"
+    mv "$file.new" "$file.prom"
   } &
   running[number]=$!
 }
@@ -38,12 +41,24 @@ run() {
   mkdir -p "$folder"
   while :; do
     (send "$@")
-    sleep 10
+    sleep 6
     number=0
     # A deploy may bring other reports.
     # shellcheck source=/dev/null
     source /opt/brokers/bin/reports
+    # Most reports end within this time, and are sent while they are fresh.
+    sleep 4
   done
+}
+
+open_files() {
+  local process files most=0 limit=0
+  for process in /proc/[0-9]*; do
+    files=("$process"/fd/*)
+    ((${#files[@]} > most)) || continue
+    most=${#files[@]} limit=$(awk '/^Max open files/ { print $4 }' "$process/limits")
+  done
+  [[ $limit != [1-9]* ]] || printf 'brokers_open_files %d\nbrokers_open_files_limit %d\n' "$most" "$limit"
 }
 
 certificates() {
@@ -62,6 +77,7 @@ case ${1:-} in
     ;;
   run) run "${@:2}" ;;
   may-stop) if ONLY_ASKING=1 "${@:2}" >/dev/null; then echo brokers_may_stop 1; else echo brokers_may_stop 0; fi ;;
+  open-files) open_files ;;
   certificates) certificates ;;
   *) exit 2 ;;
 esac

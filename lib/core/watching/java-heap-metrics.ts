@@ -1,5 +1,6 @@
 /** Declares the alert and the panel for the heap of a Java server. */
 import { AlertRule, Panel, Series } from '../model/metrics';
+import { measured } from '../model/promql';
 
 /** Names the metrics of a heap, which differ between the releases of Prometheus's client for Java. */
 export interface HeapMetrics {
@@ -15,6 +16,7 @@ export function heapAlert(series: Series, metrics: HeapMetrics): AlertRule {
   return {
     name: 'HeapLow',
     expression: `round(${oldPercent(series, metrics)}) > ${MOST_PERCENT}`,
+    measuredBy: measured(series(metrics.limitByArea), 'host', 'service'),
     forSeconds: 120,
     severity: 'warning',
     summary: {

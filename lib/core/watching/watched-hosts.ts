@@ -35,6 +35,7 @@ function reporting(service: ServiceSpec, ports: SidecarPorts): ServiceSpec {
     ...(mayStop ? [{ command: [REPORTER, 'may-stop', ...mayStop], everySeconds: MAY_STOP_SECONDS }] : []),
     ...(certificates ? [{ command: [REPORTER, 'certificates'], everySeconds: 60 }] : []),
     ...reports,
+    { command: [REPORTER, 'open-files'], everySeconds: 30 },
   ];
   const lines = all.map(({ everySeconds, command: words }) =>
     [everySeconds, ...words.map(shellWord)].join(' '),

@@ -14,3 +14,5 @@ export const FORWARDER_LABEL = 'cdktf-brokers.forwarder';
 export const PORT_LABEL = 'cdktf-brokers.port';
 /** Marks a container that starts others, with a digest of its script. */
 export const WATCHER_LABEL = 'cdktf-brokers.watcher';
+/** Marks a volume that is an entry of a lock, and has its holder. */
+export const LOCK_LABEL = 'cdktf-brokers.lock';

@@ -5,7 +5,7 @@ import { Member, takeOut } from '../../rollout/agent/leave';
 import { otherMainService } from '../../rollout/agent/main-service';
 import { removeContainer, valueOf } from './container';
 import { containerName, holderName, starterName } from './container-name';
-import { formerServices, removeContainers, removeHosts } from './docker-hosts';
+import { formerServices, groupControl, removeContainers, removeHosts } from './docker-hosts';
 import { GROUP_LABEL } from './labels';
 import { AgentGroup } from './request';
 
@@ -31,6 +31,7 @@ export async function leave(engine: Engine, group: AgentGroup, members: readonly
     declared.map(memberOf),
     leaving.map(memberOf),
     former.map((container) => `${container.host}/${container.name.slice(container.host.length + 1)}`),
+    groupControl(engine, group).plannedStops,
   );
   if (leaving.length > 0) await removeHosts(engine, group, leaving);
   await removeContainers(engine, former);

@@ -5,14 +5,15 @@
  */
 import { rollOut } from '../../rollout/rules/roll-out';
 import { beforeMoves, groupControl, removeHosts, removeOtherGroups, removePlatform } from './docker-hosts';
-import { whileAtWork } from '../../rollout/agent/at-work';
 import { deployCluster, FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
+import { PUBLISHED_PORTS } from '../../rollout/agent/drift';
 import { AgentError, Engine } from '../../rollout/agent/engine';
 import { readRequest, variable } from '../../rollout/agent/request';
 import { fail, IO } from '../../rollout/agent/console';
 import { operate } from '../../rollout/operator/operate';
-import { StackTurn } from '../../rollout/operator/turn';
+import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { DockerCommand } from '../../rollout/agent/docker-command';
+import { engineLock } from './engine-lock';
 import { startFirst } from './first-start';
 import { openPorts, portStatuses, publish, unpublish } from './forwarders';
 import { leave } from './leave';
@@ -47,6 +48,7 @@ async function main(action: string | undefined): Promise<void> {
     await preflight(new DockerCommand(request), request);
     return;
   }
+  keepDeployedManifest();
   if (action === 'remove-others') {
     const request = JSON.parse(variable(process.env, 'BROKERS_GROUPS')) as AgentGroups;
     await ending(request, (engine) => removeOtherGroups(engine, request));
@@ -65,7 +67,8 @@ async function main(action: string | undefined): Promise<void> {
   if (action === 'publish-status') {
     const request = JSON.parse(variable(process.env, 'BROKERS_PORTS')) as AgentPorts;
     const hosts = await portStatuses(new DockerCommand(request), request);
-    console.log(JSON.stringify({ name: 'published ports', hosts }));
+    const state = hosts.some(({ problem }) => problem !== undefined) ? 'out of service' : 'healthy';
+    console.log(JSON.stringify({ name: PUBLISHED_PORTS, state, hosts }));
     return;
   }
   if (action === 'unpublish') {
@@ -75,10 +78,10 @@ async function main(action: string | undefined): Promise<void> {
   }
   const group = readRequest(process.env, action === 'first-start' || action === 'roll-out') as AgentGroup;
   const engine = new DockerCommand(group);
-  const turn = new StackTurn([group.stack, group.network, group.engine ?? group.context ?? '']);
-  const { hosts } = groupControl(engine, group);
-  if (action === 'operate') await operate(group, { reached: hosts, gone: [] }, turn);
-  else await turn.deploying(IO, () => whileAtWork(hosts, () => deploy(action, engine, group)));
+  const lock = engineLock(engine, group.stack, group.network);
+  if (action === 'operate')
+    await operate(group, { reached: groupControl(engine, group).hosts, gone: [] }, lock);
+  else await lock.hold({}, () => deploy(action, engine, group));
 }
 
 async function deploy(action: string | undefined, engine: Engine, group: AgentGroup): Promise<void> {

@@ -1,4 +1,7 @@
-import { AlertRule, Series } from '../../core/model/metrics';
+import { AlertRule, PatternThreshold, Series } from '../../core/model/metrics';
+import { literalPattern, matching, measured } from '../../core/model/promql';
+import { consumerAlerts } from '../../core/watching/consumer-alerts';
+import { OUTAGE, tooFewServers } from '../../core/watching/outages';
 import { heapAlert, HeapMetrics } from '../../core/watching/java-heap-metrics';
 import { KafkaTopicAlarm } from '../declarations/topic';
 
@@ -14,32 +17,52 @@ export function offlinePartitions(series: Series): string {
 }
 
 /** Selects the lag of each consumer group. Two brokers report a group while it moves between them. */
-export function consumerLag(series: Series, labels: Readonly<Record<string, string>> = {}): string {
-  return `max by (consumer_group, topic) (${series('brokers_kafka_consumer_lag', labels)})`;
+export function consumerLag(series: Series, topics = '.+'): string {
+  return `max by (consumer_group, topic) (${matching(series('brokers_kafka_consumer_lag'), 'topic', topics)})`;
 }
 
-/**
- * Lists the alerts of the cluster `name`.
- * @param alarms thresholds by topic
- */
+/** Holds what the alerts know of a cluster. */
+export interface WatchedCluster {
+  /** Thresholds by topic. */
+  readonly alarms: ReadonlyMap<string, KafkaTopicAlarm>;
+  readonly minInSyncReplicas: number;
+}
+
+/** Lists the alerts of a cluster. */
 export function kafkaAlerts(
   series: Series,
-  name: string,
-  alarms: ReadonlyMap<string, KafkaTopicAlarm>,
+  { alarms, minInSyncReplicas }: WatchedCluster,
+  patterns: readonly PatternThreshold[],
 ): readonly AlertRule[] {
-  const lags = [...alarms].flatMap(([topic, { consumerLag: threshold }]) =>
-    threshold === undefined ? [] : [lagAlert(`${consumerLag(series, { topic })} >= ${threshold}`, name)],
+  const declared = [...alarms].flatMap(([topic, { consumerLag: messages }]) =>
+    messages === undefined ? [] : [{ names: literalPattern(topic), messages }],
   );
-  return [...serverAlerts(series), ...partitionAlerts(series, name), heapAlert(series, HEAP), ...lags];
+  const offsets = `max by (consumer_group, topic) (${series('brokers_kafka_consumer_offset')})`;
+  return [
+    tooFewServers(series, 'broker', minInSyncReplicas),
+    ...serverAlerts(series),
+    ...partitionAlerts(series),
+    heapAlert(series, HEAP),
+    ...consumerAlerts({
+      lag: (topics) => consumerLag(series, topics),
+      offsets,
+      hasTopic: true,
+      thresholds: [...declared, ...patterns],
+      next: "cli {cluster} -- kafka-consumer-groups --describe --group '{consumer_group}'",
+    }),
+  ];
 }
 
 function serverAlerts(series: Series): readonly AlertRule[] {
+  const [active, stops] = [series('kafka_controller_active'), series('brokers_kafka_stops_producers')];
   return [
     {
       name: 'NoActiveController',
-      expression: `max(${series('kafka_controller_active')}) == 0`,
+      expression: `max(${active}) == 0`,
+      measuredBy: measured(active),
       forSeconds: 30,
       severity: 'critical',
+      role: 'impact',
       summary: {
         en: 'No controller is active, so no failed broker is replaced',
         zh: '没有活跃的控制器，故障的 broker 无法被接替',
@@ -47,27 +70,43 @@ function serverAlerts(series: Series): readonly AlertRule[] {
       next: 'status',
     },
     {
+      ...OUTAGE,
       name: 'WritesStopped',
-      expression: `max by (host, service) (${series('brokers_kafka_stops_producers')}) == 1`,
-      forSeconds: 20,
-      severity: 'critical',
+      expression: `max by (host, service) (${stops}) == 1`,
+      measuredBy: measured(stops, 'host'),
       summary: {
-        en: 'All producers are stopped, since the disk of {host} is nearly full',
+        en: 'all producers are stopped, since the disk of {host} is nearly full',
         zh: '{host} 的磁盘将满，所有生产者已被停止写入',
       },
-      next: 'status',
     },
   ];
 }
 
-function partitionAlerts(series: Series, name: string): readonly AlertRule[] {
-  const describe = `cli ${name} -- kafka-topics --describe`;
+function partitionAlerts(series: Series): readonly AlertRule[] {
+  const describe = 'cli {cluster} -- kafka-topics --describe';
+  const [led, stalled, behind] = ['leader', 'under_min_isr', 'under_replicated'].map(
+    (kind) => `sum(${series(`kafka_server_${kind}_partitions`)})`,
+  ) as [string, string, string];
+  const offline = offlinePartitions(series);
+  const common = { forSeconds: 30, severity: 'critical', role: 'impact' } as const;
+  // A partition without a leader is counted by no broker.
+  const measuredBy = measured(`${led} and ${offline} == 0`);
   return [
     {
+      ...OUTAGE,
+      name: 'NoWritablePartition',
+      expression: `${led} - ${stalled} == 0 and (${led} > 0 or ${offline} > 0)`,
+      measuredBy: measured(`${led} > ${stalled}`),
+      summary: {
+        en: 'no partition has a leader with enough in-sync replicas',
+        zh: '所有分区都没有 leader，或者同步副本不足',
+      },
+    },
+    {
+      ...common,
       name: 'PartitionWithoutLeader',
-      expression: `${offlinePartitions(series)} > 0`,
-      forSeconds: 30,
-      severity: 'critical',
+      expression: `${offline} > 0`,
+      measuredBy,
       summary: {
         en: 'Partitions without a leader can be neither written nor read: {value}',
         zh: '{value} 个分区没有 leader，无法读写',
@@ -75,10 +114,10 @@ function partitionAlerts(series: Series, name: string): readonly AlertRule[] {
       next: `${describe} --unavailable-partitions`,
     },
     {
+      ...common,
       name: 'PartitionStalled',
-      expression: `sum(${series('kafka_server_under_min_isr_partitions')}) > 0`,
-      forSeconds: 30,
-      severity: 'critical',
+      expression: `${stalled} > 0`,
+      measuredBy,
       summary: {
         en: 'Partitions with too few in-sync replicas take no messages: {value}',
         zh: '{value} 个分区的同步副本不足，无法写入消息',
@@ -87,7 +126,8 @@ function partitionAlerts(series: Series, name: string): readonly AlertRule[] {
     },
     {
       name: 'PartitionUnderReplicated',
-      expression: `sum(${series('kafka_server_under_replicated_partitions')}) > 0`,
+      expression: `${behind} > 0`,
+      measuredBy,
       forSeconds: 120,
       severity: 'warning',
       role: 'consequence',
@@ -98,18 +138,4 @@ function partitionAlerts(series: Series, name: string): readonly AlertRule[] {
       next: `${describe} --under-replicated-partitions`,
     },
   ];
-}
-
-function lagAlert(expression: string, name: string): AlertRule {
-  return {
-    name: 'ConsumerLag',
-    expression,
-    forSeconds: 60,
-    severity: 'warning',
-    summary: {
-      en: 'Consumer group {consumer_group} is {value} messages behind on topic {topic}',
-      zh: '消费组 {consumer_group} 在主题 {topic} 上积压了 {value} 条消息',
-    },
-    next: `cli ${name} -- kafka-consumer-groups --describe --all-groups`,
-  };
 }

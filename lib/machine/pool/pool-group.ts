@@ -84,6 +84,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
       provisioners: [agent.onCreate('roll-out', variables('${self.id}'))],
     });
     record.comeJustBefore(this.rollOut);
+    agent.onCommand('group', this.rollOut, 'operate', () => this.request.forCommands());
     new SecretConditions(this, 'secret-conditions', this.rollOut, () => secretsOf(spec().hosts));
     // Terraform may record a resource before its provisioner ends. After a kill, this one is still missing.
     this.ready = new TerraformData(this, 'hosts-serve', {

@@ -43,6 +43,7 @@ export class PoolSteps extends Construct {
       lifecycle: { ignoreChanges: ['input'] },
     });
     this.state = owner.id;
+    agent.onCommand('machines', owner, 'tend', () => request.forCommands());
     this.removal = new TerraformData(this, 'removal', {
       input: this.state,
       provisioners: [agent.onDestroy('remove', request.withoutValues({ BROKERS_STATE: '${self.input}' }))],

@@ -5,6 +5,7 @@ import { INHIBIT_RULES } from './inhibit-rules';
  * is sent, and hosts that die together share a message.
  */
 const CAUSE_TIMES = { group_wait: '12s', group_interval: '15s', repeat_interval: '15s' };
+const OUTAGE_TIMES = { group_wait: '1s', group_interval: '10s', repeat_interval: '10s' };
 
 /**
  * Renders the configuration of Alertmanager, which groups, inhibits and silences. It has no secret.
@@ -29,6 +30,7 @@ export function renderAlertmanagerConfig(relayPort: number): string {
         ...{ group_wait: '0s', group_interval: '20s', repeat_interval: '45s' },
       },
       { matchers: ['severity="none"'], receiver: 'nobody' },
+      { matchers: ['role="outage"'], group_by: ['cluster'], ...OUTAGE_TIMES },
       { matchers: ['alertname="HostDown"'], group_by: ['alertname'], ...CAUSE_TIMES },
       { matchers: ['role="cause"'], group_by: ['cluster', 'host'], ...CAUSE_TIMES },
     ],

@@ -5,16 +5,11 @@ export interface InhibitRule {
   readonly equal?: readonly string[];
 }
 
-/** Spares `RollOut` and `Heartbeat`. */
-const TELLS_PEOPLE = 'severity!="none"';
-
-/** Say which alerts keep others from people. */
+/** Say which alerts keep others from people. None inhibits an outage, or what affects clients. */
 export const INHIBIT_RULES: readonly InhibitRule[] = [
-  { source_matchers: ['alertname="RollOut"'], target_matchers: [TELLS_PEOPLE], equal: ['cluster'] },
-  { source_matchers: ['alertname="RollOut"'], target_matchers: ['role="clients"'] },
   {
     source_matchers: ['alertname="HostDown"'],
-    target_matchers: ['alertname!="HostDown"', TELLS_PEOPLE],
+    target_matchers: ['alertname!="HostDown"', 'role!~"outage|impact"', 'severity!="none"'],
     equal: ['cluster', 'host'],
   },
   { source_matchers: ['role="cause"'], target_matchers: ['role="consequence"'], equal: ['cluster'] },

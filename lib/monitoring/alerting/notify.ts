@@ -11,14 +11,33 @@ const ADDRESS = /^[\w.+'=-]+@[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/i;
 const HOST = /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/i;
 const SMTP_PORTS = { starttls: 587, implicit: 465, none: 25 } as const;
 
+/** Matches a phone number, or a user's id in a chat service. */
+const PERSON = /^[\w+.-]{1,64}$/;
+
+/** What every receiver takes. */
+export interface ReceiverOptions {
+  /** The least severity that it gets. @default 'warning', which is every alert */
+  readonly severity?: 'critical' | 'warning';
+}
+
 /** A receiver that needs only its URL. */
-export interface UrlReceiverOptions {
+export interface UrlReceiverOptions extends ReceiverOptions {
   /** The whole URL. It is a secret, since whoever has it can post. */
   readonly url: ISecret;
 }
 
+/** A robot that posts to a group chat. */
+export interface RobotOptions extends UrlReceiverOptions {
+  /**
+   * Who is mentioned in a message with a critical alert: user ids, or `all`.
+   * DingTalk and WeCom also take phone numbers.
+   * @default nobody
+   */
+  readonly mention?: readonly string[];
+}
+
 /** A group robot that can ask for signatures. */
-export interface SignedRobotOptions extends UrlReceiverOptions {
+export interface SignedRobotOptions extends RobotOptions {
   /** The robot's key for signatures. @default messages are not signed */
   readonly secret?: ISecret;
 }
@@ -30,7 +49,7 @@ export interface WebhookOptions extends UrlReceiverOptions {
 }
 
 /** Mailboxes, and the SMTP server that takes mail for them. */
-export interface EmailOptions {
+export interface EmailOptions extends ReceiverOptions {
   /** Name or IPv4 address of the server. */
   readonly host: string;
   /** @default 587, or 465 with `implicit`, or 25 with `none` */
@@ -67,6 +86,8 @@ export interface ReceiverSettings {
   readonly username?: string;
   readonly sender?: string;
   readonly to?: readonly string[];
+  readonly severity?: string;
+  readonly mention?: readonly string[];
 }
 
 /**
@@ -88,15 +109,15 @@ export class Notify {
   }
 
   /** Posts to a robot of a WeCom group. */
-  public static weCom(options: UrlReceiverOptions): Notify {
-    assertOptions('Notify.weCom', options, OPTIONS.UrlReceiverOptions);
-    return new Notify('wecom', urlOf('Notify.weCom', options));
+  public static weCom(options: RobotOptions): Notify {
+    assertOptions('Notify.weCom', options, OPTIONS.RobotOptions);
+    return new Notify('wecom', robotOf('Notify.weCom', options));
   }
 
   /** Posts to an incoming webhook of Slack. */
-  public static slack(options: UrlReceiverOptions): Notify {
-    assertOptions('Notify.slack', options, OPTIONS.UrlReceiverOptions);
-    return new Notify('slack', urlOf('Notify.slack', options));
+  public static slack(options: RobotOptions): Notify {
+    assertOptions('Notify.slack', options, OPTIONS.RobotOptions);
+    return new Notify('slack', robotOf('Notify.slack', options));
   }
 
   /** Posts JSON in the format of Alertmanager's webhook. */
@@ -119,9 +140,28 @@ export class Notify {
   ) {}
 }
 
-function urlOf(subject: string, { url }: UrlReceiverOptions): ReceiverSettings {
-  assertSecretUrl(subject, 'url', url);
-  return { url };
+function urlOf(subject: string, options: UrlReceiverOptions): ReceiverSettings {
+  assertSecretUrl(subject, 'url', options.url);
+  return { url: options.url, ...severityOf(subject, options) };
+}
+
+function severityOf(subject: string, { severity }: ReceiverOptions): ReceiverSettings {
+  if (severity === undefined) return {};
+  assertOneOf(subject, 'severity', severity, ['critical', 'warning']);
+  return { severity };
+}
+
+function robotOf(subject: string, options: RobotOptions): ReceiverSettings {
+  const { mention } = options;
+  for (const person of (mention ?? []) as readonly unknown[]) {
+    if (typeof person === 'string' && PERSON.test(person)) continue;
+    const got = typeof person === 'string' ? JSON.stringify(person) : kindOf(person);
+    throw new ValidationError(
+      subject,
+      `mention must list user ids, phone numbers or all, got ${got}: write each as a string without an @`,
+    );
+  }
+  return { ...urlOf(subject, options), ...defined({ mention: mention && [...mention] }) };
 }
 
 /** @throws ValidationError unless `url` is a secret. The message does not repeat it */
@@ -152,7 +192,7 @@ function signed(subject: string, options: SignedRobotOptions): ReceiverSettings 
     assertSecret(subject, 'secret', secret);
     assertGiven(subject, 'secret', secret);
   }
-  return { ...urlOf(subject, options), ...defined({ secret }) };
+  return { ...robotOf(subject, options), ...defined({ secret }) };
 }
 
 function authorityOf(
@@ -195,5 +235,14 @@ function mailSettings(subject: string, options: EmailOptions): ReceiverSettings 
   if (tls === 'none' && (password ?? options.certificateAuthority) !== undefined)
     refuse("password and certificateAuthority need TLS, got tls 'none': use 'starttls' or 'implicit'");
   const login = password === undefined ? {} : { username, secret: password };
-  return { host, port, tls, sender: from, to: [...to], ...login, ...authorityOf(subject, options) };
+  return {
+    host,
+    port,
+    tls,
+    sender: from,
+    to: [...to],
+    ...login,
+    ...authorityOf(subject, options),
+    ...severityOf(subject, options),
+  };
 }

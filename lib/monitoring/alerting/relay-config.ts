@@ -23,6 +23,8 @@ export interface Alerting {
   readonly heartbeat?: ISecret;
   /** Name of the stack, which each message begins with. */
   readonly stack: string;
+  /** Address of the dashboards, which each message links to. */
+  readonly dashboard: string;
 }
 
 /** The file of the relay, and the secrets that it names. */
@@ -48,7 +50,7 @@ export function assertAlerting(subject: ErrorSubject, { notify, heartbeat, stack
 
 /** Renders the receivers. Each is named after its kind, and numbered from the second of a kind on. */
 export function relayConfig(
-  { notify, heartbeat, language, stack }: Alerting,
+  { notify, heartbeat, language, stack, dashboard }: Alerting,
   logFormat: LogFormat,
 ): RelayConfig {
   const all: readonly { readonly kind: string; readonly settings: ReceiverSettings }[] = [
@@ -74,5 +76,8 @@ export function relayConfig(
           : placeholder(`${name}-secret`, secret, KEY_FORM),
     };
   });
-  return { text: JSON.stringify({ stack, language, logFormat, receivers }, undefined, 2), secrets };
+  return {
+    text: JSON.stringify({ stack, language, dashboard, logFormat, receivers }, undefined, 2),
+    secrets,
+  };
 }

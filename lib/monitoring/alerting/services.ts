@@ -12,7 +12,7 @@ import { Alerting, assertAlerting, relayConfig } from './relay-config';
 
 const ALERTMANAGER_FILE = '/etc/monitoring/alertmanager.json';
 const RELAY_FILE = '/etc/monitoring/relay.json';
-const SHARED_MODULES = ['alerts_api', 'relay_message'];
+const SHARED_MODULES = ['alerts_api', 'relay_message', 'relay_states'];
 
 /**
  * Describes `relay` and `alertmanager`. Both also run without receivers, so adding one restarts nothing.

@@ -1,5 +1,5 @@
 import { HostAlias } from '../../core/model/host';
-import { AlertRule, GroupMetrics, MetricsEndpoint, Panel } from '../../core/model/metrics';
+import { AlertRule, GroupMetrics, MetricsEndpoint, Panel, PatternThreshold } from '../../core/model/metrics';
 import { seriesOf } from '../../core/model/promql';
 import { USUAL_SIDECAR_PORTS } from '../../core/model/sidecar-ports';
 import { commonAlerts } from './common-alerts';
@@ -22,13 +22,32 @@ export interface ClusterView {
   readonly rows: readonly PanelRow[];
 }
 
+/** What a user has added to one cluster. */
+export interface Addition {
+  readonly cluster: string;
+  readonly thresholds?: readonly PatternThreshold[];
+  readonly alerts?: readonly AlertRule[];
+  readonly panels?: readonly Panel[];
+}
+
 /** Joins the groups of each cluster, and adds the alerts and panels that every host has. */
-export function clusterViews(groups: readonly GroupMetrics[]): readonly ClusterView[] {
+export function clusterViews(
+  groups: readonly GroupMetrics[],
+  additions: readonly Addition[] = [],
+): readonly ClusterView[] {
   return [...new Set(groups.map(({ cluster }) => cluster))].map((cluster) => {
     const own = groups.filter((group) => group.cluster === cluster);
     const series = seriesOf(cluster);
+    const added = additions.filter((each) => each.cluster === cluster);
+    const thresholds = added.flatMap((each) => each.thresholds ?? []);
     const rows = [
-      { title: cluster, panels: own.flatMap(({ panels }) => panels(series)) },
+      {
+        title: cluster,
+        panels: [
+          ...own.flatMap(({ panels }) => panels(series)),
+          ...added.flatMap(({ panels = [] }) => panels),
+        ],
+      },
       { title: 'Hosts', panels: commonPanels(series) },
     ];
     return {
@@ -38,7 +57,11 @@ export function clusterViews(groups: readonly GroupMetrics[]): readonly ClusterV
         hosts.map((host) => ({ ...host, nodeExporterPort })),
       ),
       endpoints: own.flatMap(({ endpoints }) => endpoints),
-      alerts: joined([...commonAlerts(series), ...own.flatMap(({ alerts }) => alerts(series))]),
+      alerts: joined([
+        ...commonAlerts(series),
+        ...own.flatMap(({ alerts }) => alerts(series, thresholds)),
+        ...added.flatMap(({ alerts = [] }) => alerts),
+      ]),
       rows: rows.filter(({ panels }) => panels.length > 0),
     };
   });

@@ -1,20 +1,44 @@
 import { AlertRule, Series } from '../../core/model/metrics';
+import { measured } from '../../core/model/promql';
+import { NODE_EXPORTER } from '../../core/watching/exporters';
+import { wasDown } from '../../core/watching/outages';
 
 const DAY_SECONDS = 86_400;
 
+/** Has one series for each host, which is 1 while any of its targets answers. */
+export function hostsUp(series: Series): string {
+  return `max by (host) (${series('up')})`;
+}
+
+/** Selects the targets that do not answer. A standby has no metrics, and gets two minutes to take over. */
+export function silentServices(series: Series): string {
+  return `${series('up')} == 0 unless on (host, service) max_over_time(${series('brokers_service_standby')}[2m])`;
+}
+
+/** Selects the services that do not run, or whose metrics do not answer. Only a node exporter has no name. */
+export function downServices(series: Series): string {
+  const silent = `label_replace(${silentServices(series)}, "service", "${NODE_EXPORTER}", "service", "")`;
+  return `min by (host, service) (${silent} or ${series('brokers_service_running')} == 0)`;
+}
+
 /** Lists the alerts that every watched host has. */
 export function commonAlerts(series: Series): readonly AlertRule[] {
-  const host = series('up', { service: '' });
-  const [free, used] = [series('brokers_disk_free_bytes'), series('brokers_disk_used_bytes')];
-  const freeShare = `${free} / (${free} + ${used})`;
-  const expiry = series('brokers_certificate_expiry_timestamp_seconds');
-  const backup = (time: string): string => `max(${series(`brokers_backup_${time}_timestamp_seconds`)})`;
-  // A standby has no page, and gets two minutes to take over.
-  const silent = `${series('up')} == 0 unless on (host, service) max_over_time(${series('brokers_service_standby')}[2m])`;
+  return [...availabilityAlerts(series), ...resourceAlerts(series)];
+}
+
+function availabilityAlerts(series: Series): readonly AlertRule[] {
+  const exporter = `label_replace(${series('up', { service: '' })}, "service", "${NODE_EXPORTER}", "", "")`;
+  const running = `(${series('brokers_service_running')} or ${exporter}) == 1`;
+  const starts = series('brokers_service_unplanned_starts_total');
   return [
     {
       name: 'HostDown',
-      expression: `max by (host) (${host}) == 0`,
+      expression: `${hostsUp(series)} == 0`,
+      // The alert lasts until the services have started too, or `ServiceDown` takes over.
+      measuredBy: measured(
+        `${hostsUp(series)} unless on (host) (${downServices(series)} and on (host) ${wasDown(series)})`,
+        'host',
+      ),
       forSeconds: 20,
       severity: 'critical',
       role: 'cause',
@@ -23,38 +47,58 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
     },
     {
       name: 'ServiceDown',
-      // The services of a host that comes back get two minutes to start.
-      expression:
-        `min by (host, service) ((${silent}) or ${series('brokers_service_running')} == 0)` +
-        ` unless on (host) min_over_time(${host}[2m]) == 0`,
+      expression: `${downServices(series)} unless on (host) ${wasDown(series)}`,
+      measuredBy: measured(`${running} unless on (host, service) ${downServices(series)}`, 'host', 'service'),
       forSeconds: 20,
       severity: 'critical',
       role: 'cause',
       summary: { en: '{service} on {host} is down', zh: '{host} 上的 {service} 已停止服务' },
-      next: 'logs {host}',
+      next: 'status',
     },
     {
       name: 'RestartLoop',
-      expression: `max by (host, service) (round(increase(${series('brokers_service_unplanned_starts_total')}[10m]))) >= 3`,
+      expression: `max by (host, service) (round(increase(${starts}[20m]))) >= 3`,
+      measuredBy: measured(starts, 'host', 'service'),
       forSeconds: 0,
       severity: 'critical',
       role: 'cause',
       summary: {
-        en: '{service} on {host} has restarted {value} times in ten minutes',
-        zh: '{host} 上的 {service} 十分钟内重启了 {value} 次',
+        en: '{service} on {host} has restarted {value} times in 20 minutes',
+        zh: '{host} 上的 {service} 在 20 分钟内重启了 {value} 次',
       },
       next: 'logs {host}',
     },
     {
       name: 'NoSpareCopy',
-      // The time counts from the end of a roll-out.
-      expression: `count(${series('brokers_may_stop')} == 0) unless max(${series('brokers_at_work')}) == 1`,
+      expression: `count(${series('brokers_may_stop')} == 0)`,
       forSeconds: 300,
       severity: 'warning',
       role: 'consequence',
       summary: {
-        en: 'A copy is missing, so the next failure of a host may cost data or service',
+        en: 'A replica is missing, so the next failure of a host may cost data or service',
         zh: '缺少副本，再有一台主机故障就可能丢失数据或中断服务',
+      },
+      next: 'status',
+    },
+  ];
+}
+
+function resourceAlerts(series: Series): readonly AlertRule[] {
+  const [free, used] = [series('brokers_disk_free_bytes'), series('brokers_disk_used_bytes')];
+  const freeShare = `${free} / (${free} + ${used})`;
+  const files = `100 * ${series('brokers_open_files')} / ${series('brokers_open_files_limit')}`;
+  const expiry = series('brokers_certificate_expiry_timestamp_seconds');
+  const backup = (time: string): string => `max(${series(`brokers_backup_${time}_timestamp_seconds`)})`;
+  return [
+    {
+      name: 'OpenFilesNearLimit',
+      expression: `max by (host, service) (${files}) >= 80`,
+      measuredBy: measured(files, 'host', 'service'),
+      forSeconds: 60,
+      severity: 'warning',
+      summary: {
+        en: '{service} on {host} uses {value} % of its limit of open files, which connections count against',
+        zh: '{host} 上的 {service} 已使用文件描述符上限的 {value}%，每个连接都会占用一个',
       },
       next: 'status',
     },
@@ -63,6 +107,10 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
       expression:
         `max by (host) (100 * ${series('brokers_memory_used_bytes')} / ${series('brokers_memory_limit_bytes')} > 95` +
         ` or 100 - 100 * ${series('node_memory_MemAvailable_bytes')} / ${series('node_memory_MemTotal_bytes')} > 95)`,
+      measuredBy: measured(
+        `${series('brokers_memory_used_bytes')} unless on (host) ${downServices(series)}`,
+        'host',
+      ),
       forSeconds: 120,
       severity: 'warning',
       summary: { en: '{host} uses {value} % of its memory', zh: '{host} 已使用 {value}% 的内存' },
@@ -74,6 +122,7 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
       expression:
         `min by (host) (100 * ${freeShare} < 5` +
         ` or (100 * ${freeShare} < 50 and predict_linear(${free}[1h], ${DAY_SECONDS}) < 0))`,
+      measuredBy: measured(`${free} unless on (host) ${downServices(series)}`, 'host'),
       forSeconds: 120,
       severity: 'warning',
       summary: {
@@ -96,6 +145,7 @@ export function commonAlerts(series: Series): readonly AlertRule[] {
     {
       name: 'BackupMissing',
       expression: `${backup('failure')} > ${backup('newest')} or ${backup('overdue')} < time()`,
+      measuredBy: measured(backup('newest')),
       // Another host tries within minutes.
       forSeconds: 600,
       severity: 'warning',

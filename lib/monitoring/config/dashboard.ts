@@ -1,4 +1,6 @@
-import { Panel } from '../../core/model/metrics';
+import { Panel, PanelQuery, Series } from '../../core/model/metrics';
+import { matching, seriesOf } from '../../core/model/promql';
+import { HOST_STATE, STATE } from '../../core/watching/recorded-series';
 import { ClusterView } from './cluster-view';
 
 /** The pages of VictoriaMetrics know no units, so a query is divided to fit its sign. */
@@ -10,12 +12,76 @@ const UNITS: Readonly<Record<Panel['unit'], { readonly sign: string; readonly di
   'per second': { sign: '/s' },
   'bytes per second': { sign: 'KiB/s', divisor: 1024 },
 };
+const CLUSTER_STATES = [
+  [2, 'is OUT OF SERVICE'],
+  [1, 'is DEGRADED'],
+  [0, 'is healthy'],
+] as const;
+const HOST_STATES = [
+  [-1, 'DOES NOT ANSWER'],
+  [0, 'has a SERVICE DOWN'],
+  [1, 'is up'],
+] as const;
 
-/** Renders the dashboard of a cluster for the pages of VictoriaMetrics. */
+/** Renders the dashboard of a cluster for the pages of VictoriaMetrics. Only its first row is open at first. */
 export function renderDashboard({ cluster, rows }: ClusterView): string {
+  const state = statePanels(seriesOf(cluster), '');
+  return render(
+    cluster,
+    rows.map((row, index) => (index === 0 ? { ...row, panels: [...state, ...row.panels] } : row)),
+  );
+}
+
+/** Renders the dashboard with the state of all clusters. */
+export function renderOverview(views: readonly ClusterView[]): string {
+  const names = views.map(({ cluster }) => cluster).join('|');
+  const series: Series = (metric, labels = {}) =>
+    Object.entries(labels).reduce(
+      (selector, [label, value]) => matching(selector, label, value),
+      `${metric}{cluster=~"${names}"}`,
+    );
+  return render('Overview', [{ title: 'All clusters', panels: statePanels(series, '{cluster}: ') }]);
+}
+
+/**
+ * These pages have only line charts. So each line shows the history, and its legend says what holds now.
+ * @param prefix precedes the name of an alert
+ */
+function statePanels(series: Series, prefix: string): readonly Panel[] {
+  const now = (selector: string): string => `(last_over_time(${selector}[20s]) @ end())`;
+  const byState = (
+    metric: string,
+    label: string,
+    states: readonly (readonly [number, string])[],
+  ): PanelQuery[] =>
+    states.map(([value, words]) => ({
+      expression: `max by (${label}) (${series(metric)}) and on (${label}) ${now(series(metric))} == ${value}`,
+      legend: `{${label}} ${words}`,
+    }));
+  const alerts = matching(series('ALERTS', { alertstate: 'firing' }), 'severity', 'critical|warning');
+  const alertLabels = 'cluster, alertname, severity, host, queue, consumer_group';
+  const firing = `max by (${alertLabels}) (${alerts}) and on (${alertLabels}) ${now(alerts)}`;
+  return [
+    { title: 'State', unit: 'count', queries: byState(STATE, 'cluster', CLUSTER_STATES) },
+    { title: 'Hosts', unit: 'count', queries: byState(HOST_STATE, 'host', HOST_STATES) },
+    {
+      title: 'Firing alerts',
+      unit: 'count',
+      queries: [
+        {
+          expression: `label_join(${firing}, "subject", " ", "host", "queue", "consumer_group")`,
+          legend: `${prefix}{alertname} {subject} ({severity})`,
+        },
+        { expression: `vector(0) unless on () ${now(alerts)}`, legend: 'none' },
+      ],
+    },
+  ];
+}
+
+function render(title: string, rows: ClusterView['rows']): string {
   const dashboard = {
-    title: cluster,
-    rows: rows.map(({ title, panels }) => ({ title, panels: panels.map(chartOf) })),
+    title,
+    rows: rows.map((row) => ({ title: row.title, panels: row.panels.map(chartOf) })),
   };
   return JSON.stringify(dashboard, undefined, 2);
 }

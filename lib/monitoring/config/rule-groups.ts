@@ -1,8 +1,12 @@
-import { AlertRule, Texts } from '../../core/model/metrics';
+import { AlertRule, Series, Texts } from '../../core/model/metrics';
 import { defined } from '../../core/model/options';
-import { seriesOf } from '../../core/model/promql';
+import { matching, seriesOf } from '../../core/model/promql';
 import { shellWord } from '../../core/node/container-options';
+import { plannedStops } from '../../core/watching/planned-stops';
+import { CONDITION, HOST_STATE, OBSERVED, STATE } from '../../core/watching/recorded-series';
+import { alertExpression, INTERVAL_SECONDS, observedExpression, recordedExpression } from './alert-condition';
 import { ClusterView } from './cluster-view';
+import { downServices, hostsUp } from './common-alerts';
 
 /** Where the installed package has the page on alerts. */
 export const INSTALLED_MANUAL = 'node_modules/cdktf-brokers/docs/alerts.md';
@@ -25,11 +29,18 @@ export interface RenderedRule {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
+/** A recording rule, as Prometheus and vmalert both read it. */
+export interface RecordingRule {
+  readonly record: string;
+  readonly expr: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
 /** An entry of `groups` in a file of rules. */
 export interface RuleGroup {
   readonly name: string;
   readonly interval: string;
-  readonly rules: readonly RenderedRule[];
+  readonly rules: readonly (RenderedRule | RecordingRule)[];
 }
 
 /** Fires always, so that its absence tells of a dead monitoring host. */
@@ -39,43 +50,80 @@ export const HEARTBEAT: RuleGroup = {
   rules: [{ alert: 'Heartbeat', expr: 'vector(1)', labels: { severity: 'none' } }],
 };
 
-/** Renders the rules of a cluster. `RollOut` comes first, since it inhibits the others. */
+const OUT_OF_SERVICE: Texts = { en: '{cluster} is out of service: ', zh: '{cluster} 服务不可用：' };
+
+/** Renders the rules of a cluster. `RollOut` only shows which hosts are stopped on purpose. */
 export function ruleGroup(view: ClusterView, wording: AlertWording): RuleGroup {
   const { cluster, product, alerts } = view;
-  const rollOut = {
-    alert: 'RollOut',
-    expr: `max(max_over_time(${seriesOf(cluster)('brokers_at_work')}[1m])) == 1`,
-    labels: { cluster, product, severity: 'none' },
-  };
-  return {
-    name: cluster,
-    interval: '5s',
-    rules: [rollOut, ...alerts.map((rule) => render(view, rule, wording))],
-  };
+  const series = seriesOf(cluster);
+  const rules = [
+    { alert: 'RollOut', expr: plannedStops(series), labels: { cluster, product, severity: 'none' } },
+    { record: OBSERVED, expr: observedExpression(series), labels: { cluster } },
+    ...alerts.flatMap((rule) => [
+      {
+        record: CONDITION,
+        expr: recordedExpression(series, rule),
+        labels: { cluster, alert: rule.name, ...defined({ role: rule.role }) },
+      },
+      render(view, rule, wording),
+    ]),
+    { record: STATE, expr: stateExpression(series), labels: { cluster, product } },
+    { record: HOST_STATE, expr: hostStateExpression(series), labels: { cluster, product } },
+  ];
+  return { name: cluster, interval: `${INTERVAL_SECONDS}s`, rules };
+}
+
+function stateExpression(series: Series): string {
+  const any = (roles: string): string =>
+    `group(${matching(series('ALERTS', { alertstate: 'firing' }), 'role', roles)})`;
+  return `2 * ${any('outage')} or ${any('.+')} or vector(0)`;
+}
+
+function hostStateExpression(series: Series): string {
+  const hosts = hostsUp(series);
+  return `(${hosts} == 0) - 1 or 0 * max by (host) (${downServices(series)}) or ${hosts}`;
 }
 
 function render({ cluster, product }: ClusterView, rule: AlertRule, wording: AlertWording): RenderedRule {
-  const { name, expression, forSeconds, severity, role, summary, next } = rule;
-  const template = (text: string): string =>
-    text
-      .replaceAll('{cluster}', cluster)
-      .replace(/\{(\w+)\}/g, (_, label: string) => (label === 'value' ? VALUE : `{{ $labels.${label} }}`));
+  const { name, forSeconds, severity, role, summary, next, isCustom = false } = rule;
+  const { language, stack, manualUrl } = wording;
   const [command = '', ...words] = next.split(' ');
-  const stack = words[0]?.startsWith('--help') === true ? [] : [literal(shellWord(wording.stack))];
+  const named = words[0]?.startsWith('--help') === true ? [] : [literal(shellWord(stack))];
+  const args = words.map((word) => {
+    const [, label] = /^'\{(\w+)\}'$/.exec(word) ?? [];
+    return label === undefined ? template(word, cluster) : quotedLabel(label);
+  });
   return {
     alert: name,
-    expr: expression,
+    expr: alertExpression(seriesOf(cluster), rule),
     ...(forSeconds === 0 ? {} : { for: `${forSeconds}s` }),
     labels: { cluster, product, severity, ...defined({ role }) },
     annotations: {
-      summary: template(summary[wording.language]),
-      next: ['npx cdktf-brokers', command, ...stack, ...words.map(template)].join(' '),
-      manual: `${literal(wording.manualUrl)}#${name.toLowerCase()}`,
+      summary: template((role === 'outage' ? OUT_OF_SERVICE[language] : '') + summary[language], cluster),
+      next: ['npx cdktf-brokers', command, ...named, ...args].join(' '),
+      ...(isCustom ? {} : { manual: `${literal(manualUrl)}#${name.toLowerCase()}` }),
     },
   };
 }
 
-const VALUE = '{{ $value | printf "%.0f" }}';
+/** Turns `{LABEL}` and `{value}` into templates. All other text stays as it is. */
+function template(text: string, cluster: string): string {
+  const filled = (name: string): string =>
+    name === 'cluster'
+      ? cluster
+      : name === 'value'
+        ? '{{ $value | printf "%.0f" }}'
+        : `{{ $labels.${name} }}`;
+  return text
+    .split(/\{([A-Za-z_]\w*)\}/)
+    .map((part, index) => (index % 2 === 0 ? literal(part).replace(/%$/, '{{ "\\x25" }}') : filled(part)))
+    .join('');
+}
+
+/** Quotes a label's value for a shell. */
+function quotedLabel(label: string): string {
+  return String.raw`'{{ $labels.${label} | reReplaceAll "'" "'\\''" }}'`;
+}
 
 /** Keeps a template and vmalert's `%{VARIABLE}` from reading anything into `text`. */
 function literal(text: string): string {

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
 import { INHIBIT_RULES, InhibitRule } from '../alerting/inhibit-rules';
 import { ExportedCluster, MONITORING_FILE } from './exported-cluster';
-import { renderGrafanaDashboard } from './grafana-dashboard';
+import { renderGrafanaDashboard, renderGrafanaOverview } from './grafana-dashboard';
 
 /** The files for one stack, and what people must still do. */
 export interface MonitoringExport {
@@ -32,6 +32,7 @@ export function exportMonitoring(stack: string, directory: string): MonitoringEx
       'Add these to alertmanager.yml, and route severity="none" to a receiver that tells nobody.',
       { inhibit_rules: INHIBIT_RULES.map((rule) => limitedTo(names, rule)) },
     ),
+    'grafana/all_clusters.json': renderGrafanaOverview(stack, names),
     ...Object.fromEntries(
       clusters.map((each) => [`grafana/${each.cluster}.json`, renderGrafanaDashboard(stack, each)]),
     ),

@@ -10,9 +10,8 @@ import { PanelBuilder } from '@grafana/grafana-foundation-sdk/timeseries';
 import { shortDigest } from '../../core/model/digest';
 import { Panel } from '../../core/model/metrics';
 import { ExportedCluster } from './exported-cluster';
+import { DATASOURCE, statePanels } from './grafana-state';
 
-/** People choose their Prometheus at the top of the dashboard. */
-const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
 const UNITS: Readonly<Record<Panel['unit'], string>> = {
   count: 'short',
   bytes: 'bytes',
@@ -24,15 +23,31 @@ const UNITS: Readonly<Record<Panel['unit'], string>> = {
 
 /** Renders the dashboard of a cluster for Grafana. Its uid depends only on the two names. */
 export function renderGrafanaDashboard(stack: string, { cluster, product, rows }: ExportedCluster): string {
+  return render(stack, { name: cluster, tags: [product], clusters: [cluster], rows });
+}
+
+/** Renders the dashboard with the state of all clusters. No cluster can have a space in its name. */
+export function renderGrafanaOverview(stack: string, clusters: readonly string[]): string {
+  return render(stack, { name: 'All clusters', tags: [], clusters, rows: [] });
+}
+
+interface Contents extends Pick<ExportedCluster, 'rows'> {
+  readonly name: string;
+  readonly tags: readonly string[];
+  readonly clusters: readonly string[];
+}
+
+function render(stack: string, { name, tags, clusters, rows }: Contents): string {
   // eslint-disable-next-line @typescript-eslint/no-deprecated -- only the latest Grafana reads its successor
-  const dashboard = new DashboardBuilder(`${cluster} (${stack})`)
-    .uid(`brokers-${shortDigest(`${stack}/${cluster}`)}`)
-    .tags(['cdktf-brokers', product])
+  const dashboard = new DashboardBuilder(`${name} (${stack})`)
+    .uid(`brokers-${shortDigest(`${stack}/${name}`)}`)
+    .tags(['cdktf-brokers', ...tags])
     .time({ from: 'now-1h', to: 'now' })
     .refresh('30s')
     .tooltip(DashboardCursorSync.Crosshair)
     .withVariable(new DatasourceVariableBuilder('datasource').label('Data source').type(DATASOURCE.type));
   let id = 0;
+  for (const panel of statePanels(clusters)) dashboard.withPanel(panel.id(++id));
   for (const { title, panels } of rows) {
     dashboard.withRow(new RowBuilder(title).id(++id));
     for (const panel of panels) dashboard.withPanel(chartOf(panel).id(++id));

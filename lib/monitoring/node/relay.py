@@ -13,7 +13,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 from alerts_api import RELAY_PORT, are_current, firing_alerts, has_just_started
-from relay_message import Message
+from relay_message import Message, Sender
 from relay_outbox import Outbox
 from relay_receivers import Receiver
 
@@ -24,7 +24,8 @@ COMPARE_SECONDS = 2
 class Relay:
     def __init__(self, configuration: Path, folder: Path) -> None:
         self.configuration, self.folder = configuration, folder
-        self.text = self.stack = self.language = self.log_format = ""
+        self.text = self.log_format = ""
+        self.sender = Sender("", "en")
         self.outboxes: dict[str, Outbox] = {}
         self.deliveries: dict[str, threading.Thread] = {}
         self.reading = threading.Lock()
@@ -42,10 +43,12 @@ class Relay:
             if text == self.text:
                 return
             read = json.loads(text)
-            self.stack, self.language, self.log_format = read["stack"], read["language"], read["logFormat"]
+            self.sender = Sender(read["stack"], read["language"], read.get("dashboard", ""))
+            self.log_format = read["logFormat"]
             outboxes = {}
             for entry in read["receivers"]:
-                receiver = Receiver(**{**entry, "to": tuple(entry.get("to", ()))})
+                lists = {name: tuple(entry.get(name, ())) for name in ("to", "mention")}
+                receiver = Receiver(**{**entry, **lists})
                 outbox = self.outboxes.get(receiver.name) or Outbox(receiver, self.folder, self.log)
                 outbox.configure(receiver)
                 outboxes[receiver.name] = outbox
@@ -56,7 +59,7 @@ class Relay:
         return [outbox for outbox in self.outboxes.values() if outbox.receiver.kind != "heartbeat"]
 
     def trial(self) -> list[dict[str, str | None]]:
-        message = Message(self.stack, self.language, "trial")
+        message = Message(self.sender, "trial")
 
         def attempt(outbox: Outbox) -> dict[str, str | None]:
             refusal = outbox.attempt(message)
@@ -73,7 +76,7 @@ class Relay:
         if people and all(each.keeps_failing() for each in people):
             outbox.problem = "it is not called while every receiver fails"
         else:
-            outbox.attempt(Message(self.stack, self.language, "trial"))
+            outbox.attempt(Message(self.sender, "trial"))
 
     def receivers(self) -> list[dict[str, object]]:
         return [
@@ -122,9 +125,7 @@ class Relay:
             for outbox in self.people():
                 last = self.deliveries.get(outbox.receiver.name)
                 if outbox.is_due() and not (last and last.is_alive()):
-                    thread = threading.Thread(
-                        target=outbox.deliver, args=(self.stack, self.language), daemon=True
-                    )
+                    thread = threading.Thread(target=outbox.deliver, args=(self.sender,), daemon=True)
                     self.deliveries[outbox.receiver.name] = thread
                     thread.start()
 

@@ -4,7 +4,10 @@
 import unicodedata
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Literal, TypedDict
+from datetime import UTC, datetime, timedelta, timezone
+from typing import Literal
+
+from relay_states import Alert, cluster_of, role_of, state_of
 
 WORDS = {
     "en": {
@@ -12,9 +15,20 @@ WORDS = {
         "critical": "CRITICAL",
         "warning": "WARNING",
         "resolved": "RESOLVED",
+        "healthy": "{} has recovered",
+        "degraded": "{} is degraded",
+        "out of service": "{} is out of service",
+        "was": "Was: {}",
+        "still": "Still firing: {}",
         "cluster": "Cluster: {}",
         "host": "Host: {}",
+        "since": "Since: {start} ({duration})",
+        "lasted": "From {start}, for {duration}",
+        "hours": "{} h {} min",
+        "minutes": "{} min",
+        "seconds": "{} s",
         "next": "Next: {}",
+        "dashboard": "Dashboard: {}",
         "more": "And {count} more: npx cdktf-brokers alerts {stack}",
         "more resolved": "And {count} more",
         "trial": "trial message",
@@ -25,29 +39,31 @@ WORDS = {
         "critical": "严重",
         "warning": "警告",
         "resolved": "已恢复",
+        "healthy": "{} 已恢复正常",
+        "degraded": "{} 已降级",
+        "out of service": "{} 服务不可用",
+        "was": "此前：{}",
+        "still": "仍未恢复：{}",
         "cluster": "集群：{}",
         "host": "主机：{}",
+        "since": "开始时间：{start}（已持续 {duration}）",
+        "lasted": "开始时间：{start}，共持续 {duration}",
+        "hours": "{} 小时 {} 分钟",
+        "minutes": "{} 分钟",
+        "seconds": "{} 秒",
         "next": "下一步：{}",
+        "dashboard": "仪表盘：{}",
         "more": "另有 {count} 条：npx cdktf-brokers alerts {stack}",
         "more resolved": "另有 {count} 条",
         "trial": "测试消息",
         "trial text": "告警将发送到这里。目前没有故障。",
     },
 }
+ZONES = {"en": UTC, "zh": timezone(timedelta(hours=8), "UTC+8")}
+ROLES = ["outage", "cause"]
 LINE_BYTES = 600
 # Leaves room for the line that counts the alerts that are left out.
 LAST_LINE_BYTES = 200
-
-
-class Alert(TypedDict):
-    """An alert as the webhook of Alertmanager has it."""
-
-    fingerprint: str
-    status: str
-    labels: dict[str, str]
-    annotations: dict[str, str]
-    startsAt: str
-    endsAt: str
 
 
 def one_line(text: str, most_bytes: int = LINE_BYTES) -> str:
@@ -60,57 +76,105 @@ def one_line(text: str, most_bytes: int = LINE_BYTES) -> str:
 
 
 @dataclass(frozen=True)
-class Message:
-    """Tells of alerts that all fire, or are all over. A trial has none."""
+class Sender:
+    """Holds what all messages of one monitoring host have in common."""
 
     stack: str
     language: str
+    dashboard: str = ""
+
+
+@dataclass(frozen=True)
+class Message:
+    """Tells of alerts that all fire, or are all over. A trial has none."""
+
+    sender: Sender
     status: Literal["firing", "resolved", "trial"]
     alerts: Sequence[Alert] = ()
+    # The alerts that the receiver has been told of, and that still fire.
+    known: Sequence[Alert] = ()
+    # When it is sent, in seconds since 1970.
+    now: float = 0
 
     @property
     def words(self) -> Mapping[str, str]:
-        return WORDS[self.language]
+        return WORDS[self.sender.language]
+
+    def is_urgent(self) -> bool:
+        """Tells whether people are mentioned. A trial shows that this works."""
+        return self.status == "trial" or (self.status == "firing" and any(map(is_critical, self.alerts)))
+
+    def clusters(self) -> list[str]:
+        """Lists the clusters whose state the alerts are about."""
+        return list(dict.fromkeys(cluster_of(alert) for alert in self.ordered() if role_of(alert)))
 
     def title(self) -> str:
         subject = self.words["trial"]
         if self.alerts:
             ordered = self.ordered()
-            names = dict.fromkeys(alert["labels"].get("alertname", "") for alert in ordered)
-            subject = f"{self.state_of(ordered[0])} {', '.join(names)}"
-        return one_line(self.words["title"].format(stack=self.stack, subject=subject), 250)
+            firing = [*self.known, *(self.alerts if self.status == "firing" else ())]
+            states = [self.words[state_of(cluster, firing)].format(cluster) for cluster in self.clusters()]
+            names = dict.fromkeys(name_of(alert) for alert in ordered if not role_of(alert))
+            subject = f"{self.label_of(ordered[0])} {', '.join([*states, *names])}"
+        return one_line(self.words["title"].format(stack=self.sender.stack, subject=subject), 250)
 
     def lines(self, most_bytes: int) -> list[str]:
         """Lists the title and as many alerts as fit. The first one is always there."""
         lines = [self.title()]
+        link = ["", self.words["dashboard"].format(self.sender.dashboard)] if self.sender.dashboard else []
         if self.status == "trial":
-            return [*lines, self.words["trial text"]]
+            return [*lines, self.words["trial text"], *link]
+        still = dict.fromkeys(name_of(each) for each in self.known if cluster_of(each) in self.clusters())
+        if still and self.status == "resolved":
+            lines.append(one_line(self.words["still"].format(", ".join(still)), 250))
         for index, alert in enumerate(self.ordered()):
             longer = [*lines, "", *self.lines_of(alert)]
-            if index > 0 and len("\n".join(longer).encode()) > most_bytes - LAST_LINE_BYTES:
+            if index > 0 and len("\n".join([*longer, *link]).encode()) > most_bytes - LAST_LINE_BYTES:
                 more = self.words["more" if self.status == "firing" else "more resolved"]
-                return [*lines, "", more.format(count=len(self.alerts) - index, stack=self.stack)]
+                return [*lines, *link, "", more.format(count=len(self.alerts) - index, stack=self.sender.stack)]
             lines = longer
-        return lines
+        return [*lines, *link]
 
     def ordered(self) -> list[Alert]:
-        def rank(alert: Alert) -> tuple[bool, bool, list[tuple[str, str]]]:
-            labels = alert["labels"]
-            return labels.get("role") != "cause", labels.get("severity") != "critical", sorted(labels.items())
+        def rank(alert: Alert) -> tuple[int, bool, list[tuple[str, str]]]:
+            role = role_of(alert)
+            place = ROLES.index(role) if role in ROLES else len(ROLES)
+            return place, not is_critical(alert), sorted(alert["labels"].items())
 
         return sorted(self.alerts, key=rank)
 
-    def state_of(self, alert: Alert) -> str:
+    def label_of(self, alert: Alert) -> str:
         if self.status == "resolved":
             return self.words["resolved"]
-        return self.words["critical" if alert["labels"].get("severity") == "critical" else "warning"]
+        return self.words["critical" if is_critical(alert) else "warning"]
 
     def lines_of(self, alert: Alert) -> list[str]:
         labels, notes = alert["labels"], alert["annotations"]
-        summary = notes.get("summary", labels.get("alertname", ""))
-        lines = [f"[{self.state_of(alert)}] {one_line(summary)}"]
-        lines += [self.words[name].format(labels[name]) for name in ("cluster", "host") if name in labels]
-        if self.status == "firing":
-            lines += [self.words["next"].format(notes["next"])] if "next" in notes else []
-            lines += [notes["manual"]] if "manual" in notes else []
-        return [lines[0], *(one_line(line, 250) for line in lines[1:])]
+        label, summary = f"[{self.label_of(alert)}]", one_line(notes.get("summary", name_of(alert)))
+        places = [self.words[name].format(labels[name]) for name in ("cluster", "host") if name in labels]
+        if self.status == "resolved":
+            lines = [f"{label} {name_of(alert)}", self.words["was"].format(summary), *places]
+            return [*map(one_line, lines), self.period("lasted", alert)]
+        lines = [*places, self.period("since", alert)]
+        lines += [self.words["next"].format(notes["next"])] if "next" in notes else []
+        lines += [notes["manual"]] if "manual" in notes else []
+        return [f"{label} {summary}", *(one_line(line, 400) for line in lines)]
+
+    def period(self, form: str, alert: Alert) -> str:
+        start = datetime.fromisoformat(alert["startsAt"])
+        end = datetime.fromisoformat(alert["endsAt"]).timestamp() if self.status == "resolved" else self.now
+        minutes, seconds = divmod(max(0, round(end - start.timestamp())), 60)
+        if minutes >= 60:
+            duration = self.words["hours"].format(*divmod(minutes, 60))
+        else:
+            duration = self.words["minutes"].format(minutes) if minutes else self.words["seconds"].format(seconds)
+        shown = start.astimezone(ZONES[self.sender.language]).strftime("%Y-%m-%d %H:%M:%S %Z")
+        return self.words[form].format(start=shown, duration=duration)
+
+
+def name_of(alert: Alert) -> str:
+    return alert["labels"].get("alertname", "")
+
+
+def is_critical(alert: Alert) -> bool:
+    return alert["labels"].get("severity") == "critical"

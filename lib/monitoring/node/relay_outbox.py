@@ -9,8 +9,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TypedDict
 
-from relay_message import Alert, Message
+from relay_message import Message, Sender, is_critical
 from relay_receivers import KINDS, Receiver, Refusal, send
+from relay_states import Alert, due_to_fire, due_to_resolve, is_covered
 
 REMINDER_SECONDS = 4 * 3600
 # Lets alerts that end together share a message.
@@ -36,8 +37,8 @@ class Outbox:
         with suppress(OSError, ValueError):
             self.told = json.loads(self.file.read_text())
         self.waiting: dict[str, Alert] = {}
+        self.waiting_since: dict[str, float] = {}
         self.missing_since: dict[str, float] = {}
-        self.over: set[str] = set()
         self.recovers_until: dict[str | None, float] = {}
         self.problem: str | None = None
         self.counts = {"taken": 0, "refused": 0}
@@ -57,11 +58,13 @@ class Outbox:
         """Takes firing alerts. Alertmanager repeats them all the time."""
         with self.lock:
             for alert in alerts:
-                told = self.told.get(alert["fingerprint"])
-                if self.is_explained(alert):
+                key = alert["fingerprint"]
+                if self.is_explained(alert) or (self.receiver.severity == "critical" and not is_critical(alert)):
                     continue
-                if told is None or time.time() - told["at"] >= REMINDER_SECONDS:
-                    self.waiting[alert["fingerprint"]] = alert
+                if key not in self.told or time.time() - self.told[key]["at"] >= REMINDER_SECONDS:
+                    if key not in self.waiting:
+                        self.waiting_since[key] = time.monotonic()
+                    self.waiting[key] = alert
 
     def is_explained(self, alert: Alert) -> bool:
         """Tells whether an alert follows from a cause that the receiver knows of, or that has just ended."""
@@ -81,30 +84,54 @@ class Outbox:
                     self.recovers_until[labels.get("cluster")] = now + RECOVERY_SECONDS
             missing = (key for key in self.told if key not in firing)
             self.missing_since = {key: self.missing_since.get(key, now) for key in missing}
-            self.over = {
-                key for key, since in self.missing_since.items() if now - since >= OVER_AFTER_SECONDS
-            }
+            self.waiting_since = {key: self.waiting_since[key] for key in self.waiting}
+            self.absorb()
+
+    def absorb(self) -> None:
+        """Takes the further alerts of a known outage as told. The message of the recovery lists them."""
+        known = [told["alert"] for key, told in self.told.items() if key not in self.missing_since]
+        covered = [key for key, each in self.waiting.items() if key not in self.told and is_covered(each, known)]
+        for key in covered:
+            self.told[key] = {"alert": self.waiting.pop(key), "at": time.time()}
+        if covered:
+            self.save()
+
+    def known(self) -> list[Alert]:
+        """Lists the alerts that the receiver takes to be firing."""
+        return [told["alert"] for told in self.told.values()]
 
     def keeps_failing(self) -> bool:
         return self.pause >= LONGEST_RETRY_SECONDS
 
-    def is_due(self) -> bool:
-        return bool(self.waiting or self.over) and time.monotonic() >= max(self.retry_at, self.free_at)
+    def due(self) -> tuple[list[str], list[str]]:
+        """Returns the keys of the alerts to report as firing, and of those to report as resolved."""
+        now = time.monotonic()
+        waited = {key: now - since for key, since in self.waiting_since.items()}
+        over_for = {
+            key: now - since
+            for key, since in self.missing_since.items()
+            if now - since >= OVER_AFTER_SECONDS and key in self.told
+        }
+        told = {key: each["alert"] for key, each in self.told.items()}
+        return due_to_fire(self.waiting, waited, self.known()), due_to_resolve(told, over_for)
 
-    def deliver(self, stack: str, language: str) -> None:
+    def is_due(self) -> bool:
+        with self.lock:
+            return time.monotonic() >= max(self.retry_at, self.free_at) and any(self.due())
+
+    def deliver(self, sender: Sender) -> None:
         """Sends the alerts that fire, or else those that are over."""
         with self.lock:
-            firing, over = dict(self.waiting), set(self.over)
-            end = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
-            ended: list[Alert] = [
-                {**self.told[key]["alert"], "status": "resolved", "endsAt": end} for key in over
-            ]
-        if firing:
-            message = Message(stack, language, "firing", list(firing.values()))
-        elif ended:
-            message = Message(stack, language, "resolved", ended)
-        else:
-            return
+            self.absorb()
+            fired, over = self.due()
+            firing = {key: self.waiting[key] for key in fired}
+            if firing:
+                message = Message(sender, "firing", list(firing.values()), self.known(), time.time())
+            elif over:
+                others = [told["alert"] for key, told in self.told.items() if key not in over]
+                message = Message(sender, "resolved", [self.ended(key) for key in over], others)
+            else:
+                return
         refusal = self.attempt(message)
         if refusal is not None and not refusal.is_partial:
             return
@@ -114,8 +141,11 @@ class Outbox:
                 self.waiting.pop(key, None)
             for key in () if firing else over:
                 del self.told[key]
-                self.over.discard(key)
             self.save()
+
+    def ended(self, key: str) -> Alert:
+        end = datetime.fromtimestamp(time.time() - (time.monotonic() - self.missing_since[key]), UTC)
+        return {**self.told[key]["alert"], "status": "resolved", "endsAt": end.strftime("%Y-%m-%dT%H:%M:%SZ")}
 
     def attempt(self, message: Message) -> Refusal | None:
         """Sends one message as soon as the rate limit allows, and notes how that went."""

@@ -9,6 +9,7 @@ import smtplib
 import ssl
 import time
 from collections.abc import Callable, Mapping
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from email.message import EmailMessage
 from email.utils import formatdate, make_msgid
@@ -38,6 +39,8 @@ class Receiver:
     username: str = ""
     sender: str = ""
     to: tuple[str, ...] = ()
+    severity: str = "warning"
+    mention: tuple[str, ...] = ()
 
 
 class Refusal(Exception):
@@ -125,27 +128,49 @@ def signature(key: str, text: str) -> str:
     return base64.b64encode(hmac.digest(key.encode(), text.encode(), "sha256")).decode()
 
 
+def mentioned(receiver: Receiver, message: Message) -> tuple[bool, list[str], list[str]]:
+    """Returns whether everybody is mentioned, the phone numbers, and the user ids."""
+    people = [each for each in receiver.mention if each != "all" and message.is_urgent()]
+    phones = [each for each in people if re.fullmatch(r"1\d{10}|\+[\d-]+", each)]
+    return "all" in receiver.mention and message.is_urgent(), phones, [it for it in people if it not in phones]
+
+
+def with_tags(receiver: Receiver, message: Message, text: str, tag: Callable[[str], str]) -> str:
+    """Appends a line of mentions, for the services that read them from the text."""
+    tags = " ".join(map(tag, receiver.mention)) if message.is_urgent() else ""
+    return f"{text}\n{tags}" if tags else text
+
+
 def to_dingtalk(receiver: Receiver, message: Message) -> None:
     now, secret = str(int(time.time() * 1000)), receiver.secret.strip()
     signed = {"timestamp": now, "sign": signature(secret, f"{now}\n{secret}")} if secret else {}
-    body = {"msgtype": "text", "text": {"content": chat_text(message, 4000, for_robots)}}
+    body: dict[str, object] = {"msgtype": "text", "text": {"content": chat_text(message, 4000, for_robots)}}
+    everybody, phones, users = mentioned(receiver, message)
+    if everybody or phones or users:
+        body["at"] = {"isAtAll": everybody, "atMobiles": phones, "atUserIds": users}
     require_success(request(receiver, body, signed), "errcode", "errmsg")
 
 
 def to_feishu(receiver: Receiver, message: Message) -> None:
     now, secret = str(int(time.time())), receiver.secret.strip()
     signed = {"timestamp": now, "sign": signature(f"{now}\n{secret}", "")} if secret else {}
-    body = {**signed, "msg_type": "text", "content": {"text": chat_text(message, 4000, for_robots)}}
+    text = with_tags(receiver, message, chat_text(message, 4000, for_robots), '<at user_id="{}"></at>'.format)
+    body = {**signed, "msg_type": "text", "content": {"text": text}}
     require_success(request(receiver, body), "code", "msg")
 
 
 def to_wecom(receiver: Receiver, message: Message) -> None:
-    body = {"msgtype": "text", "text": {"content": chat_text(message, 2048, for_robots)}}
-    require_success(request(receiver, body), "errcode", "errmsg")
+    text: dict[str, object] = {"content": chat_text(message, 2048, for_robots)}
+    everybody, phones, users = mentioned(receiver, message)
+    if everybody or phones or users:
+        text |= {"mentioned_list": users + ["@all"] * everybody, "mentioned_mobile_list": phones}
+    require_success(request(receiver, {"msgtype": "text", "text": text}), "errcode", "errmsg")
 
 
 def to_slack(receiver: Receiver, message: Message) -> None:
-    request(receiver, {"text": chat_text(message, 4000, for_slack), "mrkdwn": False, "unfurl_links": False})
+    text = chat_text(message, 4000, for_slack)
+    text = with_tags(receiver, message, text, lambda each: "<!channel>" if each == "all" else f"<@{each}>")
+    request(receiver, {"text": text, "mrkdwn": False, "unfurl_links": False})
 
 
 def to_webhook(receiver: Receiver, message: Message) -> None:
@@ -159,13 +184,13 @@ def to_webhook(receiver: Receiver, message: Message) -> None:
         "receiver": receiver.name,
         "status": "resolved" if message.status == "resolved" else "firing",
         "alerts": message.alerts,
-        "groupKey": message.stack,
+        "groupKey": message.sender.stack,
         "groupLabels": {},
         "commonLabels": common([alert["labels"] for alert in message.alerts]),
         "commonAnnotations": common([alert["annotations"] for alert in message.alerts]),
-        "externalURL": "",
+        "externalURL": message.sender.dashboard,
         "truncatedAlerts": 0,
-        "stack": message.stack,
+        "stack": message.sender.stack,
         "text": "\n".join(message.lines(4000)),
     }
     request(receiver, body)
@@ -179,7 +204,7 @@ def to_email(receiver: Receiver, message: Message) -> None:
     mail["Date"] = formatdate()
     mail["Message-ID"] = make_msgid(domain=receiver.sender.rpartition("@")[2])
     mail.set_content("\n".join(message.lines(100_000)), cte="base64")
-    with (
+    with closing(
         smtplib.SMTP_SSL(receiver.host, receiver.port, timeout=TIMEOUT_SECONDS, context=context_of(receiver))
         if receiver.tls == "implicit"
         else smtplib.SMTP(receiver.host, receiver.port, timeout=TIMEOUT_SECONDS)
@@ -192,6 +217,9 @@ def to_email(receiver: Receiver, message: Message) -> None:
             refused = server.send_message(mail)
         except smtplib.SMTPRecipientsRefused as error:
             refused = error.recipients
+        # The server has the mail by now, however it answers the goodbye. QQ Mail's answer is malformed.
+        with suppress(OSError):
+            server.quit()
     if refused:
         reasons = (f"{to}: {code} {why.decode(errors='replace')}" for to, (code, why) in refused.items())
         raise Refusal(f"SMTP refuses {'; '.join(reasons)}", is_partial=len(refused) < len(receiver.to))

@@ -1,61 +1,35 @@
 import { AlertRule, Series } from '../../core/model/metrics';
-import { promqlText } from '../../core/model/promql';
-import { Threshold, Thresholds } from './thresholds';
+import { measured } from '../../core/model/promql';
+import { majorityOf, OUTAGE, servers, tooFewServers } from '../../core/watching/outages';
+import { plannedStops } from '../../core/watching/planned-stops';
+import { RABBITMQ } from '../product';
 
-const LIST_QUEUES = 'cli {cluster} -- rabbitmqctl list_queues name messages consumers';
-
-/** Declares the alerts of a group of brokers. */
-export function brokerAlerts(series: Series, { backlog, deadLetters }: Thresholds): readonly AlertRule[] {
+/**
+ * Declares the alerts for the brokers of a group, and for the replication between them.
+ * @param isCluster false where each broker serves by itself
+ */
+export function brokerAlerts(series: Series, isCluster: boolean): readonly AlertRule[] {
+  const majority = majorityOf(series, RABBITMQ.kind);
   return [
-    ...resourceAlerts(series),
+    tooFewServers(series, RABBITMQ.kind, isCluster ? majority : 1),
+    ...resourceAlerts(series, isCluster),
+    ...(isCluster ? partitionAlerts(series, majority) : []),
     ...replicationAlerts(series),
-    ...reaching(series, backlog).map((expression): AlertRule => ({
-      name: 'QueueBacklog',
-      expression,
-      forSeconds: 30,
-      severity: 'warning',
-      summary: {
-        en: 'Queue {queue} in vhost {vhost} holds {value} messages',
-        zh: '虚拟主机 {vhost} 的队列 {queue} 积压了 {value} 条消息',
-      },
-      next: LIST_QUEUES,
-    })),
-    ...reaching(series, deadLetters).map((expression): AlertRule => ({
-      name: 'QueueDeadLetters',
-      expression,
-      forSeconds: 30,
-      severity: 'warning',
-      summary: {
-        en: 'Queue {queue} in vhost {vhost} holds {value} dead letters',
-        zh: '虚拟主机 {vhost} 的队列 {queue} 中有 {value} 条死信',
-      },
-      next: LIST_QUEUES,
-    })),
   ];
 }
 
-/** Writes one comparison for all queues of a vhost that share a threshold. */
-function reaching(series: Series, thresholds: readonly Threshold[]): readonly string[] {
-  const groups = new Map<string, Omit<Threshold, 'queue'> & { readonly patterns: string[] }>();
-  for (const { vhost, queue, messages } of thresholds) {
-    const id = `${messages} ${vhost}`;
-    const group = groups.get(id) ?? { vhost, messages, patterns: [] };
-    group.patterns.push(queue.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
-    groups.set(id, group);
-  }
-  return [...groups.values()].map(({ vhost, messages, patterns }) => {
-    const inVhost = series('rabbitmq_detailed_queue_messages', { vhost }).slice(0, -1);
-    return `max by (vhost, queue) (${inVhost},queue=~${promqlText(patterns.join('|'))}}) >= ${messages}`;
-  });
-}
-
-function resourceAlerts(series: Series): readonly AlertRule[] {
+function resourceAlerts(series: Series, isCluster: boolean): readonly AlertRule[] {
+  const alarm = (kind: string): Pick<AlertRule, 'expression' | 'measuredBy'> => {
+    const raised = series(`rabbitmq_alarms_${kind}_watermark`);
+    return { expression: `max by (host) (${raised}) == 1`, measuredBy: measured(raised, 'host') };
+  };
+  // The alarm of a standby blocks nobody.
+  const common = { ...OUTAGE, role: isCluster ? OUTAGE.role : 'impact' } as const;
   return [
     {
+      ...common,
+      ...alarm('memory_used'),
       name: 'MemoryAlarm',
-      expression: `max by (host) (${series('rabbitmq_alarms_memory_used_watermark')}) == 1`,
-      forSeconds: 20,
-      severity: 'critical',
       summary: {
         en: 'RabbitMQ on {host} is above its memory watermark, and blocks publishers',
         zh: '{host} 上的 RabbitMQ 内存超过水位线，发布者已被阻塞',
@@ -63,10 +37,9 @@ function resourceAlerts(series: Series): readonly AlertRule[] {
       next: 'cli {cluster} --host {host} -- rabbitmq-diagnostics memory_breakdown',
     },
     {
+      ...common,
+      ...alarm('free_disk_space'),
       name: 'DiskAlarm',
-      expression: `max by (host) (${series('rabbitmq_alarms_free_disk_space_watermark')}) == 1`,
-      forSeconds: 20,
-      severity: 'critical',
       summary: {
         en: 'RabbitMQ on {host} is below its limit of free disk space, and blocks publishers',
         zh: '{host} 上的 RabbitMQ 磁盘剩余空间低于下限，发布者已被阻塞',
@@ -76,13 +49,28 @@ function resourceAlerts(series: Series): readonly AlertRule[] {
   ];
 }
 
-function replicationAlerts(series: Series): readonly AlertRule[] {
-  const leaderless = series('brokers_rabbitmq_queues_without_leader');
+function partitionAlerts(series: Series, majority: string): readonly AlertRule[] {
+  const [unreachable, connected] = ['unreachable_peers', 'connected_nodes'].map((name) =>
+    series(`brokers_rabbitmq_${name}`),
+  ) as [string, string];
+  const silent = `${series('up')} == 0`;
   return [
     {
+      ...OUTAGE,
+      name: 'NoMajority',
+      // Brokers that are down have an alert of their own.
+      expression: `max(${connected}) < ${majority} and sum(${servers(series, RABBITMQ.kind)}) >= ${majority}`,
+      measuredBy: measured(`max(${connected}) >= ${majority}`),
+      summary: {
+        en: 'no broker is connected to a majority of the cluster',
+        zh: '没有任何节点能连通集群的多数节点',
+      },
+    },
+    {
       name: 'NetworkPartition',
-      // A broker that is down is unreachable too, and has an alert of its own.
-      expression: `max(${series('brokers_rabbitmq_unreachable_peers')}) > 0 unless on () ${series('up')} == 0`,
+      // A broker that is down is unreachable too.
+      expression: `max(${unreachable}) > 0 unless on () (${silent} or ${plannedStops(series)})`,
+      measuredBy: measured(`max(${unreachable}) == 0`),
       forSeconds: 45,
       severity: 'critical',
       role: 'cause',
@@ -92,15 +80,21 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
       },
       next: 'status',
     },
+  ];
+}
+
+function replicationAlerts(series: Series): readonly AlertRule[] {
+  const leaderless = series('brokers_rabbitmq_queues_without_leader');
+  const common = { forSeconds: 60, severity: 'critical', role: 'impact' } as const;
+  return [
     {
+      ...common,
       name: 'QueueWithoutLeader',
       // A broker that is cut off misses every leader, so the broker that misses the fewest is believed.
       expression:
         `max by (vhost, queue) (${series('brokers_rabbitmq_queue_without_leader')} ` +
         `and on (host) (${leaderless} == scalar(min(${leaderless}))))`,
-      forSeconds: 60,
-      severity: 'critical',
-      role: 'consequence',
+      measuredBy: measured(leaderless),
       summary: {
         en: 'Queue {queue} in vhost {vhost} has no leader, and takes no messages',
         zh: '虚拟主机 {vhost} 的队列 {queue} 没有 leader，无法接收消息',
@@ -108,11 +102,10 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
       next: 'status',
     },
     {
+      ...common,
       name: 'QueueStalled',
       expression: `max by (host, vhost, queue) (${series('brokers_rabbitmq_queue_stalled')})`,
-      forSeconds: 60,
-      severity: 'critical',
-      role: 'consequence',
+      measuredBy: measured(series('brokers_rabbitmq_queues_stalled'), 'host'),
       summary: {
         en: 'Queue {queue} in vhost {vhost} has a leader on {host}, but commits nothing',
         zh: '虚拟主机 {vhost} 的队列 {queue} 的 leader 在 {host} 上，但无法提交任何消息',

@@ -13,6 +13,7 @@ import { RabbitMqTls } from '../tls-options';
 import { brokerAlerts } from './alerts';
 import { asksForLogin, brokerEndpoints, METRICS_USER } from './endpoints';
 import { brokerPanels } from './panels';
+import { queueAlerts } from './queue-alerts';
 import { thresholdsOf } from './thresholds';
 
 /** The parts of a group of brokers that its metrics need. */
@@ -31,6 +32,7 @@ export class BrokerMetrics {
     private readonly brokers: Brokers,
     private readonly definitions: DefinitionsBuilder,
     private readonly lines: readonly string[],
+    private readonly shape: { readonly hosts: number; readonly copies: number },
   ) {
     // Bindings may follow the queue that needs them.
     brokers.node.addValidation({ validate: () => problemsIn(() => thresholdsOf(definitions)) });
@@ -47,11 +49,17 @@ export class BrokerMetrics {
 
   /** @throws ValidationError when settings close the pages to other hosts */
   public declaration(): ProductMetrics {
-    const { brokers, lines, login } = this;
+    const { brokers, lines, login, shape } = this;
+    // The brokers of a warren share no queue.
+    const isCluster = shape.copies === shape.hosts;
     return {
       product: RABBITMQ.kind,
       endpoints: brokerEndpoints(brokers, { nodes: brokers.nodes, ports: brokers.ports, lines, login }),
-      alerts: (series) => brokerAlerts(series, thresholdsOf(this.definitions)),
+      thresholdOptions: ['backlog', 'withoutConsumer'],
+      alerts: (series, thresholds) => [
+        ...brokerAlerts(series, isCluster),
+        ...queueAlerts(series, this.definitions, thresholds),
+      ],
       panels: brokerPanels,
     };
   }

@@ -67,8 +67,8 @@ export function brokerEndpoints(subject: ErrorSubject, pages: MetricsPages): rea
       name: 'queues',
       host: { name, address },
       path: `${path}/detailed`,
-      query: { family: ['queue_coarse_metrics'] },
-      keep: ['rabbitmq_detailed_queue_messages(_unacked)?'],
+      query: { family: ['queue_coarse_metrics', 'queue_consumer_count'] },
+      keep: ['rabbitmq_detailed_queue_(messages|messages_unacked|consumers)'],
     },
   ]);
 }

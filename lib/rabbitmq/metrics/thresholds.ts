@@ -47,6 +47,23 @@ export function thresholdsOf(definitions: DefinitionsBuilder): Thresholds {
   return { backlog, deadLetters: [...deadLetters.values()] };
 }
 
+/**
+ * Lists the declared queues in which messages wait by design: for their expiry, or as dead letters.
+ * The queue that gets the expired messages of a delay queue is not among them.
+ */
+export function unconsumedQueues(definitions: DefinitionsBuilder): readonly Threshold[] {
+  const routes = new DeadLetterRoutes(definitions);
+  const all = definitions
+    .queueList()
+    .filter(({ vhost, name }) => !isUnresolved(vhost) && !isUnresolved(name))
+    .flatMap((source) => {
+      const targets = routes.queuesOf(source);
+      const delays = targets.length > 0 && routes.settingOf(source, 'message-ttl') !== undefined;
+      return (delays ? [source.name] : targets).map((queue) => ({ vhost: source.vhost, queue, messages: 1 }));
+    });
+  return [...new Map(all.map((each) => [key(each.vhost, each.queue), each])).values()];
+}
+
 /** Follows dead letters through the declared exchanges. */
 class DeadLetterRoutes {
   private readonly policies: Policies;
@@ -64,12 +81,17 @@ class DeadLetterRoutes {
     }
   }
 
-  /** Names the queues that may get dead letters of `queue`. Its arguments win over its policy. */
+  /** Reads a setting of `queue`. Its arguments win over its policy. */
+  public settingOf(queue: QueueDefinition, name: string): string | undefined {
+    const [policy] = this.policies.matching(declaredQueue(queue));
+    return (queue.arguments[`x-${name}`] ?? policy?.definition[name])?.toString();
+  }
+
+  /** Names the queues that may get dead letters of `queue`. */
   public queuesOf(queue: QueueDefinition): readonly string[] {
     const { vhost } = queue;
-    const [policy] = this.policies.matching(declaredQueue(queue));
     const [exchange, routingKey] = ['dead-letter-exchange', 'dead-letter-routing-key'].map((name) =>
-      (queue.arguments[`x-${name}`] ?? policy?.definition[name])?.toString(),
+      this.settingOf(queue, name),
     );
     if (exchange === undefined) return [];
     const reached = exchange === '' ? [routingKey ?? queue.name] : this.reach(vhost, exchange, routingKey);

@@ -32,6 +32,8 @@ set -euo pipefail
 
 bin=/opt/brokers/bin action=${1:-}
 module=rabbitmq_${action//-/_}
+# Exists while this node has closed its listeners; see `rabbitmq_minority`.
+minority=/var/lib/rabbitmq/minority
 
 # Calls function $2 of `module` in the broker with the other arguments, for at most $1 seconds.
 # Sets `answer` and `code`. The code is 69 when the broker does not answer or the function crashes.
@@ -112,6 +114,7 @@ ready() {
   done
   # The AMQP listener opens last in a boot. Asking Erlang earlier only slows the boot of all nodes down.
   for host in "${nodes[@]#*@}"; do
+    [[ $host != "${RABBITMQ_NODENAME#*@}" || ! -e $minority ]] || continue
     until [[ $explain || " ${without[*]} " == *" $host "* ]] || $bin/rabbitmq-health "$host"; do
       ((SECONDS < wait)) || { fail_if_waiting && fail "$host does not accept AMQP connections yet"; }
       sleep 0.25
@@ -127,6 +130,7 @@ ready() {
   ((code == 0)) || fail "$answer"
   # A deploy mends these two by `joined`, so only people are told.
   [[ $explain ]] || return 0
+  [[ ! -e $minority ]] || fail 'is in a minority, so it accepts no clients'
   [[ ! -e /var/lib/rabbitmq/rejoining ]] || fail 'had lost its data, and still lacks copies of queues'
   ask 30 declared || ((code != 1)) || fail "$answer"
 }
@@ -160,6 +164,8 @@ case $action in
       echo "$host was still a member without being declared: forgotten"
     done
     tell 1100 "$@"
+    # A broker that an earlier release has started has no such process yet.
+    for node in "${nodes[@]}"; do $bin/rabbitmq-eval "$(<$bin/rabbitmq_minority)." "$node" &>/dev/null || true; done
     ;;
   rejoin)
     module=rabbitmq_members tell 1100 members grow "$RABBITMQ_NODENAME"

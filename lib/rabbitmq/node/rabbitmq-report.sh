@@ -3,5 +3,5 @@
 set -euo pipefail
 
 # Asking Erlang earlier only slows the boot down.
-/opt/brokers/bin/rabbitmq-health
+[[ -e /var/lib/rabbitmq/minority ]] || /opt/brokers/bin/rabbitmq-health
 LIMIT=20 exec /opt/brokers/bin/rabbitmq-node report

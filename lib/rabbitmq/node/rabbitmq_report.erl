@@ -17,6 +17,8 @@ report([], #{nodes := Declared}) ->
   Views = maps:from_list([{Node, view(Node, Leaders)} || Node <- [node() | nodes()]]),
   Peers = (Declared -- [node() | nodes()]) ++ partitions(),
   say("brokers_rabbitmq_unreachable_peers ~b", [length(lists:usort(Peers))]),
+  say("brokers_rabbitmq_connected_nodes ~b", [length(Declared -- Peers)]),
+  [name("stream", Queue) || Queue <- Queues, amqqueue:get_type(Queue) =:= rabbit_stream_queue],
   tell("without_leader", [Queue || Queue <- Queues, not is_led(Queue, amqqueue:get_pid(Queue), Views)]),
   tell("stalled", stalled(Queues, maps:get(node(), Views))).
 
@@ -71,10 +73,14 @@ indexes(Queue, Name) ->
 
 -spec tell(string(), [rabbitmq_node:queue()]) -> term().
 tell(Trouble, Queues) ->
-  Names = lists:sort([{Vhost, Name} || Queue <- Queues, {_, Vhost, _, Name} <- [amqqueue:get_name(Queue)]]),
-  say("brokers_rabbitmq_queues_~s ~b", [Trouble, length(Names)]),
-  [say("brokers_rabbitmq_queue_~s{vhost=\"~ts\",queue=\"~ts\"} 1", [Trouble, label(Vhost), label(Name)])
-    || {Vhost, Name} <- lists:sublist(Names, ?NAMED)].
+  Sorted = lists:sort([{amqqueue:get_name(Queue), Queue} || Queue <- Queues]),
+  say("brokers_rabbitmq_queues_~s ~b", [Trouble, length(Sorted)]),
+  [name("queue_" ++ Trouble, Queue) || {_, Queue} <- lists:sublist(Sorted, ?NAMED)].
+
+-spec name(string(), rabbitmq_node:queue()) -> ok.
+name(Metric, Queue) ->
+  {_, Vhost, _, Name} = amqqueue:get_name(Queue),
+  say("brokers_rabbitmq_~s{vhost=\"~ts\",queue=\"~ts\"} 1", [Metric, label(Vhost), label(Name)]).
 
 %% Clients may name a queue with any bytes, and one bad line would void the whole report.
 -spec label(binary()) -> unicode:chardata().

@@ -84,6 +84,22 @@ const WAYS: Ways = {
   enableSlaveActingMaster: 'use slaveActingMaster',
 };
 
+/**
+ * Times in milliseconds that decide how long a group takes no messages after a broker has gone silent.
+ * The two timeouts outlast a pause of 5 s, with a heartbeat on either side of it.
+ */
+export const FAILOVER = {
+  // The controllers replace a silent master after this long, 10 s by default.
+  controllerHeartBeatTimeoutMills: 8000,
+  // A master stops waiting for a silent slave after this long, 15 s by default.
+  haMaxTimeSlaveNotCatchup: 8000,
+  // How often a master looks for such slaves, 5 s by default.
+  checkSyncStateSetPeriod: 1000,
+  // How often a broker asks which controller leads, 10 s by default, and which broker leads, 5 s by default.
+  syncControllerMetadataPeriod: 2000,
+  syncBrokerMetadataPeriod: 2000,
+} as const;
+
 /** Returns the Prometheus settings of a broker or proxy. */
 export function metricsProperties(address: string, port: number | undefined): Properties {
   if (port === undefined) return {};
@@ -157,6 +173,7 @@ function replication({ replication: how, directory, given = [] }: BrokerConfig):
       // A message is confirmed once all in-sync brokers have it.
       allAckInSyncStateSet: true,
       minInSyncReplicas: valueOf(given, 'minInSyncReplicas') ?? 1,
+      ...unlessSet(given, FAILOVER),
     };
   }
   const { id, copies, acknowledging, slaveActingMaster } = how;

@@ -1,6 +1,7 @@
 import { GivenProperty, quoted } from '../../core/config/given-properties';
 import { Refusals } from '../../core/model/refusals';
 import { RocketMqReplication } from '../cluster-props';
+import { FAILOVER } from './broker-conf';
 import { numberOf } from './value-kinds';
 
 /** Describes a cluster to the rules. */
@@ -197,9 +198,9 @@ function heartbeats({ replication, copies }: BrokerFacts): readonly (readonly [P
   const isElected = replication === 'controllers';
   const pairs: readonly (readonly [boolean, Preset, Preset])[] = [
     [copies > 1, toMaster, ['haHousekeepingInterval', 20_000]],
-    [copies > 1 && isElected, toMaster, ['haMaxTimeSlaveNotCatchup', 15_000]],
+    [copies > 1 && isElected, toMaster, ['haMaxTimeSlaveNotCatchup', FAILOVER.haMaxTimeSlaveNotCatchup]],
     [copies > 1 && !isElected, toServers, ['brokerNotActiveTimeoutMillis', 10_000]],
-    [isElected, toServers, ['controllerHeartBeatTimeoutMills', 10_000]],
+    [isElected, toServers, ['controllerHeartBeatTimeoutMills', FAILOVER.controllerHeartBeatTimeoutMills]],
   ];
   return pairs.flatMap(([holds, beat, limit]) => (holds ? [[beat, limit] as const] : []));
 }

@@ -42,6 +42,9 @@ function elected({ peers, self, directory, metrics }: ControllerConfig): Propert
     // A broker that lacks messages never becomes a master.
     enableElectUncleanMaster: false,
     notifyBrokerRoleChanged: true,
+    // How often the controller looks for silent brokers, and for groups whose master is one; 5 s by default.
+    scanNotActiveBrokerInterval: 1000,
+    scanInactiveMasterInterval: 1000,
     ...(metrics && metricsProperties(metrics.address, metrics.port)),
   };
 }

@@ -42,8 +42,14 @@ const WAYS: Ways = {
   tlsCertPath: 'use tls',
 };
 
-/** A proxy serves the first request after a pause from its cache, for five minutes by default. */
-const CACHE_LIMITS = { userCacheExpiredSeconds: 10, aclCacheExpiredSeconds: 10 };
+const CACHE_LIMITS = {
+  // A proxy serves the first request after a pause from its cache, for five minutes by default.
+  userCacheExpiredSeconds: 10,
+  aclCacheExpiredSeconds: 10,
+  // A proxy remembers that no broker had a topic or a group, and refuses it for 20 s after they are back.
+  topicConfigCacheRefreshSeconds: 2,
+  subscriptionGroupConfigCacheRefreshSeconds: 2,
+};
 
 /**
  * Renders a proxy's configuration. Equal input gives equal bytes.

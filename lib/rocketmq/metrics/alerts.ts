@@ -1,9 +1,11 @@
-import { AlertRule, Series } from '../../core/model/metrics';
+import { AlertRule, Measurement, PatternThreshold, Series } from '../../core/model/metrics';
+import { literalPattern, matching, measured } from '../../core/model/promql';
+import { consumerAlerts } from '../../core/watching/consumer-alerts';
+import { OUTAGE, tooFewServers } from '../../core/watching/outages';
 import { RocketMqConsumerGroupAlarm } from '../declarations/consumer-group';
 
 /** Holds what the alerts know of a cluster. */
 export interface WatchedCluster {
-  readonly name: string;
   /** Number of brokers in a group. */
   readonly copies: number;
   readonly hasControllers: boolean;
@@ -22,15 +24,41 @@ export function inSyncCopies(series: Series): string {
 }
 
 /** Lists the alerts of a cluster. */
-export function rocketMqAlerts(series: Series, cluster: WatchedCluster): readonly AlertRule[] {
+export function rocketMqAlerts(
+  series: Series,
+  cluster: WatchedCluster,
+  patterns: readonly PatternThreshold[],
+): readonly AlertRule[] {
+  const declared = [...cluster.alarms].flatMap(([group, alarm]) =>
+    (['consumerLag', 'deadLetters'] as const).flatMap((option) => {
+      const messages = alarm[option];
+      return messages === undefined ? [] : [{ names: literalPattern(group), option, messages }];
+    }),
+  );
   return [
+    tooFewServers(series, 'proxy', 1),
+    writesAlert(series),
     ...brokerAlerts(series, cluster),
     ...(cluster.hasControllers ? [controllerAlert(series)] : []),
-    ...[...cluster.alarms].flatMap(([group, alarm]) => consumerAlerts(series, cluster.name, group, alarm)),
+    ...groupAlerts(series, [...declared, ...patterns]),
   ];
 }
 
-function brokerAlerts(series: Series, { copies, hasControllers }: WatchedCluster): readonly AlertRule[] {
+function writesAlert(series: Series): AlertRule {
+  const writable = `max(${series('brokers_rocketmq_takes_writes')}) == 1`;
+  return {
+    ...OUTAGE,
+    name: 'NoWritableBrokerGroup',
+    expression: `count(${series('up')}) unless ${writable}`,
+    measuredBy: measured(writable),
+    summary: {
+      en: 'no broker group has a master that can confirm messages',
+      zh: '所有 broker 组都没有能够确认消息的 master',
+    },
+  };
+}
+
+function brokerAlerts(series: Series, { copies }: WatchedCluster): readonly AlertRule[] {
   // The second bit allows writes. A former master lacks it until its restart, and reports no in-sync set.
   const isReadOnly = `${series('rocketmq_broker_permission')} % 4 < 2`;
   const readOnlyMaster = `${isReadOnly} and on (host, service) ${series('brokers_rocketmq_in_sync_copies')}`;
@@ -38,10 +66,10 @@ function brokerAlerts(series: Series, { copies, hasControllers }: WatchedCluster
     {
       name: 'BrokerGroupWithoutMaster',
       expression: `max by (broker_group) (${series('brokers_rocketmq_has_master')}) == 0`,
+      measuredBy: measured(series('brokers_rocketmq_has_master'), 'broker_group'),
       forSeconds: 30,
       severity: 'critical',
-      // Where no other broker can become the master, one dead host is enough.
-      ...(hasControllers && copies > 1 ? {} : { role: 'consequence' }),
+      role: 'impact',
       summary: {
         en: '{broker_group} has no master, so it takes no messages',
         zh: '{broker_group} 没有 master，无法写入消息',
@@ -51,11 +79,12 @@ function brokerAlerts(series: Series, { copies, hasControllers }: WatchedCluster
     {
       name: 'InSyncSetShrunk',
       expression: `${inSyncCopies(series)} < ${copies}`,
+      measuredBy: measured(inSyncCopies(series), 'service'),
       forSeconds: 90,
       severity: 'warning',
       role: 'consequence',
       summary: {
-        en: `{service} has only {value} of ${copies} copies in sync`,
+        en: `{service} has only {value} of ${copies} replicas in sync`,
         zh: `{service} 的 ${copies} 个副本中只有 {value} 个保持同步`,
       },
       next: 'status',
@@ -63,8 +92,10 @@ function brokerAlerts(series: Series, { copies, hasControllers }: WatchedCluster
     {
       name: 'WritesStopped',
       expression: `max by (host, service) (${series('brokers_rocketmq_disk_full')} == 1 or ${readOnlyMaster})`,
+      measuredBy: measured(series('brokers_rocketmq_disk_full'), 'host', 'service'),
       forSeconds: 30,
       severity: 'critical',
+      role: 'impact',
       summary: {
         en: '{service} takes no messages, since its broker on {host} has a full disk or is read-only',
         zh: '{service} 无法写入消息：它在 {host} 上的 broker 磁盘已满或为只读',
@@ -78,8 +109,10 @@ function controllerAlert(series: Series): AlertRule {
   return {
     name: 'NoActiveController',
     expression: `max(${series('brokers_rocketmq_controller_active')}) == 0`,
+    measuredBy: measured(series('brokers_rocketmq_controller_active')),
     forSeconds: 30,
     severity: 'critical',
+    role: 'impact',
     summary: {
       en: 'No controller is active, so no failed master is replaced',
       zh: '没有活跃的控制器，故障的 master 无法被接替',
@@ -88,34 +121,36 @@ function controllerAlert(series: Series): AlertRule {
   };
 }
 
-function consumerAlerts(
-  series: Series,
-  cluster: string,
-  group: string,
-  { consumerLag, deadLetters }: RocketMqConsumerGroupAlarm,
-): readonly AlertRule[] {
-  const count = (metric: string): string => byConsumerGroup(series(metric, { consumer_group: group }));
-  const lag: AlertRule = {
-    name: 'ConsumerLag',
-    expression: `${count('brokers_rocketmq_consumer_lag')} >= ${consumerLag}`,
-    forSeconds: 60,
-    severity: 'warning',
-    summary: {
-      en: 'Consumer group {consumer_group} is {value} messages behind',
-      zh: '消费组 {consumer_group} 积压了 {value} 条消息',
-    },
-    next: `cli ${cluster} -- mqadmin consumerProgress`,
-  };
-  const dead: AlertRule = {
-    name: 'DeadLetters',
-    expression: `${count('brokers_rocketmq_dead_letters')} >= ${deadLetters}`,
-    forSeconds: 20,
-    severity: 'warning',
-    summary: {
-      en: 'Consumer group {consumer_group} has unread dead letters: {value}',
-      zh: '消费组 {consumer_group} 有 {value} 条未读的死信',
-    },
-    next: `cli ${cluster} -- mqadmin topicList`,
-  };
-  return [...(consumerLag === undefined ? [] : [lag]), ...(deadLetters === undefined ? [] : [dead])];
+function groupAlerts(series: Series, thresholds: readonly PatternThreshold[]): readonly AlertRule[] {
+  const count = (metric: string, groups = '.+'): string =>
+    byConsumerGroup(matching(series(`brokers_rocketmq_${metric}`), 'consumer_group', groups));
+  return [
+    ...consumerAlerts({
+      lag: (groups) => count('consumer_lag', groups),
+      offsets: count('consumer_offset'),
+      hasTopic: false,
+      thresholds: thresholds.filter(({ option }) => option === 'consumerLag'),
+      next: "cli {cluster} -- mqadmin consumerProgress -g '{consumer_group}'",
+    }).map((rule) => ({ ...rule, measuredBy: ofAllMasters(series, count('consumer_lag')) })),
+    ...thresholds
+      .filter(({ option }) => option === 'deadLetters')
+      .map(({ names, messages }): AlertRule => ({
+        name: 'DeadLetters',
+        expression: `${count('dead_letters', names)} >= ${messages}`,
+        measuredBy: ofAllMasters(series, count('dead_letters')),
+        forSeconds: 20,
+        severity: 'warning',
+        summary: {
+          en: 'Consumer group {consumer_group} has unread dead letters: {value}',
+          zh: '消费组 {consumer_group} 有 {value} 条未读的死信',
+        },
+        next: 'cli {cluster} -- mqadmin topicList',
+      })),
+  ];
+}
+
+/** Each master counts its own part, so the sum is too low while one is missing. */
+function ofAllMasters(series: Series, sum: string): Measurement {
+  const missing = `max by (broker_group) (${series('brokers_rocketmq_has_master')}) == 0`;
+  return measured(`${sum} unless on () ${missing}`, 'consumer_group');
 }

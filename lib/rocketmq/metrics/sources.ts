@@ -5,7 +5,18 @@ import { SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/service';
 import { pythonScript } from '../../core/node/script';
 import { METRICS_PORT_NAME } from '../ports';
 
+/** A script that prints metrics, its action, and the time between two runs. */
+export type ServerReport = readonly [script: string, action: string, everySeconds: number];
+
 const REPORT = 'rocketmq-report';
+export const NAME_SERVER_REPORTS: readonly ServerReport[] = [
+  [REPORT, 'masters', 20],
+  ['rocketmq-writes', 'report', 10],
+];
+export const BROKER_REPORTS: readonly ServerReport[] = [
+  [REPORT, 'copies', 20],
+  [REPORT, 'consumers', 30],
+];
 /** Leaves out histograms and most series by topic. */
 const KEPT = [
   'rocketmq_(messages|throughput)_(in|out)_total',
@@ -25,16 +36,13 @@ export function endpointsOf(hosts: readonly HostSpec[]): readonly MetricsEndpoin
   );
 }
 
-/**
- * Has a server report what no page has.
- * @param seconds time between two runs, by the action of the script
- */
-export function withReports(server: ServiceSpec, seconds: Readonly<Record<string, number>>): ServiceSpec {
+/** Has a server report what no page has. */
+export function withReports(server: ServiceSpec, reports: readonly ServerReport[]): ServiceSpec {
   return {
     ...server,
-    scripts: [...server.scripts, pythonScript(REPORT)],
-    reports: Object.entries(seconds).map(([subject, everySeconds]) => ({
-      command: [`${SCRIPTS_DIRECTORY}/${REPORT}`, subject],
+    scripts: [...server.scripts, ...[...new Set(reports.map(([script]) => script))].map(pythonScript)],
+    reports: reports.map(([script, action, everySeconds]) => ({
+      command: [`${SCRIPTS_DIRECTORY}/${script}`, action],
       everySeconds,
     })),
   };

@@ -43,6 +43,9 @@ if [[ $ROLE == proxy ]]; then
   # A consumer's batch has up to 32 messages. Over 16 MiB a proxy would drop it, and tell the consumer of none.
   options+=(-Dcom.rocketmq.remoting.frameMaxLength=1073741824)
   steps=('prepare masters')
+  # A new machine gets this script from its first deploy.
+  writes=/opt/brokers/bin/rocketmq-writes
+  [[ ! -x $writes ]] || steps+=('writes await')
 else
   # Nobody uses TLS with the other servers, and generating a certificate takes half of their start.
   options+=(-Dtls.server.mode=disabled)
@@ -65,6 +68,7 @@ for step in "${steps[@]}"; do
 done
 
 echo $$ >/run/rocketmq/pid
+[[ $ROLE != proxy ]] || (until [[ -x $writes ]] && $writes watch; do sleep 5; done &)
 export HOME=$data
 cd "$data"
 # A server that has joined after the loss of its disk takes the id of its cluster again.

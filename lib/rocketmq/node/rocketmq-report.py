@@ -3,7 +3,7 @@
 # Prints the metrics of this server that RocketMQ lacks, in Prometheus's text format.
 #   masters     for a name server: whether each broker group has a master, and whether its controller leads
 #   copies      for a broker: whether its disk is full; for a master also the size of its in-sync set
-#   consumers   for a master: the lag and the unread dead letters of each consumer group
+#   consumers   for a master: the lag, the offsets and the unread dead letters of each consumer group
 # RocketMQ's own metric forgets the lag of a group whose consumers are all gone.
 import collections
 import contextlib
@@ -74,18 +74,20 @@ def consumers() -> None:
     if not is_master():
         return
     lags: collections.Counter[str] = collections.Counter()
+    consumed: collections.Counter[str] = collections.Counter()
     readers = collections.defaultdict(list)
     for key, offsets in remoting.command(own(), ALL_OFFSETS, {})["offsetTable"].items():
         topic, _, group = key.partition("@")
         readers[topic].append(offsets)
         if not OWN_CONSUMERS.match(group):
             lags[group] += unread(topic, offsets)
+            consumed[group] += sum(offsets.values())
     dead = dict.fromkeys(lags, 0)
     for topic in remoting.command(own(), ALL_TOPICS, {})["topicConfigTable"]:
         if topic.startswith(DEAD_LETTERS):
             counts = [unread(topic, offsets) for offsets in readers[topic] or [{}]]
             dead[topic.removeprefix(DEAD_LETTERS)] = min(counts)
-    for metric, values in ("consumer_lag", lags), ("dead_letters", dead):
+    for metric, values in ("consumer_lag", lags), ("consumer_offset", consumed), ("dead_letters", dead):
         for group, count in values.items():
             # A broker takes only letters, digits and %|_- in the name of a group.
             print(f'brokers_rocketmq_{metric}{{consumer_group="{group}"}} {count}')

@@ -11,9 +11,19 @@ import { DeclaredGroup } from './request';
 /** A comparison reads every declared thing. */
 const DRIFT_SECONDS = 600;
 
+/** Names the published ports of an engine, which `status` lists like a group. */
+export const PUBLISHED_PORTS = 'published ports';
+
+/** Says whether clients can publish or write, and whether anything is missing. */
+export type ClusterState = 'healthy' | 'degraded' | 'out of service';
+
 /** A group and the status of its hosts. */
 export interface GroupStatus {
   readonly name: string;
+  /** @default it was not asked */
+  readonly state?: ClusterState;
+  /** Why it is out of service. @default the problems of its hosts say why */
+  readonly outage?: string;
   readonly hosts: readonly HostStatus[];
   /** Each way in which the servers differ from the declarations. @default none */
   readonly drift?: readonly string[];

@@ -2,6 +2,7 @@ import { KEEPER } from '../../core/model/backup';
 import { defined } from '../../core/model/options';
 import { IGroupControl, IHostControl } from '../rules/control';
 import { ASK_SECONDS, ContainerService, WORK_SECONDS } from './container-service';
+import { PlannedStops } from './planned-stops';
 import { DeclaredGroup } from './request';
 
 /** A host and the containers of its services. */
@@ -46,6 +47,7 @@ export function groupControlOf(
   };
   return {
     warnings,
+    plannedStops: new PlannedStops(hosts),
     commandService: group.commandService,
     check,
     name: group.name,

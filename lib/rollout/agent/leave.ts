@@ -1,5 +1,6 @@
 import { mainServiceOf } from '../../core/model/host';
 import { isAdded } from '../../core/model/sidecar';
+import { IPlannedStops } from '../rules/control';
 import { UNAPPLIED } from './checksums';
 import { WORK_SECONDS } from './container-service';
 import { AgentError, CommandResult, Engine, lastLine } from './engine';
@@ -23,6 +24,7 @@ export interface Member {
  * services of remaining hosts. An interrupted run leaves a note on each host that it touched. If such a host
  * is declared again, the next roll-out restarts it.
  * @param services those of hosts that stay, each as `HOST/SERVICE`
+ * @param stops is told of each host that is about to lose services
  * @throws AgentError when something cannot go without loss
  */
 export async function takeOut(
@@ -30,17 +32,24 @@ export async function takeOut(
   members: readonly Member[],
   leaving: readonly Member[],
   services: readonly string[] = [],
+  stops?: IPlannedStops,
 ): Promise<void> {
   const { name, leaveCommand } = group;
   if (services.length > 0) console.log(`${name}: ${services.join(', ')} end`);
+  const silence = (some: readonly Member[]): Promise<void> | undefined =>
+    stops?.leaveStopped(
+      some.map(({ host }) => host),
+      'removed',
+    );
+  await stops?.leaveStopped([...new Set(services.map((each) => each.replace(/\/.*/, '')))], 'restart');
   // The software of a main service knows nothing of the services beside it.
   const withMain = group.hosts.filter((host) => mainServiceOf(host) !== undefined).map((host) => host.name);
   const ending = services.filter(
     (service) => !isAdded(service) && !withMain.some((host) => service.startsWith(`${host}/`)),
   );
-  if (leaveCommand === undefined || leaving.length + ending.length === 0) return;
+  if (leaveCommand === undefined || leaving.length + ending.length === 0) return silence(leaving);
   const speaker = await speakerOf(group, members);
-  if (speaker === undefined) return;
+  if (speaker === undefined) return silence(leaving);
   const ask = (...words: readonly string[]): Promise<CommandResult> =>
     speaker.engine.exec(speaker.container, [...leaveCommand, ...words, ...ending], {
       limitSeconds: group.limitSeconds?.leave ?? WORK_SECONDS,
@@ -50,7 +59,9 @@ export async function takeOut(
     console.log(`${name}: ${host} leaves`);
     const others = leaving.map((other) => other.host).filter((other) => other !== host);
     const takeBack = await noteRestart(group, member);
+    await stops?.begin(host);
     const answer = await ask(host, ...others.reverse());
+    await (answer.code === 0 ? silence([member]) : stops?.end(host));
     if (answer.code === STAYS) await takeBack();
     if (answer.code !== 0) throw new AgentError(`${host} cannot leave ${name}: ${lastLine(answer.stderr)}`);
     console.log(answer.stdout.trim());

@@ -71,6 +71,11 @@ export class RequestFile<Spec = GroupSpec> extends Construct {
     return this.variables(() => others);
   }
 
+  /** Returns the variables of an agent that a command starts. Ask it after the stack has been synthesised. */
+  public forCommands(): Variables {
+    return { [REQUEST_VARIABLE]: this.rendered?.path ?? '' };
+  }
+
   /** Writes the file into the folder of the stack, once that has been synthesised. */
   public write(directory: string): void {
     if (this.rendered === undefined) return;

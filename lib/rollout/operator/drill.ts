@@ -36,9 +36,14 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
     const sent = await whileSending(sender, id, [...drillSender, id, ...program, 'send'], async () => {
       await io.pause(CALM_MILLISECONDS);
       io.print(`${leader.host}: leads the scratch messages, and its ${leader.service.name} is killed`);
-      await killAndRevive(leader.service, io);
       const { control } = group;
-      await awaitServing({ group: control, io }, targetsOf(control), true);
+      await control.plannedStops?.begin(leader.host);
+      try {
+        await killAndRevive(leader.service, io);
+        await awaitServing({ group: control, io }, targetsOf(control), true);
+      } finally {
+        await control.plannedStops?.end(leader.host);
+      }
       await io.pause(CALM_MILLISECONDS);
     });
     const [confirmed = 0, wait = 0] = lastLine(sent).split(' ').map(Number);

@@ -1,8 +1,8 @@
-import { whileAtWork } from '../agent/at-work';
 import { recoveryOf } from '../agent/cluster-deploy';
 import { IO } from '../agent/console';
 import { AgentError } from '../agent/engine';
 import { DeclaredGroup, variable } from '../agent/request';
+import { Lock } from '../lock/lock';
 import { assertDataKept } from '../rules/identity-check';
 import { admitOlderDisks } from '../rules/older-disks';
 import { deleteBackups, repairBackups } from './backup-upkeep';
@@ -18,7 +18,6 @@ import { restartGroup, switchOver } from './restart';
 import { Restore } from './restore';
 import { missingDataOf, wholeStatus } from './status';
 import { supportFiles } from './support';
-import { StackTurn } from './turn';
 
 /** The commands that start services, which cannot help a cluster without data. */
 const STARTING: readonly Operation['command'][] = ['repair', 'restart', 'restore-preview'];
@@ -27,11 +26,16 @@ const STARTING: readonly Operation['command'][] = ['repair', 'restart', 'restore
  * Does for `declared` what a command of `cdktf-brokers` asks in the variables of this process.
  * @throws RollOutError with what people need to know
  */
-export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: StackTurn): Promise<void> {
+export async function operate(
+  declared: DeclaredGroup,
+  hosts: FoundHosts,
+  lock: Pick<Lock, 'hold'>,
+): Promise<void> {
   const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as Operation;
   const group = new ReachedGroup(declared, hosts);
-  const alone = (work: () => Promise<void>): Promise<void> =>
-    turn.alone(operation.command, () => whileAtWork(hosts.reached, work));
+  // The steps of a restore are one command to people.
+  const command = operation.command.replace(/^restore-.*/, 'restore');
+  const alone = (work: () => Promise<void>): Promise<void> => lock.hold({ command }, work);
   if (STARTING.includes(operation.command))
     await assertDataKept({ group: group.wholeControl, io: IO }, recoveryOf(declared));
   switch (operation.command) {
@@ -79,9 +83,9 @@ export async function operate(declared: DeclaredGroup, hosts: FoundHosts, turn: 
     case 'secrets':
       return answer(heldSecrets(group, operation.service, operation.names));
     case 'restore-preview':
-      return turn.alone('restore', () => answer(new Restore(group, IO).preview(operation)));
+      return alone(() => answer(new Restore(group, IO).preview(operation)));
     case 'restore-cancel':
-      return turn.alone('restore', () => new Restore(group, IO).unstage());
+      return alone(() => new Restore(group, IO).unstage());
     case 'restore-count':
       return answer(new Restore(group, IO).countRestored());
     case 'restore':

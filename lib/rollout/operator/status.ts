@@ -6,20 +6,22 @@ import { HostStatus } from '../agent/host-status';
 import { addNote } from '../agent/notes';
 import { dataAdvice } from '../rules/identity-check';
 import { Backups } from './backups';
+import { outageOf, stateOf } from './cluster-state';
 import { ReachedGroup } from './reached-group';
 import { stopAnswerOf, usageOf } from './vitals';
 
 /** Asks for all that `status` tells of a group. */
 export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   const statuses = await group.statuses();
-  const [status, hosts, backup] = await Promise.all([
+  const [status, hosts, backup, outage] = await Promise.all([
     groupStatus(group.declared, { reached: group.hosts.reached, statuses }),
     withVitals(group, statuses),
     group.declared.backup && new Backups(group).status(),
+    outageOf(group, statuses),
   ]);
   const isDown = statuses.some(({ problem }) => problem !== undefined);
   const missingData = isDown ? await missingDataOf(group) : undefined;
-  return { ...status, hosts, ...defined({ backup, missingData }) };
+  return { ...status, state: stateOf(hosts, outage), hosts, ...defined({ outage, backup, missingData }) };
 }
 
 /** Says what to do about missing data, and puts the roll-out into the next plan. */

@@ -47,6 +47,7 @@ export async function changeHost(
   const along = beside.filter(({ state }) => state.settings.some((name) => settings.includes(name)));
   const others = all.filter((target) => target.host !== host && counted(target));
   await awaitGates(run, others, host, [...targets, ...along], counted);
+  if (stops.length > 0) await run.group.plannedStops?.begin(host);
   for (const target of targets) await handOver(run, target, counted(target));
   for (const step of steps) await act(run, step);
   const awaited = [...own, ...(own.some(isServer) ? beside : along)];

@@ -5,6 +5,7 @@
  * A run may be killed between calls or during one.
  * So every call must be repeatable, and `inspect` must report all remaining work.
  */
+import { StopReason } from '../../core/model/service';
 
 /** A failure that is printed as a sentence or a few lines, without a stack trace. Contains no secret. */
 export class RollOutError extends Error {}
@@ -203,6 +204,16 @@ export interface IHostControl {
   readonly disk?: IDiskControl;
 }
 
+/** Tells monitoring which hosts are stopped on purpose. No call fails. */
+export interface IPlannedStops {
+  /** Silences the alerts for `host`, until `end` or for a bounded time. */
+  begin(host: string): Promise<void>;
+  /** Does nothing for a host that is not silenced. */
+  end(host: string): Promise<void>;
+  /** Silences `hosts` for a bounded time that outlasts this process, since a later step starts or forgets them. */
+  leaveStopped(hosts: readonly string[], reason: StopReason): Promise<void>;
+}
+
 /** A group of hosts that is rolled out as one. */
 export interface IGroupControl {
   readonly name: string;
@@ -222,6 +233,9 @@ export interface IGroupControl {
    * @default - the declared order
    */
   readonly waves?: readonly (readonly string[])[];
+
+  /** @default monitoring is not told */
+  readonly plannedStops?: IPlannedStops;
 
   /** Name of the service in which the group's commands run. @default any service */
   readonly commandService?: string;

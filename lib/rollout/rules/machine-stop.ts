@@ -21,12 +21,16 @@ export async function withoutMachine(
   io: RollOutIo,
   outage: () => Promise<void>,
 ): Promise<void> {
-  await makeWay(residents, io);
-  await outage();
-  await sideBySide(residents, async ({ group }) => {
-    await awaitServing({ group, io }, targetsOf(group), true);
-    await settle({ group, io });
-  });
+  try {
+    await makeWay(residents, io);
+    await outage();
+    await sideBySide(residents, async ({ group }) => {
+      await awaitServing({ group, io }, targetsOf(group), true);
+      await settle({ group, io });
+    });
+  } finally {
+    await sideBySide(residents, async ({ group, host }) => group.plannedStops?.end(host));
+  }
 }
 
 /**
@@ -45,6 +49,7 @@ export async function makeWay(residents: readonly Resident[], io: RollOutIo): Pr
   await sideBySide(parts, ({ gates }) => gates());
   // One group may have waited long, and the answers of the others may be stale.
   if (parts.length > 1) await sideBySide(parts, ({ gates }) => gates());
+  await sideBySide(residents, async ({ group, host }) => group.plannedStops?.begin(host));
   const drained: Target[] = [];
   try {
     await sideBySide(parts, async ({ run, own, serves }) => {

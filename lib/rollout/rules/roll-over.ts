@@ -46,10 +46,14 @@ export class RollOver {
     await this.proceed({ services: made, noting: [], stopped: false });
     while (this.open.size > 0) {
       const host = await nextHost(this.run, this.all, [...this.open], (each) => this.troubleOf(each));
-      const change = await this.change(host);
-      this.open.delete(host);
-      stopped ||= change.stopped;
-      await this.proceed(change);
+      try {
+        const change = await this.change(host);
+        this.open.delete(host);
+        stopped ||= change.stopped;
+        await this.proceed(change);
+      } finally {
+        await this.run.group.plannedStops?.end(host);
+      }
       if (!this.hasBroken()) await this.concludeLate();
     }
     return stopped;

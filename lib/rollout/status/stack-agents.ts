@@ -7,18 +7,12 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { DeclaredGroup, REQUEST_VARIABLE } from '../agent/request';
 import { MachineOperation, Operation, OPERATION_VARIABLE } from '../operator/operation';
-import { resourcesIn, StackResource } from './stack-resources';
+import { ManifestEntry, manifestIn } from './manifest';
 
 const INTERRUPTED = 130;
 
-/** A command that Terraform would run on this machine. */
-export interface LocalExec {
-  readonly command: string;
-  readonly environment?: Readonly<Record<string, string>>;
-}
-
 /** An agent with its action, and the folder of its stack. */
-export interface AgentCall extends LocalExec {
+export interface AgentCall extends ManifestEntry {
   readonly directory: string;
 }
 
@@ -28,67 +22,35 @@ export interface GroupAgent extends AgentCall {
   readonly request: DeclaredGroup;
 }
 
-/** @param directory of the synthesised stack, e.g. `cdktf.out/stacks/prod` */
-export function groupAgents(directory: string): readonly GroupAgent[] {
-  const rollOuts = provisionersIn(directory).filter(isRollOut);
-  return rollOuts.flatMap(({ command, environment = {} }) => {
-    const path = environment[REQUEST_VARIABLE];
-    if (path === undefined) return [];
-    const request = JSON.parse(readFileSync(join(directory, path), 'utf8')) as DeclaredGroup;
-    const call = {
-      command: command.replace(/roll-out$/, 'operate'),
-      environment: { [REQUEST_VARIABLE]: path },
-    };
-    return [{ ...call, directory, request }];
-  });
-}
-
 /** The agent of a set of machines that groups share. */
 export interface MachineAgent extends AgentCall {
   readonly addresses: readonly string[];
-  /** Name of the `terraform_data` whose id the machines know their state by. */
-  readonly owner: string;
+}
+
+/** @param directory of the synthesised stack, e.g. `cdktf.out/stacks/prod` */
+export function groupAgents(directory: string): readonly GroupAgent[] {
+  return agentsIn(directory, 'group').map((agent) => ({
+    ...agent,
+    request: requestOf(agent) as DeclaredGroup,
+  }));
 }
 
 export function machineAgents(directory: string): readonly MachineAgent[] {
-  return provisionersIn(directory).flatMap(({ command, environment = {} }) => {
-    const { [REQUEST_VARIABLE]: path, BROKERS_STATE: state = '' } = environment;
-    if (!command.endsWith(' prepare') || path === undefined) return [];
-    const { pool } = JSON.parse(readFileSync(join(directory, path), 'utf8')) as {
+  return agentsIn(directory, 'machines').map((agent) => {
+    const { pool } = requestOf(agent) as {
       readonly pool: { readonly machines: readonly { readonly address: string }[] };
     };
-    return {
-      command: command.replace(/prepare$/, 'tend'),
-      environment: { [REQUEST_VARIABLE]: path },
-      directory,
-      addresses: pool.machines.map(({ address }) => address),
-      owner: state.split('.')[1] ?? '',
-    };
+    return { ...agent, addresses: pool.machines.map(({ address }) => address) };
   });
 }
 
-/** Lists the calls that tell the status of published ports. */
-export function portAgents(directory: string): readonly AgentCall[] {
-  return provisionersIn(directory)
-    .filter(({ command }) => command.endsWith(' publish'))
-    .map((call) => ({ ...call, command: `${call.command}-status`, directory }));
+/** Lists the agents of one kind that the manifest in `directory` names. */
+export function agentsIn(directory: string, kind: ManifestEntry['kind']): readonly AgentCall[] {
+  return manifestIn(directory).flatMap((entry) => (entry.kind === kind ? [{ ...entry, directory }] : []));
 }
 
-/** Lists all commands that Terraform would run for the stack in `directory`. */
-export function provisionersIn(directory: string): readonly LocalExec[] {
-  return resourcesIn(directory).flatMap(provisionersOf);
-}
-
-/** Lists the commands of one of the library's resources. */
-export function provisionersOf({ type, values }: StackResource): readonly LocalExec[] {
-  if (type !== 'terraform_data') return [];
-  const provisioners = (values['provisioner'] ?? []) as readonly { readonly 'local-exec'?: LocalExec }[];
-  return provisioners.flatMap((each) => each['local-exec'] ?? []);
-}
-
-/** Tells whether a command rolls out a group. */
-export function isRollOut({ command }: LocalExec): boolean {
-  return command.endsWith(' roll-out');
+function requestOf({ directory, environment }: AgentCall): unknown {
+  return JSON.parse(readFileSync(join(directory, environment[REQUEST_VARIABLE] ?? ''), 'utf8'));
 }
 
 /** Runs an agent at this terminal, and resolves to its exit code. */
@@ -120,12 +82,11 @@ export async function askAgent(
 }
 
 function start(
-  { command, environment, directory }: AgentCall,
+  { program, action, environment, directory }: AgentCall,
   operation: Operation | MachineOperation,
   stdio: StdioOptions,
   timeout = 0,
 ): ChildProcess {
   const env = { ...process.env, ...environment, [OPERATION_VARIABLE]: JSON.stringify(operation) };
-  // The command is `node PATH ACTION`.
-  return spawn(process.execPath, command.split(' ').slice(1), { cwd: directory, env, stdio, timeout });
+  return spawn(process.execPath, [program, action], { cwd: directory, env, stdio, timeout });
 }

@@ -18,3 +18,14 @@ export function resourcesIn(directory: string): readonly StackResource[] {
     Object.entries(named).map(([name, values]) => ({ type, name, values })),
   );
 }
+
+/** Lists the variables that Terraform gives to the agent of one of the library's resources. */
+export function agentVariablesOf({ type, values }: StackResource): Readonly<Record<string, string>> {
+  type Provisioner = { readonly 'local-exec'?: { readonly environment?: Readonly<Record<string, string>> } };
+  const provisioners = (
+    type === 'terraform_data' ? (values['provisioner'] ?? []) : []
+  ) as readonly Provisioner[];
+  return Object.fromEntries(
+    provisioners.flatMap((each) => Object.entries(each['local-exec']?.environment ?? {})),
+  );
+}

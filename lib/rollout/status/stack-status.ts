@@ -1,5 +1,5 @@
 import { GroupStatus } from '../agent/drift';
-import { askAgent, groupAgents, portAgents } from './stack-agents';
+import { agentsIn, askAgent } from './stack-agents';
 
 /**
  * Asks a stack's agents for the status of its hosts and published ports.
@@ -7,6 +7,6 @@ import { askAgent, groupAgents, portAgents } from './stack-agents';
  * @throws Error with one sentence when the engine or the cloud does not answer
  */
 export async function stackStatus(directory: string): Promise<readonly GroupStatus[]> {
-  const agents = [...groupAgents(directory), ...portAgents(directory)];
+  const agents = [...agentsIn(directory, 'group'), ...agentsIn(directory, 'ports')];
   return (await Promise.all(agents.map((agent) => askAgent(agent, { command: 'status' })))) as GroupStatus[];
 }

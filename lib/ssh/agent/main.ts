@@ -7,11 +7,11 @@ import { actOnPool, poolRequestOf } from '../../machine/agent/pool/actions';
 import { IPoolPlatform, Pool } from '../../machine/agent/pool/pool';
 import { FIRST_DEPLOY, noteFirstDeploy } from '../../rollout/agent/cluster-deploy';
 import { fail, IO } from '../../rollout/agent/console';
+import { keepDeployedManifest } from '../../rollout/status/manifest';
 import { removeAdditions } from './additions';
 import { SshClient } from './client';
 import { closePorts } from './firewall';
 import { removeImages } from './images';
-import { withLease } from './lease';
 import { Preparation } from './preparation';
 import { SshAccess, SshRequest } from './request';
 import { restoreImages } from './restored-images';
@@ -22,6 +22,7 @@ async function main(action: string | undefined): Promise<void> {
     noteFirstDeploy();
     return;
   }
+  keepDeployedManifest();
   const request = poolRequestOf(action);
   const machines = new Map<string, SshMachine>();
   const machineOf = (login: string): SshMachine => {
@@ -34,7 +35,6 @@ async function main(action: string | undefined): Promise<void> {
   };
   const platform: IPoolPlatform = {
     reach: ({ login }) => Promise.resolve(machineOf(login)),
-    lease: (all, kind, work) => withLease(all, kind, IO, work),
     provideImages: (group, all) =>
       restoreImages({ ...(request as SshRequest), groups: [group] }, all, machineOf, IO),
     release: async (reached) => {

@@ -1,5 +1,7 @@
 import { AlertRule, Series } from '../../core/model/metrics';
+import { measured } from '../../core/model/promql';
 import { heapAlert, HeapMetrics } from '../../core/watching/java-heap-metrics';
+import { OUTAGE } from '../../core/watching/outages';
 
 export const HEAP: HeapMetrics = {
   usedByPool: 'jvm_memory_pool_bytes_used',
@@ -12,21 +14,20 @@ export function zooKeeperAlerts(series: Series, members: number): readonly Alert
   const followers = series('synced_followers');
   const commits = series('commit_count');
   const isStuck = `${series('proposal_count')} > ${commits} and changes(${commits}[30s]) == 0 and ${followers}`;
+  const measuredBy = measured(followers);
+  const rejected = series('connection_rejected');
   return [
     {
+      ...OUTAGE,
       name: 'EnsembleWithoutLeader',
-      expression: `count(${series('jvm_info')}) unless count(${followers})`,
-      forSeconds: 30,
-      severity: 'critical',
-      summary: {
-        en: 'The ensemble has no leader, so it serves no client',
-        zh: 'ZooKeeper 集群没有 leader，无法为客户端提供服务',
-      },
-      next: 'status',
+      expression: `count(${series('up')}) unless count(${followers})`,
+      measuredBy,
+      summary: { en: 'the ensemble has no leader', zh: 'ZooKeeper 集群没有 leader' },
     },
     {
       name: 'FollowersMissing',
       expression: `${members - 1} - max(${followers}) > 0`,
+      measuredBy,
       forSeconds: 60,
       severity: 'warning',
       role: 'consequence',
@@ -37,15 +38,26 @@ export function zooKeeperAlerts(series: Series, members: number): readonly Alert
       next: 'status',
     },
     {
+      ...OUTAGE,
       name: 'RequestsStalled',
       expression: `sum(${series('outstanding_requests')}) > 0 and count(${isStuck})`,
-      forSeconds: 20,
-      severity: 'critical',
+      measuredBy,
       summary: {
-        en: 'The leader commits no write, and requests wait: {value}',
+        en: 'the leader commits no write, and {value} requests wait',
         zh: 'leader 无法提交写入，{value} 个请求正在等待',
       },
-      next: 'status',
+    },
+    {
+      name: 'ConnectionsRejected',
+      expression: `round(max by (host) (increase(${rejected}[2m]))) > 0`,
+      measuredBy: measured(rejected, 'host'),
+      forSeconds: 0,
+      severity: 'warning',
+      summary: {
+        en: '{host} has rejected {value} connections in two minutes, since a limit was reached',
+        zh: '{host} 因达到连接数上限，在两分钟内拒绝了 {value} 个连接',
+      },
+      next: 'logs {host}',
     },
     heapAlert(series, HEAP),
   ];

@@ -22,7 +22,7 @@ const KEPT = [
   'jvm_(info|memory_.*|gc_.*)',
   '(commit|proposal|znode|ephemerals|watch)_count',
   '(readlatency|updatelatency|fsynctime)_(count|sum)',
-  'approximate_data_size|num_alive_connections|outstanding_requests|synced_followers',
+  'approximate_data_size|connection_rejected|num_alive_connections|outstanding_requests|synced_followers',
 ];
 
 /**

@@ -1,11 +1,11 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { CloudAssistant, Execution } from '../../../lib/alicloud/agent/cloud-assistant';
 import { release, ReleasedMachine } from '../../../lib/alicloud/agent/release';
-import { noteDeployed, noteDissolved, oneAtATime } from '../../../lib/alicloud/agent/run-notes';
+import { noteDeployed, noteDissolved } from '../../../lib/alicloud/agent/run-notes';
 import { FakeApi } from './fake-api';
 import { MachineAgentGroup } from '../../../lib/alicloud/agent/request';
 import { AGENT_GROUP } from '../../docker/fake-engine';
@@ -38,7 +38,7 @@ class Machines extends CloudAssistant {
   public override run(instance: string, name: string): Promise<Execution> {
     if (name.includes('make a key')) return Promise.resolve({ status: 'Success', output: KEY, problem: '' });
     const command = name.replace('cdktf-brokers: ', '').replace('docker exec app ', '');
-    if (command !== '# machine-unit-state') this.asked.push(`${instance}: ${command}`);
+    if (!/^# machine-(unit-state|lock)$/.test(command)) this.asked.push(`${instance}: ${command}`);
     const reason = Object.entries(this.refuses).find(([start]) =>
       `${instance} ${command}`.startsWith(start),
     )?.[1];
@@ -178,17 +178,5 @@ describe('a machine that Terraform is about to take', () => {
     noteDeployed('app');
     await end(2);
     expect(machines.asked).not.toEqual([]);
-  });
-
-  it('waits for another one of its group, but not for one whose agent was killed', async () => {
-    writeFileSync(join(folder, 'brokers-release-app'), String(2 ** 22 + 1));
-    const order: string[] = [];
-    const work = (name: string) => async (): Promise<void> => {
-      order.push(`${name} begins`);
-      await new Promise((resolve) => setTimeout(resolve, 10));
-      order.push(`${name} ends`);
-    };
-    await Promise.all([oneAtATime('app', work('one')), oneAtATime('app', work('other'))]);
-    expect(order.map((line) => line.split(' ')[1])).toEqual(['begins', 'ends', 'begins', 'ends']);
   });
 });

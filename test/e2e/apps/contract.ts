@@ -34,6 +34,8 @@ export interface ContractSettings
   readonly isWatched?: boolean;
   /** Whether alerts go to the variable `webhook_url`. @default false */
   readonly notifies?: boolean;
+  /** Whether alerts take as long as they do for users. @default they take a tenth */
+  readonly hasRealDurations?: boolean;
 }
 
 /** Describes the outputs of the stack. */
@@ -88,10 +90,10 @@ function watch(
   stack: TerraformStack,
   { product, pair }: Declared,
   platform: Wanted['common']['platform'],
-  { prefix, notifies = false }: ContractSettings,
+  { prefix, notifies = false, hasRealDurations = false }: ContractSettings,
 ): void {
   const notify = notifies ? [Notify.webhook({ url: Secret.fromVariable(stack, 'webhook_url') })] : [];
-  const monitoring = new QuickMonitoring(stack, 'monitoring', {
+  const monitoring = new (hasRealDurations ? Monitoring : QuickMonitoring)(stack, 'monitoring', {
     platform,
     name: `${prefix}-monitoring`,
     notify,

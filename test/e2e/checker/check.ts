@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { Fault } from './fault';
 import { keepRow } from './figures-table';
 import { Findings } from './findings';
+import { CUT_SECONDS } from './network-cut';
 import { judge, Promises } from './promises';
 import { Outcome, outcomeAsJson, outcomeAsText } from './report';
 import { run, RunProps } from './run';
@@ -28,8 +29,8 @@ const SEED = Number(process.env['BROKERS_CHECK_SEED'] ?? 1);
 /** Where the outcome goes as JSON. */
 const JSON_FILE = process.env['BROKERS_CHECK_JSON'];
 const WRITES_FIGURES = process.env['BROKERS_CHECK_WRITE'] === '1';
-/** Healing after each fault takes its time besides; five minutes are for the start and the end, or for each fault once. */
-export const CHECK_TIMEOUT_MILLISECONDS = (3 * SECONDS + 300) * 1000;
+/** Healing after each fault takes its time besides; five minutes and three cuts are for the start and the end, or for each fault once. */
+export const CHECK_TIMEOUT_MILLISECONDS = (3 * SECONDS + 300 + 3 * CUT_SECONDS) * 1000;
 
 /** Runs the checker, prints the report and keeps it where `npm run check` asks for it. */
 export async function check(props: CheckProps): Promise<Outcome> {

@@ -17,8 +17,12 @@ export interface Cut {
   readonly isolated?: readonly string[];
 }
 
-/** Longer than a node needs to notice with the default tick time. */
-const HOLD_SECONDS: Fault['holdSeconds'] = [10, 14];
+/**
+ * Outlasts every timeout, so that a wait shows when a product recovers and not when the cut ends. The longest take 120 s: two
+ * AMQP heartbeats, Kafka's delivery timeout, and the route of a silent RocketMQ broker.
+ */
+export const CUT_SECONDS = 130;
+const HOLD_SECONDS: Fault['holdSeconds'] = [CUT_SECONDS, CUT_SECONDS];
 
 /**
  * Cuts a network inside of the network namespaces of `hosts`, so that everybody else still reaches both sides. Packets
@@ -85,6 +89,11 @@ export async function addressOf(host: string, network?: string): Promise<string>
     throw new Error(`${host} must have one address, got networks ${listing.join(', ')}: name one`);
   }
   return address;
+}
+
+/** Beside a main service with the host's name, another container holds the address. */
+export function addressOfHost(host: string): Promise<string> {
+  return addressOf(host).catch(() => addressOf(`${host}.network`));
 }
 
 function dropRules(addresses: readonly string[]): string {

@@ -1,4 +1,5 @@
 import { Findings } from './findings';
+import { CUT_SECONDS } from './network-cut';
 import { Promises } from './promises';
 
 /** Limits in seconds how long any publisher of an architecture waits. */
@@ -6,6 +7,8 @@ export interface WaitBounds {
   /** Holds for every fault that `faults` does not name. */
   readonly any: number;
   readonly faults?: Readonly<Record<string, number>>;
+  /** Names a cut of the only host that has the messages. Its bound counts from the end of the cut. */
+  readonly stoppedBy?: string;
 }
 
 const VALKEY: WaitBounds = {
@@ -30,10 +33,10 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   federation: { any: 25 },
   shovel: { any: 20 },
   warren: { any: 25 },
-  'warren-moving-store': { any: 30 },
+  'warren-moving-store': { any: 30, stoppedBy: 'cut active off' },
   mirrored: { any: 60 },
-  ordinary: { any: 30 },
-  single: { any: 30 },
+  ordinary: { any: 30, stoppedBy: 'cut home off' },
+  single: { any: 30, stoppedBy: 'cut off' },
   // A node that Mnesia keeps out is restarted after 45 s.
   'ram-nodes': { any: 90 },
   rocketmq: { any: 160, faults: { 'kill master': 30, 'lose disk of the master': 45 } },
@@ -85,7 +88,8 @@ export function boundedWaits(
 ): Promises {
   const waits: Record<string, Record<string, { atMost: number }>> = {};
   for (const { fault, waits: waited } of faults) {
-    const atMost = boundOf(architecture, fault);
+    const stopped = WAIT_BOUNDS[architecture]?.stoppedBy === fault ? CUT_SECONDS : 0;
+    const atMost = stopped + boundOf(architecture, fault);
     // A wait is charged to the fault in which it ends.
     for (const group of publishers.filter((each) => waited.has(each)))
       (waits[fault] ??= {})[group] = { atMost };

@@ -69,7 +69,7 @@ describeLifeCycle(
     });
     recoveryStep(life);
     metadataBackupSteps();
-    const watched = monitoringSteps(life, { servers: SERVERS });
+    const watched = monitoringSteps(life, { servers: SERVERS, absent: /^brokers_kafka_consumer_offset$/ });
 
     step(
       'fires alerts for the lag of a group, for a dead broker, and for controllers without a majority',

@@ -1,14 +1,17 @@
-import { expect } from 'vitest';
+import { afterAll, expect } from 'vitest';
 import { must } from '../../../scripts/command';
 import { described, LifeCycle } from '../contract/contract';
 import { step } from '../contract/step';
 import { logOf } from '../monitoring/faults';
 import { MonitoringHost } from '../monitoring/monitoring-host';
+import { Robots } from '../monitoring/robot';
 import { restartsDuring, startsAmong } from '../support/containers';
 import { Traffic } from '../traffic/traffic';
+import { expectOutageAnnounced } from './outage';
 
-/** Exist only for a standby, for a container with a memory limit, with receivers, and with backups. */
-const OPTIONAL = /^brokers_(service_standby|memory_limit_bytes|receiver_failing|backup_\w+)$/;
+/** Exist only for a standby, a memory limit, backups, a planned stop, a failed report, and an alert. */
+const OPTIONAL =
+  /^(ALERTS|brokers_(service_standby|memory_limit_bytes|backup_\w+|planned_stop_\w+|report_failed|alert_condition))$/;
 
 /** Describes what is special about watching a product. */
 export interface MonitoringCase {
@@ -18,19 +21,29 @@ export interface MonitoringCase {
   readonly groups?: readonly string[];
   /** Matches the series that rules read, and that a healthy cluster does not have. @default none */
   readonly absent?: RegExp;
+  /** Whether a browser looks at the dashboards during the outage. @default false */
+  readonly opensDashboard?: boolean;
 }
 
-/** Declares the steps that add a `Monitoring`. Returns a function by which later steps get it. */
+/** Declares the steps that add a `Monitoring`. Returns a function by which later steps get it, with shorter durations of alerts. */
 export function monitoringSteps(
   life: LifeCycle,
   product: MonitoringCase = {},
 ): () => Promise<MonitoringHost> {
   const { groups = [''], absent = /^$/ } = product;
-  let added: Promise<unknown> | undefined;
-  const watched = async (): Promise<MonitoringHost> => {
-    await (added ??= life.cluster.toldOf({ isWatched: true }));
-    return new MonitoringHost(life.cluster);
+  let robots: Robots | undefined;
+  let deployed: boolean | undefined;
+  const watchedWith = async (hasRealDurations: boolean): Promise<MonitoringHost> => {
+    const { cluster, site } = life;
+    robots ??= await Robots.listen(site.place.subnet.replace(/0\/24$/, '1'));
+    cluster.environment['TF_VAR_webhook_url'] = robots.url('webhook');
+    if (deployed !== hasRealDurations)
+      await cluster.toldOf({ isWatched: true, notifies: true, hasRealDurations });
+    deployed = hasRealDurations;
+    return new MonitoringHost(cluster);
   };
+  const watched = (): Promise<MonitoringHost> => watchedWith(true);
+  afterAll(() => robots?.close());
 
   step('restarts one by one for a setting, monitoring and JSON logs, with nothing lost', async () => {
     const { cluster } = life;
@@ -67,7 +80,13 @@ export function monitoringSteps(
     await monitoring.calm();
     await monitoring.expectNoSecrets();
   });
-  return watched;
+
+  step('announces a dead host, an outage and the recovery, and nothing else', async () => {
+    const monitoring = await watched();
+    const messages = () => robots?.taken('webhook') ?? [];
+    await expectOutageAnnounced(life.cluster, monitoring, messages, product.opensDashboard === true);
+  });
+  return () => watchedWith(false);
 }
 
 /** Kills containers. The engine does not start them again. */

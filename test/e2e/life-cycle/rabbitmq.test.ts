@@ -11,7 +11,8 @@ import { soakStep, step } from '../contract/step';
 import { apart, hold, logFilesOf } from '../monitoring/faults';
 import { accepts, endpointOf, evaluate } from '../support/broker';
 import { ask, membersOf, QueueDescription, statusFor, tell } from '../support/management';
-import { drain, open, publish } from '../support/traffic';
+import { expectMinorityAvoided } from '../support/minority';
+import { announce, drain, open, publish } from '../support/traffic';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
 import { kill, monitoringSteps } from './monitoring';
@@ -41,6 +42,9 @@ describeLifeCycle(
     life = given;
     removalStep(life, ['queue'], async () => JSON.stringify(await get('queues?columns=name')));
     narrowQueueStep();
+    step('keeps clients away from a broker in a minority, which rejoins by itself', async () => {
+      await expectMinorityAvoided(await administrator(), life.cluster.servers);
+    });
     growthStep(life, {
       props: { hosts: 5 },
       added: /-it-[45]/,
@@ -188,7 +192,8 @@ function alertSteps(): void {
   const watched = monitoringSteps(life, {
     servers: ['1', '2', '3', 'proxy-1', 'proxy-2'],
     groups: ['', '-proxy'],
-    absent: /^brokers_rabbitmq_queue_(without_leader|stalled)$/,
+    absent: /^brokers_rabbitmq_(queue_without_leader|queue_stalled|stream)$/,
+    opensDashboard: true,
   });
 
   step("shows monitoring's dashboard in a browser, and logs into no file", async () => {
@@ -217,6 +222,31 @@ function alertSteps(): void {
     await must('docker', 'start', holder);
   });
 
+  step('fires alerts for a queue without a consumer, and for messages that match no binding', async () => {
+    const monitoring = await watched();
+    const vhost = "it's mine";
+    const path = encodeURIComponent(vhost);
+    const message = (key: string) => ({
+      properties: {},
+      routing_key: key,
+      payload: '',
+      payload_encoding: 'string',
+    });
+    await change('PUT', `vhosts/${path}`);
+    await change('PUT', `queues/${path}/payments`, { durable: true });
+    await change('POST', `exchanges/${path}/amq.default/publish`, message('payments'));
+    const connection = await connectTo(life.cluster.servers[0] ?? '');
+    await announce(connection, 'amq.direct', 0, 5, 'nowhere');
+    await connection.close();
+    expect((await monitoring.fires('UnroutableMessages')).annotations['summary']).toMatch(
+      /^[1-9]\d* messages/,
+    );
+    const { next = '' } = (await monitoring.fires('QueueWithoutConsumer', 180, { vhost })).annotations;
+    const words = await must('sh', '-c', `printf '%s\\n' ${next.replace('npx cdktf-brokers ', '')}`);
+    expect(await life.cluster.succeeds(...words.split('\n'))).toMatch(/^payments\t1\t0$/m);
+    await change('DELETE', `vhosts/${path}`);
+  });
+
   step('fires alerts for alarms, for partitions, and for proxies that reach no broker', async () => {
     const [monitoring, { cluster }] = [await watched(), life];
     const [first = '', second = '', third = ''] = cluster.servers;
@@ -228,10 +258,12 @@ function alertSteps(): void {
     expect((await monitoring.fires('MemoryAlarm')).labels).toMatchObject({ host: second });
     await monitoring.fires('FloatingAddressHeldTwice');
     await clearDiskAlarm();
+    await evaluate(second, 'vm_memory_monitor:set_vm_memory_high_watermark(0.6).');
     await hold(apart([first], [second, third]));
     await hold(apart(proxies, cluster.servers));
     expect((await monitoring.fires('NetworkPartition')).labels).toMatchObject({ cluster: cluster.group });
-    await monitoring.fires('ListenerWithoutServer');
-    expect((await monitoring.fires('FloatingAddressNotHeld')).labels).toMatchObject({ role: 'clients' });
+    // The alarms explain a pair without servers for two more minutes.
+    await monitoring.fires('ListenerWithoutServer', 240);
+    expect((await monitoring.fires('FloatingAddressNotHeld')).labels).toMatchObject({ role: 'outage' });
   });
 }

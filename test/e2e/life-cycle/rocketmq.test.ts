@@ -59,7 +59,7 @@ describeLifeCycle(
         await kill(slave);
         await monitoring.fires('WritesStopped');
         const { annotations } = await monitoring.fires('InSyncSetShrunk', 240);
-        expect(annotations['summary']).toBe('broker-a has only 2 of 3 copies in sync');
+        expect(annotations['summary']).toBe('broker-a has only 2 of 3 replicas in sync');
         await kill(leader, other, ...cluster.names('1-name-server', '2-name-server'));
         expect((await monitoring.fires('BrokerGroupWithoutMaster')).labels['broker_group']).toBe('broker-a');
         await monitoring.fires('NoActiveController');

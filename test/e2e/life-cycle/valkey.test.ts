@@ -1,12 +1,11 @@
 import { createSentinel } from '@redis/client';
-import { expect, onTestFinished } from 'vitest';
+import { expect } from 'vitest';
 import { eventually, must } from '../../../scripts/command';
 import { describeLifeCycle, LifeCycle } from '../contract/contract';
 import { dockerSite } from '../contract/docker-site';
 import { soakStep, step } from '../contract/step';
 import { loginOf } from '../contract/valkey';
 import { apart, hold } from '../monitoring/faults';
-import { Robots } from '../monitoring/robot';
 import { ask, Login } from '../valkey/replication';
 import { backupSteps } from './backup';
 import { growthStep } from './growth';
@@ -171,7 +170,7 @@ function settingsStep(): void {
 }
 
 function alertSteps(): void {
-  const watched = monitoringSteps(life, { groups: ['', '-proxy'] });
+  const watched = monitoringSteps(life, { groups: ['', '-proxy'], opensDashboard: true });
   const exporterUsers = async (): Promise<unknown[]> => {
     const asked = HOSTS.flatMap((host) => [SERVER, SENTINEL].map((port) => tell(host, 'ACL USERS', port)));
     return (await Promise.all(asked)).flat().filter((name) => name === EXPORTER_USER);
@@ -202,21 +201,13 @@ function alertSteps(): void {
     },
   );
 
-  step('sends an alert to a receiver for a dead primary that the sentinels cannot replace', async () => {
+  step('fires alerts for a dead primary that the sentinels cannot replace', async () => {
     const [monitoring, { cluster }] = [await watched(), life];
-    const robots = await Robots.listen(`${NETWORK}.1`);
-    onTestFinished(() => {
-      robots.close();
-    });
-    cluster.environment['TF_VAR_webhook_url'] = robots.url('webhook');
-    await cluster.toldOf({ notifies: true });
     const [primary, second, third] = await roles();
     const killed = [container(primary), container(second, 'sentinel'), container(third, 'sentinel')];
     await kill(...killed);
     for (const name of ['SentinelsWithoutQuorum', 'NoPrimary'])
       expect((await monitoring.fires(name)).labels).toMatchObject({ cluster: cluster.group });
-    const sent = (): string => JSON.stringify(robots.taken('webhook'));
-    await eventually('a message', 240, () => Promise.resolve(/ServiceDown|NoPrimary/.exec(sent())?.[0]));
     await must('docker', 'start', ...killed);
   });
 

@@ -15,11 +15,12 @@ export interface DashboardAccess {
   readonly password: string;
 }
 
-/** Opens the dashboard of `cluster` in headless Chromium, and saves a picture of it as `screenshot`. */
+/** Opens the dashboard of `cluster` in headless Chromium, and saves a picture of it as `screenshot`. Reads `most` panels. */
 export async function openDashboard(
   { url, ...httpCredentials }: DashboardAccess,
   cluster: string,
   screenshot: string,
+  most = Infinity,
 ): Promise<readonly ShownPanel[]> {
   const executablePath = process.env['CHROMIUM'] ?? (await must('sh', '-c', 'command -v chromium')).trim();
   const browser = await chromium.launch({
@@ -30,7 +31,7 @@ export async function openDashboard(
     // A panel asks for its data only while it is in view.
     const page = await browser.newPage({ httpCredentials, viewport: { width: 1500, height: 4000 } });
     page.setDefaultTimeout(120_000);
-    await page.goto(`${url}?g0.range_input=5m`);
+    await page.goto(`${url}&g0.range_input=5m`);
     await page
       .locator('.vm-predefined-panels-tabs__tab')
       .getByText(cluster, { exact: true })
@@ -40,7 +41,7 @@ export async function openDashboard(
     while ((await closed.count()) > 0) await closed.first().dispatchEvent('click');
     const panels = await page.locator('.vm-predefined-panel').all();
     const shown: ShownPanel[] = [];
-    for (const panel of panels) {
+    for (const panel of panels.slice(0, most)) {
       const lines = panel.locator('.vm-legend-item');
       // A panel without data stays without a legend.
       await lines

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest';
 import { run } from '../../../scripts/command';
 import { begin, end, Fault } from '../checker/fault';
-import { addressOf, cut } from '../checker/network-cut';
+import { addressOfHost, cut } from '../checker/network-cut';
 
 /** Injects `fault`, and heals it at the end of the test. Resolves to a function that heals it sooner. */
 export async function hold(fault: Fault): Promise<() => Promise<void>> {
@@ -13,9 +13,6 @@ export async function hold(fault: Fault): Promise<() => Promise<void>> {
 
 /** Drops all packets between `hosts` and `others`. The monitoring host still reaches both sides. */
 export function apart(hosts: readonly string[], others: readonly string[]): Fault {
-  // Beside a main service with the host's name, another container holds the address.
-  const addressOfHost = (host: string): Promise<string> =>
-    addressOf(host).catch(() => addressOf(`${host}.network`));
   return cut('cut', async () => ({ hosts, from: await Promise.all(others.map(addressOfHost)) }));
 }
 

@@ -48,10 +48,14 @@ export class MonitoringHost {
     );
   }
 
-  /** Waits until the alert `name` fires. Also resolves during the silence of a roll-out. */
-  public fires(name: string, seconds = 180): Promise<Alert> {
+  /** Waits until the alert `name` fires. */
+  public fires(name: string, seconds = 180, labels: Alert['labels'] = {}): Promise<Alert> {
     return eventually(`the alert ${name}`, seconds, async () =>
-      (await this.firing()).find((alert) => alert.name === name),
+      (await this.firing()).find(
+        (alert) =>
+          alert.name === name &&
+          Object.entries(labels).every(([label, value]) => alert.labels[label] === value),
+      ),
     );
   }
 
@@ -63,6 +67,12 @@ export class MonitoringHost {
       if (open.length > 0) throw new Error(JSON.stringify(open.map(({ labels }) => labels)));
       return (up.length > 0 && up.every(({ value }) => value === 1)) || undefined;
     });
+  }
+
+  /** Waits until Alertmanager sends alerts, which it holds back after its own start. */
+  public async sendsAlerts(): Promise<void> {
+    const age = 'time() - min(tfirst_over_time(up{service="alertmanager"}[1h])) > 45';
+    await eventually('the first minute of Alertmanager', 90, async () => (await this.query(age))[0]);
   }
 
   /** Waits until the silence of the last roll-out has ended. */
@@ -95,7 +105,10 @@ export class MonitoringHost {
       .flatMap(({ rows }) => rows.flatMap((row) => row.panels));
     expect(panels).not.toEqual([]);
     for (const { title, expr } of panels)
-      for (const expression of expr)
+      // Of the queries for the states, only the one that holds has data.
+      for (const expression of expr.some((each) => each.includes('@ end()'))
+        ? [expr.map((each) => `(${each})`).join(' or ')]
+        : expr)
         await eventually(
           `data for "${title}": ${expression}`,
           120,
@@ -112,6 +125,18 @@ export class MonitoringHost {
     console.log(`the dashboard is in ${screenshot}`);
     expect(shown.map(({ title }) => title)).toEqual(titles);
     expect(shown.filter(({ legend }) => legend.length === 0)).toEqual([]);
+  }
+
+  /** Expects that the overview and the dashboard of `cluster` begin with its outage, and name the hosts that are down. */
+  public async expectOutageShown(cluster: string, down: readonly string[]): Promise<void> {
+    for (const name of ['Overview', cluster]) {
+      const screenshot = join(tmpdir(), `outage-${name}.png`);
+      const [state, hosts, alerts] = await openDashboard(await this.access(), name, screenshot, 3);
+      console.log(`the dashboard is in ${screenshot}`);
+      expect(state?.legend).toContain(`${cluster} is OUT OF SERVICE`);
+      expect(hosts?.legend).toEqual(expect.arrayContaining(down.map((host) => `${host} DOES NOT ANSWER`)));
+      expect(alerts?.legend.join()).toContain(`HostDown ${down[0]}`);
+    }
   }
 
   /** Looks for the secrets that the hosts have in all logs, process lists, metrics and alerts, and in `more`. */

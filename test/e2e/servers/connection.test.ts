@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { deliver } from '../../../lib/machine/agent/commands';
 import { IO } from '../../../lib/rollout/agent/console';
 import { SshClient } from '../../../lib/ssh/agent/client';
-import { withLease } from '../../../lib/ssh/agent/lease';
+import { MachineStore } from '../../../lib/machine/agent/machine-lock';
+import { Lock } from '../../../lib/rollout/lock/lock';
 import { SshMachine } from '../../../lib/ssh/agent/ssh-machine';
 import { eventually } from '../../../scripts/command';
 import { Machine, Servers } from '../../../simulator/lib';
@@ -67,15 +68,16 @@ describe.each(['dash', 'bash'])('a connection to a machine with %s, whose sudo r
     expect(await server.must('readlink /opt && cat /srv/brokers/file')).toBe('/srv\ntext');
   });
 
-  it('lets roll-outs run together, and a reboot only after them', async () => {
+  it('lets roll-outs run together, and the reboot of another stack only after them', async () => {
     const events: string[] = [];
     const note = (text: string) => () => Promise.resolve(void events.push(text));
     const io = { ...IO, print: () => void events.push('waits') };
     let reboot = Promise.resolve();
-    await withLease([machine], 'roll-out', io, async () => {
-      reboot = withLease([machine], 'reboot', io, note('reboot'));
+    const lockOf = (scope: string): Lock => new Lock(scope, [new MachineStore(machine)], io);
+    await lockOf('one').hold({}, async () => {
+      reboot = lockOf('other').hold({ command: 'reboot', isMachineWide: true }, note('reboot'));
       await expect.poll(() => events, { timeout: 30_000 }).toHaveLength(1);
-      await withLease([machine], 'roll-out', IO, note('roll-out'));
+      await new Lock('one', [new MachineStore(machine)], IO).hold({}, note('roll-out'));
     });
     await reboot;
     expect(events).toEqual(['waits', 'roll-out', 'reboot']);

@@ -1,5 +1,5 @@
 import { PublisherGroup, Site } from '../checker/clients';
-import { addressOf } from '../checker/network-cut';
+import { addressOfHost } from '../checker/network-cut';
 import { must, run } from '../../../scripts/command';
 import { Outputs } from './deployment';
 import { ask } from './management';
@@ -16,7 +16,7 @@ export function siteOf(outputs: Access, endpoints = outputs.amqp_endpoint.split(
 
 /** Where a broker itself accepts AMQP connections. */
 export async function endpointOf(host: string): Promise<string> {
-  return `${await addressOf(host)}:5672`;
+  return `${await addressOfHost(host)}:5672`;
 }
 
 /** A slow publisher on each broker that goes nowhere else: what is confirmed to it there while the broker is alone shows. */

@@ -10,7 +10,9 @@ const EXPIRY = 'brokers_certificate_expiry_timestamp_seconds{host="a-1",option="
 const backup = (time: string): string => of(`backup_${time}_timestamp_seconds`);
 const [NEWEST, FAILURE, OVERDUE] = [backup('newest'), backup('failure'), backup('overdue')];
 const AVAILABLE = 'node_memory_MemAvailable_bytes{host="a-1"}';
-const AT_WORK = 'brokers_at_work{host="a-1"}';
+const STOP_ENDS = 'brokers_planned_stop_end_seconds{host="a-2",stopped="a-1",reason="restart"}';
+/** The other host's clock, and a stop of the first host that has not expired. */
+const PLANNED = { 'node_time_seconds{host="a-2"}': '0+10x120', [STOP_ENDS]: 1300 };
 const UP = { [HOST]: 1, [PAGE]: 1, [RUNS]: 1 };
 
 export const CASES: RuleCases = {
@@ -18,6 +20,11 @@ export const CASES: RuleCases = {
   cases: {
     HostDown: [
       { healthy: { ...UP, [PAGE]: 0 }, faulty: { [HOST]: 0 } },
+      // A planned stop silences its host until it expires, and no other host.
+      { healthy: { ...PLANNED, [HOST]: 0 }, faulty: { [STOP_ENDS]: 1100 } },
+      { healthy: { ...PLANNED, [HOST]: 0 }, faulty: { 'up{host="a-3"}': 0 } },
+      // A host that was down before the stop has not recovered.
+      { healthy: { ...PLANNED, [HOST]: 0 }, faulty: { [STOP_ENDS]: '_x60 1300x60' } },
       // One failed scrape is no failure.
       { healthy: { [HOST]: '1x119 0' }, faulty: { [HOST]: '1x117 0 0 0' } },
     ],
@@ -25,14 +32,23 @@ export const CASES: RuleCases = {
       { healthy: UP, faulty: { [PAGE]: 0 } },
       { healthy: UP, faulty: { [RUNS]: 0 } },
       { healthy: UP, faulty: { [PAGE]: 0, [RUNS]: 0 } },
+      { healthy: { ...UP, ...PLANNED, [RUNS]: 0 }, faulty: { [STOP_ENDS]: 1100 } },
       // A dead host has its own alert, and its services get time when it is back.
       { healthy: { [HOST]: 0, [PAGE]: 0 }, faulty: { [HOST]: 1 } },
       { healthy: { [HOST]: '0x112 1x7', [PAGE]: 0 }, faulty: { [HOST]: '0x100 1x19' } },
     ],
-    RestartLoop: { healthy: { [STARTS]: '5x100 6 7x18' }, faulty: { [STARTS]: '5x100 6 7 8x17' } },
+    RestartLoop: [
+      { healthy: { [STARTS]: 0 }, faulty: { [STARTS]: '0+1x120' } },
+      { healthy: { [STARTS]: '5x100 6 7x18' }, faulty: { [STARTS]: '5x100 6 7 8x17' } },
+    ],
+    OpenFilesNearLimit: {
+      healthy: { [of('open_files')]: 790, [of('open_files_limit')]: 1000 },
+      faulty: { [of('open_files')]: 800 },
+    },
     NoSpareCopy: [
+      { healthy: { [of('may_stop')]: 1 }, faulty: { [of('may_stop')]: 0 } },
       { healthy: { [of('may_stop')]: '1x100 0x19' }, faulty: { [of('may_stop')]: 0 } },
-      { healthy: { [of('may_stop')]: 0, [AT_WORK]: '1x100 0x19' }, faulty: { [AT_WORK]: 0 } },
+      { healthy: { [of('may_stop')]: 0, ...PLANNED }, faulty: { [STOP_ENDS]: 800 } },
     ],
     MemoryLow: [
       {
@@ -45,7 +61,7 @@ export const CASES: RuleCases = {
       },
     ],
     DiskFillsSoon: [
-      { healthy: { [FREE]: 100, [USED]: 900 }, faulty: { [FREE]: 40 } },
+      { healthy: { [FREE]: 100, [USED]: 90 }, faulty: { [USED]: 2000 } },
       { healthy: { [FREE]: '40000-1x120', [USED]: 60_000 }, faulty: { [FREE]: '40000-10x120' } },
       { healthy: { [FREE]: '40000-10x120', [USED]: 1000 }, faulty: { [USED]: 60_000 } },
     ],

@@ -16,6 +16,10 @@ const pool = (name: string): string => broker('jvm_memory_pool_used_bytes', 1, `
 const HEAP = { [broker('jvm_memory_max_bytes', 1, ',area="heap"')]: 1000 };
 const ELECTED = { [controller('active', 1)]: 1, [controller('active', 2)]: 0 };
 const STOPS = broker('brokers_kafka_stops_producers');
+const up = (host: number): string => broker('up', host);
+const [LED, STALLED] = [broker('kafka_server_leader_partitions'), broker('kafka_server_under_min_isr_partitions')];
+const OFFLINE = controller('offline_partitions', 1);
+const OFFSET = broker('brokers_kafka_consumer_offset', 1, ',consumer_group="billing",topic="logs"');
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => {
@@ -26,6 +30,16 @@ export const CASES: RuleCases = {
     return kafka;
   },
   cases: {
+    TooFewServers: { healthy: { [up(1)]: 1, [up(2)]: 1, [up(3)]: 0 }, faulty: { [up(2)]: 0 } },
+    NoWritablePartition: [
+      { healthy: { [LED]: 5, [STALLED]: 4 }, faulty: { [STALLED]: 5 } },
+      // A cluster without topics has nothing to write to.
+      { healthy: { ...ELECTED, [LED]: 0, [STALLED]: 0, [OFFLINE]: 0 }, faulty: { [OFFLINE]: 3 } },
+    ],
+    ConsumersStopped: [
+      { healthy: { [lag('logs')]: 0, [OFFSET]: 7 }, faulty: { [lag('logs')]: 1 } },
+      { healthy: { [lag('logs')]: 50, [OFFSET]: '0+1x120' }, faulty: { [OFFSET]: 7 } },
+    ],
     NoActiveController: [
       { healthy: ELECTED, faulty: { [controller('active', 1)]: undefined } },
       // An election is no failure.

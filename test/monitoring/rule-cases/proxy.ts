@@ -13,6 +13,16 @@ const LIVING = {
   ...{ [servers(1, 'active', 'broker-1')]: 0, [servers(1, 'backup', 'broker-1')]: 0 },
 };
 const HELD = { [up(1)]: 1, [up(2)]: 1, [holds(1)]: 1, [holds(2, '172.30.0.5')]: 1 };
+const exporter = (host: number): string => `up{host="front-${host}",service="haproxy"}`;
+const sessions = (kind: string): string => `haproxy_frontend_${kind}_sessions{host="front-1",proxy="amqp"}`;
+const LIMIT = { [sessions('limit')]: 100 };
+const OUTAGE = 'brokers_alert_condition{cluster="mq",alert="TooFewServers",role="outage"}';
+/** The cluster behind the listener has an alert of its own. */
+const EXPLAINED = {
+  'haproxy_server_status{host="front-1",proxy="amqp",server="mq-1"}': 0,
+  'up{cluster="mq",host="mq-1"}': 0,
+  [OUTAGE]: 1,
+};
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => {
@@ -28,9 +38,16 @@ export const CASES: RuleCases = {
   },
   cases: {
     ListenerWithoutServer: [
-      { healthy: LIVING, faulty: { [servers(1, 'active')]: 0 } },
-      { healthy: LIVING, faulty: { [servers(1, 'active')]: 0, [servers(2, 'backup')]: 0 } },
+      { healthy: { ...LIVING, [servers(1, 'active')]: 0 }, faulty: { [servers(2, 'backup')]: 0 } },
+      {
+        healthy: { ...EXPLAINED, [servers(1, 'active')]: 0, [servers(1, 'backup')]: 0 },
+        faulty: { [OUTAGE]: undefined },
+      },
     ],
+    ProxyWithoutServer: { healthy: LIVING, faulty: { [servers(1, 'active')]: 0 } },
+    TooFewServers: { healthy: { [exporter(1)]: 1, [exporter(2)]: 0 }, faulty: { [exporter(1)]: 0 } },
+    ConnectionsNearLimit: { healthy: { ...LIMIT, [sessions('current')]: 79 }, faulty: { [sessions('current')]: 80 } },
+    ConnectionLimitReached: { healthy: { ...LIMIT, [sessions('current')]: 99 }, faulty: { [sessions('current')]: 100 } },
     FloatingAddressNotHeld: [
       { healthy: HELD, faulty: { [holds(1)]: undefined } },
       // Nothing is known of hosts that do not answer.

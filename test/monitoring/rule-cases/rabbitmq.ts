@@ -16,6 +16,11 @@ const leaderless = (host: number): string => on(host, 'brokers_rabbitmq_queue_wi
 const STALLED = on(1, 'brokers_rabbitmq_queue_stalled', JOBS);
 const STANDBY = on(2, 'brokers_service_standby');
 const ODD = String.raw`a"} or {b=\.*|${'$'}x %{y} 订单`;
+const connected = (host: number): string => on(host, 'brokers_rabbitmq_connected_nodes');
+const consumers = (queue: string): string => messages(queue).replace('_messages', '_consumers');
+const DROPPED = on(1, 'rabbitmq_global_messages_unroutable_dropped_total');
+const UP = { [on(1, 'up')]: 1, [on(2, 'up')]: 1, [on(3, 'up')]: 1 };
+const waiting = (queue: string) => ({ [messages(queue)]: 1, [consumers(queue)]: 0 });
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => {
@@ -28,6 +33,18 @@ export const CASES: RuleCases = {
     return cluster;
   },
   cases: {
+    TooFewServers: { healthy: { ...UP, [on(3, 'up')]: 0 }, faulty: { [on(2, 'up')]: 0 } },
+    NoMajority: { healthy: { ...UP, [connected(1)]: 1, [connected(2)]: 2 }, faulty: { [connected(2)]: 1 } },
+    QueueWithoutConsumer: [
+      { healthy: { ...waiting('jobs'), [consumers('jobs')]: 1 }, faulty: waiting('jobs') },
+      { healthy: { ...waiting('jobs'), [messages('jobs')]: 0 }, faulty: waiting('jobs') },
+      // A queue for dead letters and a stream need no consumer.
+      {
+        healthy: { ...waiting('failed'), ...waiting('jobs'), [on(1, 'brokers_rabbitmq_stream', JOBS)]: 1 },
+        faulty: waiting('declared-by-a-client'),
+      },
+    ],
+    UnroutableMessages: { healthy: { [DROPPED]: 0 }, faulty: { [DROPPED]: '0+1x120' } },
     MemoryAlarm: { healthy: { [MEMORY]: 0 }, faulty: { [MEMORY]: 1 } },
     DiskAlarm: { healthy: { [DISK]: 0 }, faulty: { [DISK]: 1 } },
     NetworkPartition: [
@@ -41,7 +58,10 @@ export const CASES: RuleCases = {
       healthy: { [missed(1)]: 1, [leaderless(1)]: 1, [missed(2)]: 0 },
       faulty: { [missed(2)]: 1, [leaderless(2)]: 1 },
     },
-    QueueStalled: { healthy: { [STALLED]: '_x117 1x2' }, faulty: { [STALLED]: 1 } },
+    QueueStalled: [
+      { healthy: { [on(1, 'brokers_rabbitmq_queues_stalled')]: 0 }, faulty: { [STALLED]: 1 } },
+      { healthy: { [STALLED]: '_x117 1x2' }, faulty: { [STALLED]: 1 } },
+    ],
     QueueBacklog: [
       {
         healthy: { [messages('jobs')]: 99, [messages('jobs', 'shop')]: 500, [messages('jobs-v2')]: 500 },
@@ -54,9 +74,12 @@ export const CASES: RuleCases = {
       faulty: { [messages('failed')]: 5 },
     },
     // The standby of a warren has no page, and gets two minutes to take over.
-    ServiceDown: {
-      healthy: { [on(2, 'up')]: 0, [STANDBY]: '1x112 stale' },
-      faulty: { [STANDBY]: '1x100 stale' },
-    },
+    ServiceDown: [
+      { healthy: { 'up{host="mq-2"}': 1, ...UP }, faulty: { [on(2, 'up')]: 0 } },
+      {
+        healthy: { 'up{host="mq-2"}': 1, [on(2, 'up')]: 0, [STANDBY]: '1x112 stale' },
+        faulty: { [STANDBY]: '1x100 stale' },
+      },
+    ],
   },
 };

@@ -13,6 +13,9 @@ const IN_SYNC = of('brokers_rocketmq_in_sync_copies', 1, 'broker-a');
 const FULL = of('brokers_rocketmq_disk_full', 2, 'broker-a');
 const [LAG_A, LAG_B] = [count('consumer_lag', 1, 'broker-a'), count('consumer_lag', 2, 'broker-b')];
 const DEAD = count('dead_letters', 1, 'broker-a');
+const OFFSET = count('consumer_offset', 1, 'broker-a');
+const proxy = (host: number): string => of('up', host, 'proxy');
+const writable = (host: number): string => of('brokers_rocketmq_takes_writes', host, 'broker-a');
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => {
@@ -22,6 +25,15 @@ export const CASES: RuleCases = {
     return cluster;
   },
   cases: {
+    TooFewServers: { healthy: { [proxy(1)]: 1, [proxy(2)]: 0 }, faulty: { [proxy(1)]: 0 } },
+    NoWritableBrokerGroup: [
+      { healthy: { [proxy(1)]: 1, [writable(1)]: 1, [writable(2)]: 0 }, faulty: { [writable(1)]: 0 } },
+      { healthy: { [proxy(1)]: 1, [writable(1)]: 1 }, faulty: { [writable(1)]: undefined } },
+    ],
+    ConsumersStopped: [
+      { healthy: { [LAG_A]: 0, [OFFSET]: 7 }, faulty: { [LAG_A]: 1 } },
+      { healthy: { [LAG_A]: 50, [OFFSET]: '0+1x120' }, faulty: { [OFFSET]: 7 } },
+    ],
     // A name server that has just started knows no broker yet.
     BrokerGroupWithoutMaster: {
       healthy: { [hasMaster(1)]: 1, [hasMaster(2)]: 0 },

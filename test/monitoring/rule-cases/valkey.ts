@@ -8,7 +8,11 @@ const info = (host: number, role: string, policy = 'noeviction'): string =>
 const quorum = (host: number): string => on(host, 'sentinel_master_ckquorum_status', '', 'sentinel');
 const [USED, MOST, LINK] = [on(1, 'memory_used_bytes'), on(1, 'memory_max_bytes'), on(2, 'master_link_up')];
 const [HOST, SENTINEL] = ['up{host="kv-1"}', on(1, 'up', '', 'sentinel')];
-const ROLES = { [on(1, 'up')]: 1, [on(2, 'up')]: 1, [info(1, 'master')]: 1, [info(2, 'slave')]: 1 };
+const clients = (kind: string): string => on(1, `${kind}_clients`);
+const LIMIT = { [clients('max')]: 100 };
+const LAG = on(1, 'connected_slave_lag_seconds', ',slave_ip="172.30.0.3"');
+const written = (host: number): string => on(host, 'aof_last_write_status');
+const ROLES = { [HOST]: 1, [on(1, 'up')]: 1, [on(2, 'up')]: 1, [info(1, 'master')]: 1, [info(2, 'slave')]: 1 };
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => new ValkeyReplication(stack, 'kv', { platform }),
@@ -23,6 +27,17 @@ export const CASES: RuleCases = {
       { healthy: { [HOST]: '0x112 1x7', [SENTINEL]: 0 }, faulty: { [HOST]: 1 } },
     ],
     NoPrimary: { healthy: ROLES, faulty: { [info(1, 'master')]: undefined } },
+    TooFewReplicas: [
+      { healthy: { ...ROLES, [LAG]: 1 }, faulty: { [LAG]: undefined } },
+      { healthy: { ...ROLES, [LAG]: 10 }, faulty: { [LAG]: 11 } },
+    ],
+    MaxmemoryReached: [
+      { healthy: { ...ROLES, [USED]: 98, [MOST]: 100 }, faulty: { [USED]: 99 } },
+      { healthy: { [info(1, 'master', 'allkeys-lru')]: 1, [USED]: 100, [MOST]: 100 }, faulty: ROLES },
+    ],
+    PrimaryDiskFails: { healthy: { ...ROLES, [written(1)]: 1, [written(2)]: 0 }, faulty: { [written(1)]: 0 } },
+    ConnectionsNearLimit: { healthy: { ...LIMIT, [clients('connected')]: 79 }, faulty: { [clients('connected')]: 80 } },
+    ConnectionLimitReached: { healthy: { ...LIMIT, [clients('connected')]: 99 }, faulty: { [clients('connected')]: 100 } },
     TwoPrimaries: { healthy: ROLES, faulty: { [info(2, 'master')]: 1 } },
     SentinelsWithoutQuorum: { healthy: { [quorum(1)]: 0, [quorum(2)]: 1 }, faulty: { [quorum(2)]: 0 } },
     ReplicaWithoutLink: [

@@ -12,17 +12,18 @@ export const CASES: RuleCases = {
   declare: (stack, platform) => new ZooKeeperEnsemble(stack, 'zookeeper', { platform, hosts: 5 }),
   cases: {
     EnsembleWithoutLeader: {
-      healthy: { [of('jvm_info', 1)]: 1, [of('jvm_info', 2)]: 1, [FOLLOWERS]: 2 },
+      healthy: { [of('up', 1)]: 1, [of('up', 2)]: 1, [FOLLOWERS]: 2 },
       faulty: { [FOLLOWERS]: undefined },
     },
     FollowersMissing: { healthy: { [FOLLOWERS]: 4 }, faulty: { [FOLLOWERS]: 3 } },
     RequestsStalled: [
-      // Busy with writes, busy with reads, idle, and no longer the leader.
+      // Idle, busy with writes, busy with reads, and no longer the leader.
+      { healthy: { ...STUCK, [WAITING]: 0 }, faulty: STUCK },
       { healthy: { ...STUCK, [PROPOSALS]: '5+9x120', [COMMITS]: '0+9x120' }, faulty: STUCK },
       { healthy: { ...STUCK, [COMMITS]: 105 }, faulty: STUCK },
-      { healthy: { ...STUCK, [WAITING]: 0 }, faulty: STUCK },
       { healthy: { ...STUCK, [FOLLOWERS]: '4x10 stale' }, faulty: STUCK },
     ],
+    ConnectionsRejected: { healthy: { [of('connection_rejected')]: 0 }, faulty: { [of('connection_rejected')]: '0+1x120' } },
     HeapLow: {
       healthy: { [of('jvm_memory_bytes_max', 1, ',area="heap"')]: 1000, [OLD]: 790 },
       faulty: { [OLD]: 820 },

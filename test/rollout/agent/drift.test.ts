@@ -3,7 +3,7 @@ import { groupStatus, repair, SeenHosts } from '../../../lib/rollout/agent/drift
 import { HostStatus } from '../../../lib/rollout/agent/host-status';
 import { DeclaredGroup } from '../../../lib/rollout/agent/request';
 import { RollOutError, RollOutIo } from '../../../lib/rollout/rules/control';
-import { verdictOf } from '../../../lib/rollout/status/status-text';
+import { verdictOf } from '../../../lib/rollout/status/verdict';
 
 const GROUP = {
   name: 'mq',

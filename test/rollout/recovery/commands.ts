@@ -11,7 +11,7 @@ import { Restore } from '../../../lib/rollout/operator/restore';
 import { RollOutError, RollOutIo } from '../../../lib/rollout/rules/control';
 import { assertDataKept, dataAdvice, withClusterId } from '../../../lib/rollout/rules/identity-check';
 import { rollOut } from '../../../lib/rollout/rules/roll-out';
-import { verdictOf } from '../../../lib/rollout/status/status-text';
+import { verdictOf } from '../../../lib/rollout/status/verdict';
 import { Killed } from '../rules/fake-group';
 import { Model } from './model';
 import { ModelControl, Process, STAGED_DIGEST } from './model-control';

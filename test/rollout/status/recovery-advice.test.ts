@@ -1,5 +1,5 @@
 import { HostStatus } from '../../../lib/rollout/agent/host-status';
-import { verdictOf } from '../../../lib/rollout/status/status-text';
+import { verdictOf } from '../../../lib/rollout/status/verdict';
 
 const STOPPED = { problem: 'is exited', isStopped: true } as const;
 const RUNS = { configuration: '3f2a91bc' };

@@ -4,10 +4,11 @@ import { Pool } from '../../../machine/agent/pool/pool';
 import { PoolMachine } from '../../../machine/agent/pool/request';
 import { IO } from '../../../rollout/agent/console';
 import { UNKNOWN, variable } from '../../../rollout/agent/request';
-import { StackTurn } from '../../../rollout/operator/turn';
+import { CloudAssistant } from '../cloud-assistant';
 import { findInstances } from '../instance';
+import { idsOf, instanceLock } from '../instance-lock';
 import { ReleasedMachine } from '../release';
-import { isDissolved, noteDeployed, noteDissolved, oneAtATime } from '../run-notes';
+import { isDissolved, noteDeployed, noteDissolved } from '../run-notes';
 import { byTags } from '../status';
 import { apiOf, removeRules, stored } from '../step';
 import { Instances } from './instances';
@@ -35,21 +36,20 @@ export async function actOnShared(action: string | undefined, request: SharedReq
   );
   const instances = new Instances(api, found, 'machines' in request ? request.machines : []);
   const pool = new Pool(settings, instances, IO);
-  const inTurn = (work: () => Promise<void>): Promise<void> =>
-    new StackTurn([settings.key]).deploying(IO, work);
+  const lock = instanceLock(new CloudAssistant(api), name, idsOf(found));
   if ('machines' in request) {
     const [step, work] =
       action === 'set-up' ? [MACHINE_STEPS.setUp, setUpMachines] : [MACHINE_STEPS.renew, renewMachines];
-    return inTurn(() => dueUntilDone(settings, step, () => work(pool, instances, request)));
+    return dueUntilDone(settings, step, () => lock.hold({}, () => work(pool, instances, request)));
   }
   if (released !== undefined)
-    return inTurn(() => oneAtATime(name, () => releaseMachine(pool, instances, released)));
+    return lock.hold({ isSerial: true }, () => releaseMachine(pool, instances, released));
   if (action === 'leave' && 'groups' in request) {
     const before = {
       machines: stored('BROKERS_MACHINES') as PoolMachine[],
       state: variable(process.env, 'BROKERS_STATE'),
     };
-    return inTurn(() => leavePool(pool, instances, request, before));
+    return lock.hold({}, () => leavePool(pool, instances, request, before));
   }
   return actOnPool(action, request, pool, (own) => new Preparation(pool, instances, own));
 }

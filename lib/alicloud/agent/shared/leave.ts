@@ -104,6 +104,7 @@ export async function releaseMachine(
     await makeWay(residents, pool.io).catch((error: unknown) => {
       throw error instanceof RollOutError ? new AgentError(`${error.message}\n${advice}`) : error;
     });
+    for (const { host, group } of residents) await group.plannedStops?.leaveStopped([host], 'restart');
     pool.io.print(`${name}: stops its hosts, since it is replaced`);
   }
   await stopMachine(machine, { forGood: false }, [`${pool.settings.name}.*.service`]);

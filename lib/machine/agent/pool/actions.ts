@@ -3,9 +3,8 @@ import { AgentError } from '../../../rollout/agent/engine';
 import { readRequest, variable } from '../../../rollout/agent/request';
 import { operate } from '../../../rollout/operator/operate';
 import { MachineOperation, OPERATION_VARIABLE } from '../../../rollout/operator/operation';
-import { StackTurn } from '../../../rollout/operator/turn';
 import { dueUntilDone, STEPS } from './due';
-import { foundHosts, rollOutGroup } from './group-actions';
+import { foundHosts, lockOf, rollOutGroup } from './group-actions';
 import { Pool } from './pool';
 import { rebootMachines, updateMachines } from './reboot';
 import { removePool } from './removal';
@@ -32,12 +31,11 @@ export async function actOnPool(
   pool: Pool,
   preparationOf: (request: PoolRequest) => IPreparation,
 ): Promise<void> {
-  const turn = new StackTurn([pool.settings.key]);
   const state = (): string => variable(process.env, 'BROKERS_STATE');
   const step = (name: string, work: () => Promise<void>): Promise<void> =>
-    turn.deploying(pool.io, () => dueUntilDone(pool.settings, name, work));
+    dueUntilDone(pool.settings, name, work);
   if ('hosts' in request) {
-    if (action === 'operate') return operate(request, await foundHosts(pool, request), turn);
+    if (action === 'operate') return operate(request, await foundHosts(pool, request), lockOf(pool, request));
     const id = variable(process.env, 'BROKERS_ROLL_OUT');
     return step(request.name, () => rollOutGroup(pool, request, state(), id)).catch((error: unknown) => {
       fail(error, request.stack);
@@ -45,30 +43,38 @@ export async function actOnPool(
   }
   switch (action) {
     case 'prepare':
-      return step(STEPS.prepare, async () => {
-        const first = JSON.parse(variable(process.env, 'BROKERS_FIRST_MACHINES')) as PoolMachine[] | null;
-        const former = await formerRecord(pool, state(), first ?? []);
-        await preparationOf(request).prepare(former, state());
-        await warnOfKeptData(pool, request, former);
-      });
+      return step(STEPS.prepare, () =>
+        pool.lock().hold({}, async () => {
+          const first = JSON.parse(variable(process.env, 'BROKERS_FIRST_MACHINES')) as PoolMachine[] | null;
+          const former = await formerRecord(pool, state(), first ?? []);
+          await preparationOf(request).prepare(former, state());
+          await warnOfKeptData(pool, request, former);
+        }),
+      );
     case 'update':
-      return step(STEPS.update, () => updateMachines(pool, request));
+      return step(STEPS.update, () =>
+        pool.lock().hold({ isMachineWide: true }, () => updateMachines(pool, request)),
+      );
     case 'remove':
-      return turn.deploying(pool.io, () => removePool(pool, request, state()));
+      return pool.lock().hold({}, () => removePool(pool, request, state()));
     case 'tend':
-      return tend(pool, turn, preparationOf(request));
+      return tend(pool, preparationOf(request));
     default:
       throw new AgentError(`unknown action ${action ?? '(none)'}: prepare, update, remove or tend`);
   }
 }
 
-async function tend(pool: Pool, turn: StackTurn, preparation: IPreparation): Promise<void> {
+async function tend(pool: Pool, preparation: IPreparation): Promise<void> {
   const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as MachineOperation;
   switch (operation.command) {
     case 'check':
-      return turn.alone('check', async () => preparation.check(await formerRecord(pool, undefined)));
+      return pool
+        .lock()
+        .hold({ command: 'check' }, async () => preparation.check(await formerRecord(pool, undefined)));
     case 'reboot':
-      return turn.alone('reboot', () => rebootMachines(pool, operation.address));
+      return pool
+        .lock()
+        .hold({ command: 'reboot', isMachineWide: true }, () => rebootMachines(pool, operation.address));
     case 'owner': {
       const owner = (await pool.survey()).reached.find(({ own }) => own !== undefined)?.own?.owner;
       if (owner === undefined) throw new AgentError(`no machine that answers has ${pool.settings.name}`);

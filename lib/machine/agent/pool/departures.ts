@@ -1,6 +1,6 @@
 /** Ends the hosts, services and machines that a deployment has, and its code has not. */
-import { whileAtWork } from '../../../rollout/agent/at-work';
 import { Member, takeOut } from '../../../rollout/agent/leave';
+import { PlannedStops } from '../../../rollout/agent/planned-stops';
 import { sideBySide } from '../../../rollout/rules/targets';
 import { commandLine, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
@@ -128,7 +128,7 @@ async function leave(
       .map(({ name }) => `${host}/${name}`),
   );
   if (leaving.length + ending.length > 0)
-    await whileAtWork(hostsOf(group, survey), () => takeOut(group, members, leaving, ending));
+    await takeOut(group, members, leaving, ending, new PlannedStops(hostsOf(group, survey)));
 }
 
 function refusing({ login: name, problem }: Away): IMachine {

@@ -1,14 +1,14 @@
-import { whileAtWork } from '../../../rollout/agent/at-work';
 import { deployCluster } from '../../../rollout/agent/cluster-deploy';
 import { AgentError } from '../../../rollout/agent/engine';
 import { ContainerHost, groupControlOf } from '../../../rollout/agent/group-control';
+import { Lock } from '../../../rollout/lock/lock';
 import { FoundHosts } from '../../../rollout/operator/reached-group';
 import { rollOut } from '../../../rollout/rules/roll-out';
 import { sideBySide } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
 import { noteDue } from './due';
 import { assertNoneAway, Pool, Reached, Survey } from './pool';
-import { homeOf, PooledGroup, runsSame, servicesAt } from './request';
+import { homeOf, PooledGroup, PoolMachine, runsSame, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
 /** The mark of a group while its roll-out lasts. Afterwards the mark is the id of that roll-out. */
@@ -20,10 +20,19 @@ const UNFINISHED = 'unfinished';
  * @throws RollOutError; nothing is touched when a machine refuses the login, or is not prepared
  */
 export async function rollOutGroup(pool: Pool, group: PooledGroup, state: string, id: string): Promise<void> {
+  if ((await surveyOf(pool, group)).reached.some(({ marks }) => marks.get(group.name) === id)) return;
+  await lockOf(pool, group).hold({}, () => rollOutLocked(pool, group, state, id));
+}
+
+/** Returns the lock that is stored on the machines of `group`. */
+export function lockOf(pool: Pool, group: PooledGroup): Pick<Lock, 'hold'> {
+  return pool.lock(machinesOf(pool, group));
+}
+
+async function rollOutLocked(pool: Pool, group: PooledGroup, state: string, id: string): Promise<void> {
   const survey = await surveyOf(pool, group);
   const { reached, away } = survey;
   const marks = reached.map((each) => each.marks.get(group.name));
-  if (marks.includes(id)) return;
   assertNoneAway(away.filter(({ problem }) => !problem.isSilent));
   const stale = unprepared(reached, group, state);
   if (stale !== undefined)
@@ -33,9 +42,7 @@ export async function rollOutGroup(pool: Pool, group: PooledGroup, state: string
   const hosts = hostsOf(group, survey);
   const control = { ...groupControlOf(group, hosts), resumed: marks.includes(UNFINISHED) };
   const { io } = pool;
-  await pool.leased(reached, 'roll-out', () =>
-    whileAtWork(hosts, () => deployCluster(group, { group: control, io }, (usable) => rollOut(usable, io))),
-  );
+  await deployCluster(group, { group: control, io }, (usable) => rollOut(usable, io));
   await sideBySide(reached, async (each) => {
     // A power cut must not take back units and files.
     const flush = `sync --file-system ${homeOf(pool.settings.name)} /opt/brokers`;
@@ -97,10 +104,12 @@ export function hostsOf(
   ]);
 }
 
-function surveyOf(pool: Pool, { hosts }: PooledGroup): Promise<Survey> {
-  return pool.survey(
-    pool.settings.machines.filter(({ address }) => hosts.some((host) => host.address === address)),
-  );
+function surveyOf(pool: Pool, group: PooledGroup): Promise<Survey> {
+  return pool.survey(machinesOf(pool, group));
+}
+
+function machinesOf({ settings }: Pool, { hosts }: PooledGroup): readonly PoolMachine[] {
+  return settings.machines.filter(({ address }) => hosts.some((host) => host.address === address));
 }
 
 /** Finds a machine that lacks its part of `group`. One that was away may have an older record of the rest. */

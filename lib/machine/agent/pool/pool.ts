@@ -1,9 +1,11 @@
 import { gunzipSync } from 'node:zlib';
 import { hasDnsLabels } from '../../../core/model/names';
 import { AgentError } from '../../../rollout/agent/engine';
+import { Lock } from '../../../rollout/lock/lock';
 import { RollOutIo } from '../../../rollout/rules/control';
 import { commandLine, must, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
+import { MachineStore } from '../machine-lock';
 import { DeploymentRecord, homeOf, PooledGroup, PoolMachine, PoolSettings } from './request';
 
 /** Tells why a machine takes no commands. */
@@ -28,12 +30,6 @@ export interface IPoolPlatform {
   release?(machine: Reached): Promise<void>;
   /** Stops and starts a machine from outside. @default it reboots itself */
   restart?(machine: Reached): Promise<void>;
-  /** Keeps reboots apart from the work of other stacks. @default no other stack has the machines */
-  lease?(
-    machines: readonly IMachine[],
-    kind: 'roll-out' | 'reboot',
-    work: () => Promise<void>,
-  ): Promise<void>;
 }
 
 /** A deployment as one machine knows it. */
@@ -94,19 +90,20 @@ export class Pool {
     };
   }
 
-  /** Runs `work` under the platform's lease, if it has one. */
-  public leased(
-    all: readonly Reached[],
-    kind: 'roll-out' | 'reboot',
-    work: () => Promise<void>,
-  ): Promise<void> {
-    return (
-      this.platform.lease?.(
-        all.map(({ machine }) => machine),
-        kind,
-        work,
-      ) ?? work()
-    );
+  /** Returns the lock of the deployment, stored on those of `machines` that answer. */
+  public lock(machines = this.settings.machines): Pick<Lock, 'hold'> {
+    return {
+      hold: async (claim, work) => {
+        const stores = (await this.survey(machines)).reached.map(({ machine }) => new MachineStore(machine));
+        // Commands read the standard output as JSON.
+        const io = claim.command === undefined ? this.io : { ...this.io, print: console.error };
+        return new Lock(this.settings.name, stores, io).hold(claim, (hasWaited) => {
+          // The other holder may have changed the machines.
+          if (hasWaited) this.visits.clear();
+          return work(hasWaited);
+        });
+      },
+    };
   }
 
   /** Keeps a word on a machine. A link needs no room on a full disk. */

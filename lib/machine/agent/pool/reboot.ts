@@ -1,5 +1,4 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { whileAtWork } from '../../../rollout/agent/at-work';
 import { AgentError } from '../../../rollout/agent/engine';
 import { groupControlOf } from '../../../rollout/agent/group-control';
 import { withoutMachine } from '../../../rollout/rules/machine-stop';
@@ -74,10 +73,7 @@ export async function reboot(
   };
   // The next deploy restarts a host that an interrupted run has left drained or stopped.
   const notes = (target.own?.record?.groups ?? []).map(({ name }) => noteDue(pool.settings, name));
-  const hosts = residents.flatMap(({ group }) => group.hosts);
-  await pool.leased(all, 'reboot', () =>
-    whileAtWork(hosts, () => withoutMachine(residents, pool.io, outage)),
-  );
+  await withoutMachine(residents, pool.io, outage);
   for (const takeBack of notes) takeBack();
   pool.io.print(`${login}: is back, and its hosts serve`);
 }

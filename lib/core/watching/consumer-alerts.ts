@@ -1,0 +1,50 @@
+import { AlertRule, PatternThreshold } from '../model/metrics';
+import { measured } from '../model/promql';
+
+/** Says how a product with consumer groups measures them. */
+export interface ConsumerMetrics {
+  /** Selects the lags, or only those whose names match a regular expression. */
+  readonly lag: (names?: string) => string;
+  /** Selects a number that changes when a group commits. It has the labels of the lags. */
+  readonly offsets: string;
+  /** Whether the series have the label `topic` beside `consumer_group`. */
+  readonly hasTopic: boolean;
+  readonly thresholds: readonly Pick<PatternThreshold, 'names' | 'messages'>[];
+  readonly next: string;
+}
+
+/** Declares the alerts for consumer groups that are behind, and for those that have stopped. */
+export function consumerAlerts({
+  lag,
+  offsets,
+  hasTopic,
+  thresholds,
+  next,
+}: ConsumerMetrics): readonly AlertRule[] {
+  const measuredBy = measured(lag(), 'consumer_group', ...(hasTopic ? ['topic'] : []));
+  const common = { measuredBy, severity: 'warning', next } as const;
+  const [en, zh] = hasTopic ? [' on topic {topic}', '在主题 {topic} 上'] : ['', ''];
+  const recent = `(${offsets})[2m:30s]`;
+  return [
+    ...thresholds.map(({ names, messages }) => ({
+      ...common,
+      name: 'ConsumerLag',
+      expression: `${lag(names)} >= ${messages}`,
+      forSeconds: 60,
+      summary: {
+        en: `Consumer group {consumer_group} is {value} messages behind${en}`,
+        zh: `消费组 {consumer_group} ${zh}积压了 {value} 条消息`,
+      },
+    })),
+    {
+      ...common,
+      name: 'ConsumersStopped',
+      expression: `${lag()} > 0 and max_over_time(${recent}) == min_over_time(${recent})`,
+      forSeconds: 180,
+      summary: {
+        en: `Consumer group {consumer_group} consumes nothing, and {value} messages wait${en}`,
+        zh: `消费组 {consumer_group} 已停止消费，${zh}有 {value} 条消息在等待`,
+      },
+    },
+  ];
+}

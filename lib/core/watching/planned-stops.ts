@@ -1,0 +1,13 @@
+import { Series } from '../model/metrics';
+import { StopReason } from '../model/service';
+
+/**
+ * Has one series for each host that a deploy or a command has stopped, with the label `host`.
+ * Each node exporter of the cluster reports when the stop ends at the latest, by its own clock.
+ * @param reason selects only the stops of that kind
+ */
+export function plannedStops(series: Series, reason?: StopReason): string {
+  const ends = series('brokers_planned_stop_end_seconds', reason === undefined ? {} : { reason });
+  const current = `${ends} > on (host) group_left () ${series('node_time_seconds')}`;
+  return `max by (host) (label_replace(${current}, "host", "$1", "stopped", "(.+)"))`;
+}

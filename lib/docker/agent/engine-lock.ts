@@ -1,0 +1,58 @@
+import { shortDigest } from '../../core/model/digest';
+import { IO } from '../../rollout/agent/console';
+import { Engine } from '../../rollout/agent/engine';
+import { decodeHolder, encodeHolder, Holder } from '../../rollout/lock/holder';
+import { EXPIRY_SECONDS, ILockStore, Lock } from '../../rollout/lock/lock';
+import { LOCK_LABEL } from './labels';
+
+const PREFIX = 'cdktf-brokers-lock';
+const DETAILS = `{{.Name}} {{.CreatedAt}} {{index .Labels "${LOCK_LABEL}"}}`;
+
+/** Returns the lock of a deployment on an engine. @param deployment tells it from the others there */
+export function engineLock(engine: Engine, ...deployment: readonly string[]): Lock {
+  return new Lock(shortDigest(deployment.join(' ')), [new VolumeStore(engine)], IO);
+}
+
+/** Stores each entry as the label of an empty volume, which needs no image. A renewal replaces the volume. */
+export class VolumeStore implements ILockStore {
+  private renewals = 0;
+
+  public constructor(private readonly engine: Engine) {}
+
+  public async exchange(own: Holder): Promise<readonly Holder[]> {
+    const name = `${PREFIX}-${own.id}-${this.renewals++}`;
+    // An engine with a full disk must still take a deploy, and still tells of the other holders.
+    await this.engine.run(['volume', 'create', `--label=${LOCK_LABEL}=${encodeHolder(own)}`, name]);
+    const names = await this.names();
+    if (names.every((each) => each === name)) return [own];
+    // The command fails for a volume that has gone meanwhile, and prints the others.
+    const { stdout } = await this.engine.run(['volume', 'inspect', '--format', DETAILS, ...names]);
+    const entries = stdout.split('\n').flatMap((line) => {
+      const [volume = '', created = '', text = ''] = line.split(' ');
+      return volume === '' ? [] : [{ volume, created: Date.parse(created), holder: decodeHolder(text) }];
+    });
+    const now = entries.find(({ volume }) => volume === name)?.created ?? Date.now();
+    const outdated = entries.filter(
+      ({ volume, created, holder }) =>
+        now - created > EXPIRY_SECONDS * 1000 || (holder?.id === own.id && volume !== name),
+    );
+    await this.delete(outdated.map(({ volume }) => volume));
+    return entries.flatMap((entry) => (outdated.includes(entry) ? [] : (entry.holder ?? [])));
+  }
+
+  public async remove(ids: readonly string[]): Promise<void> {
+    const names = await this.names();
+    await this.delete(names.filter((name) => ids.some((id) => name.startsWith(`${PREFIX}-${id}-`))));
+  }
+
+  private async names(): Promise<readonly string[]> {
+    const listing = ['volume', 'ls', '--quiet', `--filter=label=${LOCK_LABEL}`];
+    return (await this.engine.require(listing, 'the Docker engine does not answer'))
+      .split('\n')
+      .filter(Boolean);
+  }
+
+  private async delete(names: readonly string[]): Promise<void> {
+    if (names.length > 0) await this.engine.run(['volume', 'rm', '--force', ...names]);
+  }
+}

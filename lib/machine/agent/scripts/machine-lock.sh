@@ -1,0 +1,24 @@
+#!/bin/sh
+# Keeps the entries of the lock in this machine's memory, one file each.
+#   exchange SECONDS ID ENTRY   writes an entry, removes those that are older than SECONDS, and prints the rest
+#   remove ID...                removes entries
+set -eu
+umask 077
+folder=/run/brokers-agent/locks
+mkdir -p "$folder"
+cd "$folder"
+
+if [ "$1" = remove ]; then
+  shift
+  rm -f -- "$@"
+  exit
+fi
+# Nobody reads half an entry.
+echo "$4" >".$3.$$"
+mv ".$3.$$" "$3"
+now=$(stat -c %Y "$3")
+for file in *; do
+  # Its holder may remove it at any time.
+  written=$(stat -c %Y "$file" 2>/dev/null) || continue
+  if [ $((now - written)) -gt "$2" ]; then rm -f "$file"; else cat "$file" 2>/dev/null || true; fi
+done

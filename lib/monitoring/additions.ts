@@ -1,0 +1,151 @@
+/** Checks the thresholds, alerts and panels that users add to a watched cluster. */
+import { assertInteger, assertOneOf } from '../core/config/values';
+import { ErrorSubject, ValidationError } from '../core/model/errors';
+import { AlertRule, GroupMetrics, Panel, PatternThreshold } from '../core/model/metrics';
+import { assertOptions, defined } from '../core/model/options';
+import { literalPattern } from '../core/model/promql';
+import { assertNoPlaceholder } from '../core/model/secret';
+import { isUnresolved } from '../core/model/unresolved';
+import { OPTIONS } from './options.generated';
+
+/** Numbers of messages at which an alert fires, for names that the code does not declare. */
+export interface ThresholdOptions {
+  /** Queues of RabbitMQ, topics of Kafka, or consumer groups of RocketMQ. `*` stands for any characters. */
+  readonly match: string;
+  /** RabbitMQ only. @default all vhosts */
+  readonly vhost?: string;
+  /** RabbitMQ: messages in one queue. @default no alert */
+  readonly backlog?: number;
+  /** RabbitMQ: messages in one queue that has no consumer. @default 1 */
+  readonly withoutConsumer?: number;
+  /** Kafka and RocketMQ: messages that a consumer group has not read. @default no alert */
+  readonly consumerLag?: number;
+  /** RocketMQ: unread dead letters of a consumer group. @default no alert */
+  readonly deadLetters?: number;
+}
+
+/** An alert of your own. */
+export interface AlertOptions {
+  /** In PascalCase, e.g. `TooManyChannels`. */
+  readonly name: string;
+  /** PromQL with one series for each thing that is wrong. `$cluster` stands for the name of the cluster. */
+  readonly expression: string;
+  /** One sentence. `{LABEL}` stands for a label of the series, and `{value}` for its value. */
+  readonly summary: string;
+  /** How long it must last. @default 60 */
+  readonly forSeconds?: number;
+  /** @default 'warning' */
+  readonly severity?: 'critical' | 'warning';
+}
+
+/** A chart of your own. */
+export interface PanelOptions {
+  readonly title: string;
+  /** PromQL. `$cluster` stands for the name of the cluster. */
+  readonly expression: string;
+  /** Names each line. `{LABEL}` stands for a label of the series. @default '{host}' */
+  readonly legend?: string;
+  /** @default 'count' */
+  readonly unit?: 'count' | 'bytes' | 'seconds' | 'percent' | 'per second' | 'bytes per second';
+}
+
+const THRESHOLDS = ['backlog', 'withoutConsumer', 'consumerLag', 'deadLetters'] as const;
+const UNITS = ['count', 'bytes', 'seconds', 'percent', 'per second', 'bytes per second'] as const;
+/** Matches a string or a comment of PromQL. */
+const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#.*/g;
+const INNERMOST_BRACKETS = /\([^()[\]{}]*\)|\[[^()[\]{}]*\]|\{[^()[\]{}]*\}/;
+
+/** @throws ValidationError for a threshold that the product does not have, and for none at all */
+export function thresholdsOf(
+  subject: ErrorSubject,
+  { cluster, thresholdOptions = [] }: GroupMetrics,
+  options: ThresholdOptions,
+): readonly PatternThreshold[] {
+  assertOptions(subject, options, OPTIONS.ThresholdOptions);
+  const { match, vhost } = options;
+  assertText(subject, 'match', match);
+  if (vhost !== undefined) assertText(subject, 'vhost', vhost);
+  const given = THRESHOLDS.filter((option) => options[option] !== undefined);
+  const allowed = [...thresholdOptions, ...(thresholdOptions.includes('backlog') ? ['vhost'] : [])];
+  const foreign = [...given, ...(vhost === undefined ? [] : ['vhost'])].filter(
+    (name) => !allowed.includes(name),
+  );
+  if (given.length === 0 || foreign.length > 0) {
+    const fix = thresholdOptions.length === 0 ? 'use addAlert' : `set ${thresholdOptions.join(' or ')}`;
+    throw new ValidationError(
+      subject,
+      `a threshold must be one that ${cluster} has, got ${foreign.join(', ') || 'none'}: ${fix}`,
+    );
+  }
+  const names = match.split('*').map(literalPattern).join('.*');
+  return given.map((option) => {
+    const messages = options[option] ?? 0;
+    assertInteger(subject, option, messages, 1, Number.MAX_SAFE_INTEGER);
+    return { names, option, messages, ...defined({ vhost }) };
+  });
+}
+
+/** @throws ValidationError for a bad name, time or severity, and for unbalanced brackets */
+export function alertOf(subject: ErrorSubject, cluster: string, options: AlertOptions): AlertRule {
+  assertOptions(subject, options, OPTIONS.AlertOptions);
+  const { name, summary, forSeconds = 60, severity = 'warning' } = options;
+  if (!/^[A-Z][A-Za-z0-9]*$/.test(name)) {
+    throw new ValidationError(
+      subject,
+      `name of an alert must be letters and digits, a capital first, got ${JSON.stringify(name)}: write e.g. TooManyChannels`,
+    );
+  }
+  assertText(subject, 'summary', summary);
+  assertInteger(subject, 'forSeconds', forSeconds, 0, 3600);
+  assertOneOf(subject, 'severity', severity, ['critical', 'warning']);
+  return {
+    name,
+    // Each alert gets these labels from its rule.
+    expression: `max without (cluster, product, role, severity) (${promqlOf(subject, cluster, options)})`,
+    forSeconds,
+    severity,
+    summary: { en: summary, zh: summary },
+    next: 'status',
+    isCustom: true,
+  };
+}
+
+/** @throws ValidationError for an unknown unit, and for unbalanced brackets */
+export function panelOf(subject: ErrorSubject, cluster: string, options: PanelOptions): Panel {
+  assertOptions(subject, options, OPTIONS.PanelOptions);
+  const { title, legend = '{host}', unit = 'count' } = options;
+  assertText(subject, 'title', title);
+  assertText(subject, 'legend', legend);
+  assertOneOf(subject, 'unit', unit, UNITS);
+  return { title, unit, queries: [{ expression: promqlOf(subject, cluster, options), legend }] };
+}
+
+/** The expression becomes a part of others. The monitoring host checks the rest of its syntax. */
+function promqlOf(
+  subject: ErrorSubject,
+  cluster: string,
+  { expression }: Pick<AlertOptions, 'expression'>,
+): string {
+  assertText(subject, 'expression', expression);
+  let rest = expression.replace(QUOTED, '');
+  while (INNERMOST_BRACKETS.test(rest)) rest = rest.replace(INNERMOST_BRACKETS, 'x');
+  if (/[()[\]{}"'`]/.test(rest) || rest.trim() === '' || expression.includes('%{')) {
+    throw new ValidationError(
+      subject,
+      `expression must be PromQL with balanced brackets and quotes, and without %{, got ${JSON.stringify(expression)}: correct it`,
+    );
+  }
+  return expression
+    .replace(QUOTED, (text) => (text.startsWith('#') ? '' : text))
+    .replaceAll('$cluster', cluster)
+    .trim();
+}
+
+function assertText(subject: ErrorSubject, option: string, text: string): void {
+  assertNoPlaceholder(subject, text);
+  if (text !== '' && !isUnresolved(text)) return;
+  throw new ValidationError(
+    subject,
+    `${option} must be a string that is known at synth, got ${text === '' ? 'an empty one' : 'a token'}: write it out`,
+  );
+}

@@ -1,0 +1,111 @@
+import { AlertRule, PatternThreshold, Series } from '../../core/model/metrics';
+import { defined } from '../../core/model/options';
+import { literalPattern, matching, measured } from '../../core/model/promql';
+import { DefinitionsBuilder } from '../declarations/definitions-builder';
+import { Threshold, thresholdsOf, unconsumedQueues } from './thresholds';
+
+const MESSAGES = 'rabbitmq_detailed_queue_messages';
+
+/** The queues whose names match, and the number of messages at which their alert fires. */
+type Selection = Omit<PatternThreshold, 'option'>;
+
+/** Declares the alerts for messages that wait in queues, or reach none. */
+export function queueAlerts(
+  series: Series,
+  definitions: DefinitionsBuilder,
+  patterns: readonly PatternThreshold[],
+): readonly AlertRule[] {
+  const declared = thresholdsOf(definitions);
+  const given = (option: PatternThreshold['option']): readonly Selection[] =>
+    patterns.filter((each) => each.option === option);
+  const common = {
+    measuredBy: measured(series(MESSAGES), 'vhost', 'queue'),
+    forSeconds: 30,
+    severity: 'warning',
+    next: "cli {cluster} -- rabbitmqctl list_queues --vhost '{vhost}' name messages consumers",
+  } as const;
+  const idle = withoutConsumer(series, selectionsOf(unconsumedQueues(definitions)), given('withoutConsumer'));
+  return [
+    ...[...selectionsOf(declared.backlog), ...given('backlog')].map((selection) => ({
+      ...common,
+      name: 'QueueBacklog',
+      expression: reaching(series, selection),
+      summary: {
+        en: 'Queue {queue} in vhost {vhost} holds {value} messages',
+        zh: '虚拟主机 {vhost} 的队列 {queue} 积压了 {value} 条消息',
+      },
+    })),
+    ...selectionsOf(declared.deadLetters).map((selection) => ({
+      ...common,
+      name: 'QueueDeadLetters',
+      expression: reaching(series, selection),
+      summary: {
+        en: 'Queue {queue} in vhost {vhost} holds {value} dead letters',
+        zh: '虚拟主机 {vhost} 的队列 {queue} 中有 {value} 条死信',
+      },
+    })),
+    {
+      ...common,
+      name: 'QueueWithoutConsumer',
+      expression: idle,
+      forSeconds: 300,
+      summary: {
+        en: 'Queue {queue} in vhost {vhost} holds {value} messages, and has no consumer',
+        zh: '虚拟主机 {vhost} 的队列 {queue} 中有 {value} 条消息，但没有消费者',
+      },
+    },
+    unroutableAlert(series),
+  ];
+}
+
+/**
+ * Selects the queues that have messages and no consumer. A stream keeps the messages that were read.
+ * @param exempt queues that have no consumer by design
+ * @param limits take the place of the default for their queues
+ */
+function withoutConsumer(series: Series, exempt: readonly Selection[], limits: readonly Selection[]): string {
+  const others = [
+    ...[...exempt, ...limits].map((each) => selected(series, each)),
+    series('brokers_rabbitmq_stream'),
+  ];
+  const byDefault = `max by (vhost, queue) (${series(MESSAGES)}) > 0 unless on (vhost, queue) (${others.join(' or ')})`;
+  const waiting = [byDefault, ...limits.map((each) => reaching(series, each))].map((each) => `(${each})`);
+  const consumers = `max by (vhost, queue) (${series('rabbitmq_detailed_queue_consumers')})`;
+  return `(${waiting.join(' or ')}) and ${consumers} == 0`;
+}
+
+function unroutableAlert(series: Series): AlertRule {
+  const dropped = series('rabbitmq_global_messages_unroutable_dropped_total');
+  return {
+    name: 'UnroutableMessages',
+    expression: `round(sum(increase(${dropped}[5m]))) > 0`,
+    measuredBy: measured(dropped),
+    forSeconds: 0,
+    severity: 'warning',
+    summary: {
+      en: '{value} messages matched no binding in the last five minutes, and were dropped',
+      zh: '最近五分钟有 {value} 条消息没有匹配任何绑定，已被丢弃',
+    },
+    next: 'status',
+  };
+}
+
+/** Joins all queues of a vhost that share a threshold, so that one comparison serves them. */
+function selectionsOf(thresholds: readonly Threshold[]): readonly Selection[] {
+  const groups = new Map<string, Omit<Threshold, 'queue'> & { readonly queues: string[] }>();
+  for (const { vhost, queue, messages } of thresholds) {
+    const id = `${messages} ${vhost}`;
+    const group = groups.get(id) ?? { vhost, messages, queues: [] };
+    group.queues.push(literalPattern(queue));
+    groups.set(id, group);
+  }
+  return [...groups.values()].map(({ queues, ...group }) => ({ ...group, names: queues.join('|') }));
+}
+
+function selected(series: Series, { vhost, names }: Selection): string {
+  return matching(series(MESSAGES, defined({ vhost })), 'queue', names);
+}
+
+function reaching(series: Series, selection: Selection): string {
+  return `max by (vhost, queue) (${selected(series, selection)}) >= ${selection.messages}`;
+}

@@ -1,0 +1,104 @@
+/** Says who holds a lock, and which holders exclude each other. */
+import { randomBytes } from 'node:crypto';
+import { existsSync, readFileSync, readlinkSync } from 'node:fs';
+import { hostname, networkInterfaces, userInfo } from 'node:os';
+import { shortDigest } from '../../core/model/digest';
+
+/** What a process wants the lock for. */
+export interface Claim {
+  /** Names the deployment among all that share an engine or machines. */
+  readonly scope: string;
+  /** The command of `cdktf-brokers`. @default a step of a deploy, which runs beside the other steps */
+  readonly command?: string;
+  /** Whether it also excludes other deployments, as a reboot does. @default false */
+  readonly isMachineWide?: boolean;
+  /** Whether it also excludes the steps of its own deploy that say so too. @default false */
+  readonly isSerial?: boolean;
+}
+
+/** A claim and its process, as the hosts store it. */
+export interface Holder extends Claim {
+  readonly id: string;
+  /** `USER@COMPUTER`, for people. */
+  readonly who: string;
+  /** Is the same for all processes that see each other's process ids. */
+  readonly computer: string;
+  readonly pid: number;
+  /** Is the same for all steps of one deploy. Terraform starts them in the folder of their stack. */
+  readonly folder: string;
+  /** As ISO 8601. */
+  readonly since: string;
+}
+
+/** Describes this process as the holder of `claim`. */
+export function ownHolder(claim: Claim): Holder {
+  return {
+    ...claim,
+    id: randomBytes(8).toString('hex'),
+    who: `${userName()}@${hostname()}`,
+    computer: computerId(),
+    pid: process.pid,
+    folder: shortDigest(process.cwd()),
+    since: new Date().toISOString(),
+  };
+}
+
+/** Tells whether `own` must not run beside `other`. */
+export function excludes(own: Holder, other: Holder): boolean {
+  if (own.id === other.id) return false;
+  const isSameDeploy =
+    [own, other].every(({ command }) => command === undefined) &&
+    own.computer === other.computer &&
+    own.folder === other.folder;
+  if (isSameDeploy) return own.scope === other.scope && own.isSerial === true && other.isSerial === true;
+  return own.scope === other.scope || own.isMachineWide === true || other.isMachineWide === true;
+}
+
+/** Tells whether `other` was a process of this computer that has ended. Its lock need not expire first. */
+export function hasEnded(own: Holder, other: Holder): boolean {
+  if (own.computer !== other.computer) return false;
+  try {
+    process.kill(other.pid, 0);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+  }
+}
+
+/** Says who holds the lock, for what, and since when. */
+export function describeHolder({ who, command, pid, since }: Holder): string {
+  const what = command === undefined ? 'a deploy' : `cdktf-brokers ${command}`;
+  return `${what} by ${who} (process ${pid}), since ${since.slice(0, 19).replace('T', ' ')} UTC`;
+}
+
+export function encodeHolder(holder: Holder): string {
+  return Buffer.from(JSON.stringify(holder)).toString('base64url');
+}
+
+/** Returns nothing for a damaged entry. Its id becomes a part of a file's name. */
+export function decodeHolder(text: string): Holder | undefined {
+  try {
+    const holder = JSON.parse(Buffer.from(text, 'base64url').toString()) as Holder;
+    return /^[0-9a-f]{16}$/.test(holder.id) && typeof holder.since === 'string' ? holder : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A container may have a user id without a name. */
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return `user ${process.getuid?.() ?? 'unknown'}`;
+  }
+}
+
+/** Two computers may have one name, and the containers of one computer have their own process ids. */
+function computerId(): string {
+  const boot = '/proc/sys/kernel/random/boot_id';
+  const traits = existsSync(boot)
+    ? [readFileSync(boot, 'utf8'), readlinkSync('/proc/self/ns/pid')]
+    : Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ mac }) => mac));
+  return shortDigest([hostname(), ...new Set(traits)].join(' '));
+}

@@ -1,0 +1,60 @@
+/** The manifest tells commands which agents a stack has. Synth writes it, and each deploy keeps a copy. */
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { REQUEST_VARIABLE } from '../agent/request';
+import { OPERATION_VARIABLE } from '../operator/operation';
+
+/** Name of the manifest in the folder of a synthesised stack. */
+export const MANIFEST = 'commands.json';
+/** Has a folder for each stack, beside `stacks` in the output of cdktf. */
+export const DEPLOYED_FOLDER = 'deployed';
+
+/** One call of an agent. Paths begin in the folder of the manifest. */
+export interface ManifestEntry {
+  /** What it works on: the hosts of a group, machines that groups share, or published ports. */
+  readonly kind: 'group' | 'machines' | 'ports';
+  /** Name of a `terraform_data`: the roll-out of a group, or the owner of machines. */
+  readonly resource: string;
+  readonly program: string;
+  readonly action: string;
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Reads the entries in the order of their resources. A stack without hosts has none. */
+export function manifestIn(directory: string): readonly ManifestEntry[] {
+  const path = join(directory, MANIFEST);
+  const entries = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as ManifestEntry[]) : [];
+  return entries.sort((one, other) => (one.resource < other.resource ? -1 : 1));
+}
+
+/**
+ * Copies the manifest of the stack that Terraform applies, with the files that it names.
+ * Commands use that copy while the program does not compile. Does nothing for a command, and never fails.
+ */
+export function keepDeployedManifest(directory = process.cwd()): void {
+  if (OPERATION_VARIABLE in process.env || basename(dirname(directory)) !== 'stacks') return;
+  const folder = join(directory, '../..', DEPLOYED_FOLDER, basename(directory));
+  try {
+    const entries = manifestIn(directory);
+    if (JSON.stringify(entries) === JSON.stringify(manifestIn(folder))) return;
+    const named = entries.flatMap(({ program, environment }) =>
+      [program, environment[REQUEST_VARIABLE] ?? []].flat(),
+    );
+    // The names of the others have a digest of their contents, so the manifest changes last.
+    const files = [...new Set(named), MANIFEST];
+    for (const file of files) copyWhole(join(directory, file), join(folder, file));
+    const kept = files.map((file) => join(folder, file));
+    for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+      const path = join(folder, file);
+      if (/\.js(on)?$/.test(path) && !kept.includes(path)) rmSync(path, { force: true });
+    }
+  } catch {
+    // Another step may be copying too, and a full disk must not keep anybody from deploying.
+  }
+}
+
+function copyWhole(from: string, to: string): void {
+  mkdirSync(dirname(to), { recursive: true });
+  copyFileSync(from, `${to}.${process.pid}`);
+  renameSync(`${to}.${process.pid}`, to);
+}

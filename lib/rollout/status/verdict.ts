@@ -1,0 +1,40 @@
+import { GroupStatus } from '../agent/drift';
+import { recoveryAdvice } from './recovery-advice';
+
+/** Exit code for a stack that serves, but not as declared. */
+const DIFFERS = 3;
+const BACKUP_PROBLEMS = {
+  now: 'A backup is missing',
+  repair: 'Backups are damaged',
+  list: 'A backup has a wrong date',
+};
+
+/** Returns the exit code of `status`, and the commands that help. The most urgent one comes last. */
+export function verdictOf(
+  groups: readonly GroupStatus[],
+  stack: string,
+): { readonly code: number; readonly advice: readonly string[] } {
+  const hosts = groups.flatMap((group) => group.hosts);
+  const advice = hosts.some(({ differing }) => differing.length > 0)
+    ? [`Hosts have other files than the code: npx cdktf deploy ${stack}`]
+    : groups.some(({ drift }) => drift !== undefined)
+      ? [`Servers differ from their declarations: npx cdktf-brokers repair ${stack}`]
+      : [];
+  const actions = groups.flatMap(({ backup }) =>
+    backup?.problem === undefined ? [] : (backup.action ?? 'now'),
+  );
+  for (const action of new Set(actions))
+    advice.push(`${BACKUP_PROBLEMS[action]}: npx cdktf-brokers backup ${action} ${stack}`);
+  const recovery = recoveryAdvice(groups, stack);
+  const outages = groups.filter(({ state }) => state === 'out of service');
+  // A setting that was changed by hand can stop all writes while every service serves.
+  const restarts = outages.map(
+    ({ name }) => `To revert settings that were changed by hand: npx cdktf-brokers restart ${stack} ${name}`,
+  );
+  advice.push(...(recovery.length > 0 ? recovery : restarts));
+  const fails =
+    outages.length > 0 ||
+    hosts.some(({ problem }) => problem !== undefined) ||
+    groups.some(({ uncompared }) => uncompared !== undefined);
+  return { code: fails ? 1 : advice.length > 0 ? DIFFERS : 0, advice };
+}

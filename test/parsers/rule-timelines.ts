@@ -1,0 +1,98 @@
+/** Turns the cases of alert rules into tests for promtool. */
+import { RenderedRule } from '../../lib/monitoring/config/rule-groups';
+import { RuleCase } from '../monitoring/rule-cases/rule-cases';
+
+type Samples = RuleCase['faulty'];
+type Phase = readonly [seconds: number, samples: Samples];
+/** How many alerts must fire at a time, in seconds. */
+type Expectation = readonly [seconds: number, alerts: number];
+
+const STEP_SECONDS = 10;
+/** A target of another host, which shows whether the whole cluster is being measured. */
+const OTHER = 'up{host="other",service="other"}';
+/** Longer than any window of an expression, and than Prometheus looks back. */
+const LONG_SECONDS = 1500;
+
+/** The rule is silent for the healthy samples, and fires once for the faulty ones. */
+export function plainTests(rule: RenderedRule, { healthy, faulty }: RuleCase): readonly object[] {
+  const constant = (samples: Samples): Samples =>
+    Object.fromEntries(
+      Object.entries(samples).map(([series, value]) => [series, typeof value === 'number' ? `${value}x120` : value]),
+    );
+  return [
+    testOf(rule, `is silent with ${JSON.stringify(healthy)}`, constant(healthy), [[1200, 0]]),
+    testOf(rule, `fires with ${JSON.stringify(faulty)}`, constant({ ...healthy, ...faulty }), [[1200, 1]]),
+  ];
+}
+
+/** A firing alert stays while its series are gone, and ends when good values are measured. */
+export function vanishingTest(rule: RenderedRule, { healthy, faulty }: RuleCase): object {
+  const [fault, gap] = [durationOf(rule) + 300, 600];
+  const samples = timeline([
+    [fault, { ...healthy, ...faulty, [OTHER]: 1 }],
+    [gap, { [OTHER]: 0 }],
+    [LONG_SECONDS, { ...healthy, [OTHER]: 1 }],
+  ]);
+  return testOf(rule, 'outlasts its series', samples, [
+    [fault + gap - STEP_SECONDS, 1],
+    [fault + gap + LONG_SECONDS - STEP_SECONDS, 0],
+  ]);
+}
+
+/** A fault that never lasts for the rule's duration fires when it keeps coming back, and then stays firing. */
+export function flappingTest(rule: RenderedRule, { healthy, faulty, delaySeconds = 0 }: RuleCase): object {
+  const short = Math.max(1, Math.floor(durationOf(rule) / STEP_SECONDS) - 1) * STEP_SECONDS;
+  const round: readonly Phase[] = [
+    [delaySeconds + short, { ...healthy, ...faulty, [OTHER]: 1 }],
+    [2 * STEP_SECONDS, { ...healthy, [OTHER]: 1 }],
+  ];
+  const rounds = 12;
+  const end = rounds * (delaySeconds + short + 2 * STEP_SECONDS);
+  const samples = timeline(Array.from({ length: rounds }, () => round).flat());
+  return testOf(rule, 'fires for a flapping fault', samples, [
+    [end - 3 * STEP_SECONDS, 1],
+    [end - STEP_SECONDS, 1],
+  ]);
+}
+
+function durationOf(rule: RenderedRule): number {
+  return Number.parseInt(rule.for ?? '0s', 10);
+}
+
+/** Joins phases of constants and rates into values in promtool's notation. */
+function timeline(phases: readonly Phase[]): Samples {
+  const names = new Set(phases.flatMap(([, samples]) => Object.keys(samples)));
+  const valuesOf = (name: string): string =>
+    phases
+      .map(([seconds, { [name]: value }]) => {
+        const more = seconds / STEP_SECONDS - 1;
+        if (value === undefined) return more === 0 ? 'stale' : `stale _x${more}`;
+        if (typeof value === 'number') return `${value}x${more}`;
+        if (/^\d+\+\d+x120$/.test(value)) return value.replace(/120$/, String(more));
+        throw new Error(`the first case of a rule must have constants and rates, got ${value}`);
+      })
+      .join(' ');
+  return Object.fromEntries([...names].map((name) => [name, valuesOf(name)]));
+}
+
+/** Expects alerts that have all labels that their texts show. */
+function testOf(rule: RenderedRule, title: string, samples: Samples, expected: readonly Expectation[]): object {
+  const shown = JSON.stringify(rule.annotations).match(/(?<=\$labels\.)\w+/g) ?? [];
+  const firing = [`alertname="${rule.alert}"`, 'alertstate="firing"', 'host!="other"'];
+  const cluster = `cluster="${rule.labels['cluster'] ?? ''}"`;
+  return {
+    name: `${rule.alert} ${title}`,
+    interval: `${STEP_SECONDS}s`,
+    input_series: Object.entries(samples)
+      .filter(([, values]) => values !== undefined)
+      .map(([series, values]) => ({
+        series: series.includes('{cluster=') ? series : series.replace('{', `{${cluster},`),
+        values,
+      })),
+    promql_expr_test: expected.map(([seconds, count]) => ({
+      expr: `count(ALERTS{${[...firing, ...(count === 0 ? [] : shown.map((label) => `${label}!=""`))].join(',')}}) or vector(0)`,
+      eval_time: `${seconds}s`,
+      exp_samples: [{ labels: '{}', value: count }],
+    })),
+  };
+}
