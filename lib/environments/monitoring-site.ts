@@ -5,13 +5,14 @@ import { CloudMonitorAlarms } from '../alicloud/cloud-monitor/alarms';
 import { LoadBalancer } from '../alicloud/load-balancer';
 import { NetworkLoadBalancer } from '../alicloud/network-load-balancer';
 import { Peer } from '../core/connections/peer';
+import { ValidationError } from '../core/model/errors';
 import { defined } from '../core/model/options';
 import { ServerGroup } from '../core/server-group';
 import { Monitoring, Notify } from '../monitoring/index';
 import { HaproxyPair } from '../proxy/haproxy-pair';
 import { EcsSite } from './ecs-site';
 import { Site } from './site';
-import { ReceiverSettings } from './monitoring-schema';
+import { MonitoringSettings, ReceiverSettings } from './monitoring-schema';
 import { existingFile, readText } from './text-file';
 
 /** Lies below the first block of addresses, so no cluster or front end ever moves it. */
@@ -31,7 +32,7 @@ export function addMonitoring(
   const site = clusters.beside('monitoring');
   const { monitoring: own, operators, logFormat } = site.settings;
   if (own === undefined) return;
-  const { notify = {}, language, manualUrl, retentionDays } = own;
+  const { notify = {}, language, manualUrl, externalUrl, retentionDays } = own;
   const { platform, brokersName: name } = site;
   const monitoring = new Monitoring(scope, 'monitoring', {
     platform,
@@ -41,16 +42,43 @@ export function addMonitoring(
     ...(own.heartbeat === true
       ? { heartbeat: site.givenSecret('heartbeat-url', 'URL of the heartbeat') }
       : {}),
-    ...defined({ language, manualUrl, retentionDays, logFormat, addresses: addressesOf(site) }),
+    ...defined({ language, manualUrl, externalUrl, retentionDays, logFormat, addresses: addressesOf(site) }),
   });
   const groups = built.filter((each) => each instanceof ServerGroup || each instanceof HaproxyPair);
   monitoring.watch(...groups);
+  addOwnRules(
+    monitoring,
+    own,
+    groups.filter((each) => each instanceof ServerGroup).filter((each) => each !== monitoring),
+  );
   for (const cidr of operators) monitoring.connections.allowDefaultPortFrom(Peer.ipv4(cidr), 'operators');
   site.nameHosts?.(monitoring.nodes);
   site.output('url', monitoring.dashboardUrl);
   site.output('administrator_name', monitoring.administratorName);
   site.outputSecret('administrator_password', monitoring.administratorPassword);
   if (site instanceof EcsSite) watchInCloud(monitoring, site, groups, built);
+}
+
+function addOwnRules(
+  monitoring: Monitoring,
+  { thresholds = [], alerts = [], panels = [] }: MonitoringSettings,
+  clusters: readonly ServerGroup[],
+): void {
+  const named = (setting: string, name: string | undefined): ServerGroup => {
+    const [found, ...more] = clusters.filter(({ node }) => name === undefined || node.id === name);
+    if (found !== undefined && more.length === 0) return found;
+    const names = clusters.map(({ node }) => node.id).join(', ');
+    throw new ValidationError(
+      `monitoring.${setting}`,
+      `cluster must be one of ${names}, got ${name ?? 'none'}: name the cluster that the entry is for`,
+    );
+  };
+  for (const { cluster, match, ...more } of thresholds)
+    monitoring.addThreshold(named('thresholds', cluster), { match, ...defined(more) });
+  for (const { cluster, name, expression, summary, ...more } of alerts)
+    monitoring.addAlert(named('alerts', cluster), { name, expression, summary, ...defined(more) });
+  for (const { cluster, title, expression, ...more } of panels)
+    monitoring.addPanel(named('panels', cluster), { title, expression, ...defined(more) });
 }
 
 function addressesOf(site: Site): readonly string[] | undefined {
@@ -94,12 +122,13 @@ function receiverOf(site: Site, name: string, own: ReceiverSettings): Notify {
   const setting = `monitoring.notify.${name}.certificateAuthority`;
   const authority =
     file === undefined ? {} : { certificateAuthority: readText(existingFile(setting, file), file) };
+  const whom = defined({ severity: own.severity, mention: 'mention' in own ? own.mention : undefined });
   if (own.kind === 'email') {
     const { host, from, to, port, tls, username } = own;
     const login = username === undefined ? {} : { username, password: secret('password', 'Password') };
-    return Notify.email({ host, from, to, ...defined({ port, tls }), ...login, ...authority });
+    return Notify.email({ host, from, to, ...defined({ port, tls }), ...login, ...authority, ...whom });
   }
   const key =
     'signed' in own && own.signed === true ? { secret: secret('secret', 'Key for signatures') } : {};
-  return Notify[own.kind]({ url: secret('url', 'URL'), ...key, ...authority });
+  return Notify[own.kind]({ url: secret('url', 'URL'), ...key, ...authority, ...whom });
 }

@@ -54,6 +54,18 @@ describe("the monitoring of the manual's example", () => {
     expect(json.output['monitoring_administrator_password']?.sensitive).toBe(true);
   });
 
+  it('has the threshold and the mention', () => {
+    expect(shown(json, 'prod-monitoring')).toContain('>=500');
+    expect(shown(json, 'prod-monitoring')).toContain('mention:[all]');
+  });
+
+  it('needs the cluster of a threshold', () => {
+    const thresholds = [{ match: '*', backlog: 1 }];
+    expect(() => built({ ...others, monitoring: { thresholds } })).toThrow(
+      /cluster must be one of .*orders.*, got none/,
+    );
+  });
+
   it('takes its secrets from variables', () => {
     const names = ['heartbeat_url', 'notify_mail_password', 'notify_ops_secret', 'notify_ops_url'];
     expect(Object.keys(json.variable ?? {})).toEqual(names.map((name) => `monitoring_${name}`));

@@ -124,3 +124,48 @@ describe('an ExternalMonitoring', () => {
     ).toThrow("write e.g. Peer.ipv4('10.0.9.5')");
   });
 });
+
+describe('what users add', () => {
+  const ALERT = {
+    name: 'Channels',
+    expression: 'rabbitmq_channels{cluster="$cluster"} > 9',
+    summary: '{host}',
+  };
+  function watching() {
+    const fixture = made();
+    fixture.monitoring.watch(fixture.orders);
+    return fixture;
+  }
+
+  it('becomes rules and panels of its cluster', () => {
+    const { monitoring, orders, rules, file } = watching();
+    monitoring.addThreshold(orders, { match: 'jobs.*', backlog: 77 });
+    monitoring.addAlert(orders, ALERT);
+    monitoring.addPanel(orders, { title: 'Open channels', expression: 'rabbitmq_channels' });
+    const expression = (name: string) => rules().find(({ alert }) => alert === name)?.expr;
+    expect(expression('QueueBacklog')).toMatch(/queue=~.jobs\\+\.\.\*.\}\) >= 77/);
+    expect(expression('Channels')).toContain('rabbitmq_channels{cluster="orders"} > 9');
+    expect(file('dashboards/orders.json')).toContain('Open channels');
+  });
+
+  it.each([
+    [{ name: 'HostDown' }, 'got HostDown twice'],
+    [{ name: 'two words' }, 'must be letters and digits'],
+    [{ expression: 'up) or (up' }, 'balanced brackets'],
+  ])('is refused as the alert %j', (wrong, message) => {
+    const { monitoring, orders } = watching();
+    expect(() => {
+      monitoring.addAlert(orders, { ...ALERT, ...wrong });
+    }).toThrow(message);
+  });
+
+  it('is refused for a threshold of another product, and before watch', () => {
+    const { monitoring, orders } = made();
+    const add = (): void => {
+      monitoring.addThreshold(orders, { match: '*', consumerLag: 1 });
+    };
+    expect(add).toThrow('call watch with it first');
+    monitoring.watch(orders);
+    expect(add).toThrow('got consumerLag: set backlog or withoutConsumer');
+  });
+});

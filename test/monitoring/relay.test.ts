@@ -20,18 +20,22 @@ def request(receiver, body=None, query=None):
     return answer
 relay_receivers.request = request
 folder = Path(tempfile.mkdtemp(dir="."))
-def new_outbox():
-    return Outbox(Receiver("dingtalk", "dingtalk"), folder, lambda *_: None)
+def new_outbox(**settings):
+    return Outbox(Receiver("dingtalk", "dingtalk", **settings), folder, lambda *_: None)
 def alert(name, summary="", **labels):
     notes = {"summary": summary, "next": "npx cdktf-brokers status prod", "manual": "alerts.md#a"}
-    return {"fingerprint": name, "labels": {"alertname": name, "cluster": "mq", **labels}, "annotations": notes}
+    labels = {"alertname": name, "cluster": "mq", **labels}
+    return {"fingerprint": name, "labels": labels, "annotations": notes, "startsAt": "1970-01-01T00:01:00Z"}
+EN = Sender("prod", "en")
+DOWN, OTHER_DOWN = (alert(name, role="cause", severity="critical") for name in "AB")
+OUTAGE = alert("C", role="outage", severity="critical")
 def run(seconds, firing, muted=()):
     global now
     for _ in range(seconds):
         outbox.add(each for each in firing if each["fingerprint"] not in muted)
         outbox.compare({each["fingerprint"] for each in firing}, muted)
         if outbox.is_due():
-            outbox.deliver("prod", "en")
+            outbox.deliver(EN)
         now += 1
 outbox = new_outbox()
 *statements, last = sys.argv[1:]
@@ -41,7 +45,15 @@ const REFUSAL = `answer = '{"errcode": 130101, "errmsg": "send too fast"}'`;
 
 const cwd = mkdtempSync(join(tmpdir(), 'brokers-relay-'));
 beforeAll(() => {
-  const names = ['alerts', 'alerts_api', 'relay', 'relay_message', 'relay_outbox', 'relay_receivers'];
+  const names = [
+    'alerts',
+    'alerts_api',
+    'relay',
+    'relay_message',
+    'relay_outbox',
+    'relay_receivers',
+    'relay_states',
+  ];
   for (const { name, text } of names.map(pythonModule)) writeFileSync(join(cwd, name), text);
 });
 afterAll(() => {
@@ -54,18 +66,25 @@ function evaluated(...lines: readonly string[]): unknown {
 }
 
 describe('a message', () => {
-  it('names stack, cluster, host, command and page in Chinese, the cause first', () => {
+  it('names state, host, time, command and pages in Chinese, the cause first', () => {
     const alerts = `[alert("A", "积压"), alert("B", "没有响应", host="mq-1", severity="critical", role="cause")]`;
-    const next = ['下一步：npx cdktf-brokers status prod', 'alerts.md#a'];
-    expect(evaluated(`Message("prod", "zh", "firing", ${alerts}).lines(2048)`)).toEqual([
-      '[cdktf-brokers] 堆栈 prod：严重 B, A',
+    const next = [
+      '开始时间：1970-01-01 08:01:00 UTC+8（已持续 5 分钟）',
+      '下一步：npx cdktf-brokers status prod',
+      'alerts.md#a',
+    ];
+    expect(
+      evaluated(`Message(Sender("prod", "zh", "http://a/"), "firing", ${alerts}, now=360).lines(2048)`),
+    ).toEqual([
+      '[cdktf-brokers] 堆栈 prod：严重 mq 已降级, A',
       ...['', '[严重] 没有响应', '集群：mq', '主机：mq-1', ...next],
       ...['', '[警告] 积压', '集群：mq', ...next],
+      ...['', '仪表盘：http://a/'],
     ]);
   });
 
   it('keeps a name text, on its line', () => {
-    const message = String.raw`Message("prod", "en", "firing", [alert("A", "@ALL <at>&[a](b) {0}\n\u202ex a@b")])`;
+    const message = String.raw`Message(EN, "firing", [alert("A", "@ALL <at>&[a](b) {0}\n\u202ex a@b")])`;
     expect(
       evaluated(`[chat_text(${message}, 2048, each).split("\\n")[2] for each in (for_robots, for_slack)]`),
     ).toEqual([
@@ -75,7 +94,7 @@ describe('a message', () => {
   });
 
   it('fits its limit after escaping, and counts what it leaves out', () => {
-    const message = `Message("prod", "en", "firing", [alert("A", "<" * 100, queue=str(n)) for n in range(50)])`;
+    const message = `Message(EN, "firing", [alert("A", "<" * 100, queue=str(n)) for n in range(50)])`;
     const text = evaluated(`chat_text(${message}, 2048, for_robots)`) as string;
     const shown = text.split('[WARNING]').length - 1;
     expect(Buffer.byteLength(text)).toBeLessThanOrEqual(2048);
@@ -136,9 +155,71 @@ describe('a receiver', () => {
   it('hears of a consequence only if that outlasts its cause by two minutes', () => {
     const [cause, consequence] = ['alert("A", role="cause")', 'alert("B", role="consequence")'];
     expect(evaluated(`run(10, [${cause}])`, `run(200, [${consequence}])`, 'sent')).toEqual([
-      [0, 'WARNING A'],
-      [20, 'RESOLVED A'],
-      [140, 'WARNING B'],
+      [0, 'WARNING mq is degraded'],
+      [20, 'RESOLVED mq has recovered'],
+      [140, 'WARNING mq is degraded'],
+    ]);
+  });
+
+  it('hears once that a cluster is degraded, is out of service, and has recovered', () => {
+    const phases = [
+      'DOWN',
+      'DOWN, OTHER_DOWN',
+      'DOWN, OTHER_DOWN, OUTAGE',
+      'DOWN, OUTAGE, alert("D", role="impact")',
+      'DOWN',
+      '',
+    ];
+    expect(evaluated(...phases.map((firing) => `run(20, [${firing}])`), 'sent')).toEqual([
+      [0, 'CRITICAL mq is degraded'],
+      [40, 'CRITICAL mq is out of service'],
+      [110, 'RESOLVED mq has recovered'],
+    ]);
+  });
+
+  it('hears that an outage is over while a host stays down', () => {
+    expect(evaluated('run(10, [DOWN, OUTAGE])', 'run(200, [DOWN])', 'sent')).toEqual([
+      [0, 'CRITICAL mq is out of service'],
+      [100, 'RESOLVED mq is degraded'],
+    ]);
+  });
+
+  it('for critical alerts gets no warning', () => {
+    const lines = ['outbox = new_outbox(severity="critical")', 'run(10, [alert("W"), DOWN])', 'run(20, [])'];
+    expect(evaluated(...lines, 'sent')).toEqual([
+      [0, 'CRITICAL mq is degraded'],
+      [20, 'RESOLVED mq has recovered'],
+    ]);
+  });
+
+  it.each([
+    ['dingtalk', 'body.get("at")', { isAtAll: true, atMobiles: ['13800000000'], atUserIds: ['u1'] }],
+    ['wecom', 'body["text"].get("mentioned_list")', ['u1', '@all']],
+    ['feishu', 'body["content"]["text"].count("<at user_id=") or None', 3],
+    ['slack', '"<!channel> <@13800000000> <@u1>" in body["text"] or None', true],
+  ])('of the kind %s mentions people only for a critical alert that fires', (kind, mentions, expected) => {
+    const lines = [
+      `relay_receivers.request = lambda _, body, query=None: sent.append(body) or '{"errcode": 0, "code": 0}'`,
+      `receiver = Receiver("a", "${kind}", mention=("all", "13800000000", "u1"))`,
+      'send(receiver, Message(EN, "firing", [DOWN]))',
+      'send(receiver, Message(EN, "firing", [alert("W")]))',
+      'send(receiver, Message(EN, "resolved", [{**DOWN, "endsAt": DOWN["startsAt"]}]))',
+    ];
+    expect(evaluated(...lines, `[${mentions} for body in sent]`)).toEqual([expected, null, null]);
+  });
+
+  it('gets a mail once, although its server breaks the connection at the goodbye', () => {
+    const lines = [
+      'import smtplib',
+      'class Server(smtplib.SMTP):',
+      '    def connect(self, *_): return 220, b""',
+      '    def send_message(self, mail): sent.append(mail["Subject"]); return {}',
+      '    def docmd(self, *_): raise smtplib.SMTPResponseException(-1, b"")',
+      'smtplib.SMTP = Server',
+      'outbox = Outbox(Receiver("a", "email", sender="a@b", to=("c@d",)), folder, lambda *_: None)',
+    ];
+    expect(evaluated(...lines, 'run(60, [alert("A")])', 'sent')).toEqual([
+      '[cdktf-brokers] Stack prod: WARNING A',
     ]);
   });
 });

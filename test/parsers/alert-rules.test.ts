@@ -64,20 +64,18 @@ describe.each(NAMES)('the rules of %s', (name) => {
       writeFileSync(join(folder, file), JSON.stringify(content));
       return file;
     };
-    const testFiles = Object.entries(given.cases).map(([alert, cases]) => {
+    const testFiles = Object.entries(given.cases).flatMap(([alert, cases]) => {
       const own = groupFor(group, alert);
       const rule = own.rules.find((each) => 'alert' in each);
       const [first] = [cases].flat();
       if (rule === undefined || first === undefined) throw new Error(`${alert} has no rule, or no case`);
-      return save(`${alert}.test.json`, {
-        rule_files: [save(`${alert}.json`, { groups: [own] })],
-        evaluation_interval: group.interval,
-        tests: [
-          ...[cases].flat().flatMap((each) => plainTests(rule, each)),
-          vanishingTest(rule, first),
-          flappingTest(rule, first),
-        ],
-      });
+      const rule_files = [save(`${alert}.json`, { groups: [own] })];
+      // Each evaluation takes time, and only the count of a flapping condition depends on the real interval.
+      return [
+        { evaluation_interval: '10s', tests: [cases].flat().flatMap((each) => plainTests(rule, each)) },
+        { evaluation_interval: '30s', tests: [vanishingTest(rule, first)] },
+        { evaluation_interval: group.interval, tests: [flappingTest(rule, first)] },
+      ].map((file, index) => save(`${alert}.${index}.json`, { rule_files, ...file }));
     });
     // The expressions of panels are parsed along.
     const panels = view.rows.flatMap((row) => row.panels).flatMap(({ queries }) => queries);

@@ -17,7 +17,10 @@ const LONG_SECONDS = 1500;
 export function plainTests(rule: RenderedRule, { healthy, faulty }: RuleCase): readonly object[] {
   const constant = (samples: Samples): Samples =>
     Object.fromEntries(
-      Object.entries(samples).map(([series, value]) => [series, typeof value === 'number' ? `${value}x120` : value]),
+      Object.entries(samples).map(([series, value]) => [
+        series,
+        typeof value === 'number' ? `${value}x120` : value,
+      ]),
     );
   return [
     testOf(rule, `is silent with ${JSON.stringify(healthy)}`, constant(healthy), [[1200, 0]]),
@@ -46,7 +49,8 @@ export function flappingTest(rule: RenderedRule, { healthy, faulty, delaySeconds
     [delaySeconds + short, { ...healthy, ...faulty, [OTHER]: 1 }],
     [2 * STEP_SECONDS, { ...healthy, [OTHER]: 1 }],
   ];
-  const rounds = 12;
+  // The rule needs three times its duration in all.
+  const rounds = Math.ceil((3 * durationOf(rule)) / short) + 3;
   const end = rounds * (delaySeconds + short + 2 * STEP_SECONDS);
   const samples = timeline(Array.from({ length: rounds }, () => round).flat());
   return testOf(rule, 'fires for a flapping fault', samples, [
@@ -76,7 +80,12 @@ function timeline(phases: readonly Phase[]): Samples {
 }
 
 /** Expects alerts that have all labels that their texts show. */
-function testOf(rule: RenderedRule, title: string, samples: Samples, expected: readonly Expectation[]): object {
+function testOf(
+  rule: RenderedRule,
+  title: string,
+  samples: Samples,
+  expected: readonly Expectation[],
+): object {
   const shown = JSON.stringify(rule.annotations).match(/(?<=\$labels\.)\w+/g) ?? [];
   const firing = [`alertname="${rule.alert}"`, 'alertstate="firing"', 'host!="other"'];
   const cluster = `cluster="${rule.labels['cluster'] ?? ''}"`;

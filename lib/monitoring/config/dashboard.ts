@@ -53,16 +53,20 @@ function statePanels(series: Series, prefix: string): readonly Panel[] {
     metric: string,
     label: string,
     states: readonly (readonly [number, string])[],
+    current = now(series(metric)),
   ): PanelQuery[] =>
     states.map(([value, words]) => ({
-      expression: `max by (${label}) (${series(metric)}) and on (${label}) ${now(series(metric))} == ${value}`,
+      expression: `max by (${label}) (${series(metric)}) and on (${label}) ${current} == ${value}`,
       legend: `{${label}} ${words}`,
     }));
+  // The recorded state follows an alert one evaluation later, when its message has already been sent.
+  const outages = now(series('ALERTS', { alertstate: 'firing', role: 'outage' }));
+  const state = `(2 * group by (cluster) (${outages}) or max by (cluster) (${now(series(STATE))}))`;
   const alerts = matching(series('ALERTS', { alertstate: 'firing' }), 'severity', 'critical|warning');
   const alertLabels = 'cluster, alertname, severity, host, queue, consumer_group';
   const firing = `max by (${alertLabels}) (${alerts}) and on (${alertLabels}) ${now(alerts)}`;
   return [
-    { title: 'State', unit: 'count', queries: byState(STATE, 'cluster', CLUSTER_STATES) },
+    { title: 'State', unit: 'count', queries: byState(STATE, 'cluster', CLUSTER_STATES, state) },
     { title: 'Hosts', unit: 'count', queries: byState(HOST_STATE, 'host', HOST_STATES) },
     {
       title: 'Firing alerts',

@@ -5,6 +5,7 @@ import { share, table } from './service-lines';
 export const COLUMNS = 100;
 /** Matches a command at the end of a sentence. It stays on one line, so that people can copy it. */
 const COMMAND = /(?:\b[A-Z_]+=\S+ )?(?:npx |\/opt\/brokers\/bin\/)(?!.*(?:npx |[.,] )).*$/;
+const CONTAINER_STATE = /^container \S+ is (.*)/;
 
 /** Formats one line for each host. Reasons that do not fit into it follow in full. */
 export function hostLines(statuses: readonly HostStatus[]): readonly string[] {
@@ -13,11 +14,11 @@ export function hostLines(statuses: readonly HostStatus[]): readonly string[] {
     return { name, services, reasons: reasonsOf(services) };
   });
   const lines = table(hosts.map(({ name, services, reasons }) => [name, ...cells(services, reasons)]));
-  const details = hosts.flatMap(({ name, reasons }, index) =>
-    (lines[index] ?? '').length > COLUMNS
-      ? reasons.flatMap((reason) => wrapped(`${name}: ${reason}`, '    '))
-      : [],
-  );
+  const cut = hosts.filter((_, index) => (lines[index] ?? '').length > COLUMNS);
+  const details = [...new Set(cut.flatMap(({ reasons }) => reasons))].flatMap((reason) => {
+    const names = cut.filter(({ reasons }) => reasons.includes(reason)).map(({ name }) => name);
+    return wrapped(`${names.join(', ')}: ${reason}`, '    ');
+  });
   return [
     ...lines.map((line) => (line.length > COLUMNS ? `${line.slice(0, COLUMNS - 1)}…` : line)),
     ...details,
@@ -47,6 +48,9 @@ function reasonsOf(services: readonly HostStatus[]): readonly string[] {
   const failing = services.filter(({ problem }) => problem !== undefined);
   const problems = [...new Set(failing.map(({ problem = '' }) => problem))];
   if (failing.length === services.length && problems.length === 1) return problems;
+  const ends = new Set(services.map(({ problem = '' }) => CONTAINER_STATE.exec(problem)?.[1]));
+  const [end] = ends;
+  if (ends.size === 1 && end !== undefined) return [`each container is ${end}`];
   const servers = services.filter(({ service }) => !isSidecar(service));
   return [...servers, ...services.filter((each) => !servers.includes(each))]
     .filter((each) => failing.includes(each))

@@ -37,9 +37,13 @@ export function statusText(
     .join('\n\n');
 }
 
+/** A cluster with stopped services comes before the proxies that fail because of it. */
 function stateLines(groups: readonly GroupStatus[]): readonly string[] {
+  const stopped = ({ hosts }: GroupStatus): number =>
+    hosts.filter(({ configuration }) => configuration === undefined).length;
   return (['out of service', 'degraded', 'healthy'] as const).flatMap((wanted) =>
-    groups
+    [...groups]
+      .sort((one, other) => stopped(other) - stopped(one))
       .filter(({ name, state }) => state === wanted && (name !== PUBLISHED_PORTS || state !== 'healthy'))
       .map(({ name, outage }) => {
         const subject = name === PUBLISHED_PORTS ? 'A published port' : name;

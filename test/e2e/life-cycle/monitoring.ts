@@ -71,9 +71,10 @@ export function monitoringSteps(
     const traffic = await Traffic.start(cluster.row.client(await cluster.loginOf('app')));
     try {
       for (const group of groups) await monitoring.expectPanelData(cluster.group + group);
-      expect(
-        (await monitoring.missingSeries()).filter((name) => !OPTIONAL.test(name) && !absent.test(name)),
-      ).toEqual([]);
+      const missing = async (): Promise<readonly string[]> =>
+        (await monitoring.missingSeries()).filter((name) => !OPTIONAL.test(name) && !absent.test(name));
+      // The deploy may have ended before the first scrape or report.
+      await expect.poll(missing, { timeout: 120_000, interval: 5000 }).toEqual([]);
     } finally {
       await traffic.stop();
     }
