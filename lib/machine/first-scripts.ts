@@ -25,7 +25,9 @@ function keepingScripts(group: GroupSpec, kept: (service: ServiceSpec) => readon
     const { command, healthCheck, operations, scripts } = service;
     const needed = reached(scripts, [...command, ...healthCheck.command, ...kept(service)]);
     const ofRollOut = reached(scripts, [...commandsOf(operations).flat(), ...ofGroup]);
-    const left = scripts.filter((script) => needed.has(script) || !ofRollOut.has(script));
+    const left = scripts.filter(
+      (script) => script.isOptional !== true && (needed.has(script) || !ofRollOut.has(script)),
+    );
     return { ...service, scripts: withoutUnusedModules(left) };
   };
   return withServices(group, trimmed);

@@ -58,9 +58,9 @@ export function brokerScripts(): readonly ScriptSpec[] {
     ...scriptWithModule('rabbitmq-recover', 'rabbitmq_survivor'),
     ...scriptWithModule('rabbitmq-upgrade-check', 'rabbitmq_upgrade'),
     ...scriptWithModule('rabbitmq-node', 'rabbitmq_node'),
-    ...['rabbitmq_loader', 'rabbitmq_dismiss', 'rabbitmq_minority'].map((name) =>
-      erlangScript(name, 'script'),
-    ),
+    ...['rabbitmq_loader', 'rabbitmq_dismiss'].map((name) => erlangScript(name, 'script')),
+    { ...nodeScript('rabbitmq-minority'), isOptional: true },
+    { ...erlangScript('rabbitmq_minority', 'script'), isOptional: true },
     ...['rabbitmq_check', 'rabbitmq_removal', ...VETTING, ...modules].map((module) => erlangScript(module)),
   ];
 }

@@ -14,7 +14,12 @@ describe('the status of backups', () => {
     ['is not overdue while a host says otherwise', [WELL, { ...WELL, overdue: 1 }], /40Z$/, undefined],
     ['is overdue once all say so', [{ ...WELL, overdue: 199 }], /FAILING: the next is overdue$/, 'now'],
     ['has damage, also after a backup', [{ ...WELL, damaged: 50 }, WELL], /repository is damaged$/, 'repair'],
-    ['has a date in the future', [{ ...WELL, future: AHEAD }], /40Z; FAILING: .*future, 1970-03-02/, 'list'],
+    [
+      'has a date in the future',
+      [{ ...WELL, future: AHEAD }],
+      /40Z; FAILING: .*future,\s+1970-03-02/,
+      'list',
+    ],
     [
       'has a failure beside a host with a wrong clock',
       [{ ...FAILING, newest: AHEAD, overdue: AHEAD }],

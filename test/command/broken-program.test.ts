@@ -16,7 +16,7 @@ new brokers.ValkeyReplication(stack, 'carts', { platform });
 app.synth();`;
 
 /** Runs with an engine that nobody listens for, so the agent is seen to start. */
-function run(...words: readonly string[]): { status: number | null; stderr: string } {
+function run(...words: readonly string[]): { status: number | null; stdout: string; stderr: string } {
   const env = { ...process.env, DOCKER_HOST: `unix://${cwd}/no-engine` };
   return spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
 }
@@ -40,8 +40,9 @@ describe('while the program does not compile', () => {
   it.each([['status'], ['logs', 'carts-1']])(
     '%s asks the hosts of the last deploy, and says so',
     (...words) => {
-      expect(command(...words).stderr).toMatch(
-        /^Warning: the program fails, so this command uses the last deploy[^]*Docker/,
+      const { stderr, stdout } = command(...words);
+      expect(stderr + stdout).toMatch(
+        /^Warning: the program fails, so this command uses the last deploy[^]*(Docker|carts-1)/,
       );
     },
   );

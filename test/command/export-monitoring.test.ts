@@ -25,6 +25,7 @@ const FILES = [
   'prometheus/scrape.yaml',
   'prometheus/rules.yaml',
   'alertmanager/inhibit-rules.yaml',
+  'grafana/all_clusters.json',
   'grafana/orders.json',
   'grafana/on.json',
 ];

@@ -4,7 +4,7 @@ import { ROOT } from './repository';
 
 it('the page on alerts has a section for each alert, and for nothing else', () => {
   const sources = readdirSync(join(ROOT, 'lib'), { recursive: true, encoding: 'utf8' })
-    .filter((path) => /(?:metrics|alerts)[^/]*\.ts$|metrics\/.*\.ts$/.test(path))
+    .filter((path) => /(?:metrics|alerts|outages)[^/]*\.ts$|metrics\/.*\.ts$/.test(path))
     .map((path) => readFileSync(join(ROOT, 'lib', path), 'utf8'));
   const names = new Set(sources.flatMap((text) => text.match(/(?<=\bname: ')[A-Z]\w+(?=')/g) ?? []));
   const sections = readFileSync(join(ROOT, 'docs/alerts.md'), 'utf8').match(/(?<=^### ).*/gm) ?? [];

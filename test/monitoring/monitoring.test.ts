@@ -145,7 +145,7 @@ describe('what users add', () => {
     const expression = (name: string) => rules().find(({ alert }) => alert === name)?.expr;
     expect(expression('QueueBacklog')).toMatch(/queue=~.jobs\\+\.\.\*.\}\) >= 77/);
     expect(expression('Channels')).toContain('rabbitmq_channels{cluster="orders"} > 9');
-    expect(file('dashboards/orders.json')).toContain('Open channels');
+    expect(file('dashboards/cluster-orders.json')).toContain('Open channels');
   });
 
   it.each([

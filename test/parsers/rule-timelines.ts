@@ -30,7 +30,7 @@ export function plainTests(rule: RenderedRule, { healthy, faulty }: RuleCase): r
 
 /** A firing alert stays while its series are gone, and ends when good values are measured. */
 export function vanishingTest(rule: RenderedRule, { healthy, faulty }: RuleCase): object {
-  const [fault, gap] = [durationOf(rule) + 300, 600];
+  const [fault, gap] = [Math.ceil(durationOf(rule) / 60) * 60 + 300, 600];
   const samples = timeline([
     [fault, { ...healthy, ...faulty, [OTHER]: 1 }],
     [gap, { [OTHER]: 0 }],
@@ -44,7 +44,9 @@ export function vanishingTest(rule: RenderedRule, { healthy, faulty }: RuleCase)
 
 /** A fault that never lasts for the rule's duration fires when it keeps coming back, and then stays firing. */
 export function flappingTest(rule: RenderedRule, { healthy, faulty, delaySeconds = 0 }: RuleCase): object {
-  const short = Math.max(1, Math.floor(durationOf(rule) / STEP_SECONDS) - 1) * STEP_SECONDS;
+  const steps = Math.floor(durationOf(rule) / STEP_SECONDS);
+  // A rule without a duration reads a counter, which needs some samples to rise.
+  const short = (steps === 0 ? 5 : Math.max(1, steps - 1)) * STEP_SECONDS;
   const round: readonly Phase[] = [
     [delaySeconds + short, { ...healthy, ...faulty, [OTHER]: 1 }],
     [2 * STEP_SECONDS, { ...healthy, [OTHER]: 1 }],

@@ -33,6 +33,8 @@ export interface ScriptSpec {
    * @default false
    */
   readonly needsRollOut?: boolean;
+  /** Whether the service starts without it. Such a script is left out of user data, and a roll-out brings it. @default false */
+  readonly isOptional?: boolean;
 }
 
 /** A port that a service listens on, and who needs to reach it. */

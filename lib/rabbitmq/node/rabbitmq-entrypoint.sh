@@ -62,10 +62,8 @@ if [[ " $ram_nodes " == *" $RABBITMQ_NODENAME "* ]]; then
   until another_serves; do sleep 0.25; done
 fi
 
-rm -f minority
-(until "${0%/*}/rabbitmq-health" && "${0%/*}/rabbitmq-eval" "$(<"${0%/*}/rabbitmq_minority")."; do
-  sleep 3
-done &>/dev/null) &
+# A new machine lacks this script. Its roll-out starts the process instead.
+"${0%/*}/rabbitmq-minority" &>/dev/null &
 
 # Skips Debian's wrapper on the path, which loses SIGTERM and hides the log.
 server=/usr/lib/rabbitmq/bin/rabbitmq-server

@@ -17,7 +17,10 @@ const HEAP = { [broker('jvm_memory_max_bytes', 1, ',area="heap"')]: 1000 };
 const ELECTED = { [controller('active', 1)]: 1, [controller('active', 2)]: 0 };
 const STOPS = broker('brokers_kafka_stops_producers');
 const up = (host: number): string => broker('up', host);
-const [LED, STALLED] = [broker('kafka_server_leader_partitions'), broker('kafka_server_under_min_isr_partitions')];
+const [LED, STALLED] = [
+  broker('kafka_server_leader_partitions'),
+  broker('kafka_server_under_min_isr_partitions'),
+];
 const OFFLINE = controller('offline_partitions', 1);
 const OFFSET = broker('brokers_kafka_consumer_offset', 1, ',consumer_group="billing",topic="logs"');
 
@@ -62,9 +65,9 @@ export const CASES: RuleCases = {
         healthy: { ...HEAP, [pool('G1 Old Gen')]: 790, [pool('G1 Eden Space')]: 200 },
         faulty: { [pool('G1 Old Gen')]: 820 },
       },
-      // The collector has reclaimed it.
+      // The collector has reclaimed it within the rule's duration.
       {
-        healthy: { ...HEAP, [pool('G1 Old Gen')]: '850x114 300 850x4' },
+        healthy: { ...HEAP, [pool('G1 Old Gen')]: '300x105 850x8 300 850x4' },
         faulty: { [pool('G1 Old Gen')]: 850 },
       },
     ],

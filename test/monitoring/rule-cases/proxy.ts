@@ -13,7 +13,7 @@ const LIVING = {
   ...{ [servers(1, 'active', 'broker-1')]: 0, [servers(1, 'backup', 'broker-1')]: 0 },
 };
 const HELD = { [up(1)]: 1, [up(2)]: 1, [holds(1)]: 1, [holds(2, '172.30.0.5')]: 1 };
-const exporter = (host: number): string => `up{host="front-${host}",service="haproxy"}`;
+const exporter = (host: number): string => `up{host="front-${host}",service="proxy"}`;
 const sessions = (kind: string): string => `haproxy_frontend_${kind}_sessions{host="front-1",proxy="amqp"}`;
 const LIMIT = { [sessions('limit')]: 100 };
 const OUTAGE = 'brokers_alert_condition{cluster="mq",alert="TooFewServers",role="outage"}';
@@ -46,8 +46,14 @@ export const CASES: RuleCases = {
     ],
     ProxyWithoutServer: { healthy: LIVING, faulty: { [servers(1, 'active')]: 0 } },
     TooFewServers: { healthy: { [exporter(1)]: 1, [exporter(2)]: 0 }, faulty: { [exporter(1)]: 0 } },
-    ConnectionsNearLimit: { healthy: { ...LIMIT, [sessions('current')]: 79 }, faulty: { [sessions('current')]: 80 } },
-    ConnectionLimitReached: { healthy: { ...LIMIT, [sessions('current')]: 99 }, faulty: { [sessions('current')]: 100 } },
+    ConnectionsNearLimit: {
+      healthy: { ...LIMIT, [sessions('current')]: 79 },
+      faulty: { [sessions('current')]: 80 },
+    },
+    ConnectionLimitReached: {
+      healthy: { ...LIMIT, [sessions('current')]: 99 },
+      faulty: { [sessions('current')]: 100 },
+    },
     FloatingAddressNotHeld: [
       { healthy: HELD, faulty: { [holds(1)]: undefined } },
       // Nothing is known of hosts that do not answer.

@@ -21,9 +21,12 @@ export const CASES: RuleCases = {
       { healthy: { ...STUCK, [WAITING]: 0 }, faulty: STUCK },
       { healthy: { ...STUCK, [PROPOSALS]: '5+9x120', [COMMITS]: '0+9x120' }, faulty: STUCK },
       { healthy: { ...STUCK, [COMMITS]: 105 }, faulty: STUCK },
-      { healthy: { ...STUCK, [FOLLOWERS]: '4x10 stale' }, faulty: STUCK },
+      { healthy: { ...STUCK, [FOLLOWERS]: '4x0 stale' }, faulty: STUCK },
     ],
-    ConnectionsRejected: { healthy: { [of('connection_rejected')]: 0 }, faulty: { [of('connection_rejected')]: '0+1x120' } },
+    ConnectionsRejected: {
+      healthy: { [of('connection_rejected')]: 0 },
+      faulty: { [of('connection_rejected')]: '0+1x120' },
+    },
     HeapLow: {
       healthy: { [of('jvm_memory_bytes_max', 1, ',area="heap"')]: 1000, [OLD]: 790 },
       faulty: { [OLD]: 820 },

@@ -44,6 +44,8 @@ export class Process {
 
 /** Presents a service of the model to one process, as `ContainerService` presents a real one. */
 export class ModelControl implements IServiceControl {
+  /** It has no node exporter that could record a planned stop. */
+  public readonly declared = { operations: {} };
   public readonly name: string;
   public readonly container: string;
   public readonly data: IDataControl | undefined;

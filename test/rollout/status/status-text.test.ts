@@ -10,10 +10,12 @@ const BROKER: HostStatus = {
   differing: [],
 };
 
-describe('the text of a status', () => {
+describe('the verbose text of a status', () => {
   it('has one line a host, in columns', () => {
     const other = { ...BROKER, host: 'rabbitmq-10', configuration: '77aa0011' };
-    expect(statusText([{ name: 'rabbitmq', hosts: [BROKER, other] }]).split('\n')).toEqual([
+    expect(
+      statusText([{ name: 'rabbitmq', hosts: [BROKER, other] }], { isVerbose: true }).split('\n'),
+    ).toEqual([
       'rabbitmq: 2 of 2 serve',
       '  rabbitmq-1   serves since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 3f2a91bc',
       '  rabbitmq-10  serves since 2026-12-19 02:13  RabbitMQ 4.3.6, leads 1 of 2 queues  files 77aa0011',
@@ -28,7 +30,7 @@ describe('the text of a status', () => {
       differing: [],
     };
     const changed = { ...BROKER, differing: ['/etc/brokers/delivered/0'] };
-    expect(statusText([{ name: 'rabbitmq', hosts: [down, changed] }])).toMatch(
+    expect(statusText([{ name: 'rabbitmq', hosts: [down, changed] }], { isVerbose: true })).toMatch(
       /rabbitmq-2 {2}does not serve: its machine is stopped: deploy\n.* files 3f2a91bc, not as declared: \/etc\/brokers\/delivered\/0$/,
     );
   });
@@ -37,18 +39,62 @@ describe('the text of a status', () => {
     const use = { memory: { usedMiB: 130, limitMiB: 1024 }, disk: { usedMiB: 20_480, limitMiB: 102_400 } };
     const needed = { ...BROKER, ...use, mayStop: false, neededFor: 'a member is not up' };
     const down = { ...BROKER, host: 'rabbitmq-2', problem: 'is exited' };
-    const [headline, first] = statusText([{ name: 'rabbitmq', hosts: [needed, down] }]).split('\n');
+    const [headline, first] = statusText([{ name: 'rabbitmq', hosts: [needed, down] }], {
+      isVerbose: true,
+    }).split('\n');
     expect(headline).toBe('rabbitmq: 1 of 2 serve, 1 must not stop');
     expect(first).toContain('memory 130 of 1024 MiB, disk 20 of 100 GiB, must not stop: a member is not up');
   });
 
   it('counts a host by its servers, and sidecars apart', () => {
     const hosts = [BROKER, { ...BROKER, service: 'node-exporter', problem: 'is exited' }];
-    expect(statusText([{ name: 'rabbitmq', hosts }])).toMatch(/^rabbitmq: 1 of 1 serve, 1 sidecar fails\n/);
+    expect(statusText([{ name: 'rabbitmq', hosts }], { isVerbose: true })).toMatch(
+      /^rabbitmq: 1 of 1 serve, 1 sidecar fails\n/,
+    );
   });
 
   it('names the service where a host has several', () => {
     const hosts = ['page', 'store'].map((service) => ({ ...BROKER, service }));
-    expect(statusText([{ name: 'two', hosts }])).toMatch(/rabbitmq-1, page .*\n {2}rabbitmq-1, store /);
+    expect(statusText([{ name: 'two', hosts }], { isVerbose: true })).toMatch(
+      /rabbitmq-1, page .*\n {2}rabbitmq-1, store /,
+    );
+  });
+});
+
+describe('the text of a status', () => {
+  const killed = (host: string, service: string): HostStatus => ({
+    ...{ host, service, differing: [] },
+    problem: `container ${host}-${service} is exited (exit code 137)`,
+  });
+  const hosts = [
+    BROKER,
+    { ...BROKER, service: 'node-exporter' },
+    killed('rabbitmq-2', 'rabbitmq'),
+    killed('rabbitmq-2', 'node-exporter'),
+    { ...BROKER, host: 'rabbitmq-3', problem: 'a long reason '.repeat(12) + 'ends here' },
+  ];
+  const lines = statusText(
+    [
+      { name: 'other', state: 'healthy', hosts: [] },
+      { name: 'rabbitmq', state: 'out of service', outage: 'no majority', hosts },
+    ],
+    { advice: ['To start them: npx cdktf-brokers restart prod rabbitmq'] },
+  ).split('\n');
+
+  it('begins with the worst state, and ends with the next command', () => {
+    expect(lines[0]).toBe('rabbitmq is out of service: no majority');
+    expect(lines.at(-1)).toMatch(/restart prod rabbitmq$/);
+  });
+
+  it('has one line for a host, and none for its sidecars', () => {
+    expect(lines.filter((line) => /rabbitmq-[12]|node-exporter/.test(line))).toEqual([
+      expect.stringMatching(/^ {2}rabbitmq-1 +serves/),
+      '  rabbitmq-2  does not serve: each container is exited (exit code 137)',
+    ]);
+  });
+
+  it('fits 100 columns, and loses no part of a reason', () => {
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
+    expect(lines.join()).toContain('ends here');
   });
 });
