@@ -37,7 +37,7 @@ export interface MonitoringProps
   readonly notify?: readonly Notify[];
   /** URL that is called once a minute while alerts can be sent. Its service tells you when that ends. */
   readonly heartbeat?: ISecret;
-  /** Where people reach the dashboards, for the link in messages, e.g. behind a pair. @default the host's address */
+  /** Where people reach the dashboards, for the link in messages. @default the host's address */
   readonly externalUrl?: string;
   /** For how many days metrics are kept. @default 30, or less on a data disk under 39 GiB */
   readonly retentionDays?: number;

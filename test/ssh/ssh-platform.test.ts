@@ -139,7 +139,7 @@ describe('SshPlatform', () => {
     const { stack } = placed({ sshConfig: '~/.ssh/brokers' });
     const directory = Testing.fullSynth(stack);
     const [agent] = machineAgents(join(directory, 'stacks/messaging'));
-    const path = join(agent?.directory ?? '', agent?.environment?.[REQUEST_VARIABLE] ?? '');
+    const path = join(agent?.directory ?? '', agent?.environment[REQUEST_VARIABLE] ?? '');
     expect(JSON.parse(readFileSync(path, 'utf8'))).toHaveProperty(
       'access.config',
       join(homedir(), '.ssh/brokers'),

@@ -5,7 +5,7 @@ import { CloudAssistant } from './cloud-assistant';
 import { FoundInstance } from './instance';
 import { Machine } from './machine';
 
-/** Returns the lock that is stored on instances. Those that are stopped or still boot get it when they answer. */
+/** Returns the lock that is stored on instances. One that is down gets it when it answers. */
 export function instanceLock(assistant: CloudAssistant, scope: string, instanceIds: readonly string[]): Lock {
   const machines = instanceIds.map((id) => new Machine(assistant, id, id));
   return new Lock(

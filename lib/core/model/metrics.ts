@@ -65,7 +65,7 @@ export interface AlertRule {
   readonly role?: AlertRole;
   /** One sentence without a full stop. `{LABEL}` stands for a series' label, `{value}` for its value. */
   readonly summary: Texts;
-  /** Arguments of `cdktf-brokers` that help next, e.g. `logs {host}`. Write `'{LABEL}'` for a client's name. */
+  /** Arguments of `cdktf-brokers` that help next, e.g. `logs {host}`. `'{LABEL}'` quotes a value. */
   readonly next: string;
   /** Whether the manual has no section for it. @default false */
   readonly isCustom?: boolean;

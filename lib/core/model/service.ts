@@ -33,7 +33,7 @@ export interface ScriptSpec {
    * @default false
    */
   readonly needsRollOut?: boolean;
-  /** Whether the service starts without it. Such a script is left out of user data, and a roll-out brings it. @default false */
+  /** Whether the service starts without it, so that user data leaves it to the roll-out. @default false */
   readonly isOptional?: boolean;
 }
 

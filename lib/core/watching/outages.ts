@@ -27,7 +27,7 @@ export function majorityOf(series: Series, service: string): string {
   return `floor(count(${servers(series, service)}) / 2) + 1`;
 }
 
-/** Selects the hosts that have not answered at some time in the last two minutes. Their services may start. */
+/** Selects the hosts that were down within the last two minutes. Their services may still be starting. */
 export function wasDown(series: Series): string {
   return `min_over_time((max by (host) (${series('up')}))[2m:10s]) == 0`;
 }

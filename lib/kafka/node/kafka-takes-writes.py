@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # kafka-takes-writes check
-# Exits 0 if producers with acks=all can write to any partition that this broker knows. Otherwise says why not.
+# Exits 0 if producers with acks=all can write to any partition that this broker knows, or says why not.
 import contextlib
 import socket
 from concurrent.futures import ThreadPoolExecutor
@@ -13,7 +13,8 @@ from node_command import Trouble, main
 
 
 def listens(member: Member) -> bool:
-    with contextlib.suppress(OSError), socket.create_connection((member.address, member.port), CONNECT_SECONDS):
+    address = (member.address, member.port)
+    with contextlib.suppress(OSError), socket.create_connection(address, CONNECT_SECONDS):
         return True
     return False
 

@@ -5,7 +5,7 @@ import { IMachine } from './machine';
 
 const LIMIT = { limitSeconds: 20 };
 
-/** Stores the entries of a lock on one machine. A reboot removes them, and the next renewal writes them again. */
+/** Stores the entries of a lock on one machine. A reboot removes them, until the next renewal. */
 export class MachineStore implements ILockStore {
   /** @param answers spares a machine that is off the wait for a command */
   public constructor(

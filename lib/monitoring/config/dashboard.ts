@@ -23,7 +23,7 @@ const HOST_STATES = [
   [1, 'is up'],
 ] as const;
 
-/** Renders the dashboard of a cluster for the pages of VictoriaMetrics. Only its first row is open at first. */
+/** Renders the dashboard of a cluster for VictoriaMetrics. Only its first row is open at first. */
 export function renderDashboard({ cluster, rows }: ClusterView): string {
   const state = statePanels(seriesOf(cluster), '');
   return render(

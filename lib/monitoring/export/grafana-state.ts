@@ -1,4 +1,4 @@
-/** Builds the Grafana panels that say what holds now: the state of clusters, their hosts, and their alerts. */
+/** Builds the Grafana panels that say what holds now: the state of clusters, hosts and alerts. */
 import {
   BigValueColorMode,
   BigValueGraphMode,

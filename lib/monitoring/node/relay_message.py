@@ -131,7 +131,8 @@ class Message:
             longer = [*lines, "", *self.lines_of(alert)]
             if index > 0 and len("\n".join([*longer, *link]).encode()) > most_bytes - LAST_LINE_BYTES:
                 more = self.words["more" if self.status == "firing" else "more resolved"]
-                return [*lines, *link, "", more.format(count=len(self.alerts) - index, stack=self.sender.stack)]
+                left_out = len(self.alerts) - index
+                return [*lines, *link, "", more.format(count=left_out, stack=self.sender.stack)]
             lines = longer
         return [*lines, *link]
 
@@ -167,7 +168,7 @@ class Message:
         if minutes >= 60:
             duration = self.words["hours"].format(*divmod(minutes, 60))
         else:
-            duration = self.words["minutes"].format(minutes) if minutes else self.words["seconds"].format(seconds)
+            duration = self.words["minutes" if minutes else "seconds"].format(minutes or seconds)
         shown = start.astimezone(ZONES[self.sender.language]).strftime("%Y-%m-%d %H:%M:%S %Z")
         return self.words[form].format(start=shown, duration=duration)
 

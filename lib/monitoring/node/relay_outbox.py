@@ -59,7 +59,8 @@ class Outbox:
         with self.lock:
             for alert in alerts:
                 key = alert["fingerprint"]
-                if self.is_explained(alert) or (self.receiver.severity == "critical" and not is_critical(alert)):
+                is_wanted = self.receiver.severity != "critical" or is_critical(alert)
+                if self.is_explained(alert) or not is_wanted:
                     continue
                 if key not in self.told or time.time() - self.told[key]["at"] >= REMINDER_SECONDS:
                     if key not in self.waiting:
@@ -90,7 +91,8 @@ class Outbox:
     def absorb(self) -> None:
         """Takes the further alerts of a known outage as told. The message of the recovery lists them."""
         known = [told["alert"] for key, told in self.told.items() if key not in self.missing_since]
-        covered = [key for key, each in self.waiting.items() if key not in self.told and is_covered(each, known)]
+        new = {key: each for key, each in self.waiting.items() if key not in self.told}
+        covered = [key for key, each in new.items() if is_covered(each, known)]
         for key in covered:
             self.told[key] = {"alert": self.waiting.pop(key), "at": time.time()}
         if covered:

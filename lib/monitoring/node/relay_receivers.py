@@ -132,7 +132,8 @@ def mentioned(receiver: Receiver, message: Message) -> tuple[bool, list[str], li
     """Returns whether everybody is mentioned, the phone numbers, and the user ids."""
     people = [each for each in receiver.mention if each != "all" and message.is_urgent()]
     phones = [each for each in people if re.fullmatch(r"1\d{10}|\+[\d-]+", each)]
-    return "all" in receiver.mention and message.is_urgent(), phones, [it for it in people if it not in phones]
+    users = [each for each in people if each not in phones]
+    return "all" in receiver.mention and message.is_urgent(), phones, users
 
 
 def with_tags(receiver: Receiver, message: Message, text: str, tag: Callable[[str], str]) -> str:

@@ -26,7 +26,7 @@ export interface ILockStore {
 
 /** The lock of one deployment. */
 export class Lock {
-  /** @param abort ends this process, which has lost the lock. A deploy or a command may be killed at any time */
+  /** @param abort ends this process, which has lost the lock. That is safe at any time */
   public constructor(
     private readonly scope: string,
     private readonly stores: readonly ILockStore[],

@@ -210,7 +210,7 @@ export interface IPlannedStops {
   begin(host: string): Promise<void>;
   /** Does nothing for a host that is not silenced. */
   end(host: string): Promise<void>;
-  /** Silences `hosts` for a bounded time that outlasts this process, since a later step starts or forgets them. */
+  /** Silences `hosts` for a bounded time after this process, until a later step starts or forgets them. */
   leaveStopped(hosts: readonly string[], reason: StopReason): Promise<void>;
 }
 

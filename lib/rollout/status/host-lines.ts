@@ -29,7 +29,7 @@ export function hostLines(statuses: readonly HostStatus[]): readonly string[] {
 export function wrapped(text: string, indent = ''): readonly string[] {
   return text.split('\n').flatMap((paragraph) => {
     const [command = ''] = COMMAND.exec(paragraph) ?? [];
-    const [first = '', ...words] = [
+    const [first, ...words] = [
       ...paragraph.slice(0, paragraph.length - command.length).split(/(?<= )/),
       command,
     ];

@@ -4,7 +4,7 @@ import { Usage } from '../agent/service-status';
 /** A longer text, such as a reason, widens no column. */
 const MOST_WIDTH = 48;
 
-/** Formats one line for each service: whether it serves, since when, its software, its resources and its files. */
+/** Formats one line for each service: whether it serves, since when, its software, resources and files. */
 export function serviceLines(services: readonly HostStatus[]): readonly string[] {
   return table(services.map(cells));
 }

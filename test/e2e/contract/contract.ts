@@ -152,7 +152,7 @@ function changeSteps(life: LifeCycle, hasMonitoring: boolean): void {
   step('shows what was changed by hand, and repairs it', async () => {
     const { cluster } = life;
     await cluster.row.drift(await described(life));
-    const status = await cluster.command('status');
+    const status = await cluster.brokers('status', '--verbose');
     for (const line of cluster.row.drifted) expect(status.output).toMatch(line);
     expect(status.code, status.output).toBe(3);
     // The command compares again before it says this.

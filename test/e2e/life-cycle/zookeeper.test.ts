@@ -135,7 +135,7 @@ function znodeBackupSteps(): void {
       'no space left on device',
     );
     expect(await backupsOf(cluster)).toEqual(expect.arrayContaining([...before]));
-    expect(await cluster.fails('status')).toMatch(/3 of 3 serve[^]*FAILING.*no space left/);
+    expect(await cluster.fails('status', '--verbose')).toMatch(/3 of 3 serve[^]*FAILING.*no space left/);
     await cluster.succeeds('backup', 'now');
   });
 }

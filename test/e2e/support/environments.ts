@@ -110,7 +110,7 @@ export class Environments {
 
   /** What `npm run status` tells of an environment. */
   public status(name: string): Promise<CommandResult> {
-    return this.run(process.execPath, COMMAND, 'status', name);
+    return this.run(process.execPath, COMMAND, 'status', name, '--verbose');
   }
 
   /** Runs a script as somebody types it in a checkout; its deploys ask nothing. */
