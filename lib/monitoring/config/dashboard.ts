@@ -48,12 +48,15 @@ export function renderOverview(views: readonly ClusterView[]): string {
  * @param prefix precedes the name of an alert
  */
 function statePanels(series: Series, prefix: string): readonly Panel[] {
-  const now = (selector: string): string => `(last_over_time(${selector}[20s]) @ end())`;
+  const now = (selector: string, seconds = 20): string =>
+    `(last_over_time(${selector}[${seconds}s]) @ end())`;
+  // A busy monitoring host records the states late.
+  const recorded = (metric: string): string => now(series(metric), 120);
   const byState = (
     metric: string,
     label: string,
     states: readonly (readonly [number, string])[],
-    current = now(series(metric)),
+    current = recorded(metric),
   ): PanelQuery[] =>
     states.map(([value, words]) => ({
       expression: `max by (${label}) (${series(metric)}) and on (${label}) ${current} == ${value}`,
@@ -61,7 +64,7 @@ function statePanels(series: Series, prefix: string): readonly Panel[] {
     }));
   // The recorded state follows an alert one evaluation later, when its message has already been sent.
   const outages = now(series('ALERTS', { alertstate: 'firing', role: 'outage' }));
-  const state = `(2 * group by (cluster) (${outages}) or max by (cluster) (${now(series(STATE))}))`;
+  const state = `(2 * group by (cluster) (${outages}) or max by (cluster) (${recorded(STATE)}))`;
   const alerts = matching(series('ALERTS', { alertstate: 'firing' }), 'severity', 'critical|warning');
   const alertLabels = 'cluster, alertname, severity, host, queue, consumer_group';
   const firing = `max by (${alertLabels}) (${alerts}) and on (${alertLabels}) ${now(alerts)}`;
