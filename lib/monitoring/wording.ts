@@ -22,7 +22,7 @@ export function wordingOf(scope: Construct, { language = 'en', manualUrl }: Word
   return { stack: TerraformStack.of(scope).node.id, language, manualUrl: manualUrl ?? INSTALLED_MANUAL };
 }
 
-/** @throws ValidationError for a URL that messages cannot link to. It may hold a password, so it is left out */
+/** @throws ValidationError for a URL that messages cannot link to. Does not repeat the URL */
 export function assertPublicUrl(
   scope: Construct,
   option: string,
