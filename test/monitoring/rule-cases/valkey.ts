@@ -12,7 +12,13 @@ const clients = (kind: string): string => on(1, `${kind}_clients`);
 const LIMIT = { [clients('max')]: 100 };
 const LAG = on(1, 'connected_slave_lag_seconds', ',slave_ip="172.30.0.3"');
 const written = (host: number): string => on(host, 'aof_last_write_status');
-const ROLES = { [HOST]: 1, [on(1, 'up')]: 1, [on(2, 'up')]: 1, [info(1, 'master')]: 1, [info(2, 'slave')]: 1 };
+const ROLES = {
+  [HOST]: 1,
+  [on(1, 'up')]: 1,
+  [on(2, 'up')]: 1,
+  [info(1, 'master')]: 1,
+  [info(2, 'slave')]: 1,
+};
 
 export const CASES: RuleCases = {
   declare: (stack, platform) => new ValkeyReplication(stack, 'kv', { platform }),
@@ -35,9 +41,18 @@ export const CASES: RuleCases = {
       { healthy: { ...ROLES, [USED]: 98, [MOST]: 100 }, faulty: { [USED]: 99 } },
       { healthy: { [info(1, 'master', 'allkeys-lru')]: 1, [USED]: 100, [MOST]: 100 }, faulty: ROLES },
     ],
-    PrimaryDiskFails: { healthy: { ...ROLES, [written(1)]: 1, [written(2)]: 0 }, faulty: { [written(1)]: 0 } },
-    ConnectionsNearLimit: { healthy: { ...LIMIT, [clients('connected')]: 79 }, faulty: { [clients('connected')]: 80 } },
-    ConnectionLimitReached: { healthy: { ...LIMIT, [clients('connected')]: 99 }, faulty: { [clients('connected')]: 100 } },
+    PrimaryDiskFails: {
+      healthy: { ...ROLES, [written(1)]: 1, [written(2)]: 0 },
+      faulty: { [written(1)]: 0 },
+    },
+    ConnectionsNearLimit: {
+      healthy: { ...LIMIT, [clients('connected')]: 79 },
+      faulty: { [clients('connected')]: 80 },
+    },
+    ConnectionLimitReached: {
+      healthy: { ...LIMIT, [clients('connected')]: 99 },
+      faulty: { [clients('connected')]: 100 },
+    },
     TwoPrimaries: { healthy: ROLES, faulty: { [info(2, 'master')]: 1 } },
     SentinelsWithoutQuorum: { healthy: { [quorum(1)]: 0, [quorum(2)]: 1 }, faulty: { [quorum(2)]: 0 } },
     ReplicaWithoutLink: [
