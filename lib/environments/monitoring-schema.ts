@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { UNITS } from '../monitoring/additions';
 import { addresses } from './server-schema';
 import { about, alternatives, flag, oneOf, path, section, text, texts, threshold, whole } from './values';
 
@@ -100,7 +101,7 @@ const PANEL = section(
     title: sentence,
     expression,
     legend: v.optional(about('Names each line; {host} when absent.', sentence)),
-    unit: v.optional(oneOf('count', 'bytes', 'seconds', 'percent', 'per second', 'bytes per second')),
+    unit: v.optional(oneOf(...UNITS)),
   },
   { title: 'name the panel', expression: 'write its PromQL' },
 );

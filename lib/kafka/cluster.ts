@@ -256,7 +256,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
         ...endpointsOf('controller', this.#dedicated === undefined ? controllers : []),
       ],
       thresholdOptions: ['consumerLag'],
-      alerts: (series, thresholds) => kafkaAlerts(series, cluster, thresholds),
+      alerts: (series, thresholds = []) => kafkaAlerts(series, cluster, thresholds),
       panels: kafkaPanels,
     };
   }

@@ -50,7 +50,8 @@ export interface PanelOptions {
 }
 
 const THRESHOLDS = ['backlog', 'withoutConsumer', 'consumerLag', 'deadLetters'] as const;
-const UNITS = ['count', 'bytes', 'seconds', 'percent', 'per second', 'bytes per second'] as const;
+/** The units that a panel may have. */
+export const UNITS = ['count', 'bytes', 'seconds', 'percent', 'per second', 'bytes per second'] as const;
 /** Matches a string or a comment of PromQL. */
 const QUOTED = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#.*/g;
 const INNERMOST_BRACKETS = /\([^()[\]{}]*\)|\[[^()[\]{}]*\]|\{[^()[\]{}]*\}/;

@@ -326,7 +326,7 @@ export class RocketMqCluster
       product: ROCKETMQ.kind,
       endpoints: endpointsOf(this.groupSpec().hosts),
       thresholdOptions: ['consumerLag', 'deadLetters'],
-      alerts: (series, thresholds) => rocketMqAlerts(series, cluster, thresholds),
+      alerts: (series, thresholds = []) => rocketMqAlerts(series, cluster, thresholds),
       panels: (series) => rocketMqPanels(series, cluster),
     };
   }

@@ -36,6 +36,13 @@ export function valkeyMetrics(hosts: readonly HostAlias[], directives: readonly 
   };
 }
 
+/** The primary knows its replicas by their addresses, which the scrape targets map to host names. */
+function replicaLag(series: Series, offset: string): string {
+  const lag = `${offset} - on (host) group_right () ${series('redis_connected_slave_offset_bytes')}`;
+  const targets = `label_replace(${series('up')}, "slave_ip", "$1", "instance", "(.+):.*")`;
+  return `max by (slave_ip) (${lag}) * on (slave_ip) group_left (host) group by (slave_ip, host) (${targets})`;
+}
+
 function panels(series: Series): readonly Panel[] {
   const byHost = (expression: string): readonly PanelQuery[] => [
     { expression: `sum by (host) (${expression})`, legend: '{host}' },
@@ -78,12 +85,7 @@ function panels(series: Series): readonly Panel[] {
     {
       title: 'Lag of replicas',
       unit: 'bytes',
-      queries: [
-        {
-          expression: `max by (slave_ip) (${offset} - on (host) group_right () ${series('redis_connected_slave_offset_bytes')})`,
-          legend: '{slave_ip}',
-        },
-      ],
+      queries: byHost(replicaLag(series, offset)),
     },
     {
       title: 'Sentinels that each one reaches',

@@ -6,6 +6,7 @@ import {
   Monitoring,
   MonitoringProps,
   Peer,
+  ProductMetrics,
   RabbitMqCluster,
   ValkeyReplication,
 } from '../../lib';
@@ -157,6 +158,22 @@ describe('what users add', () => {
     expect(() => {
       monitoring.addAlert(orders, { ...ALERT, ...wrong });
     }).toThrow(message);
+  });
+
+  it('may come from a subclass that has the role clients, and passes no thresholds on', () => {
+    class Extended extends RabbitMqCluster {
+      protected override productMetrics(): ProductMetrics {
+        const metrics = super.productMetrics();
+        const own = { ...ALERT, summary: { en: '', zh: '' }, forSeconds: 0, next: 'status' };
+        return {
+          ...metrics,
+          alerts: (series) => [...metrics.alerts(series), { ...own, severity: 'critical', role: 'clients' }],
+        };
+      }
+    }
+    const { scope, platform, monitoring, rules } = made();
+    monitoring.watch(new Extended(scope, 'extended', { platform }));
+    expect(rules().find(({ alert }) => alert === 'Channels')?.labels).toMatchObject({ role: 'impact' });
   });
 
   it('is refused for a threshold of another product, and before watch', () => {

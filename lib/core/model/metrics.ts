@@ -36,8 +36,9 @@ export interface MetricsEndpoint {
  * - `impact`: some clients are affected, or the next failure cannot be handled. The cluster is degraded.
  * - `cause`: a host or a service is down. The cluster is degraded.
  * - `consequence`: a replica is missing, which is not sent while a `cause` or a planned stop explains it.
+ * - `clients`: the former name of `impact`.
  */
-export type AlertRole = 'outage' | 'impact' | 'cause' | 'consequence';
+export type AlertRole = 'outage' | 'impact' | 'cause' | 'consequence' | 'clients';
 
 /** Selects the series that exist while the value of an alert is measured. */
 export interface Measurement {
@@ -108,7 +109,7 @@ export interface ProductMetrics {
   readonly endpoints: readonly MetricsEndpoint[];
   /** The thresholds that can be set by pattern. @default none */
   readonly thresholdOptions?: readonly PatternThreshold['option'][];
-  readonly alerts: (series: Series, thresholds: readonly PatternThreshold[]) => readonly AlertRule[];
+  readonly alerts: (series: Series, thresholds?: readonly PatternThreshold[]) => readonly AlertRule[];
   readonly panels: (series: Series) => readonly Panel[];
 }
 

@@ -59,12 +59,16 @@ export function clusterViews(
       endpoints: own.flatMap(({ endpoints }) => endpoints),
       alerts: joined([
         ...commonAlerts(series),
-        ...own.flatMap(({ alerts }) => alerts(series, thresholds)),
+        ...own.flatMap(({ alerts }) => alerts(series, thresholds)).map(withCurrentRole),
         ...added.flatMap(({ alerts = [] }) => alerts),
       ]),
       rows: rows.filter(({ panels }) => panels.length > 0),
     };
   });
+}
+
+function withCurrentRole(rule: AlertRule): AlertRule {
+  return rule.role === 'clients' ? { ...rule, role: 'impact' } : rule;
 }
 
 /** Makes one rule of those that share a name. The first gives all but the expression. */

@@ -17,8 +17,15 @@ export function silentServices(series: Series): string {
 
 /** Selects the services that do not run, or whose metrics do not answer. Only a node exporter has no name. */
 export function downServices(series: Series): string {
-  const silent = `label_replace(${silentServices(series)}, "service", "${NODE_EXPORTER}", "service", "")`;
+  const targets = `${silentServices(series)} unless (${startingExporters(series)})`;
+  const silent = `label_replace(${targets}, "service", "${NODE_EXPORTER}", "service", "")`;
   return `min by (host, service) (${silent} or ${series('brokers_service_running')} == 0)`;
+}
+
+/** A new host starts its node exporter after its services, so it gets five minutes for the first answer. */
+function startingExporters(series: Series): string {
+  const exporters = series('up', { service: '' });
+  return `max_over_time(${exporters}[5m]) == 0 unless ${exporters} offset 5m`;
 }
 
 /** Lists the alerts that every watched host has. */

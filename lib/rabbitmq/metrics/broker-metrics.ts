@@ -56,7 +56,7 @@ export class BrokerMetrics {
       product: RABBITMQ.kind,
       endpoints: brokerEndpoints(brokers, { nodes: brokers.nodes, ports: brokers.ports, lines, login }),
       thresholdOptions: ['backlog', 'withoutConsumer'],
-      alerts: (series, thresholds) => [
+      alerts: (series, thresholds = []) => [
         ...brokerAlerts(series, isCluster),
         ...queueAlerts(series, this.definitions, thresholds),
       ],

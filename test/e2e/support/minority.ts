@@ -45,6 +45,9 @@ export async function expectMinorityAvoided(access: Access, brokers: readonly st
   }
   await heal();
   await eventually('the broker accepts clients', 60, async () => (await accepts(first)) || undefined);
-  await (await clientOn(access, first)).close();
+  const rejoined = await clientOn(access, first);
+  // Messages that stay in the queue would fire an alert in a later step.
+  await rejoined.queuePurge(QUEUE);
+  await rejoined.close();
   return seconds;
 }

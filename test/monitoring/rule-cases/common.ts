@@ -33,6 +33,9 @@ export const CASES: RuleCases = {
       { healthy: UP, faulty: { [RUNS]: 0 } },
       { healthy: UP, faulty: { [PAGE]: 0, [RUNS]: 0 } },
       { healthy: { ...UP, ...PLANNED, [RUNS]: 0 }, faulty: { [STOP_ENDS]: 1100 } },
+      // The node exporter of a new host gets five minutes for its first answer.
+      { healthy: { [HOST]: '_x100 0x19', [PAGE]: 1 }, faulty: { [HOST]: '_x80 0x39' } },
+      { healthy: { [HOST]: '_x100 0x19', [PAGE]: 1 }, faulty: { [HOST]: '_x100 1 0x18' } },
       // A dead host has its own alert, and its services get time when it is back.
       { healthy: { [HOST]: 0, [PAGE]: 0 }, faulty: { [HOST]: 1 } },
       { healthy: { [HOST]: '0x112 1x7', [PAGE]: 0 }, faulty: { [HOST]: '0x100 1x19' } },
