@@ -48,10 +48,10 @@ export function renderOverview(views: readonly ClusterView[]): string {
  * @param prefix precedes the name of an alert
  */
 function statePanels(series: Series, prefix: string): readonly Panel[] {
-  const now = (selector: string, seconds = 20): string =>
-    `(last_over_time(${selector}[${seconds}s]) @ end())`;
+  // After the function, `@` would make a subquery, which lags by up to one step of the chart.
+  const now = (selector: string, seconds = 20): string => `last_over_time(${selector}[${seconds}s] @ end())`;
   // A busy monitoring host records the states late.
-  const recorded = (metric: string): string => now(series(metric), 120);
+  const recorded = (metric: string): string => now(series(metric), 60);
   const byState = (
     metric: string,
     label: string,

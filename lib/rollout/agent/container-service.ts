@@ -6,9 +6,12 @@ import { changeIn, comparison, Difference, differenceIn, digestOfText, sumOf, UN
 import { Copy, copyInto } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
 import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from './engine';
+import { execAll } from './exec-all';
+import { readyCommand } from './ready-command';
 import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
 import { ServiceStatus } from './service-status';
 import { STAGED, stagedCheck } from './staged-check';
+import { usageCommand, usageIn } from './usage';
 
 /** How long a new container may take until its entry point has put the first files in place. */
 const START_TIMEOUT_SECONDS = 60;
@@ -173,7 +176,8 @@ export abstract class ContainerService implements IServiceControl {
 
   public async ready(query: ReadyQuery): Promise<string | undefined> {
     try {
-      return await this.askReady(query);
+      const command = readyCommand(this.declared, query);
+      return await this.whyNotReady(await this.exec(command, { limitSeconds: this.limit('ready') }));
     } catch (error) {
       // Waits for a busy or restarting engine as for a service.
       if (error instanceof AgentError) return error.message;
@@ -181,16 +185,7 @@ export abstract class ContainerService implements IServiceControl {
     }
   }
 
-  private async askReady({ without, waitSeconds, explain = false }: ReadyQuery): Promise<string | undefined> {
-    const answer = await this.exec(
-      [
-        ...this.declared.operations.ready,
-        ...(waitSeconds === undefined ? [] : ['--wait', String(waitSeconds)]),
-        ...(explain ? ['--explain'] : []),
-        ...without.flatMap((host) => ['--without', host]),
-      ],
-      { limitSeconds: this.limit('ready') },
-    );
+  private async whyNotReady(answer: CommandResult): Promise<string | undefined> {
     if (answer.code === 0) return undefined;
     const down = await this.downReason();
     if (down !== undefined) return down;
@@ -237,28 +232,26 @@ export abstract class ContainerService implements IServiceControl {
    * @param without hosts that are down, which their own status reports
    */
   public async status(without: readonly string[]): Promise<ServiceStatus> {
-    const [problem, since] = await Promise.all([
-      this.ready({ without, explain: true }),
-      this.engine.startedAt(this.container).catch(() => undefined),
-    ]);
-    const { describe } = this.declared.operations;
-    const described = describe === undefined ? undefined : await this.told(describe);
     // Skips files with values that only Terraform knows, such as the address of a resource.
     const copies = [...this.delivered, ...this.scripts].filter(({ text }) => !text.includes(UNKNOWN));
-    const listed = await this.told(['sha256sum', ...copies.map(({ to }) => to)]);
-    const sums = listed?.split('\n') ?? [];
-    const differing = copies.filter(({ to, text }) => !sums.includes(sumOf(to, text))).map(({ to }) => to);
+    const sums = ['sha256sum', ...copies.map(({ to }) => to)];
+    const { describe = ['false'] } = this.declared.operations;
+    const ready = readyCommand(this.declared, { without, explain: true });
+    const seconds = this.limit('ready') + this.limit('describe');
+    const [[listed, usage, answer, described], since] = await Promise.all([
+      execAll(this.engine, this.container, [sums, usageCommand(this.declared), ready, describe], seconds),
+      this.engine.startedAt(this.container).catch(() => undefined),
+    ]);
+    const description = described.code === 0 ? described.stdout.trim() : undefined;
+    const status = defined({ problem: await this.whyNotReady(answer), since, description });
+    if (listed.code !== 0) return { ...status, differing: [] };
+    const lines = listed.stdout.split('\n');
     return {
-      ...defined({ problem, since, description: described }),
-      ...(listed === undefined ? {} : { configuration: digestOfText(listed).slice(0, 8) }),
-      differing: listed === undefined ? [] : differing,
+      ...status,
+      configuration: digestOfText(listed.stdout.trim()).slice(0, 8),
+      differing: copies.filter(({ to, text }) => !lines.includes(sumOf(to, text))).map(({ to }) => to),
+      ...usageIn(usage.stdout, this.declared),
     };
-  }
-
-  /** Returns the output of `command`, or undefined when it fails. */
-  private async told(command: readonly string[]): Promise<string | undefined> {
-    const { code, stdout } = await this.exec(command, { limitSeconds: this.limit('describe') });
-    return code === 0 ? stdout.trim() : undefined;
   }
 
   /** Runs `command` and returns its output. @throws AgentError with its last line when it fails */
@@ -310,7 +303,9 @@ export abstract class ContainerService implements IServiceControl {
   /** Notes a restart that the software asks for, and returns its cause or an empty text. */
   private async noteRestartCause(): Promise<string> {
     const { restartCause } = this.declared.operations;
-    const cause = restartCause === undefined ? '' : ((await this.told(restartCause)) ?? '');
+    if (restartCause === undefined) return '';
+    const { code, stdout } = await this.exec(restartCause, { limitSeconds: this.limit('describe') });
+    const cause = code === 0 ? stdout.trim() : '';
     if (cause !== '') await this.note(`restart ${cause}\n`);
     return cause;
   }

@@ -8,7 +8,7 @@ import { awaitServing } from '../rules/readiness';
 import { targetsOf } from '../rules/targets';
 import { drillReport } from './drill-report';
 import { ReachedGroup } from './reached-group';
-import { withVitals } from './status';
+import { withStopAnswers } from './status';
 
 /** Messages flow for this long before the kill, and after the return. */
 const CALM_MILLISECONDS = 2000;
@@ -63,7 +63,7 @@ export async function drill(group: ReachedGroup, io: RollOutIo): Promise<void> {
 async function assertSpareCopies(group: ReachedGroup): Promise<void> {
   const { name, hosts } = group.declared;
   if (hosts.length < 2) throw new AgentError(`${name} has one host, so it has no copy to spare`);
-  const troubles = (await withVitals(group, await group.statuses())).flatMap((status) =>
+  const troubles = (await withStopAnswers(group, await group.statuses())).flatMap((status) =>
     status.mayStop === true
       ? []
       : `  ${status.host}: ${status.problem ?? status.neededFor ?? 'has other files than the code: deploy first'}`,

@@ -8,14 +8,14 @@ import { dataAdvice } from '../rules/identity-check';
 import { Backups } from './backups';
 import { outageOf, stateOf } from './cluster-state';
 import { ReachedGroup } from './reached-group';
-import { stopAnswerOf, usageOf } from './vitals';
+import { stopAnswerOf } from './stop-answer';
 
 /** Asks for all that `status` tells of a group. */
 export async function wholeStatus(group: ReachedGroup): Promise<GroupStatus> {
   const statuses = await group.statuses();
   const [status, hosts, backup, outage] = await Promise.all([
     groupStatus(group.declared, { reached: group.hosts.reached, statuses }),
-    withVitals(group, statuses),
+    withStopAnswers(group, statuses),
     group.declared.backup && new Backups(group).status(),
     outageOf(group, statuses),
   ]);
@@ -31,8 +31,8 @@ export async function missingDataOf({ declared, wholeControl }: ReachedGroup): P
   return advice;
 }
 
-/** Adds to `statuses` the use of memory and disks, and who may stop. */
-export function withVitals(
+/** Adds to `statuses` whether each service may stop. */
+export function withStopAnswers(
   { services }: ReachedGroup,
   statuses: readonly HostStatus[],
 ): Promise<readonly HostStatus[]> {
@@ -44,11 +44,7 @@ export function withVitals(
       if (found === undefined || status.configuration === undefined) return status;
       // The scripts of an earlier release would prepare the stop.
       const isAsked = status.problem === undefined && status.differing.length === 0;
-      const [usage, answer] = await Promise.all([
-        usageOf(found.service),
-        isAsked ? stopAnswerOf(found.service) : {},
-      ]);
-      return { ...status, ...usage, ...answer };
+      return isAsked ? { ...status, ...(await stopAnswerOf(found.service)) } : status;
     }),
   );
 }

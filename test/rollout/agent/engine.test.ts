@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { CommandResult, Engine } from '../../../lib/rollout/agent/engine';
+import { execAll } from '../../../lib/rollout/agent/exec-all';
 
 /** Runs here what it is to run in a container, and never says that the input has ended. */
 class ForgetfulEngine extends Engine {
@@ -36,5 +37,25 @@ describe('a command that reads its input to the end', () => {
       ...{ code: 7, stderr: '' },
       stdout: 'in two words "$HOME"\n',
     });
+  });
+});
+
+describe('several commands in one call', () => {
+  const engine = new ForgetfulEngine();
+  const sh = (script: string): string[] => ['sh', '-c', script];
+
+  it('each have their own exit code and output, and their words as they are', async () => {
+    const commands = [['printf', '%s', `it's "$HOME"`], sh('echo out; printf why >&2; exit 7'), ['true']];
+    expect(await execAll(engine, 'app', commands, 10)).toEqual([
+      { code: 0, stdout: `it's "$HOME"`, stderr: '' },
+      { code: 7, stdout: 'out\n', stderr: 'why' },
+      { code: 0, stdout: '', stderr: '' },
+    ]);
+  });
+
+  it('fail from the one on during which the call ends', async () => {
+    const commands = [['true'], sh('echo ended >&2; kill $PPID'), ['true']];
+    const [before, during, after] = await execAll(engine, 'app', commands, 10);
+    expect([before?.code, during, after]).toEqual([0, { code: 1, stdout: '', stderr: 'ended\n' }, during]);
   });
 });

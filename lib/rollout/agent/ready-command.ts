@@ -1,0 +1,13 @@
+import { ReadyQuery } from '../rules/control';
+import { DeclaredService } from './request';
+
+/** Returns the command that asks a service whether it serves, with the options of `query`. */
+export function readyCommand({ operations }: DeclaredService, query: ReadyQuery): readonly string[] {
+  const { without, waitSeconds, explain = false } = query;
+  return [
+    ...operations.ready,
+    ...(waitSeconds === undefined ? [] : ['--wait', String(waitSeconds)]),
+    ...(explain ? ['--explain'] : []),
+    ...without.flatMap((host) => ['--without', host]),
+  ];
+}
