@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DEPLOYED_FOLDER, MANIFEST } from '../rollout/status/manifest';
 import { GroupAgent, groupAgents, MachineAgent, machineAgents } from '../rollout/status/stack-agents';
+import { SynthCache } from './synth-cache';
 import { known, unknown, UsageError } from './usage';
 
 const OUTPUT = 'cdktf.out';
@@ -30,10 +31,7 @@ export class Project {
   public static synthesise(): Project {
     const { app, context = {}, output: configured = OUTPUT } = settings();
     if (app === undefined) throw new Error('cdktf.json names no app');
-    const output = mkdtempSync(join(tmpdir(), 'brokers-stacks-'));
-    process.once('exit', () => {
-      rmSync(output, { recursive: true, force: true });
-    });
+    const output = temporaryFolder();
     const env = { CDKTF_CONTEXT_JSON: JSON.stringify(context), ...process.env, CDKTF_OUTDIR: output };
     const manifest = join(configured, 'manifest.json');
     const writtenAt = (): number | undefined =>
@@ -47,14 +45,19 @@ export class Project {
   }
 
   /**
-   * Works as `synthesise`, for a command that changes no host. If the app fails, says so, and uses the
-   * manifest of the last deploy from this folder.
+   * Works as `synthesise`, for a command that changes no host. Reuses a recent synth of the same files.
+   * If the app fails, says so, and uses the manifest of the last deploy from this folder.
    */
   public static forReading(): Project {
-    const deployed = resolve(settings().output ?? OUTPUT, DEPLOYED_FOLDER);
+    const { output = OUTPUT } = settings();
+    const [cache, restored] = [new SynthCache(output), temporaryFolder()];
+    if (cache.restore(restored)) return new Project(restored);
     try {
-      return Project.synthesise();
+      const project = Project.synthesise();
+      cache.save(project.folder);
+      return project;
     } catch (error) {
+      const deployed = resolve(output, DEPLOYED_FOLDER);
       const project = new Project(deployed);
       const times = project.names.flatMap(
         (name) => statSync(join(deployed, name, MANIFEST), { throwIfNoEntry: false })?.mtimeMs ?? [],
@@ -125,6 +128,15 @@ export class Project {
     const owners = found.map(({ agent }) => agent.request.stack).join(', ');
     throw new UsageError(`${name} is in several stacks: put one of ${owners} before it`);
   }
+}
+
+/** Makes a folder that is removed when this process ends. */
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'brokers-stacks-'));
+  process.once('exit', () => {
+    rmSync(folder, { recursive: true, force: true });
+  });
+  return folder;
 }
 
 /** Reads `cdktf.json`. @throws Error in a folder without one */

@@ -35,15 +35,8 @@ export function keepDeployedManifest(directory = process.cwd()): void {
   if (OPERATION_VARIABLE in process.env || basename(dirname(directory)) !== 'stacks') return;
   const folder = join(directory, '../..', DEPLOYED_FOLDER, basename(directory));
   try {
-    const entries = manifestIn(directory);
-    if (JSON.stringify(entries) === JSON.stringify(manifestIn(folder))) return;
-    const named = entries.flatMap(({ program, environment }) =>
-      [program, environment[REQUEST_VARIABLE] ?? []].flat(),
-    );
-    // The names of the others have a digest of their contents, so the manifest changes last.
-    const files = [...new Set(named), MANIFEST];
-    for (const file of files) copyWhole(join(directory, file), join(folder, file));
-    const kept = files.map((file) => join(folder, file));
+    if (JSON.stringify(manifestIn(directory)) === JSON.stringify(manifestIn(folder))) return;
+    const kept = copyManifest(directory, folder).map((file) => join(folder, file));
     for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
       const path = join(folder, file);
       if (/\.js(on)?$/.test(path) && !kept.includes(path)) rmSync(path, { force: true });
@@ -51,6 +44,18 @@ export function keepDeployedManifest(directory = process.cwd()): void {
   } catch {
     // Another step may be copying too, and a full disk must not keep anybody from deploying.
   }
+}
+
+/** Copies a manifest and the files that it names. Returns their paths within the folder. */
+export function copyManifest(from: string, to: string): readonly string[] {
+  const named = manifestIn(from).flatMap(({ program, environment }) =>
+    [program, environment[REQUEST_VARIABLE] ?? []].flat(),
+  );
+  // The names of the others have a digest of their contents, so the manifest changes last.
+  const files = named.length === 0 ? [] : [...new Set(named), MANIFEST];
+  mkdirSync(to, { recursive: true });
+  for (const file of files) copyWhole(join(from, file), join(to, file));
+  return files;
 }
 
 function copyWhole(from: string, to: string): void {
