@@ -74,7 +74,7 @@ afterAll(async () => {
 describe('the backups of Valkey', () => {
   it('begin by themselves, and the deploy tells once of the key', async () => {
     await eventually('a backup by schedule', 150, async () =>
-      /backups: the newest is of \d{4}-/.exec(await saved.type('status'))?.at(0),
+      /backups: the newest is of \d{4}-/.exec(await saved.type('status', '--verbose'))?.at(0),
     );
     expect(await saved.backups()).toMatchObject([{ reason: 'schedule', format: '1', product: 'valkey' }]);
     expect(saved.transcript).toContain('No backup opens without its key');
@@ -98,7 +98,7 @@ describe('the backups of Valkey', () => {
       if (text.includes(': stops')) setTimeout(() => killTree(killed.pid ?? Number.NaN), 1500);
     });
     expect(await once(killed, 'close')).toEqual([null, 'SIGKILL']);
-    expect(await saved.refusal('status')).toContain('a restore has not ended');
+    expect(await saved.refusal('status', '--verbose')).toContain('a restore has not ended');
     await saved.type('restore GROUP --yes');
     await expectSavedKeys();
   });
@@ -129,7 +129,7 @@ describe('the backups of Valkey', () => {
   it('fail clearly while the bucket is away, and keep only the newest afterwards', async () => {
     await s3.stop();
     expect(await saved.refusal('backup now')).toMatch(/cannot be reached.*connection refused/);
-    const { code, output } = await saved.brokers('status');
+    const { code, output } = await saved.brokers('status', '--verbose');
     expect([code, output]).toEqual([3, expect.stringContaining('FAILING')]);
     await s3.start();
     await saved.type('backup now');

@@ -152,7 +152,7 @@ describe('the page of the bad day', () => {
     expect(await failing(1, 'restore', FIRST, '--yes', '--at', own['469d3aa9'] ?? '')).toMatch(
       /cannot be read back[^]*Nothing is overwritten/,
     );
-    expect(await failing(3, 'status')).toMatch(/repository is damaged[^]*backup repair/);
+    expect(await failing(3, 'status', '--verbose')).toMatch(/repository is damaged[^]*backup repair/);
     expect(await type('Damaged backups')).toMatch(
       /has deleted the unreadable backup[^]*backups are readable/,
     );

@@ -75,7 +75,7 @@ describe('data disks that were rolled back', () => {
     );
     expect(refusal).toContain('npx cdktf-brokers admit local mq');
     await eventually('the reason in status', 30, async () =>
-      /mq-1.*data disk was rolled back/.exec((await deployment.brokers('status')).output)?.at(0),
+      /mq-1.*data disk was rolled back/.exec((await deployment.brokers('status', '--verbose')).output)?.at(0),
     );
     for (const host of ['mq-1', 'mq-2'])
       expect(await cloud.instances.machine(host).must('docker ps --quiet')).toBe('');
@@ -98,7 +98,7 @@ describe('data disks that were rolled back', () => {
 
   it('are not suspected after a power cut', async () => {
     await cloud.instances.cutPower('mq-1');
-    const status = async (): Promise<string> => (await deployment.brokers('status')).output;
+    const status = async (): Promise<string> => (await deployment.brokers('status', '--verbose')).output;
     await expect.poll(status, { timeout: 300_000 }).toContain('3 of 3 serve');
   });
 });

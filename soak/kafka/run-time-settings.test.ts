@@ -52,7 +52,7 @@ it('shows a config that was changed by hand, and sets it back to the declared va
     '--add-config=log.retention.ms=5000',
   );
   await tool('TopicCommand', '--delete', '--topic=kept');
-  const { output } = await cluster.command('status');
+  const { output } = await cluster.brokers('status', '--verbose');
   expect(output).toContain('differs: log.retention.ms of broker 1 was set by hand');
   expect(output).toContain('differs: topic kept is missing');
   expect(await cluster.command('repair')).toMatchObject({ code: 0 });

@@ -27,7 +27,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
   afterAll(() => broker.remove());
 
   it('is as declared after its deploy', async () => {
-    const { code, output } = await broker.command('status');
+    const { code, output } = await broker.brokers('status', '--verbose');
     expect(code, output).toBe(0);
   });
 
@@ -84,7 +84,7 @@ describe.each(['4.3', '3.10'])('one broker of %s', (series) => {
        Name = {resource, <<"/">>, exchange, <<"doomed">>}, rabbit_exchange:delete(Name, false, <<"night">>),
        rabbit_exchange:declare(Name, fanout, true, false, false, [], <<"night">>), ok.`,
     );
-    const status = await broker.command('status');
+    const status = await broker.brokers('status', '--verbose');
     expect(status.output).toContain('differs: right of user app in vhost doomed is not declared');
     expect(status.output).toContain('differs: user app differs in password');
     const { code, output } = await broker.command('repair');

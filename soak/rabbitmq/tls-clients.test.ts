@@ -53,7 +53,7 @@ it('links to a broker whose certificate has a wildcard', async () => {
       async () => (await ask()).includes('"running"') || undefined,
     );
   }
-  const status = await deployment.command('status');
+  const status = await deployment.brokers('status', '--verbose');
   expect(status.code, status.output).toBe(0);
 });
 

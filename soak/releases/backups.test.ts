@@ -79,7 +79,7 @@ describe('a backup of the previous release', () => {
     await saved.type('backup now');
     await shell('find /var/backups/brokers/*/data -type f -newer /run/before | xargs truncate --size=99');
     expect(await saved.refusal('backup now')).toContain(`${target}/${saved.group} is damaged`);
-    expect(await saved.refusal('status')).toMatch(/repository is damaged[^]*backup repair/);
+    expect(await saved.refusal('status', '--verbose')).toMatch(/repository is damaged[^]*backup repair/);
     expect(await saved.type('backup repair --yes')).toMatch(/deleted the unreadable[^]*are readable/);
     const later = (await saved.backups()).filter(({ stack }) => stack !== undefined).map(({ id }) => id);
     await saved.type('backup delete --yes --id', ...later);

@@ -72,7 +72,7 @@ describe.each(Object.keys(ROWS) as Product[])(`%s that ${COMMIT} deployed`, (pro
   });
 
   it('has an empty diff and no drift then', async () => {
-    const status = await deployment.command('status');
+    const status = await deployment.brokers('status', '--verbose');
     expect(status.code, status.output).toBe(0);
     expect((await deployment.plan()).output).toContain('No changes.');
   });

@@ -176,7 +176,7 @@ it('brings pruned images back, upgrades a unit without a restart, and leaves no 
   expect((await deployment.plan()).output).toContain('No changes.');
 
   await prune('rm /var/lib/brokers/images/local/*');
-  expect((await deployment.brokers('status')).output).toMatch(
+  expect((await deployment.brokers('status', '--verbose')).output).toMatch(
     /image \S+ is missing .*: run npx cdktf deploy/,
   );
   await deployment.mustApply();

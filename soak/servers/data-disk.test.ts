@@ -57,7 +57,10 @@ it('starts nothing after a power cut without the disks, and goes on when they ar
   await Promise.all(servers.machines.map((machine) => machine.boot().then(() => servers.waitFor(machine))));
   const reason = `the disk of ${FOLDER}/cache-1/sentinel/data is not mounted: mount it at /data`;
   await eventually('status says why', 120, async () => {
-    expect(await brokers('status')).toEqual({ code: 1, output: expect.stringContaining(reason) as string });
+    expect(await brokers('status', '--verbose')).toEqual({
+      code: 1,
+      output: expect.stringContaining(reason) as string,
+    });
     return true;
   });
   expect((await brokers('check')).output).toContain(`FAILED ${FOLDER} has no data of cache-1`);
@@ -79,7 +82,9 @@ it('fills the new disk of one server from the others', async () => {
   await machine.must("systemctl stop 'local.*' && rm -rf /data/brokers");
   await machine.must('systemctl --no-block start local.cache-3.server local.cache-3.sentinel');
   await eventually('status says why', 60, async () => {
-    expect((await brokers('status')).output).toContain(`${FOLDER}/cache-3/server/data is missing`);
+    expect((await brokers('status', '--verbose')).output).toContain(
+      `${FOLDER}/cache-3/server/data is missing`,
+    );
     return true;
   });
   expect(await deployment.toldOf({})).toContain('cache-3, server: its data folder was missing');

@@ -72,7 +72,7 @@ it('closes a port that has left the code', async () => {
 it('makes a removed unit again once status has seen that, over one connection a machine', async () => {
   const logins = async () => (await front.onEach('journalctl | grep -c "Accepted publickey"')).map(Number);
   await front.machine(2).must("systemctl stop 'second.*' && rm /etc/systemd/system/second.*");
-  expect((await front.brokers('status')).output).toContain('is not on ops@172.25.4.12: deploy');
+  expect((await front.brokers('status', '--verbose')).output).toContain('is not on ops@172.25.4.12: deploy');
   await front.hangUp();
   const counted = await logins();
   expect(await front.toldOf({})).toContain('front-2, proxy: made');
@@ -101,7 +101,7 @@ it("updates and reboots a machine only when the other stack's group can do witho
 
 it('removes only its own in a destroy', async () => {
   expect(await front.applyDestroy()).toMatchObject({ code: 0 });
-  expect(await cache.succeeds('status')).toContain('cache: 3 of 3 serve');
+  expect(await cache.succeeds('status', '--verbose')).toContain('cache: 3 of 3 serve');
   expect(await cache.applyDestroy()).toMatchObject({ code: 0 });
   expect(await cache.onEach(`${RULES}; ${SETTINGS}`)).toEqual(before);
   expect(

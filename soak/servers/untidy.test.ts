@@ -69,7 +69,7 @@ it('passes the check, which sends the images and warns of the second interface',
 it('deploys a broker and a pair that serve', async () => {
   expect(await deployment.toldOf({})).not.toContain('start-up');
   await expectServing();
-  const status = await deployment.succeeds('status');
+  const status = await deployment.succeeds('status', '--verbose');
   expect(status).toMatch(/front: 2 of 2 serve[^]*orders: 1 of 1 serve/);
   expect(status).not.toContain('start-up');
   expect((await deployment.plan()).output).toContain('No changes.');
@@ -146,7 +146,7 @@ it('sends a pruned image again when the server has lost its archive too', async 
   const server = deployment.machine(1);
   await server.must(`systemctl stop ${BROKER} && docker system prune --all --force
     rm -r /var/lib/brokers/images && systemctl start ${BROKER}`);
-  expect((await deployment.brokers('status')).output).toContain('is missing on its machine');
+  expect((await deployment.brokers('status', '--verbose')).output).toContain('is missing on its machine');
   expect(await deployment.toldOf({})).toMatch(/\.11: gets /);
   await expectServing();
 });

@@ -35,7 +35,9 @@ export function nightCommands({ project, group, tool: [kind, tool, told], endpoi
 
   it('loses nothing in a drill, and is as declared afterwards', async () => {
     expect(await brokers('drill', group, '--yes')).toMatch(/ [1-9]\d+ confirmed, 0 lost/);
-    expect(await brokers('status')).toMatch(/3 of 3 serve\n.*memory \d+.*, disk \d+.*, may stop/);
+    expect(await brokers('status', '--verbose')).toMatch(
+      /3 of 3 serve\n.*memory \d+.*, disk \d+.*, may stop/,
+    );
   });
 
   it('refuses a drill while a host is down, and has its logs but no password for support', async () => {

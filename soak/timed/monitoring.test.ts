@@ -101,14 +101,14 @@ describe('a Monitoring', () => {
   it('tells of a killed broker within a minute, and of its return', async () => {
     const [count, killed] = [told().length, Date.now()];
     await must('docker', 'kill', `${PREFIX}-orders-2`);
-    const { at, text } = await message(count, /ServiceDown/);
+    const { at, text } = await message(count, /#servicedown/);
     console.log(`from the kill to the robot: ${(at - killed) / 1000} s`);
     expect(at - killed).toBeLessThanOrEqual(MINUTE);
-    expect(text).toContain(`npx cdktf-brokers logs local ${PREFIX}-orders-2`);
-    expect(text).toContain('docs/alerts.md#servicedown');
+    expect(text).toContain(`${PREFIX}-orders-2 is down`);
+    expect(text).toContain('Next: npx cdktf-brokers status local');
     expect((await brokers('alerts')).output).toContain('ServiceDown');
     await must('docker', 'start', `${PREFIX}-orders-2`);
-    await message(count + 1, /ServiceDown/);
+    await message(count + 1, /RESOLVED\] ServiceDown/);
   });
 
   it('sends one message for a dead host, whatever follows from it', async () => {
@@ -123,7 +123,7 @@ describe('a Monitoring', () => {
         told()
           .slice(count)
           .map(({ text }) => text),
-      ).toEqual([expect.stringContaining('HostDown')]);
+      ).toEqual([expect.stringContaining('#hostdown')]);
     } finally {
       await must('docker', 'unpause', ...containers);
     }
@@ -153,7 +153,7 @@ describe('a Monitoring', () => {
       await setTimeout(5000);
     }
     for (const name of ['CertificateExpires', 'MemoryLow', 'DiskFillsSoon', 'RestartLoop', 'ReceiverRefuses'])
-      await message(count, new RegExp(name), 300);
+      await message(count, new RegExp(name, 'i'), 300);
     const trial = await brokers('alerts', '--test');
     expect(trial.output).toContain('no robot at');
     expect(trial.code).toBe(1);
@@ -165,7 +165,7 @@ describe('a Monitoring', () => {
     stack.change({ memoryMiB: 1200 });
     await stack.deployUntil(/e2e-watch-orders-\d: die/);
     const [count, killed] = [told().length, Date.now()];
-    const { at } = await message(count, /ServiceDown[^]*orders|orders[^]*ServiceDown/, 300);
+    const { at } = await message(count, /orders-\d is down/, 300);
     console.log(`from the killed deploy to the robot: ${(at - killed) / 1000} s`);
     expect(at - killed).toBeGreaterThan(MINUTE);
   });
