@@ -4,20 +4,20 @@
 #   remove ID...                removes entries
 set -eu
 umask 077
-folder=/run/brokers-agent/locks
+folder=/run/brokers-agent
 mkdir -p "$folder"
 cd "$folder"
 
 if [ "$1" = remove ]; then
   shift
-  rm -f -- "$@"
+  for id; do rm -f "lock.$id"; done
   exit
 fi
 # Nobody reads half an entry.
-echo "$4" >".$3.$$"
-mv ".$3.$$" "$3"
-now=$(stat -c %Y "$3")
-for file in *; do
+echo "$4" >"new-lock.$3.$$"
+mv "new-lock.$3.$$" "lock.$3"
+now=$(stat -c %Y "lock.$3")
+for file in lock.*; do
   # Its holder may remove it at any time.
   written=$(stat -c %Y "$file" 2>/dev/null) || continue
   if [ $((now - written)) -gt "$2" ]; then rm -f "$file"; else cat "$file" 2>/dev/null || true; fi
