@@ -78,7 +78,9 @@ describe(`the first deploy over one of commit ${COMMIT}`, () => {
     const brokers = [1, 2, 3].map((number) => `${prefix}-orders-${number}`);
     const servers = [...brokers, `${prefix}-front-1`, `${prefix}-front-2`];
     stack.use(`${ROOT}/dist/test/e2e/app.js`, 'monitored-hosts');
-    expect(await startsDuring(servers, () => stack.mustApply())).toEqual([]);
+    // The relay must run the new code.
+    const relay = `${prefix}-monitoring-1-relay`;
+    expect(await startsDuring([...servers, relay], () => stack.mustApply())).toEqual([relay]);
     expect(await oldest()).toEqual(before);
     await monitoring.expectPanelData(`${prefix}-monitoring`);
     await monitoring.calm();

@@ -1,4 +1,5 @@
 /** Describes the services that take a firing alert to people. */
+import { shortDigest } from '../../core/model/digest';
 import { ErrorSubject } from '../../core/model/errors';
 import { privateFile, readableFile } from '../../core/model/server-service';
 import { Command, SCRIPTS_DIRECTORY, ServiceSpec } from '../../core/model/service';
@@ -12,6 +13,7 @@ import { Alerting, assertAlerting, relayConfig } from './relay-config';
 
 const ALERTMANAGER_FILE = '/etc/monitoring/alertmanager.json';
 const RELAY_FILE = '/etc/monitoring/relay.json';
+const RELAY_VERSION_FILE = '/etc/monitoring/relay.version';
 const SHARED_MODULES = ['alerts_api', 'relay_message', 'relay_states'];
 
 /**
@@ -71,6 +73,10 @@ function alertmanager(settings: CommonSettings, ports: AlertingPorts): ServiceSp
 
 function relay(settings: CommonSettings, alerting: Alerting, ports: AlertingPorts): ServiceSpec {
   const { text, secrets } = relayConfig(alerting, settings.logFormat ?? 'text');
+  const scripts = [
+    pythonScript('relay'),
+    ...[...SHARED_MODULES, 'relay_outbox', 'relay_receivers'].map(pythonModule),
+  ];
   return monitoringService(settings, {
     name: 'relay',
     label: 'Relay',
@@ -81,12 +87,13 @@ function relay(settings: CommonSettings, alerting: Alerting, ports: AlertingPort
     readyAt: `${ports.relay}/metrics`,
     hasData: true,
     reservedMemoryMiB: 64,
-    // The relay notices a changed file by itself.
-    files: [privateFile(RELAY_FILE, text, 'reload', MONITORING_USER)],
-    scripts: [
-      pythonScript('relay'),
-      ...[...SHARED_MODULES, 'relay_outbox', 'relay_receivers'].map(pythonModule),
+    files: [
+      // The relay notices a changed file by itself.
+      privateFile(RELAY_FILE, text, 'reload', MONITORING_USER),
+      // Python reads its code only at the start, so an upgrade of the package must restart the relay.
+      readableFile(RELAY_VERSION_FILE, shortDigest(JSON.stringify(scripts)), 'restart'),
     ],
+    scripts,
     secrets,
   });
 }

@@ -69,7 +69,15 @@ describeLifeCycle(
     });
     recoveryStep(life);
     metadataBackupSteps();
-    const watched = monitoringSteps(life, { servers: SERVERS, absent: /^brokers_kafka_consumer_offset$/ });
+    const watched = monitoringSteps(life, {
+      servers: SERVERS,
+      absent: /^brokers_kafka_consumer_offset$/,
+      // The group has a topic of its own, so that no traffic leaves it behind.
+      fillPanels: async () => {
+        await tool('TopicCommand', '--create --topic read --partitions 1');
+        await roundTrip(await login(), 'read', { group: 'readers' });
+      },
+    });
 
     step(
       'fires alerts for the lag of a group, for a dead broker, and for controllers without a majority',

@@ -21,6 +21,8 @@ export interface MonitoringCase {
   readonly groups?: readonly string[];
   /** Matches the series that rules read, and that a healthy cluster does not have. @default none */
   readonly absent?: RegExp;
+  /** Makes what a panel shows besides the row's traffic. @default nothing */
+  readonly fillPanels?: () => Promise<unknown>;
   /** Whether a browser looks at the dashboards during the outage. @default false */
   readonly opensDashboard?: boolean;
 }
@@ -68,6 +70,7 @@ export function monitoringSteps(
 
   step('has monitoring data for each panel and rule, no alert, and no secret in either', async () => {
     const [monitoring, { cluster }] = [await watched(), life];
+    await product.fillPanels?.();
     const traffic = await Traffic.start(cluster.row.client(await cluster.loginOf('app')));
     try {
       for (const group of groups) await monitoring.expectPanelData(cluster.group + group);
