@@ -5,6 +5,7 @@ import { measureBoot } from './boot';
 import { measureDayTwo } from './day-two';
 import { measureDeploy } from './deploy';
 import { withPart, writeMeasurements } from './figures-page';
+import { measureIdle } from './idle';
 import { measureKafka } from './kafka';
 import { load, machine, quietLoad } from './machine';
 import { measureMonitoring } from './monitoring';
@@ -30,6 +31,7 @@ const PARTS: Readonly<Record<string, (say: (line: string) => void) => Promise<Pa
   'day-two': measureDayTwo,
   throughput: measureThroughput,
   monitoring: measureMonitoring,
+  idle: measureIdle,
   backup: measureBackup,
   rocketmq: measureRocketMq,
   kafka: measureKafka,

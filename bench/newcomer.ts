@@ -55,6 +55,7 @@ export async function measureNewcomer(say: (line: string) => void): Promise<Part
 
     rewrite(join(place.cwd, 'main.ts'), /platform, version/g, '$&, hosts: 5');
     await must('npx', DEPLOY, place);
+    const first = await timed('first status', place, 'node_modules/.bin/cdktf-brokers', 'status');
     const status: number[] = [];
     for (let round = 1; round <= STATUS_ROUNDS; round++)
       status.push(await timed('status', place, 'node_modules/.bin/cdktf-brokers', 'status'));
@@ -64,7 +65,7 @@ export async function measureNewcomer(say: (line: string) => void): Promise<Part
       method: [
         "Installs the package into empty folders, with npm's cache filled: from a git URL of the last commit, and from a tarball.",
         'Runs `init` and `cdktf deploy` in the second, once. No registry answers, so the deploy makes Debian and builds the images of RabbitMQ and of the published port.',
-        'Grows that cluster to five hosts and runs `status`, without `npx`.',
+        'Grows that cluster to five hosts and runs `status`, without `npx`. The first one runs the program, and the others reuse its synth.',
       ],
       programs: await deployPrograms(),
       measurements: [
@@ -77,11 +78,12 @@ export async function measureNewcomer(say: (line: string) => void): Promise<Part
           detail: true,
         })),
         { what: 'status of five hosts', unit: 's', values: status },
+        { what: 'first status, with the synth', unit: 's', values: [first] },
       ],
       figures: [
         figure('from a git URL', fromGit, 45),
         figure('to a serving RabbitMQ', all, 150),
-        { ...figure('a status', median(status), 2), rounds: status },
+        { ...figure('a status', median(status), 1.5), rounds: status },
       ],
       remarks: [],
     };

@@ -1,0 +1,19 @@
+/** Two RabbitMQ clusters side by side: a plain one, and one with monitoring and backups. */
+import { App, TerraformStack } from 'cdktf';
+import { resolve } from 'node:path';
+import { Backup, DockerPlatform, Monitoring, RabbitMqCluster } from '../lib';
+import { PREFIX, SUBNET } from './names';
+
+const app = new App();
+const stack = new TerraformStack(app, 'local');
+const platform = new DockerPlatform(stack, 'docker', { subnet: SUBNET, networkName: `${PREFIX}network` });
+const cluster = (id: string): RabbitMqCluster => {
+  const made = new RabbitMqCluster(stack, id, { platform, name: PREFIX + id });
+  made.addQueue('orders');
+  return made;
+};
+cluster('plain');
+const watched = cluster('watched');
+new Monitoring(stack, 'monitoring', { platform, name: `${PREFIX}monitoring` }).watch(watched);
+new Backup(stack, 'backup', { of: [watched], to: Backup.folder(resolve('backups')), every: '1d', keep: 1 });
+app.synth();
