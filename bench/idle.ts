@@ -9,7 +9,7 @@ import { Part, ratio } from './report';
 import { median } from './statistics';
 
 const HOSTS = 3;
-const ROUNDS = 3;
+const ROUNDS = 2;
 /** The rarest probe runs once in this time. */
 const ROUND_SECONDS = 120;
 /** The first backup is made meanwhile. */

@@ -45,7 +45,7 @@ that does nothing else.
                   throughput   through our proxies, a minimal HAProxy, and directly (10 min); needs Java and Maven
                   rocketmq     RocketMQ through its proxies and directly (8 min)
                   monitoring   throughput with and without it, and a scrape of 2,000 queues (12 min); needs Java and Maven
-                  idle         the CPU of RabbitMQ without clients, with and without monitoring and backups (9 min)
+                  idle         the CPU of RabbitMQ without clients, with and without monitoring and backups (7 min)
                   backup       a backup of 100 MB and of 1 GB of Valkey, under a writer (5 min)
                   kafka        Kafka's deploy, and its throughput against a cluster set up by hand (5 min)
   --write       put the result into docs/figures.md as well
