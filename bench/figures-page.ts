@@ -31,7 +31,12 @@ export const QUESTIONS: readonly Question[] = [
     part: 'Newcomer',
     answer: 'empty folder to serving',
   },
-  { what: 'RabbitMQ: `status` of five hosts', part: 'Newcomer', answer: 'status of five hosts' },
+  {
+    what: 'RabbitMQ: `status` of five hosts',
+    part: 'Newcomer',
+    answer: 'status of five hosts',
+    beside: ['first status, with the synth', 'when it must run the program'],
+  },
   {
     what: 'RabbitMQ: deploy three brokers and two proxies',
     part: 'Deploy',
