@@ -50,8 +50,9 @@ export class Project {
    */
   public static forReading(): Project {
     const { output = OUTPUT } = settings();
-    const [cache, restored] = [new SynthCache(output), temporaryFolder()];
-    if (cache.restore(restored)) return new Project(restored);
+    const cache = new SynthCache(output);
+    const restored = cache.restore(temporaryFolder);
+    if (restored !== undefined) return new Project(restored);
     try {
       const project = Project.synthesise();
       cache.save(project.folder);

@@ -25,16 +25,17 @@ export class SynthCache {
     this.entry = key === undefined ? undefined : join(this.folder, key);
   }
 
-  /** Copies the cached stacks into `stacks`, and tells whether there were any. */
-  public restore(stacks: string): boolean {
-    if (this.entry === undefined) return false;
+  /** Copies the cached stacks into a new folder, and returns that. Returns nothing if there are none. */
+  public restore(newFolder: () => string): string | undefined {
+    if (this.entry === undefined) return undefined;
     try {
-      if (Math.abs(Date.now() - statSync(this.entry).mtimeMs) > MAX_AGE_SECONDS * 1000) return false;
+      if (Math.abs(Date.now() - statSync(this.entry).mtimeMs) > MAX_AGE_SECONDS * 1000) return undefined;
+      const stacks = newFolder();
       cpSync(this.entry, stacks, { recursive: true });
       // Another command renames an entry before it deletes its files.
-      return existsSync(this.entry);
+      return existsSync(this.entry) ? stacks : undefined;
     } catch {
-      return false;
+      return undefined;
     }
   }
 

@@ -30,6 +30,7 @@ const MODULES = [
   'kafka_room',
   'kafka_watchers',
   'kafka_write_stop',
+  'kafka_isolation',
   'kafka_founding',
   'kafka_quorum',
   'kafka_controller_rules',

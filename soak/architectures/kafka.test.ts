@@ -4,6 +4,7 @@ import { kill, killAll, pause, stop } from '../../test/e2e/checker/host-faults';
 import { broken } from '../../test/e2e/checker/report';
 import type { KafkaSettings } from '../../test/e2e/apps/products';
 import { CheckedKafka, holdDisk, loseDisk, PLAIN_WAITS, UNTIL_FAIL_OVER, whenCalm } from '../kafka/checked';
+import { TRANSACTIONS } from '../../test/e2e/kafka/kafka-clients';
 import { Deployment } from '../../test/e2e/support/deployment';
 import { takeAway } from '../../test/e2e/support/take-away';
 
@@ -65,7 +66,11 @@ describe('Kafka under the checker', () => {
           duplicated: { atMost: 0 },
           reordered: { atMost: 0 },
           unhealed: { atMost: 0 },
-          waits: { ...PLAIN_WAITS, 'cut leader off': { publishers: { atMost: 5 } } },
+          waits: {
+            ...PLAIN_WAITS,
+            'cut leader off': { publishers: { atMost: 5 } },
+            'cut leader off from its peers': { consumers: { atMost: 30 }, [TRANSACTIONS]: { atMost: 30 } },
+          },
         },
       });
       expect([...broken(outcome), ...clients.transactions.broken]).toEqual([]);

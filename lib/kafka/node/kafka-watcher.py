@@ -3,6 +3,7 @@
 # Runs beside a server, whose entry point has the process id PID. Listens on WATCHER_PORT.
 # Ends when a deploy changes its files.
 # Tells other servers what the disk holds, and keeps the disk from filling up.
+# Pauses a broker that is cut off.
 import contextlib
 import hmac
 import json
@@ -14,6 +15,7 @@ import time
 from pathlib import Path
 
 import kafka_cluster as cluster
+import kafka_isolation as isolation
 import kafka_logs as logs
 import kafka_watchers as watchers
 import kafka_write_stop as write_stop
@@ -138,7 +140,8 @@ def resume_producers() -> None:
 
 def run(entry_point: str) -> None:
     server = Server((ME.address, int(os.environ["WATCHER_PORT"])), Answering)
-    jobs = [server.serve_forever, *([stop_producers, resume_producers] if ME in BROKERS else [])]
+    broker_jobs = [stop_producers, resume_producers, lambda: isolation.watch(int(entry_point))]
+    jobs = [server.serve_forever, *(broker_jobs if ME in BROKERS else [])]
     threads = [threading.Thread(target=job, daemon=True) for job in jobs]
     for thread in threads:
         thread.start()

@@ -20,6 +20,8 @@ CLUSTER = Path("/etc/kafka/cluster.json")
 WAITING = Path("/run/kafka/waiting")
 # Exists while a broker has too little room for producers.
 FULL = WAITING.with_name("full")
+# Holds the reason why the broker's process is paused.
+PAUSED = WAITING.with_name("paused")
 # Exists while this controller recovers the quorum.
 RECOVERING = WAITING.with_name("recovering")
 JAVA_TOOL = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", "/opt/kafka/lib/*"]
@@ -45,6 +47,9 @@ class Member(NamedTuple):
         return f"{self.role} {self.id} on {self.host}"
 
     def connect(self) -> Connection:
+        if self == myself():
+            with contextlib.suppress(FileNotFoundError):
+                raise NoAnswer(PAUSED.read_text())
         title = f"the {self.role}" if self == myself() else str(self)
         return Connection(title, self.address, self.port, DECLARED["innerUser"], inner_password())
 

@@ -5,7 +5,7 @@ import { IServiceControl, MayStop, PutChange, ReadyQuery, ServiceState } from '.
 import { changeIn, comparison, Difference, differenceIn, digestOfText, sumOf, UNAPPLIED } from './checksums';
 import { Copy, copyInto } from './copies';
 import { fileCopies, quietCopies, scriptCopies, secretCopies } from './declared-copies';
-import { AgentError, CommandResult, Engine, lastLine, pause, TIMED_OUT } from './engine';
+import { AgentError, CommandResult, Engine, lastLine, pause, problemOf, TIMED_OUT } from './engine';
 import { execAll } from './exec-all';
 import { readyCommand } from './ready-command';
 import { DeclaredSecret, DeclaredService, UNKNOWN } from './request';
@@ -175,14 +175,10 @@ export abstract class ContainerService implements IServiceControl {
   }
 
   public async ready(query: ReadyQuery): Promise<string | undefined> {
-    try {
-      const command = readyCommand(this.declared, query);
-      return await this.whyNotReady(await this.exec(command, { limitSeconds: this.limit('ready') }));
-    } catch (error) {
-      // Waits for a busy or restarting engine as for a service.
-      if (error instanceof AgentError) return error.message;
-      throw error;
-    }
+    // Waits for a busy or restarting engine as for a service.
+    return this.exec(readyCommand(this.declared, query), { limitSeconds: this.limit('ready') })
+      .then((answer) => this.whyNotReady(answer))
+      .catch(problemOf);
   }
 
   private async whyNotReady(answer: CommandResult): Promise<string | undefined> {
@@ -243,7 +239,11 @@ export abstract class ContainerService implements IServiceControl {
       this.engine.startedAt(this.container).catch(() => undefined),
     ]);
     const description = described.code === 0 ? described.stdout.trim() : undefined;
-    const status = defined({ problem: await this.whyNotReady(answer), since, description });
+    const status = defined({
+      problem: await this.whyNotReady(answer).catch(problemOf),
+      since,
+      description,
+    });
     if (listed.code !== 0) return { ...status, differing: [] };
     const lines = listed.stdout.split('\n');
     return {

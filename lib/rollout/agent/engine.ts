@@ -21,6 +21,12 @@ export interface CommandResult {
 /** A failure that is printed as one sentence, without a stack trace. */
 export class AgentError extends RollOutError {}
 
+/** Returns the sentence of an `AgentError`. @throws any other error */
+export function problemOf(error: unknown): string {
+  if (error instanceof AgentError) return error.message;
+  throw error;
+}
+
 /** Default time limit of a command. An engine whose packets get lost never answers. */
 export const LIMIT_SECONDS = 120;
 /** Time limit of a tool that cannot be interrupted from the terminal. */

@@ -50,7 +50,7 @@ function reasonsOf(services: readonly HostStatus[]): readonly string[] {
   if (failing.length === services.length && problems.length === 1) return problems;
   const ends = new Set(services.map(({ problem = '' }) => CONTAINER_STATE.exec(problem)?.[1]));
   const [end] = ends;
-  if (ends.size === 1 && end !== undefined) return [`each container is ${end}`];
+  if (ends.size === 1 && end !== undefined) return [`all containers: ${end}`];
   const servers = services.filter(({ service }) => !isSidecar(service));
   return [...servers, ...services.filter((each) => !servers.includes(each))]
     .filter((each) => failing.includes(each))

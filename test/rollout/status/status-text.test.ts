@@ -89,7 +89,7 @@ describe('the text of a status', () => {
   it('has one line for a host, and none for its sidecars', () => {
     expect(lines.filter((line) => /rabbitmq-[12]|node-exporter/.test(line))).toEqual([
       expect.stringMatching(/^ {2}rabbitmq-1 +serves/),
-      '  rabbitmq-2  does not serve: each container is exited (exit code 137)',
+      '  rabbitmq-2  does not serve: all containers: exited (exit code 137)',
     ]);
   });
 
