@@ -29,6 +29,7 @@ export class ContainerImages {
     private readonly place: {
       readonly region: () => string;
       readonly agent: () => ImageBucketProps['agent'];
+      readonly identity: ImageBucketProps['identity'];
     },
   ) {
     const { registry, registryLogin, imageBucket } = props;
@@ -40,21 +41,26 @@ export class ContainerImages {
     listBesideStack(platform, IMAGES_FILE, () => [...this.wanted.values()]);
   }
 
-  /** Name of the role that reads the bucket, once there is one. */
-  public get role(): string | undefined {
-    return this.made?.role;
+  /** The bucket, once there is one. */
+  public get madeBucket(): ImageBucket | undefined {
+    return this.made;
   }
 
-  /** Returns the bucket, which the first call makes. Returns nothing where machines pull from a registry. */
+  /** Returns the bucket of the images. Returns nothing where machines pull from a registry. */
   public bucket(tags: ImageBucketProps['tags']): ImageBucket | undefined {
-    if (this.props.images !== undefined || this.props.registry !== undefined) return undefined;
+    return this.pulls ? undefined : this.anyBucket(tags);
+  }
+
+  /** Returns the bucket, which the first call makes. With a registry, it holds only scripts. */
+  public anyBucket(tags: ImageBucketProps['tags']): ImageBucket {
     this.made ??= new ImageBucket(this.platform, 'image-archives', {
       platform: this.props,
       region: this.place.region(),
       agent: this.place.agent(),
+      identity: this.place.identity,
       tags,
       mirrors: this.mirrors,
-      images: () => [...this.wanted.values()],
+      images: () => (this.pulls ? [] : [...this.wanted.values()]),
     });
     return this.made;
   }
@@ -69,6 +75,10 @@ export class ContainerImages {
     const { kind, version: series } = software;
     this.wanted.set(`${name} ${architecture}`, { name, kind, series, architecture, mirrors: this.mirrors });
     return name;
+  }
+
+  private get pulls(): boolean {
+    return this.props.images !== undefined || this.props.registry !== undefined;
   }
 
   private own(software: SoftwareSpec, architecture: string): string {
@@ -100,7 +110,8 @@ export class ContainerImages {
   }
 
   private assertOneWay(): void {
-    const ways = (['images', 'registry', 'imageBucket'] as const).filter(
+    const options = this.props.rollOut === false ? [] : (['imageBucket'] as const);
+    const ways = (['images', 'registry', ...options] as const).filter(
       (option) => this.props[option] !== undefined,
     );
     if (ways.length > 1) {

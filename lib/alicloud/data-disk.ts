@@ -5,11 +5,12 @@ import { addSnapshots } from './disk-snapshots';
 import { dataDiskId } from './former-disks';
 import { HostMachine } from './host-machine';
 import { REPLACING_DISK } from './machine-changes';
+import { billable } from './purchase-order';
 import { tagsOf } from './tags';
 
 /** Settings of the data disk of a host. */
 export interface DataDiskProps {
-  readonly machine: Pick<HostMachine, 'vswitch' | 'dataDisk' | 'snapshots'>;
+  readonly machine: Pick<HostMachine, 'vswitch' | 'dataDisk' | 'snapshots' | 'overrides'>;
   readonly deletionProtection: boolean;
   readonly tags: Readonly<Record<string, string>>;
 }
@@ -31,6 +32,7 @@ export function createDataDisk(group: Construct, host: string, props: DataDiskPr
     ...tagsOf(group, tags),
     lifecycle: { preventDestroy: deletionProtection, ignoreChanges: [...REPLACING_DISK] },
   });
-  if (snapshots !== undefined) addSnapshots(group, { ...snapshots, host, diskId: made.id, tags });
-  return made;
+  if (snapshots !== undefined)
+    addSnapshots(group, { ...snapshots, host, diskId: made.id, tags, overrides: machine.overrides });
+  return billable(made);
 }

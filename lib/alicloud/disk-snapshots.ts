@@ -6,6 +6,8 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions } from '../core/model/options';
 import { SnapshotOptions } from './machine';
 import { OPTIONS } from './options.generated';
+import { applyOverrides } from './overrides/apply-overrides';
+import { Overrides } from './overrides/overrides';
 import { tagsOf } from './tags';
 
 const POLICY = 'snapshots';
@@ -15,6 +17,7 @@ const MOST_DAYS = 65_535;
 export interface DiskSnapshotProps extends SnapshotOptions {
   readonly host: string;
   readonly diskId: string;
+  readonly overrides: Overrides<string>;
   readonly tags: Readonly<Record<string, string>>;
 }
 
@@ -31,7 +34,7 @@ export function assertSnapshots(subject: ErrorSubject, options: SnapshotOptions 
 /** Puts a data disk under the snapshot policy of its group. The first disk makes the policy. */
 export function addSnapshots(
   group: Construct,
-  { host, diskId, hours = [3], keepDays = 7, tags }: DiskSnapshotProps,
+  { host, diskId, hours = [3], keepDays = 7, tags, overrides }: DiskSnapshotProps,
 ): void {
   const { EcsAutoSnapshotPolicy } = ecsAutoSnapshotPolicy;
   const found = group.node.tryFindChild(POLICY);
@@ -45,6 +48,7 @@ export function addSnapshots(
           retentionDays: keepDays,
           ...tagsOf(group, tags),
         });
+  if (policy !== found) applyOverrides(overrides, [policy]);
   new ecsAutoSnapshotPolicyAttachment.EcsAutoSnapshotPolicyAttachment(group, `${host}-snapshots`, {
     autoSnapshotPolicyId: policy.id,
     diskId,

@@ -24,12 +24,14 @@ import { ShownContainer, shownGroup } from '../rollout/delivery/shown-group';
 import { shownOnce } from '../rollout/delivery/shown-texts';
 import { createDeploymentSet, createMachine } from './ecs-machine';
 import { EcsPlatformProps } from './ecs-platform-props';
+import { noteServed } from './first-deploy';
 import { keepDisks } from './former-disks';
 import { HaVip } from './havip';
 import { HostMachine } from './host-machine';
 import { ImageBucket } from './image-bucket';
 import { warnOfPendingChanges } from './machine-changes';
 import { MachineRollOut, MachineRollOutProps, RolledMachine } from './machine-roll-out';
+import { MachineSupply } from './machine-supply';
 import { shownMachine } from './shown-machine';
 import { applyOverrides, overridesFor } from './overrides/apply-overrides';
 import { PackedScripts } from './packed-scripts';
@@ -44,6 +46,7 @@ export interface EcsGroupProps extends Pick<
   'spec' | 'after' | 'possibleHosts' | 'tags'
 > {
   readonly platform: EcsPlatformProps;
+  readonly supply: MachineSupply;
   /** Checks services that changed after the group was placed. */
   readonly admit: (spec: GroupSpec) => void;
   /** By the name of the host. */
@@ -116,6 +119,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const ready = this.createReady(group, members);
     new SecretConditions(this, 'secret-conditions', ready, () => secretsOf(props.spec().hosts));
     this.ready = ready;
+    noteServed(this, ready);
     this.node.addValidation({
       validate: () => {
         for (const host of props.spec().hosts)
@@ -226,10 +230,12 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     scripts: PackedScripts,
   ): readonly ITerraformDependable[] {
     const { props, present } = this;
-    const { platform, bucket, tags } = props;
+    const { platform, supply, bucket, tags } = props;
     const machine = this.machineOf(host.name);
     const made = createMachine(this, host, {
       platform,
+      supply,
+      role: () => supply.roles.roleOf(this.node.id),
       bucket,
       tags,
       machine,

@@ -3,7 +3,7 @@ import { ecsRamRoleAttachment } from '@cdktf/provider-alicloud';
 import { EcsDeploymentSet } from '@cdktf/provider-alicloud/lib/ecs-deployment-set';
 import { EcsDiskAttachment } from '@cdktf/provider-alicloud/lib/ecs-disk-attachment';
 import { Instance } from '@cdktf/provider-alicloud/lib/instance';
-import { Fn, ITerraformDependable, TerraformResource } from 'cdktf';
+import { Fn, ITerraformDependable, Lazy, TerraformResource } from 'cdktf';
 import { Construct } from 'constructs';
 import { HostAlias } from '../core/model/host';
 import { defined } from '../core/model/options';
@@ -17,8 +17,10 @@ import { ImageBucket } from './image-bucket';
 import { machineLifecycle } from './machine-changes';
 import { cloudProtection, withoutDataDisks } from './machine-payment';
 import { RolledMachine } from './machine-roll-out';
+import { MachineSupply } from './machine-supply';
 import { applyOverrides } from './overrides/apply-overrides';
 import { PresentMachines } from './present-machines';
+import { billable } from './purchase-order';
 import { SecurityGroup } from './security-group';
 import { tagsOf } from './tags';
 import { UserData, UserDataProps } from './user-data';
@@ -27,6 +29,9 @@ import { resourcesOf, WaysIn } from './ways-in';
 /** Settings of one machine. */
 export interface EcsMachineProps {
   readonly platform: EcsSettings;
+  readonly supply: MachineSupply;
+  /** Is asked at synth. @default that of the platform, or of its bucket */
+  readonly role?: () => string | undefined;
   readonly machine: HostMachine;
   readonly firewall: SecurityGroup;
   readonly spread: EcsDeploymentSet | undefined;
@@ -35,7 +40,7 @@ export interface EcsMachineProps {
   readonly bucket: ImageBucket | undefined;
   /** Whether it gets a data disk. */
   readonly hasData: boolean;
-  readonly boot: Omit<UserDataProps, 'platform' | 'bucket' | 'diskSerial'>;
+  readonly boot: Omit<UserDataProps, 'platform' | 'bucket' | 'scriptBucket' | 'diskSerial'>;
   /** Resources that must exist before it boots. */
   readonly after: readonly ITerraformDependable[];
   readonly tags: Readonly<Record<string, string>>;
@@ -58,14 +63,8 @@ export function createDeploymentSet(scope: Construct, name: string): EcsDeployme
 
 /** Creates an instance with its user data, its role and its data disk. */
 export function createMachine(scope: Construct, host: HostAlias, props: EcsMachineProps): EcsMachine {
-  const { machine, present, spread } = props;
-  const {
-    keyPair,
-    password,
-    ramRole = props.bucket?.role,
-    httpTokens,
-    deletionProtection = true,
-  } = props.platform;
+  const { machine, present, spread, supply } = props;
+  const { keyPair, password, httpTokens, deletionProtection = true } = props.platform;
   const { systemDisk, dataDisk, vswitch } = machine;
   const firewalls = [props.firewall, ...machine.securityGroups];
   const payment = machine.overrides['alicloud_instance'] ?? {};
@@ -77,7 +76,8 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
   const diskSerial = disk === undefined ? '' : Fn.substr(disk.id, 2, -1);
   const userData = new UserData(scope, `${host.name}-user-data`, {
     platform: props.platform,
-    bucket: props.bucket?.name,
+    bucket: props.bucket?.address,
+    scriptBucket: (isNeeded) => (isNeeded ? supply.images.anyBucket(props.tags) : props.bucket),
     ...props.boot,
     diskSerial,
   });
@@ -119,12 +119,17 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
     },
   });
   RemovalGuard.of(scope).add(instance, 'machine', deletionProtection);
+  supply.accountCheck.add(
+    { name: host.name, machine, hasData: props.hasData, instance: billable(instance) },
+    present,
+  );
+  const { ramRole = (props.bucket ?? userData.scriptBucket)?.role } = props.platform;
   const role =
     ramRole === undefined
       ? undefined
       : new ecsRamRoleAttachment.EcsRamRoleAttachment(scope, `${host.name}-role`, {
           instanceId: instance.id,
-          ramRoleName: ramRole,
+          ramRoleName: Lazy.stringValue({ produce: () => props.role?.() ?? ramRole }),
         });
   const diskAttachment =
     disk === undefined

@@ -16,12 +16,18 @@ export interface RegistryLogin {
   readonly password: ISecret;
 }
 
-/** An OSS bucket in the machines' region that exists already. */
+/** The OSS bucket for the package's images. */
 export interface ExistingImageBucket {
-  readonly name: string;
+  /** A bucket that exists already. Its archives stay after a destroy. @default the stack creates one */
+  readonly name?: string;
+  /**
+   * Region of the bucket with `name`. Machines reach another region through the internet, by a NAT gateway.
+   * @default the machines'
+   */
+  readonly region?: string;
   /**
    * Where the deploy uploads: an endpoint of OSS, or a domain that is bound to the bucket.
-   * Machines always use the internal endpoint.
+   * Machines in the bucket's region always use the internal endpoint.
    * @default the variable `ALIBABA_CLOUD_ENDPOINT_OSS`, or else the region's public endpoint
    */
   readonly endpoint?: string;
@@ -48,7 +54,8 @@ export interface EcsPlatformProps {
    */
   readonly registry?: string;
   /**
-   * The bucket for the package's images. Its archives stay after a destroy. Excludes `images` and `registry`.
+   * The bucket for the package's images. Excludes `images` and `registry`, except with `rollOut: false`.
+   * It then holds the scripts that do not fit into user data.
    * @default a private bucket that comes and goes with the stack
    */
   readonly imageBucket?: ExistingImageBucket;
@@ -82,9 +89,15 @@ export interface EcsPlatformProps {
   /**
    * Name of the RAM role of the machines, which secrets of KMS and OOS need.
    * Where images come through a bucket, the role gets a policy to read them.
-   * @default a role that only reads the images; none with a registry
+   * @default a role that only reads the images, and one for each cluster with `Backup.oss`; none with a registry
    */
   readonly ramRole?: string;
+  /**
+   * With `false`, the stack creates and attaches no RAM policy. It needs `ramRole` then.
+   * `cdktf-brokers policy --role NAME` prints the policy to attach to that role.
+   * @default true
+   */
+  readonly ramPolicies?: boolean;
   /**
    * Keeps the cloud from deleting machines, and Terraform from deleting data disks.
    * Turn it off and apply before you destroy.
@@ -136,6 +149,9 @@ export interface EcsPlatformProps {
   readonly overrides?: Overrides<
     | MachineResourceType
     | 'alicloud_ecs_deployment_set'
+    | 'alicloud_ecs_auto_snapshot_policy'
+    | 'alicloud_oss_bucket'
+    | 'alicloud_ram_role'
     | 'alicloud_security_group'
     | 'alicloud_vpc_ha_vip'
     | 'alicloud_havip_attachment'

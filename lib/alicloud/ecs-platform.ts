@@ -34,6 +34,9 @@ import { AdvertisedAddresses } from '../core/model/advertised-addresses';
 /** The resource types that a group has besides those of its machines. */
 const GROUP_TYPES = [
   'alicloud_ecs_deployment_set',
+  'alicloud_ecs_auto_snapshot_policy',
+  'alicloud_oss_bucket',
+  'alicloud_ram_role',
   'alicloud_security_group',
   'alicloud_vpc_ha_vip',
   'alicloud_havip_attachment',
@@ -116,7 +119,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
 
   /** Lets the machines' RAM role keep backups in a folder of OSS. @throws ValidationError without a role */
   public allowAccess(access: RoleAccess): void {
-    this.#supply.allowAccess(access);
+    this.#supply.roles.allowAccess(access);
   }
 
   /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
@@ -180,6 +183,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
         this.#assertServices(changed);
       },
       platform: props,
+      supply: this.#supply,
       machines: new Map(hosts.map((host) => [host.name, this.machineOf(name, host)])),
       imageOf: ({ software }, { instanceType, imageId }) =>
         this.#supply.images.nameFor(software, architectureOf(instanceType, imageId)),
@@ -191,6 +195,9 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
       rollOut:
         props.rollOut === false ? undefined : { region: this.#supply.region, agent: this.#supply.agent },
     });
+    const kinds =
+      this.kinds.get(name) ?? hosts.flatMap(({ services }) => services.map(({ software }) => software.kind));
+    this.#supply.roles.addGroup(name, this.machines.optionsFor(name, kinds).ramRole);
     this.groups.push(group);
     return group;
   }

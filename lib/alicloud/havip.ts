@@ -9,6 +9,7 @@ import { keptWhen } from '../core/terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
 import { IVswitch } from './network';
 import { defaultName, resourceName } from './resource-name';
+import { refusable } from './purchase-order';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
@@ -148,7 +149,7 @@ export class HaVip extends HaVipHosts {
       ...tagsOf(this, tags),
       ...keptWhen(deletionProtection),
     });
-    applyOverrides(overrides, [this.resource]);
+    applyOverrides(overrides, [refusable(this.resource)]);
     this.haVipId = this.resource.id;
     this.address = address ?? this.resource.ipAddress;
   }

@@ -1,31 +1,50 @@
 // The package root loads these modules on first use. Stacks with a registry need none.
-import { ossBucket, ramPolicy, ramRole, ramRolePolicyAttachment } from '@cdktf/provider-alicloud';
-import { AssetType, Fn, Lazy, TerraformAsset, TerraformResource, TerraformStack } from 'cdktf';
+import { ossBucket, ramPolicy } from '@cdktf/provider-alicloud';
+import { Annotations, AssetType, Fn, Lazy, TerraformAsset, TerraformResource, TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { isUnresolved } from '../core/model/unresolved';
+import { listBesideStack } from '../core/terraform/beside-stack';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { Mirrors } from '../images/mirrors';
 import { orderFor, RECIPES_FOLDER } from '../images/recipes';
 import { WantedImage } from '../images/wanted-image';
 import { AgentProgram } from '../rollout/delivery/agent-program';
+import { BOOT_SCRIPTS_FILE, BootScripts, scriptsDigest } from './agent/boot-scripts';
+import { ProviderIdentity } from './agent/credentials';
 import type { ImageUpload } from './agent/image-upload';
+import { endpointIn, isMainland, publicEndpointFix } from './agent/oss-endpoint';
 import { EcsPlatformProps, ExistingImageBucket } from './ecs-platform-props';
+import { Network } from './network';
 import { OPTIONS } from './options.generated';
 import { BUCKET_NAME } from './oss-backend';
-import { providerIdentity } from './provider-identity';
+import { applyOverrides } from './overrides/apply-overrides';
+import { imageStatements } from './permissions/machine-statements';
+import { policyDocument } from './permissions/policy-document';
+import { refusable } from './purchase-order';
+import { Attachment, attachPolicy, createRole } from './ram-role';
+import { assertRegion } from './region';
 import { tagsOf } from './tags';
 
-/** All names of the package's images begin with this folder, and so do their archives. */
-const FOLDER = 'cdktf-brokers';
+/** Settings that a company may put on every bucket. The provider would remove those that are not declared. */
+const SET_ELSEWHERE = [
+  ...['policy', 'server_side_encryption_rule', 'versioning', 'logging', 'lifecycle_rule'],
+  ...['referer_config', 'cors_rule', 'website', 'transfer_acceleration', 'access_monitor'],
+];
 /** Keeps the name within the 63 characters of a bucket. */
 const MOST_OF_STACK = 36;
 
 /** Settings of an `ImageBucket`. */
 export interface ImageBucketProps {
-  readonly platform: Pick<EcsPlatformProps, 'network' | 'imageBucket' | 'ramRole'>;
+  readonly platform: Pick<
+    EcsPlatformProps,
+    'network' | 'imageBucket' | 'ramRole' | 'ramPolicies' | 'overrides'
+  >;
+  /** Region of the machines. */
   readonly region: string;
+  /** Is asked at synth. */
+  readonly identity: () => ProviderIdentity | undefined;
   readonly agent: AgentProgram;
   readonly tags: Readonly<Record<string, string>>;
   readonly mirrors: Mirrors;
@@ -37,10 +56,17 @@ export interface ImageBucketProps {
 export class ImageBucket extends Construct {
   /** Name of the bucket, usually a token. */
   public readonly name: string;
+  /** The name as a RAM policy can have it before the first deploy. */
+  public readonly namePattern: string;
+  /** The bucket as `fetch-image` takes it. */
+  public readonly address: string;
   /** Name of the machines' role. */
   public readonly role: string;
   /** All archives are there, and the role may read them. */
   public readonly filled: TerraformData;
+  private readonly policy: ramPolicy.RamPolicy | undefined;
+  private readonly readers = new Map<string, Attachment>();
+  private readonly scripts: (() => string | undefined)[] = [];
 
   public constructor(
     scope: Construct,
@@ -48,58 +74,86 @@ export class ImageBucket extends Construct {
     private readonly props: ImageBucketProps,
   ) {
     super(scope, id);
-    const { imageBucket: existing, ramRole: given } = props.platform;
-    const name = this.uniqueName();
-    // A new bucket is private. It holds only what a deploy can build again, so a destroy may empty it.
-    this.name =
-      existing?.name ??
-      new ossBucket.OssBucket(this, 'bucket', {
-        bucket: name,
-        forceDestroy: true,
-        ...tagsOf(this, props.tags),
-      }).id;
-    this.role = given ?? this.createRole(name);
-    // RAM gets no tags: accounts of the international site cannot tag a policy.
-    const policy = new ramPolicy.RamPolicy(this, 'policy', {
-      policyName: name,
-      policyDocument: allowing({
-        Action: ['oss:GetObject'],
-        Resource: [`acs:oss:*:*:${this.name}/${FOLDER}/*`],
-      }),
-    });
-    this.filled = this.createUpload(
-      new ramRolePolicyAttachment.RamRolePolicyAttachment(this, 'reading', {
-        policyName: policy.policyName,
-        policyType: 'Custom',
-        roleName: this.role,
-      }),
-    );
-  }
-
-  /** All accounts share the names of buckets. No other account has this VPC's id. */
-  private uniqueName(): string {
+    const { imageBucket: given = {}, ramRole, ramPolicies, overrides, network } = props.platform;
     const stack = TerraformStack.of(this).node.id.toLowerCase().slice(0, MOST_OF_STACK);
-    const digest = Fn.sha256(Fn.join(' ', [this.props.platform.network.vpcId, this.node.addr]));
-    return [...(stack.match(/[a-z0-9]+/g) ?? []), 'images', Fn.substr(digest, 0, 16)].join('-');
+    const start = [...(stack.match(/[a-z0-9]+/g) ?? []), 'images', ''].join('-');
+    // All accounts share the names of buckets. No other account has this VPC's id.
+    const name = start + Fn.substr(Fn.sha256(Fn.join(' ', [network.vpcId, this.node.addr])), 0, 16);
+    this.name = given.name ?? this.createBucket(name);
+    this.namePattern = given.name ?? `${start}*`;
+    this.address = this.region === props.region ? this.name : `${this.name}@${this.region}`;
+    this.role = ramRole ?? createRole(this, name, overrides);
+    // RAM gets no tags: accounts of the international site cannot tag a policy.
+    this.policy =
+      ramPolicies === false
+        ? undefined
+        : new ramPolicy.RamPolicy(this, 'policy', {
+            policyName: name,
+            policyDocument: policyDocument(imageStatements(this.name)),
+          });
+    this.filled = refusable(this.createUpload(this.attach('reading', this.role)));
+    this.assertReachable();
+    this.warnOfPublicEndpoint();
   }
 
-  private createRole(roleName: string): string {
-    return new ramRole.RamRole(this, 'role', {
-      roleName,
-      assumeRolePolicyDocument: allowing({
-        Action: 'sts:AssumeRole',
-        Principal: { Service: ['ecs.aliyuncs.com'] },
-      }),
-    }).id;
+  /** The region of the bucket. */
+  public get region(): string {
+    return this.props.platform.imageBucket?.region ?? this.props.region;
   }
 
-  private createUpload(reading: TerraformResource): TerraformData {
-    const { platform, region, agent, mirrors, images } = this.props;
+  /** Lists the images that the deploy builds and uploads. Ask it at synth. */
+  public get images(): readonly WantedImage[] {
+    return this.props.images();
+  }
+
+  /** Lets the role of `group` read the bucket too. */
+  public letRead(role: string, group: string): Attachment | undefined {
+    return this.readers.get(role) ?? this.attach(`reading-${group}`, role);
+  }
+
+  /** Uploads the bundle of scripts that `produce` returns at synth, if any. */
+  public addScripts(produce: () => string | undefined): void {
+    if (this.scripts.length === 0) listBesideStack(this, BOOT_SCRIPTS_FILE, () => this.bundles());
+    this.scripts.push(produce);
+  }
+
+  private bundles(): readonly BootScripts[] {
+    const texts = new Set(this.scripts.flatMap((produce) => produce() ?? []));
+    return [...texts].sort().map((text) => ({ digest: scriptsDigest(text), text }));
+  }
+
+  /** A new bucket is private. It holds only what a deploy can build again, so a destroy may empty it. */
+  private createBucket(name: string): string {
+    const { overrides } = this.props.platform;
+    const declared = overrides?.alicloud_oss_bucket ?? {};
+    const bucket = new ossBucket.OssBucket(this, 'bucket', {
+      bucket: name,
+      forceDestroy: true,
+      ...tagsOf(this, this.props.tags),
+      lifecycle: { ignoreChanges: SET_ELSEWHERE.filter((each) => declared[each] === undefined) },
+    });
+    applyOverrides(overrides, [bucket]);
+    return refusable(bucket).id;
+  }
+
+  private attach(id: string, roleName: string): Attachment | undefined {
+    if (this.policy === undefined) return undefined;
+    const attachment = attachPolicy(this, id, { policyName: this.policy.policyName, roleName });
+    this.readers.set(roleName, attachment);
+    return attachment;
+  }
+
+  private createUpload(reading: TerraformResource | undefined): TerraformData {
+    const { platform, identity, agent, mirrors, images } = this.props;
     const recipes = new TerraformAsset(this, 'recipes', { path: RECIPES_FOLDER, type: AssetType.DIRECTORY });
+    const scripts = (): Pick<ImageUpload, 'scripts'> => {
+      const digests = this.bundles().map(({ digest }) => digest);
+      return digests.length === 0 ? {} : { scripts: digests };
+    };
     const request = (): ImageUpload => ({
       bucket: this.name,
-      region,
-      ...defined({ endpoint: platform.imageBucket?.endpoint, identity: providerIdentity(reading) }),
+      region: this.region,
+      ...defined({ endpoint: platform.imageBucket?.endpoint, identity: identity() }),
       recipes: recipes.path,
       mirrors,
       images: images().map(({ name, kind, series: version, architecture }) => ({
@@ -107,29 +161,59 @@ export class ImageBucket extends Construct {
         order: orderFor(this, { kind, version }),
         architecture,
       })),
+      ...scripts(),
     });
+    const names = (): readonly string[] =>
+      images()
+        .map(({ name }) => name)
+        .sort();
     return new TerraformData(this, 'upload', {
-      triggersReplace: {
-        bucket: this.name,
-        images: Lazy.anyValue({
-          produce: () =>
-            images()
-              .map(({ name }) => name)
-              .sort(),
-        }),
-      },
+      triggersReplace: Lazy.anyValue({
+        produce: () => ({ bucket: this.name, images: names(), ...scripts() }),
+      }),
       input: Lazy.anyValue({ produce: request }),
-      dependsOn: [reading],
+      ...(reading && { dependsOn: [reading] }),
       provisioners: [agent.onCreate('upload-images', { BROKERS_UPLOAD: '${jsonencode(self.input)}' })],
     });
+  }
+
+  /** Knows only of a network of this app that it has no way to the internet. */
+  private assertReachable(): void {
+    const { network, overrides } = this.props.platform;
+    if (this.region === this.props.region || !(network instanceof Network)) return;
+    if (network.vswitches.some(({ egress }) => egress !== undefined)) return;
+    if (overrides?.alicloud_instance?.['internet_max_bandwidth_out'] !== undefined) return;
+    throw new ValidationError(
+      this.node.scope ?? this,
+      `machines in ${this.props.region} reach a bucket in another region through the internet, got imageBucket.region ` +
+        `${this.region}: set natGateway to true`,
+    );
+  }
+
+  private warnOfPublicEndpoint(): void {
+    const { region } = this;
+    const endpoint = this.props.platform.imageBucket?.endpoint ?? endpointIn(process.env, region);
+    if (endpoint !== undefined || !isMainland(region)) return;
+    Annotations.of(this.node.scope ?? this).addWarning(
+      `The deploy uploads to the public OSS endpoint of ${region}, which may refuse accounts that activated OSS since ` +
+        `20 March 2025. It then fails before it buys anything. In that case, ${publicEndpointFix(region)}. ` +
+        `Otherwise set imageBucket.endpoint to oss-${region}.aliyuncs.com, which turns this warning off`,
+    );
   }
 }
 
 /** @throws ValidationError for an unknown option, and for a malformed name or endpoint */
 export function assertExistingBucket(subject: ErrorSubject, bucket: ExistingImageBucket): void {
   assertOptions(subject, bucket, OPTIONS.ExistingImageBucket, 'imageBucket');
-  const { name, endpoint } = bucket;
-  if (!isUnresolved(name) && !BUCKET_NAME.test(name)) {
+  const { name, region, endpoint } = bucket;
+  if (region !== undefined) assertRegion(subject, region);
+  if (region !== undefined && name === undefined) {
+    throw new ValidationError(
+      subject,
+      `imageBucket.region is for a bucket that exists, got ${region} and no name: create one, and set imageBucket.name`,
+    );
+  }
+  if (name !== undefined && !isUnresolved(name) && !BUCKET_NAME.test(name)) {
     throw new ValidationError(
       subject,
       `imageBucket.name must be 3 to 63 of a-z, 0-9 and inner hyphens, got "${name}": use the name of a bucket`,
@@ -141,9 +225,4 @@ export function assertExistingBucket(subject: ErrorSubject, bucket: ExistingImag
     subject,
     `imageBucket.endpoint must be a host, got "${endpoint}": write e.g. oss-cn-hangzhou-internal.aliyuncs.com`,
   );
-}
-
-/** Renders a RAM policy of one statement. */
-function allowing(statement: object): string {
-  return JSON.stringify({ Version: '1', Statement: [{ Effect: 'Allow', ...statement }] });
 }

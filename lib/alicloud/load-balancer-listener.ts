@@ -30,6 +30,8 @@ export interface IServers {
    * @throws ValidationError when there is no such host
    */
   instanceId(hostName: string): string;
+  /** Returns the name of a machine that several hosts share. @default a machine has the name of its host */
+  machineName?(hostName: string): string;
 }
 
 /** How a load balancer finds out which node lives. The ranges are those that both load balancers take. */

@@ -31,6 +31,7 @@ import { applyOverrides } from './overrides/apply-overrides';
 import { regionOfZone } from './region';
 import { idPart } from './resource-name';
 import { InstancesByAddress } from './servers-by-address';
+import { billable } from './purchase-order';
 import { tagsOf } from './tags';
 
 /** The network that the cloud probes and forwards from; see "CLB health checks" of Server Load Balancer. */
@@ -202,7 +203,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
       },
     });
     RemovalGuard.of(this).add(this, 'classic load balancer', deletionProtection);
-    return balancer;
+    return billable(balancer);
   }
 
   private assertAddress(address: string, master: IVswitch): void {

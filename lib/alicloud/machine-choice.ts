@@ -3,6 +3,7 @@ import { IConstruct } from 'constructs';
 import { ValidationError } from '../core/model/errors';
 import { nearest } from '../core/model/nearest';
 import { assertOptions } from '../core/model/options';
+import { assertIdentifiers } from '../core/terraform/identifiers';
 import { assertSnapshots } from './disk-snapshots';
 import { assertInstanceType, assertSecurityGroups, MACHINE_TYPES, MachineOptions } from './machine';
 import { OPTIONS } from './options.generated';
@@ -23,6 +24,7 @@ export class MachineChoice {
       assertOptions(subject, machine, OPTIONS.MachineOptions, `machines.${key}`);
       assertInstanceType(subject, machine.instanceType);
       assertSecurityGroups(subject, `machines.${key}.securityGroups`, machine.securityGroups);
+      assertIdentifiers(subject, { ramRole: machine.ramRole });
       assertSnapshots(subject, machine.snapshots);
       assertOverrides(subject, machine.overrides, MACHINE_TYPES, `machines.${key}.overrides`);
     }

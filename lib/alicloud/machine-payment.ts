@@ -70,8 +70,9 @@ export function cloudProtection(
   host: string,
   { payment, deletionProtection, present }: ProtectionProps,
 ): { readonly argument: boolean | IResolvable; readonly conditions: readonly Precondition[] } {
-  if (!deletionProtection) return { argument: false, conditions: [] };
   const { spot_strategy: strategy, instance_charge_type: chargeType } = payment;
+  // The provider drops the argument for a subscription, and Terraform rejects that for a value that was unknown.
+  if (!deletionProtection || chargeType === 'PrePaid') return { argument: false, conditions: [] };
   const presentStrategy = present.attribute(host, 'spot_strategy');
   if (strategy === undefined && chargeType === undefined) {
     const errorMessage =

@@ -9,6 +9,7 @@ import { dependAtSynth } from '../core/terraform/late-dependencies';
 import { TerraformData } from '../core/terraform/terraform-data';
 import { terraformText } from '../core/terraform/text';
 import { ProviderIdentity } from './agent/credentials';
+import { EcsSettings } from './ecs-platform-props';
 import { providerIdentity } from './provider-identity';
 import { DeclaredInstance } from './agent/instance';
 import { MachineAgentGroup, MachineAgentHost, PlacedMachine } from './agent/request';
@@ -48,6 +49,7 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
   /** Lists the resources behind the addresses and names that the hosts advertise. Ask it at synth. */
   readonly advertisedWays: () => readonly TerraformResource[];
   readonly region: string;
+  readonly platform: Pick<EcsSettings, 'imageBucket'>;
   readonly tags: Readonly<Record<string, string>>;
 }
 
@@ -165,7 +167,10 @@ export class MachineRollOut extends Construct {
     return {
       ...declaredGroup(this.request, spec, (host) => this.declareHost(host)),
       region,
-      ...defined({ identity: withTokens(this.role()) }),
+      ...defined({
+        identity: withTokens(this.role()),
+        ossEndpoint: this.props.platform.imageBucket?.endpoint,
+      }),
       tags: Object.entries(tags),
       scripts: {
         firstBoot: nodeScript('host-first-boot').text,

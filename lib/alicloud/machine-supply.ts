@@ -3,15 +3,15 @@ import { Construct, IConstruct } from 'constructs';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
 import { assertOptions } from '../core/model/options';
-import { RoleAccess } from '../core/savable';
 import { assertSecret } from '../core/model/secret';
 import { IPlatform } from '../core/platform';
 import { assertIdentifiers } from '../core/terraform/identifiers';
-import { BucketAccess } from './bucket-access';
+import { AccountCheck } from './account-check';
 import { ContainerImages } from './container-images';
 import { EcsSettings } from './ecs-platform-props';
 import { HostMachine } from './host-machine';
 import { assertReadsUserData, diskOf, MachineOptions } from './machine';
+import { MachineRoles } from './machine-roles';
 import { isSameNetwork, IVswitch } from './network';
 import { NetworkPeering } from './network-peering';
 import { assertPublicImage } from './public-image';
@@ -34,6 +34,8 @@ export class MachineSupply {
   /** The addresses of each zone, in the network's order. */
   public readonly plans: readonly { readonly vswitch: IVswitch; readonly addresses: AddressPlan }[];
   public readonly images: ContainerImages;
+  public readonly roles: MachineRoles;
+  private check: AccountCheck | undefined;
   private program: AgentProgram | undefined;
 
   /**
@@ -58,7 +60,9 @@ export class MachineSupply {
     this.images = new ContainerImages(platform, props, {
       region: () => this.region,
       agent: () => this.agent,
+      identity: () => this.check?.identity,
     });
+    this.roles = new MachineRoles(platform, props, () => this.images.madeBucket);
     assertReadsUserData(platform, props.machineImage, props.httpTokens ?? 'required');
     this.plans = props.network.vswitches.map((vswitch) => ({ vswitch, addresses: this.planOf(vswitch) }));
     ofPlatforms.set(platform, this);
@@ -67,6 +71,18 @@ export class MachineSupply {
   public get agent(): AgentProgram {
     this.program ??= new AgentProgram(this.platform, this.agentId, 'alicloud');
     return this.program;
+  }
+
+  /** Checks the account before the machines are bought. The first call makes it. */
+  public get accountCheck(): AccountCheck {
+    // No group has a capital in its name.
+    this.check ??= new AccountCheck(this.platform, 'Account', {
+      platform: this.props,
+      region: this.region,
+      agent: this.agent,
+      bucket: () => this.images.madeBucket,
+    });
+    return this.check;
   }
 
   /** e.g. `cn-hangzhou`. */
@@ -96,19 +112,6 @@ export class MachineSupply {
       snapshots: options.snapshots,
       vswitch,
     };
-  }
-
-  /** @throws ValidationError for machines without a role */
-  public allowAccess(access: RoleAccess): void {
-    const { ramRole: role = this.images.role, network } = this.props;
-    if (role === undefined)
-      throw new ValidationError(
-        this.platform,
-        'Backup.oss needs a RAM role of the machines, got none: set ramRole',
-      );
-    const id = `backups-${access.id.slice(-8)}`;
-    if (this.platform.node.tryFindChild(id) === undefined)
-      new BucketAccess(this.platform, id, { ...access, role, vpcId: network.vpcId });
   }
 
   public reaches(platform: IPlatform): boolean {

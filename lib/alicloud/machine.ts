@@ -65,6 +65,12 @@ export interface MachineOptions {
    * @default none
    */
   readonly securityGroups?: readonly ISecurityGroup[];
+  /**
+   * The RAM role of these machines, in place of the platform's `ramRole`, which must be set.
+   * Only this role may then write and delete the backups of their cluster.
+   * @default the platform's
+   */
+  readonly ramRole?: string;
   /** Further arguments for the resources of these machines. They win over the platform's. @default none */
   readonly overrides?: Overrides<MachineResourceType>;
 }

@@ -31,6 +31,7 @@ import { IVswitch } from './network';
 import { OPTIONS } from './options.generated';
 import { applyOverrides, overridesFor } from './overrides/apply-overrides';
 import { SecurityGroup } from './security-group';
+import { billable } from './purchase-order';
 import { tagsOf } from './tags';
 import { warnOfRules } from './undeclared-rules';
 
@@ -220,7 +221,7 @@ export class NetworkLoadBalancer
       ...keptWhen(deletionProtection),
     });
     RemovalGuard.of(this).add(this, 'network load balancer', deletionProtection);
-    return balancer;
+    return billable(balancer);
   }
 
   private mappingOf(vswitch: IVswitch): nlbLoadBalancer.NlbLoadBalancerZoneMappings {

@@ -13,6 +13,7 @@ import { keptWhen } from '../core/terraform/removal-guard';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
 import { regionOfZone } from './region';
 import { defaultName, resourceName } from './resource-name';
+import { billable } from './purchase-order';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
 import { assertInteger } from '../core/config/values';
@@ -170,8 +171,8 @@ export class Network extends Construct implements INetwork, ITopologySource {
       return;
     }
     const options = natGateway === true ? {} : natGateway;
-    const gateway = this.createNatGateway(vswitches, options);
-    const eip = this.createNatAddress(options);
+    const gateway = billable(this.createNatGateway(vswitches, options));
+    const eip = billable(this.createNatAddress(options));
     const association = new eipAssociation.EipAssociation(this, 'nat-address-association', {
       allocationId: eip.id,
       instanceId: gateway.id,

@@ -4,6 +4,7 @@ import { ValidationError } from '../core/model/errors';
 import { assertOptions, defined } from '../core/model/options';
 import { AssumeRoleOptions, assertRole } from './provider';
 import { assertRegion } from './region';
+import { isMainland } from './agent/oss-endpoint';
 import { OPTIONS } from './options.generated';
 
 const SUBJECT = 'state in OSS';
@@ -12,8 +13,6 @@ export const BUCKET_NAME = /^[a-z0-9][a-z0-9-]{1,61}[a-z0-9]$/;
 /** See "Naming conventions" in the documentation of Tablestore. */
 const INSTANCE = /^[A-Za-z][A-Za-z0-9-]{1,14}[A-Za-z0-9]$/;
 const TABLE = /^[A-Za-z_]\w{0,254}$/;
-/** Regions of the Chinese mainland. */
-const MAINLAND = /^cn-(?!hongkong$)/;
 /** Limit of Terraform's backend, which is lower than the provider's limit. */
 const MOST_SESSION_SECONDS = 3600;
 
@@ -81,7 +80,7 @@ export function keepStateInOss(scope: Construct, props: OssStateProps): OssBacke
   assertNames(bucket, region, prefix);
   const lock = lockOf(props);
   if (assumeRole !== undefined) assertBackendRole(assumeRole);
-  if (endpoint === undefined && MAINLAND.test(region)) {
+  if (endpoint === undefined && isMainland(region)) {
     Annotations.of(stack).addWarning(
       `${SUBJECT}: the public endpoint of ${region} may refuse accounts that activated OSS since 20 March 2025 ` +
         `(PublicEndpointForbidden): deploy from a VPC of that region with endpoint oss-${region}-internal.aliyuncs.com, ` +

@@ -39,6 +39,11 @@ export class PresentMachines extends Construct {
     this.disks = `local.${local.friendlyUniqueId}`;
   }
 
+  /** Returns an expression for the number of machines. */
+  public get count(): string {
+    return `length(${this.instances})`;
+  }
+
   /** Returns an expression for an attribute of the machine of `host`. It is empty without a machine. */
   public attribute(host: string, name: 'id' | 'spot_strategy' | 'instance_charge_type'): string {
     return `join("", [for each in ${this.instances} : each.${name} if each.name == "${host}"])`;

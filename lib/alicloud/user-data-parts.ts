@@ -1,14 +1,17 @@
 /** The files that user data is made of. */
-import { SCRIPTS_DIRECTORY } from '../core/model/service';
+import { SCRIPTS_DIRECTORY, SECRETS_DIRECTORY } from '../core/model/service';
 import { NamedSecret } from '../core/model/secret';
 import { PRIVATE_KEY_FORM } from '../core/model/secret-form';
 import { BUNDLE_PATH, bundleOf, withoutRepeats } from '../core/node/bundle';
 import { nodeScript, pythonScript } from '../core/node/script';
+import { fetchedSecrets, renderSecretReferences } from '../core/node/secret-references';
 import { HOST_DIRECTORY } from '../core/node/machine-folders';
 import { ServicePlace } from '../machine/service-place';
+import { scriptsDigest } from './agent/boot-scripts';
 
 /** The program by which a machine fetches secrets. */
 const FETCH_PATH = `${HOST_DIRECTORY}/fetch-secrets`;
+const FETCH_SCRIPTS_PATH = `${HOST_DIRECTORY}/fetch-scripts`;
 /** One file with the machine's other scripts, which compress better together. */
 export const HOST_BUNDLE_PATH = `${HOST_DIRECTORY}/bundle`;
 
@@ -77,4 +80,55 @@ export function inOneBundle(parts: readonly Part[]): readonly Part[] {
   const text = [bundleOf(files), ...bundles.map((bundle) => bundle.text)].join('');
   const others = parts.filter((part) => !bundles.includes(part) && !files.includes(part));
   return [...others, packed(BUNDLE_PATH, '0600', withoutRepeats(text))];
+}
+
+/** Returns the secrets that Terraform knows, and the lists from which the machine fetches the others. */
+export function secretParts(
+  services: readonly ServicePlace[],
+  ofRegistry: readonly NamedSecret[],
+): readonly Part[] {
+  const places = [
+    ...services.map((place) => ({
+      secrets: place.service.secrets,
+      directory: place.pathOf(SECRETS_DIRECTORY),
+      list: place.fetchList,
+    })),
+    {
+      secrets: ofRegistry,
+      directory: HOST_DIRECTORY,
+      list: `${HOST_DIRECTORY}/registry.json`,
+    },
+  ];
+  const fetches = fetchedSecrets(places.flatMap(({ secrets }) => secrets)).length > 0;
+  return [
+    ...(fetches ? [fetchProgram()] : []),
+    ...places.flatMap(({ secrets, directory, list }): Part[] => [
+      ...(fetchedSecrets(secrets).length === 0
+        ? []
+        : [packed(list, '0600', renderSecretReferences(secrets))]),
+      ...secrets
+        .filter(({ secret }) => secret.reference === undefined)
+        .map(({ name, secret }): Part => ({
+          path: `${directory}/${name}`,
+          permissions: '0400',
+          kind: 'secret',
+          text: secret.value,
+          ofService: directory !== HOST_DIRECTORY,
+        })),
+    ]),
+  ];
+}
+
+/** Adds what a machine needs to download `scripts` from `bucket` at its first boot. */
+export function withScriptsIn(bucket: string, scripts: string, parts: readonly Part[]): readonly Part[] {
+  const args = `set -- '${bucket}' ${scriptsDigest(scripts)}`;
+  const program = nodeScript('host-fetch-scripts').text.replace('\n', () => `\n${args}\n`);
+  return [...parts, { ...plain(FETCH_SCRIPTS_PATH, program), permissions: '0755' }];
+}
+
+/** Returns the path of the program that sets up a machine with these parts. */
+export function firstStepOf(parts: readonly Part[]): string {
+  return parts.some(({ path }) => path === FETCH_SCRIPTS_PATH)
+    ? FETCH_SCRIPTS_PATH
+    : `${HOST_DIRECTORY}/bootstrap`;
 }

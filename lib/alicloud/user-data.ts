@@ -12,7 +12,6 @@ import { SYSCTL } from '../machine/boot/sysctl';
 import { ValidationError } from '../core/model/errors';
 import { HostSpec, mainServiceOf, volumesOf } from '../core/model/host';
 import { keepingLast } from '../core/model/last-answer';
-import { SECRETS_DIRECTORY } from '../core/model/service';
 import { NamedSecret } from '../core/model/secret';
 import { NOT_EMPTY } from '../core/model/secret-form';
 import { describeReference } from '../core/model/secret-reference';
@@ -22,10 +21,11 @@ import {
   hostNames,
   HOSTS_PATH,
   machineBundle,
+  scriptsBundle,
   UNPACK_PATH,
 } from '../core/node/bundle';
 import { nodeScript } from '../core/node/script';
-import { fetchedSecrets, renderSecretReferences } from '../core/node/secret-references';
+import { fetchedSecrets } from '../core/node/secret-references';
 import { needrestartFile, unattendedUpgradesFile } from '../core/node/update-exclusions';
 import { terraformText } from '../core/terraform/text';
 import { packedEstimate, packedExpression, PackedScripts, withoutTokens } from './packed-scripts';
@@ -44,8 +44,12 @@ import {
   installFiles,
   marginOf,
   inOneBundle,
+  withScriptsIn,
+  firstStepOf,
+  secretParts,
 } from './user-data-parts';
 import { DockerInstallation } from './docker-installation';
+import { ImageBucket } from './image-bucket';
 import { MachineSources, renderMachineSettings } from './machine-settings';
 
 const SETTINGS_PATH = `${HOST_DIRECTORY}/settings`;
@@ -55,6 +59,8 @@ const ESTIMATE_MARGIN_BYTES = 512;
 /** The parts that a machine boots with. */
 interface Boot {
   readonly parts: readonly Part[];
+  /** The bundle that the machine downloads first. @default the parts have the scripts */
+  readonly scripts?: string;
   /** Names the part that does not fit into the user data. No roll-out brings that part. @default nothing */
   readonly lacks?: 'commands' | 'services';
 }
@@ -65,6 +71,8 @@ export interface UserDataProps extends MachineSources {
   readonly host: () => HostSpec;
   /** The same host with only the scripts that its services run themselves. */
   readonly leanHost: () => HostSpec;
+  /** Returns the bucket for scripts that do not fit. Creates one only if it is needed. */
+  readonly scriptBucket: (isNeeded: boolean) => ImageBucket | undefined;
   /** Scripts of the group. */
   readonly scripts: PackedScripts;
   /** Begins the names of all units on a machine whose services come later. @default the host's units */
@@ -75,7 +83,7 @@ export interface UserDataProps extends MachineSources {
  * The user data of one machine: a cloud-init document with the units, files and secrets of its services.
  * Terraform puts the document together, since only Terraform knows the secrets.
  * Where the services do not fit, the machine boots without them and the roll-out brings them.
- * Without a roll-out, only existing machines can do with such user data, which they ignore.
+ * Without a roll-out, the machine downloads the scripts of its services from a bucket instead.
  */
 export class UserData extends Construct {
   /** Base64, as the instance wants it. */
@@ -83,6 +91,8 @@ export class UserData extends Construct {
   public readonly os: MachineOs;
   public readonly docker: DockerSource;
   public readonly imageOf: UserDataProps['imageOf'];
+  /** Can hold the scripts of a machine without a roll-out. */
+  public readonly scriptBucket: ImageBucket | undefined;
   /** Terraform condition that the user data is within the cloud's limit. */
   private readonly fits: string;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
@@ -102,6 +112,12 @@ export class UserData extends Construct {
     this.imageOf = props.imageOf;
     this.docker = (docker ?? DockerInstallation.fromMirror()).source;
     this.packServices();
+    if (props.platform.rollOut === false) {
+      this.scriptBucket = props.scriptBucket(!this.hasRoom(inOneBundle(this.parts())));
+      this.scriptBucket?.addScripts(() => this.bootOf(this.parts()).scripts);
+      const { path, text } = imageProgram();
+      if (this.scriptBucket !== undefined) this.packed.set(path, props.scripts.pack(path, text).expression);
+    }
     const document = new TerraformLocal(
       this,
       'document',
@@ -219,23 +235,29 @@ export class UserData extends Construct {
   }
 
   /**
-   * Packs all into one bundle, for a machine without a roll-out. Gives up commands, then services, where the
-   * library's scripts take the room. No user can make these smaller, and existing machines must go on.
+   * Packs all into one bundle, for a machine without a roll-out. If that is too large, moves the scripts to the
+   * bucket. Without one, gives up commands, then services, since existing machines must go on.
    */
   private tightest(parts: readonly Part[]): Boot {
     const fits = (all: readonly Part[]): boolean => this.sizeOf(all) <= USER_DATA_LIMIT_BYTES;
     const whole = inOneBundle(parts);
-    if (this.sizeOf(whole) + ESTIMATE_MARGIN_BYTES <= USER_DATA_LIMIT_BYTES) return { parts: whole };
-    const host = this.props.leanHost();
-    const lean = inOneBundle(this.takeApart(host));
+    if (this.hasRoom(whole)) return { parts: whole };
+    const host = this.props.host();
+    const bare = inOneBundle(
+      this.takeApart({ ...host, services: host.services.map((each) => ({ ...each, scripts: [] })) }),
+    );
+    if (this.scriptBucket !== undefined) {
+      const scripts = scriptsBundle(host);
+      const download = this.props.bucket === undefined ? [imageProgram()] : [];
+      return { parts: withScriptsIn(this.scriptBucket.address, scripts, [...bare, ...download]), scripts };
+    }
+    const lean = inOneBundle(this.takeApart(this.props.leanHost()));
     if (fits(lean)) return { parts: lean, lacks: 'commands' };
-    const bare = this.takeApart({
-      ...host,
-      services: host.services.map((each) => ({ ...each, scripts: [] })),
-    });
-    return fits(inOneBundle(bare))
-      ? { parts: this.withoutServices(parts), lacks: 'services' }
-      : { parts: whole };
+    return fits(bare) ? { parts: this.withoutServices(parts), lacks: 'services' } : { parts: whole };
+  }
+
+  private hasRoom(parts: readonly Part[]): boolean {
+    return this.sizeOf(parts) + ESTIMATE_MARGIN_BYTES <= USER_DATA_LIMIT_BYTES;
   }
 
   private withoutServices(parts: readonly Part[]): readonly Part[] {
@@ -260,7 +282,7 @@ export class UserData extends Construct {
     const document = {
       hostname: this.props.host().name,
       files,
-      commands: [[UNPACK_PATH, `${HOST_DIRECTORY}/bootstrap`]],
+      commands: [[UNPACK_PATH, firstStepOf(parts)]],
       compact: this.props.platform.rollOut === false && parts !== this.parts(),
     };
     return terraformText(renderCloudInit(this, document));
@@ -322,7 +344,7 @@ export class UserData extends Construct {
         : [{ ...packed(BUNDLE_PATH, '0600', machineBundle(host)), ofService: true }]),
       // A main service has the host names in its bundle.
       ...(mainServiceOf(host) === undefined ? [plain(HOSTS_PATH, hostNames(host))] : []),
-      ...this.secretParts(places),
+      ...secretParts(places, this.registrySecrets()),
     ];
   }
 
@@ -337,40 +359,6 @@ export class UserData extends Construct {
       ...(this.props.bucket === undefined ? [] : [imageProgram()]),
       script(`${HOST_DIRECTORY}/install-docker`, renderDockerInstall(this, this.os, this.docker)),
       ...scriptsBesideMain(places),
-    ];
-  }
-
-  /** Returns the secrets that Terraform knows, and the lists from which the machine fetches the others. */
-  private secretParts(services: readonly ServicePlace[]): readonly Part[] {
-    const places = [
-      ...services.map((place) => ({
-        secrets: place.service.secrets,
-        directory: place.pathOf(SECRETS_DIRECTORY),
-        list: place.fetchList,
-      })),
-      {
-        secrets: this.registrySecrets(),
-        directory: HOST_DIRECTORY,
-        list: `${HOST_DIRECTORY}/registry.json`,
-      },
-    ];
-    const fetches = fetchedSecrets(this.secrets()).length > 0;
-    return [
-      ...(fetches ? [fetchProgram()] : []),
-      ...places.flatMap(({ secrets, directory, list }): Part[] => [
-        ...(fetchedSecrets(secrets).length === 0
-          ? []
-          : [packed(list, '0600', renderSecretReferences(secrets))]),
-        ...secrets
-          .filter(({ secret }) => secret.reference === undefined)
-          .map(({ name, secret }): Part => ({
-            path: `${directory}/${name}`,
-            permissions: '0400',
-            kind: 'secret',
-            text: secret.value,
-            ofService: directory !== HOST_DIRECTORY,
-          })),
-      ]),
     ];
   }
 

@@ -62,14 +62,16 @@ export function initCommand(): Command {
       const steps = [
         ...(install ? [] : missingInstalls(project)),
         ...terraformSteps(),
-        ...(platform === 'ssh' ? ['npx cdktf-brokers check'] : []),
+        ...(platform === 'docker' ? [] : ['npx cdktf-brokers check']),
         'npx cdktf deploy',
         `npx cdktf-brokers connect ${kind} --user app`,
       ];
       const told = [
         `Wrote main.ts, which declares three hosts of ${kind}.`,
         ...memoryNote(starter, platform),
-        ...(platform === 'alicloud' ? ['The machines cost money: read main.ts first.'] : []),
+        ...(platform === 'alicloud'
+          ? ['The machines cost money. The check below prints their monthly price.']
+          : []),
       ];
       console.log(`${told.join('\n')}\nNext:\n\n  ${steps.join('\n  ')}`);
     });

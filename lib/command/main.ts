@@ -11,11 +11,13 @@ import { certificatesCommand } from './certificates';
 import { checkCommand } from './check';
 import { cliCommand } from './cli';
 import { connectCommand } from './connect';
+import { discardCommand } from './discard';
 import { drillCommand } from './drill';
 import { exportMonitoringCommand } from './export-monitoring';
 import { imagesCommand } from './images';
 import { initCommand } from './init';
 import { logsCommand } from './logs';
+import { policyCommand } from './policy';
 import { rebootCommand } from './reboot';
 import { repairCommand } from './repair';
 import { restartCommand } from './restart';
@@ -38,6 +40,8 @@ const program = new Command('cdktf-brokers')
 for (const each of [
   initCommand(),
   checkCommand(),
+  policyCommand(),
+  discardCommand(),
   statusCommand(),
   alertsCommand(),
   logsCommand(),

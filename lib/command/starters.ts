@@ -60,6 +60,22 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
 
 const PAIR =
   "const pair = new brokers.HaproxyPair(stack, 'front', { platform, listeners: cluster.listeners() });";
+const CLOUD_PAIR = [
+  '// A virtual IP needs a quota that a new account does not have, so a load balancer is in front of the proxies.',
+  "const pair = new brokers.HaproxyPair(stack, 'front', {",
+  '  platform,',
+  '  listeners: cluster.listeners(),',
+  '  floatingAddress: false,',
+  '});',
+];
+const TO_PROXIES = [
+  '  listeners: cluster.listeners().map(({ name, port }) =>',
+  '    alicloud.LoadBalancerListener.tcp(',
+  '      { nodes: pair.hosts, connections: pair.connections },',
+  '      { name, targetPort: port },',
+  '    ),',
+  '  ),',
+];
 const CLIENTS = "brokers.Peer.ipv4('10.0.0.0/16')";
 
 /** Says where a first program runs. */
@@ -88,16 +104,23 @@ export function programOf(kind: string, { lines, needsPair = false }: Starter, p
   return [
     "import { App, TerraformStack } from 'cdktf';",
     "import * as brokers from 'cdktf-brokers';",
-    ...(isCloud ? ["import * as alicloud from 'cdktf-brokers/alicloud';"] : []),
+    ...(isCloud
+      ? [
+          "import * as alicloud from 'cdktf-brokers/alicloud';",
+          "import { runApp } from 'cdktf-brokers/environments';",
+        ]
+      : []),
     '',
     'const app = new App();',
     "const stack = new TerraformStack(app, 'messaging');",
     ...before,
     ...lines,
-    ...(needsPair ? [PAIR] : []),
+    ...(needsPair ? (isCloud ? CLOUD_PAIR : [PAIR]) : []),
     ...after,
     "new brokers.DeploySummary(stack, 'summary');",
-    'app.synth();',
+    ...(isCloud
+      ? ['// Synthesises the app, and names missing credentials before a plan.', 'runApp(() => app);']
+      : ['app.synth();']),
     '',
   ].join('\n');
 }
@@ -145,21 +168,20 @@ function onMachines(kind: string, needsPair: boolean, { isInChina }: Place): rea
     "  machineImage: alicloud.MachineImage.of('ubuntu_24_04_x64_20G_alibase_20260828.vhd', 'ubuntu-24.04'),",
     '  machines: {',
     `    ${kind}: { instanceType: 'ecs.g8i.large' },`,
-    ...(needsPair ? ["    proxy: { instanceType: 'ecs.c8i.large', zoneSpread: 1 },"] : []),
+    ...(needsPair ? ["    proxy: { instanceType: 'ecs.c8i.large' },"] : []),
     '  },',
     '});',
   ];
 }
 
 function cloudWayIn(needsPair: boolean): readonly string[] {
-  if (needsPair) return [`pair.connections.allowDefaultPortFrom(${CLIENTS});`];
   return [
     "const [address = ''] = Object.values(platform.reserveBalancerAddresses('balancer'));",
     "new alicloud.LoadBalancer(stack, 'balancer', {",
     '  network,',
     '  servers: platform,',
     '  address,',
-    '  listeners: cluster.listeners(),',
+    ...(needsPair ? TO_PROXIES : ['  listeners: cluster.listeners(),']),
     `  allowFrom: [${CLIENTS}],`,
     '});',
   ];

@@ -3,10 +3,13 @@ import { pause } from '../rollout/agent/engine';
 import { stackStatus } from '../rollout/status/stack-status';
 import { statusText } from '../rollout/status/status-text';
 import { verdictOf } from '../rollout/status/verdict';
+import { accountAgents } from './cloud-accounts';
 import { Project, Stack } from './project';
 import { command } from './usage';
 
-const WATCH_MILLISECONDS = 5000;
+const WATCH_SECONDS = 5;
+/** Each round on ECS takes commands from a quota for the day, which deploys and restores need too. */
+const ON_ECS = { seconds: 60, rounds: 20 };
 const MORE = `Says whether each cluster is healthy, degraded, or out of service. Then says of each host whether it serves or
 why not, its memory, disk and role, and whether it must not stop now.
 Lists the users, rights, queues, topics and settings that differ from their declarations. Changes nothing.
@@ -25,19 +28,25 @@ export function statusCommand(): Command {
     .argument('[STACK]', 'may be left out where there is one')
     .option('--json', 'print one line of JSON')
     .option('--verbose', 'show each service and sidecar, with its release, start time and files')
-    .option('--watch', 'ask again every 5 s, until Ctrl-C')
+    .option('--watch', 'ask again every 5 s until Ctrl-C; on ECS, once a minute for 20 minutes')
     .action(async (name: string | undefined, options: Options) => {
       const project = Project.forReading();
       const stack = project.stack(name);
       project.groups(stack);
       if (options.watch !== true) return show(stack, options);
       process.once('SIGINT', () => process.exit(130));
-      for (;;) {
+      const { seconds, rounds } =
+        accountAgents(stack).length > 0 ? ON_ECS : { seconds: WATCH_SECONDS, rounds: Infinity };
+      for (let round = 1; ; round++) {
         await show(stack, options).catch((error: unknown) => {
           console.error((error as Error).message);
         });
-        await pause(WATCH_MILLISECONDS);
+        if (round === rounds) break;
+        await pause(1000 * seconds);
       }
+      console.error(
+        `Stopped after ${rounds} rounds, to save the daily quota of Cloud Assistant. Run it again to go on.`,
+      );
     });
 }
 

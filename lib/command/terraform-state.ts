@@ -41,6 +41,13 @@ export class TerraformState {
     );
   }
 
+  /** Lists the resources that exist, without data sources. */
+  public get managed(): readonly StateResource[] {
+    return [...this.resources.values()].filter(
+      ({ mode, instances }) => mode === 'managed' && instances.length > 0,
+    );
+  }
+
   public has(address: string): boolean {
     return (this.resources.get(address)?.instances.length ?? 0) > 0;
   }

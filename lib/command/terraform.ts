@@ -1,20 +1,28 @@
 /** Runs Terraform on a synthesised stack, for the commands that need its state. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { LOCK_FILE } from '../core/terraform/provider-lock';
 import { Stack } from './project';
 
 /** Terraform in the folder of one stack. */
 export class Terraform {
   /** Takes the folder that a deploy has prepared, since a new one needs a download of the providers. */
-  public static async forState({ name, directory }: Stack): Promise<Terraform> {
-    const { output = 'cdktf.out' } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as { output?: string };
-    const deployed = join(output, 'stacks', name);
-    const isPrepared =
-      existsSync(join(deployed, '.terraform')) && backendOf(deployed) === backendOf(directory);
-    return isPrepared ? new Terraform(deployed) : Terraform.initialised(directory);
+  public static async forState(stack: Stack): Promise<Terraform> {
+    const prepared = preparedFolderOf(stack);
+    return prepared === undefined ? Terraform.initialised(stack.directory) : new Terraform(prepared);
+  }
+
+  /** Works in the stack's own folder, with the providers and the backend that a deploy has prepared. */
+  public static async withProvidersOfDeploy(stack: Stack): Promise<Terraform> {
+    const prepared = preparedFolderOf(stack);
+    if (prepared === undefined || prepared === resolve(stack.directory))
+      return Terraform.initialised(stack.directory);
+    const lock = join(prepared, LOCK_FILE);
+    if (existsSync(lock)) copyFileSync(lock, join(stack.directory, LOCK_FILE));
+    return new Terraform(stack.directory, { TF_DATA_DIR: join(prepared, '.terraform') });
   }
 
   /** @param variables more variables of its process */
@@ -48,6 +56,13 @@ export class Terraform {
     if (child.exitCode !== 0) throw new Error(`${program} ${words[0] ?? ''} has failed:\n${stderr.trim()}`);
     return stdout;
   }
+}
+
+function preparedFolderOf({ name, directory }: Stack): string | undefined {
+  const { output = 'cdktf.out' } = JSON.parse(readFileSync('cdktf.json', 'utf8')) as { output?: string };
+  const deployed = resolve(output, 'stacks', name);
+  const isPrepared = existsSync(join(deployed, '.terraform')) && backendOf(deployed) === backendOf(directory);
+  return isPrepared ? deployed : undefined;
 }
 
 function backendOf(directory: string): string {

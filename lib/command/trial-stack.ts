@@ -49,10 +49,8 @@ export function synthesiseTrial(
       { name: variable.toLowerCase().replaceAll('_', '-'), secret: secretOf(variable, value) },
     ]),
   );
-  // Only machines reach an internal endpoint.
-  const repositories = access.repositories.replace('-internal.aliyuncs.com', '.aliyuncs.com');
   const target = {
-    repositories,
+    repositories: access.repositories,
     options: access.options,
     credentials,
     machineFolders: isLocal ? folders : {},

@@ -15,6 +15,7 @@ import { At } from './backup-time';
 import { chosenBackup } from './chosen-backup';
 import { timeOf } from './stored-backups';
 import { Terraform } from './terraform';
+import { reachableRepositories } from './verify-endpoint';
 
 /**
  * Restores on this machine's engine what `restore` would take, and compares. Resolves to an exit code.
@@ -25,7 +26,11 @@ export async function verify(agent: GroupAgent, at: At | undefined): Promise<num
   if (backup === undefined) throw new Error(`${group} is in no Backup: add it to one, and deploy`);
   const { chosen, record } = await chosenBackup(agent, { group, product: backup.product, at });
   const request = { source: { group, id: chosen.id }, flags: ['trial'] } as const;
-  const access = (await askAgent(agent, { command: 'backup-access' })) as TargetAccess;
+  const ofMachines = (await askAgent(agent, { command: 'backup-access' })) as TargetAccess;
+  const access = {
+    ...ofMachines,
+    repositories: await reachableRepositories(ofMachines.repositories, process.env),
+  };
   const keeper = hosts.flatMap(({ services }) => services).find(({ name }) => name === KEEPER);
   const name = `verify-${createHash('sha256').update(`${stack} ${group}`).digest('hex').slice(0, 8)}`;
   const title = `${group}: the backup of ${timeOf(chosen)}`;

@@ -1,6 +1,7 @@
 import { TerraformStack } from 'cdktf';
 import { Construct } from 'constructs';
 import { Endpoint } from './model/advertised-addresses';
+import { isUnresolved } from './model/unresolved';
 
 const ofStacks = new WeakMap<TerraformStack, Map<string, Endpoint>>();
 
@@ -12,9 +13,12 @@ export function noteFrontEnd(front: Construct, server: Endpoint, outer: Endpoint
   if (!notes.has(keyOf(server))) notes.set(keyOf(server), outer);
 }
 
-/** Finds the front end of `server` in the stack of `scope`. */
+/** Finds the front end of `server` in the stack of `scope`, or the load balancer in front of that. */
 export function frontEndOf(scope: Construct, server: Endpoint): Endpoint | undefined {
-  return ofStacks.get(TerraformStack.of(scope))?.get(keyOf(server));
+  const notes = ofStacks.get(TerraformStack.of(scope));
+  const front = notes?.get(keyOf(server));
+  const outer = front && notes?.get(keyOf(front));
+  return outer === undefined || isUnresolved(outer.address) ? front : outer;
 }
 
 function keyOf({ address, port }: Endpoint): string {

@@ -25,6 +25,8 @@ export interface RoleAccess {
   readonly bucket: string;
   /** Is empty for the whole bucket. */
   readonly prefix: string;
+  /** Name of the cluster, whose backups are in a folder of that name. @default all clusters */
+  readonly cluster?: string;
 }
 
 /** Something that a `Backup` can save: a cluster. */

@@ -198,7 +198,10 @@ export abstract class ServerGroup<Version extends SoftwareVersion = SoftwareVers
         sidecarPort: this.#platform.sidecarPortOf?.(this.hostGroupName),
       }),
     });
-    this.addKeepers((spec) => withKeepers(spec, cluster()), roleAccess);
+    this.addKeepers(
+      (spec) => withKeepers(spec, cluster()),
+      roleAccess && { ...roleAccess, cluster: this.hostGroupName },
+    );
   }
 
   /** Lists the props that a cluster needs to take this one's backup, as far as JSON carries them. */

@@ -85,6 +85,8 @@ export function ecsPlatformProps(
     ...defined({
       keyPair: settings.keyPair,
       ramRole: settings.ramRole,
+      ramPolicies: settings.ramPolicies,
+      imageBucket: settings.imageBucket && defined(settings.imageBucket),
       mayStop: settings.mayStop,
       systemUpdates: settings.systemUpdates,
     }),

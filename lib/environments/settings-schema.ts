@@ -119,6 +119,18 @@ export const SETTINGS = section(
         ),
       ),
     ),
+    imageBucket: v.optional(
+      about(
+        'The OSS bucket for the images; the stack creates one unless this names it.',
+        section({
+          name: v.optional(about('A bucket that exists.', text)),
+          region: v.optional(about("Its region, if that is not the machines'. Needs natGateway.", text)),
+          endpoint: v.optional(
+            about("Where the deploy uploads; the region's public endpoint when absent.", text),
+          ),
+        }),
+      ),
+    ),
     registryUser: v.optional(
       about('User of the registry. The password is the Terraform variable `registry_password`.', text),
     ),
@@ -198,6 +210,7 @@ export const SETTINGS = section(
       'generated',
     ),
     ramRole: v.optional(about('RAM role of the machines, needed for kms and oos.', identifier)),
+    ramPolicies: v.optional(about('With false, the stack creates no RAM policy, and needs ramRole.', flag)),
     keyPair: v.optional(about('Name of a key pair for SSH to the machines; none when absent.', identifier)),
     renewSystemDisks: v.optional(
       about('Put another `image` on machines that run as well, one after the other.', flag),

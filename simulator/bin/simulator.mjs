@@ -20,7 +20,12 @@ what is not.
   run -- COMMAND...   run a command that takes it for the cloud, e.g. npx simulator run -- npm run cdktf -- deploy prod
   status              print machines, load balancers and faults
   fault KIND          give the cloud trouble:
-                        no-stock      no instances, of all types or of --instance-type, for all or the next --times
+                        no-stock      no instances, of any or one --instance-type and --zone, for all or the next --times
+                        not-sold      no disks of the category, or no image with the id, in --item
+                        no-oss        OSS is not activated
+                        no-public-oss OSS refuses uploads to buckets in the Chinese mainland
+                        unverified    the account has no real-name verification
+                        denied        the caller may not use the RAM --action
                         no-boot       the next --times instances count as running, and never boot
                         quota         no more resources of --type than --most
                         throttling    the next --times requests are too many
@@ -43,6 +48,11 @@ const COMMANDS = ['up', 'run', 'status', 'fault', 'power-cut', 'secret', 'stop',
 /** Options that each kind of fault must have. */
 const FAULTS = {
   'no-stock': [],
+  'not-sold': ['item'],
+  'no-oss': [],
+  'no-public-oss': [],
+  unverified: [],
+  denied: ['action'],
   'no-boot': ['times'],
   quota: ['type', 'most'],
   throttling: ['times'],
@@ -95,12 +105,12 @@ async function status({ folder }) {
 
 async function fault({ folder, subject, ...options }) {
   const { ask } = await commands();
-  const { type, 'instance-type': instanceType } = options;
+  const { type, zone, action, item, 'instance-type': instanceType } = options;
   const numbers = NUMBERS.filter((name) => options[name] !== undefined).map((name) => [
     name,
     Number(options[name]),
   ]);
-  const chosen = { kind: subject, type, instanceType, ...Object.fromEntries(numbers) };
+  const chosen = { kind: subject, type, instanceType, zone, action, item, ...Object.fromEntries(numbers) };
   show(await ask(folder, subject === 'none' ? { ask: 'clear-faults' } : { ask: 'fault', fault: chosen }));
   return 0;
 }
@@ -182,6 +192,9 @@ const chosen = {
       subnet: { type: 'string' },
       type: { type: 'string' },
       'instance-type': { type: 'string' },
+      zone: { type: 'string' },
+      action: { type: 'string' },
+      item: { type: 'string' },
       times: { type: 'string' },
       most: { type: 'string' },
       milliseconds: { type: 'string' },

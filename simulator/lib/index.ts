@@ -27,6 +27,7 @@ export type {
   ShownExecution,
   StoredResource,
 } from './provider/provider';
+export { CloudServices } from './services/cloud-services';
 export { Simulator } from './simulator';
 export type { SimulatorProps, SimulatorStatus } from './simulator';
 export { blockOf, checkAgainstSchema } from './provider/schema-check';

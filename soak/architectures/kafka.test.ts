@@ -68,7 +68,9 @@ describe('Kafka under the checker', () => {
           unhealed: { atMost: 0 },
           waits: {
             ...PLAIN_WAITS,
-            'cut leader off': { publishers: { atMost: 5 } },
+
+            // A client may ask the silent broker for metadata too, and so wait twice for 3 s.
+            'cut leader off': { publishers: { atMost: 7 } },
             'cut leader off from its peers': { consumers: { atMost: 30 }, [TRANSACTIONS]: { atMost: 30 } },
           },
         },

@@ -1,5 +1,5 @@
 import { offerIn } from '../../lib/ssh/agent/check/docker-check';
-import { Finding } from '../../lib/ssh/agent/check/findings';
+import { Finding } from '../../lib/rollout/agent/findings';
 import { FACTS, findingsOf, serverWith } from './server-fixture';
 
 const WITHOUT = FACTS.replace('docker 29.1.0\n', '');

@@ -1,4 +1,4 @@
-import { tableOf } from '../../lib/ssh/agent/check/findings';
+import { tableOf } from '../../lib/rollout/agent/findings';
 import { factsIn, Server } from '../../lib/ssh/agent/check/server';
 import { FACTS, findingsOf, groups, serverWith, service } from './server-fixture';
 

@@ -1,4 +1,4 @@
-import { Finding } from '../../lib/ssh/agent/check/findings';
+import { Finding } from '../../lib/rollout/agent/findings';
 import { machineFindings } from '../../lib/ssh/agent/check/machine-checks';
 import { factsIn, Server } from '../../lib/ssh/agent/check/server';
 import { SshRequest } from '../../lib/ssh/agent/request';

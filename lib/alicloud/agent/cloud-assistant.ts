@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { AgentError, pause } from '../../rollout/agent/engine';
 import { IEcsApi } from './ecs-api';
+import { LargeInputs } from './large-inputs';
 
 /** States of an execution that has not ended yet. */
 const GOING_ON: readonly string[] = ['Pending', 'Running', 'Scheduled', 'Stopping'];
@@ -53,7 +54,11 @@ interface Statuses {
  * four weeks, and shows both to anyone with permission. Neither may contain a secret.
  */
 export class CloudAssistant {
-  public constructor(private readonly api: IEcsApi) {}
+  /** @param largeInputs is for the commands that take a user's file */
+  public constructor(
+    private readonly api: IEcsApi,
+    public readonly largeInputs?: LargeInputs,
+  ) {}
 
   /** Whether an instance runs. */
   public async isRunning(instanceId: string): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { createReadStream, createWriteStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -12,6 +12,7 @@ import { DockerCommand } from '../../rollout/agent/docker-command';
 import { Engine } from '../../rollout/agent/engine';
 import { variable } from '../../rollout/agent/request';
 import { RollOutIo } from '../../rollout/rules/control';
+import { BOOT_SCRIPTS_FILE, BootScripts, scriptsKey } from './boot-scripts';
 import { provenCredentials, ProviderIdentity } from './credentials';
 import { BucketAddress, ObjectFile, OssApi } from './oss-api';
 
@@ -24,6 +25,8 @@ export interface ImageUpload extends BucketAddress {
   /** Folder with the recipes of the orders. */
   readonly recipes: string;
   readonly mirrors: Mirrors;
+  /** Digests of the scripts that do not fit into user data. @default none */
+  readonly scripts?: readonly string[];
   readonly images: readonly {
     /** The name that the machines know it by. */
     readonly name: string;
@@ -37,6 +40,11 @@ export async function uploadImages(variables: NodeJS.ProcessEnv, io: RollOutIo):
   const request = JSON.parse(variable(variables, 'BROKERS_UPLOAD')) as ImageUpload;
   const credential = await provenCredentials(variables, request.region, request.identity);
   const oss = new OssApi(request, () => credential.getCredential(), variables);
+  if (request.scripts !== undefined) {
+    const all = JSON.parse(readFileSync(BOOT_SCRIPTS_FILE, 'utf8')) as BootScripts[];
+    for (const { digest, text } of all.filter((each) => request.scripts?.includes(each.digest)))
+      await oss.write(scriptsKey(digest), Buffer.from(text));
+  }
   await fillBucket(oss, new DockerCommand(), request, io);
 }
 
@@ -56,8 +64,7 @@ export async function fillBucket(
   };
   const workshop = new ImageWorkshop(engine, { recipes, mirrors, print });
   for (const { name, order, architecture } of images) {
-    // fetch-image.py finds an archive by the same rule.
-    const key = `${name.replace(':', '/')}.tar.gz`;
+    const key = archiveKey(name);
     const stored = await oss.find(key);
     if (stored !== undefined) {
       // Earlier releases did not verify an archive, and noted no architecture.
@@ -86,6 +93,11 @@ export async function fillBucket(
       print(`${name}: is uploaded`);
     });
   }
+}
+
+/** Returns the key of an image's archive. fetch-image.py finds it by the same rule. */
+export function archiveKey(image: string): string {
+  return `${image.replace(':', '/')}.tar.gz`;
 }
 
 /** Downloads an archive, and says why it is not for `architecture`. */

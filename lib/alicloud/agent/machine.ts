@@ -138,6 +138,8 @@ export class Machine implements IMachine {
     if (Buffer.from(within).toString('base64').length <= MOST_CONTENT) return within;
     const prefix = `${FOLDER}/${randomUUID()}`;
     const count = Math.ceil(sealed.data.length / PART_BYTES);
+    if (await this.assistant.largeInputs?.send(this, sealed.data, `${prefix}.whole`, count))
+      return withInput('parts', prefix);
     const names = Array.from({ length: count }, (_, index) => `${prefix}.${String(index).padStart(6, '0')}`);
     const waiting = names.entries();
     const sendParts = async (): Promise<void> => {

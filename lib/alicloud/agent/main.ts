@@ -15,6 +15,7 @@ import { RollOutError } from '../../rollout/rules/control';
 import { admitOneOlderDisk } from '../../rollout/rules/older-disks';
 import { rollOut } from '../../rollout/rules/roll-out';
 import { labelled, sideBySide } from '../../rollout/rules/targets';
+import { actOnAccount } from './account/actions';
 import { CloudAssistant } from './cloud-assistant';
 import { assertAllDeletable } from './deletion';
 import { EcsApi } from './ecs-api';
@@ -30,7 +31,7 @@ import { MachineAgentGroup, PlacedMachine } from './request';
 import { release, ReleasedMachine } from './release';
 import { actOnShared } from './shared/actions';
 import { SharedRequest } from './shared/request';
-import { apiOf, removeRules, stored } from './step';
+import { logIn, removeRules, stored } from './step';
 import { foundMachines } from './status';
 import { noteDeployed, noteDissolved } from './run-notes';
 import { taggedUntilDone } from './unfinished';
@@ -43,6 +44,7 @@ async function main(action: string | undefined): Promise<void> {
     noteFirstDeploy();
     return;
   }
+  if (action === 'account') return actOnAccount(process.env, IO);
   if (action === 'upload-images') return uploadImages(process.env, IO);
   keepDeployedManifest();
   const group = readRequest(process.env, DELIVERING.includes(action ?? '')) as
@@ -59,8 +61,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     noteDissolved(group.name);
     return;
   }
-  const api = await apiOf(group);
-  const assistant = new CloudAssistant(api);
+  const { api, assistant } = await logIn(group, action);
   const lockOn = (machines: readonly PlacedMachine[]): Lock =>
     instanceLock(
       assistant,
@@ -104,7 +105,7 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
     }
     default:
       throw new AgentError(
-        `unknown action ${action ?? '(none)'}: upload-images, roll-out, remove-rules, operate, leave, check-deletion, release or dissolve`,
+        `unknown action ${action ?? '(none)'}: account, upload-images, roll-out, remove-rules, operate, leave, check-deletion, release or dissolve`,
       );
   }
 }

@@ -6,11 +6,14 @@ import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { AgentError, pause } from '../../rollout/agent/engine';
+import { CloudError } from './cloud-api';
+import { endpointIn, publicEndpointFix } from './oss-endpoint';
 
 const ALGORITHM = 'OSS4-HMAC-SHA256';
 const UNSIGNED = 'UNSIGNED-PAYLOAD';
 /** How long a connection may be silent. */
 const SILENCE_MILLISECONDS = 120_000;
+const PROBE_MILLISECONDS = 8000;
 const PAUSES_MILLISECONDS = [500, 2000, 8000];
 /** Refusals that another try may overcome. */
 const PASSING = ['RequestTimeout', 'InvalidDigest'];
@@ -20,6 +23,7 @@ type Headers = Readonly<Record<string, string>>;
 
 /** Says where a bucket is. */
 export interface BucketAddress {
+  /** Is empty for a request to OSS itself. */
   readonly bucket: string;
   readonly region: string;
   /** An endpoint of OSS, or a domain of the bucket. @default the provider's */
@@ -45,6 +49,15 @@ export interface ObjectFile {
   readonly architecture: string;
   /** Gets the number of bytes that are on their way. */
   readonly onProgress: (sent: number) => void;
+}
+
+/** Says what a request sends, or where its answer goes. */
+interface Transfer {
+  readonly file?: ObjectFile;
+  readonly bytes?: Buffer;
+  readonly saveTo?: string;
+  /** In milliseconds. */
+  readonly timeout?: number;
 }
 
 interface Answer {
@@ -80,6 +93,35 @@ export class OssApi {
     return answer;
   }
 
+  /** Asks once for an object, or without a bucket for the list of buckets. Resolves to the code of a refusal. */
+  public async probe(key = ''): Promise<Pick<Answer, 'status' | 'code'> & { readonly host: string }> {
+    const headers = key === '' ? {} : { range: 'bytes=0-0' };
+    return {
+      ...(await this.send('GET', key, headers, { timeout: PROBE_MILLISECONDS })),
+      host: this.url.host,
+    };
+  }
+
+  /** Stores bytes with their checksums. @throws AgentError with the fix when OSS refuses */
+  public async write(key: string, bytes: Buffer): Promise<void> {
+    const headers = {
+      'content-length': String(bytes.length),
+      'content-md5': createHash('md5').update(bytes).digest('base64'),
+      'x-oss-meta-sha256': createHash('sha256').update(bytes).digest('hex'),
+    };
+    this.assertDone(await this.patiently(() => this.send('PUT', key, headers, { bytes })));
+  }
+
+  /** @throws AgentError with the fix when OSS refuses */
+  public async remove(key: string): Promise<void> {
+    this.assertDone(await this.patiently(() => this.send('DELETE', key, {})));
+  }
+
+  /** Returns the headers with which anybody can download one object, for the next 15 minutes. */
+  public async downloadHeaders(key: string): Promise<Headers> {
+    return signed({ ...this.address, method: 'GET', key, headers: {} }, await this.keys(), new Date());
+  }
+
   /** Writes an object to the file `path`. @throws AgentError with the fix when OSS refuses */
   public async download(key: string, path: string): Promise<void> {
     this.assertDone(await this.patiently(() => this.send('GET', key, {}, { saveTo: path })));
@@ -109,17 +151,17 @@ export class OssApi {
     method: string,
     key: string,
     given: Headers,
-    { file, saveTo }: { readonly file?: ObjectFile; readonly saveTo?: string } = {},
+    { file, bytes, saveTo, timeout = SILENCE_MILLISECONDS }: Transfer = {},
   ): Promise<Answer> {
     const headers = signed({ ...this.address, method, key, headers: given }, await this.keys(), new Date());
     const open = this.url.protocol === 'http:' ? httpRequest : httpsRequest;
-    const request = open(new URL(key, this.url), { method, headers, timeout: SILENCE_MILLISECONDS });
+    const request = open(new URL(key, this.url), { method, headers, timeout });
     const content = file === undefined ? undefined : createReadStream(file.path);
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         request.on('response', resolve).on('error', reject);
         request.on('timeout', () => request.destroy(new Error('the connection is silent')));
-        if (content === undefined) request.end();
+        if (content === undefined) request.end(bytes);
         content?.on('error', reject).pipe(request);
         content?.on('data', () => file?.onProgress(content.bytesRead));
       });
@@ -147,28 +189,27 @@ export class OssApi {
     const advice: Readonly<Record<string, string>> = {
       PublicEndpointForbidden:
         'Accounts that activated OSS since 20 March 2025 cannot use a public endpoint in the Chinese mainland. ' +
-        `Deploy from a VPC of the region with ALIBABA_CLOUD_ENDPOINT_OSS=oss-${region}-internal.aliyuncs.com, ` +
-        'name a bucket with a domain of its own in imageBucket, or set registry',
+        `To fix this, ${publicEndpointFix(region)}`,
       AccessDenied: `${message} The deploy needs oss:GetObject and oss:PutObject on a bucket in ${region}`,
       NoSuchBucket: `Create it in ${region}, or leave out imageBucket`,
     };
-    throw new AgentError(
-      `bucket ${bucket} takes no images at ${this.url.host}: ${code || `HTTP ${status}`}. ${advice[code] ?? message}`,
+    throw new CloudError(
+      `bucket ${bucket} takes no uploads at ${this.url.host}: ${code || `HTTP ${status}`}. ${advice[code] ?? message}`,
+      code,
     );
   }
 }
 
 /** Returns the address of a bucket. Behind an IP address the bucket is in the path, as with the provider. */
 export function bucketUrl({ bucket, region, endpoint }: BucketAddress, variables: NodeJS.ProcessEnv): URL {
-  const named =
-    [endpoint, variables['ALIBABA_CLOUD_ENDPOINT_OSS'], variables['OSS_ENDPOINT']].find(Boolean) ??
-    `oss-${region}.aliyuncs.com`;
+  const named = [endpoint, endpointIn(variables, region)].find(Boolean) ?? `oss-${region}.aliyuncs.com`;
   const address = named.includes('://') ? named : `https://${named}`;
   if (!URL.canParse(address))
     throw new AgentError(
       `the endpoint of OSS must be a host, got "${named}": write e.g. oss-${region}.aliyuncs.com`,
     );
   const { protocol, host, hostname, origin } = new URL(address);
+  if (bucket === '') return new URL(origin);
   if (isIP(hostname) !== 0) return new URL(`${origin}/${bucket}/`);
   const isOfBucket = !hostname.endsWith('.aliyuncs.com') || hostname.startsWith(`${bucket}.`);
   return new URL(isOfBucket ? origin : `${protocol}//${bucket}.${host}`);
@@ -191,7 +232,8 @@ export function signed(
     .filter(([name]) => name === 'content-md5' || name.startsWith('x-oss-'))
     .map(([name, value]) => `${name}:${value}`)
     .sort();
-  const canonical = [request.method, `/${request.bucket}/${request.key}`, '', ...lines, '', '', UNSIGNED];
+  const resource = request.bucket === '' ? '/' : `/${request.bucket}/${request.key}`;
+  const canonical = [request.method, resource, '', ...lines, '', '', UNSIGNED];
   const scope = [time.slice(0, 8), request.region, 'oss', 'aliyun_v4_request'];
   const digest = createHash('sha256').update(canonical.join('\n')).digest('hex');
   const signature = [...scope, [ALGORITHM, time, scope.join('/'), digest].join('\n')].reduce<Buffer>(

@@ -24,6 +24,8 @@ export interface MachineAgentGroup extends DeclaredGroup<MachineAgentHost> {
   readonly region: string;
   /** Account and role that the provider block names. */
   readonly identity?: ProviderIdentity;
+  /** Where a command uploads large files. @default the provider's endpoint */
+  readonly ossEndpoint?: string;
   /** Tags by which `status` finds the machines without Terraform's state. */
   readonly tags: readonly (readonly [key: string, value: string])[];
   /** Texts of the scripts that the agent runs on machines. */

@@ -1,8 +1,12 @@
 /** Reads what Terraform hands to a step of the agent, besides its request. */
 import { IO } from '../../rollout/agent/console';
-import { variable } from '../../rollout/agent/request';
+import { defined } from '../../core/model/options';
+import { UNKNOWN, variable } from '../../rollout/agent/request';
+import { CloudAssistant } from './cloud-assistant';
 import { provenCredentials, ProviderIdentity } from './credentials';
 import { EcsApi, IEcsApi } from './ecs-api';
+import { LargeInputs } from './large-inputs';
+import { OssApi } from './oss-api';
 import { MachineAgentGroup } from './request';
 import { removeUndeclaredRules } from './rule-removal';
 
@@ -11,13 +15,29 @@ export function stored(name: string): unknown {
   return JSON.parse(variable(process.env, name));
 }
 
-/** Logs in as the provider does. */
-export async function apiOf(group: Pick<MachineAgentGroup, 'region' | 'identity'>): Promise<EcsApi> {
+type Access = Pick<MachineAgentGroup, 'region' | 'identity' | 'ossEndpoint'>;
+
+/** Logs in as the provider does. For a command, the assistant sends large files through OSS. */
+export async function logIn(
+  { region, identity: declared, ossEndpoint }: Access,
+  action: string | undefined,
+): Promise<{ readonly api: EcsApi; readonly assistant: CloudAssistant }> {
+  const variables = process.env;
   // An action without the request's values gets the identity from the state.
   const identity =
-    'BROKERS_ROLE' in process.env ? (stored('BROKERS_ROLE') as ProviderIdentity | null) : group.identity;
-  const credential = await provenCredentials(process.env, group.region, identity ?? undefined);
-  return new EcsApi(group.region, credential, process.env);
+    'BROKERS_ROLE' in variables ? (stored('BROKERS_ROLE') as ProviderIdentity | null) : declared;
+  const credential = await provenCredentials(variables, region, identity ?? undefined);
+  const api = new EcsApi(region, credential, variables);
+  const endpoint = ossEndpoint?.includes(UNKNOWN) === true ? undefined : ossEndpoint;
+  const largeInputs = new LargeInputs({
+    region,
+    variables,
+    // The standard output of some commands is their answer.
+    io: { print: console.error },
+    open: (bucket) =>
+      new OssApi({ ...bucket, ...defined({ endpoint }) }, () => credential.getCredential(), variables),
+  });
+  return { api, assistant: new CloudAssistant(api, action === 'operate' ? largeInputs : undefined) };
 }
 
 /** Removes the undeclared rules of the security group `name`. */

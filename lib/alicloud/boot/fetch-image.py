@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-# fetch-image BUCKET IMAGE
+# fetch-image BUCKET[@REGION] IMAGE | KEY --output FILE
 # Downloads the archive of an image from OSS with the instance's RAM role, checks it, and loads it.
+# With --output, saves any object instead. A bucket in another region is reached through the internet.
 # The caller tries again after a failure. Needs only Python 3.6.
 import argparse
 import hashlib
@@ -55,10 +56,11 @@ def download(path: str, file: IO[bytes]) -> None:
     region = metadata("meta-data/region-id", "", token)
     roles = "meta-data/ram/security-credentials/"
     keys = json.loads(metadata(roles + metadata(roles, "", token), "", token))
-    url = urlsplit(options.url or f"https://{options.bucket}.oss-{region}-internal.aliyuncs.com")
+    bucket, _, other = options.bucket.partition("@")
+    url = urlsplit(options.url or f"https://{bucket}.oss-{other or region + '-internal'}.aliyuncs.com")
     connect = http.client.HTTPSConnection if url.scheme == "https" else http.client.HTTPConnection
     connection = connect(url.netloc, timeout=60)
-    connection.request("GET", path, headers=signed(f"/{options.bucket}{path}", region, keys))
+    connection.request("GET", path, headers=signed(f"/{bucket}{path}", other or region, keys))
     response = connection.getresponse()
     if response.status != 200:
         # The rest of a refusal may quote the token.
@@ -78,9 +80,14 @@ parser.add_argument("bucket")
 parser.add_argument("image")
 parser.add_argument("--metadata", default="100.100.100.200")
 parser.add_argument("--url")
+parser.add_argument("--output")
 options = parser.parse_args()
-name = "/" + options.image.replace(":", "/") + ".tar.gz"
+name = "/" + (options.image if options.output else options.image.replace(":", "/") + ".tar.gz")
 try:
+    if options.output:
+        with open(options.output, "wb") as output:
+            download(name, output)
+        sys.exit()
     # /tmp may be in memory.
     with tempfile.TemporaryFile(dir="/var/tmp") as archive:
         download(name, archive)

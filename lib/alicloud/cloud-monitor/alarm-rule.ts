@@ -62,8 +62,8 @@ export interface AlarmRuleProps {
   /** Id of the machine or the load balancer. */
   readonly instanceId: string;
   readonly contactGroups: readonly string[];
-  /** The alarm begins after this, and ends before it. */
-  readonly after: ITerraformDependable;
+  /** The alarm begins after this, and ends before it. @default only after its machine */
+  readonly after?: ITerraformDependable;
 }
 
 /** An alarm of CloudMonitor for one machine or load balancer. */
@@ -73,7 +73,10 @@ export class AlarmRule extends TerraformResource {
     id: string,
     private readonly props: AlarmRuleProps,
   ) {
-    super(scope, id, { terraformResourceType: ALARM_RULE, dependsOn: dependsOn(scope, [props.after]) });
+    super(scope, id, {
+      terraformResourceType: ALARM_RULE,
+      dependsOn: dependsOn(scope, props.after === undefined ? [] : [props.after]),
+    });
   }
 
   protected override synthesizeAttributes(): Record<string, unknown> {

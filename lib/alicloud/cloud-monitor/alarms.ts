@@ -14,6 +14,7 @@ import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
 import { defaultName } from '../resource-name';
+import { WaysIn } from '../ways-in';
 import {
   ALARM_RULE,
   AlarmRule,
@@ -115,18 +116,22 @@ export class CloudMonitorAlarms extends Construct {
       if (servers === undefined)
         throw new ValidationError(this, `watching ${name} needs its machine: set servers to its EcsPlatform`);
       const instanceId = servers.instanceId(name);
-      this.#add(`machine-${name}`, {
-        name: `${name}-is-down`,
+      const machine = servers.machineName?.(name) ?? name;
+      if (this.node.tryFindChild(`machine-${machine}`) !== undefined) continue;
+      const rule = this.#add(`machine-${machine}`, {
+        name: `${machine}-is-down`,
         condition: MACHINE_DOWN,
         instanceId,
-        after: group.ready,
       });
+      // Like a firewall rule, the alarm is deleted only after the host has left the machine.
+      WaysIn.of(this).add({ to: instanceId, parts: [rule] });
     }
   }
 
-  #add(id: string, props: Omit<AlarmRuleProps, 'contactGroups'>): void {
+  #add(id: string, props: Omit<AlarmRuleProps, 'contactGroups'>): AlarmRule {
     const rule = new AlarmRule(this, id, { ...props, contactGroups: this.#contactGroups });
     applyOverrides(this.#props.overrides, [rule]);
+    return rule;
   }
 
   /** The cloud takes all groups in one text, with commas between them. */

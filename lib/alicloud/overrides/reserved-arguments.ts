@@ -47,6 +47,9 @@ const RESERVED: Readonly<Record<string, Ways>> = {
   },
   alicloud_ecs_ram_role_attachment: { ram_role_name: 'use the option ramRole', instance_id: FIXED },
   alicloud_ecs_deployment_set: { strategy: 'use the option deploymentSet' },
+  alicloud_ecs_auto_snapshot_policy: { 'time_points retention_days': 'use the option snapshots' },
+  alicloud_oss_bucket: { bucket: 'use the option imageBucket' },
+  alicloud_ram_role: { role_name: 'use the option ramRole' },
   alicloud_vpc: { vpc_name: NAME, 'cidr_block ipv4_cidr_mask': 'use the option cidr' },
   alicloud_vswitch: {
     vswitch_name: NAME,

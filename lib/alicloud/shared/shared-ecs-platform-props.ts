@@ -3,7 +3,7 @@ import { EcsPlatformProps } from '../ecs-platform-props';
 import { MachineOptions } from '../machine';
 
 /** The machines of a `SharedEcsPlatform`. All are alike. */
-export interface SharedMachineOptions extends Omit<MachineOptions, 'snapshots' | 'overrides'> {
+export interface SharedMachineOptions extends Omit<MachineOptions, 'snapshots' | 'overrides' | 'ramRole'> {
   /** 1 to 9. No group can have more hosts. @default 3 */
   readonly count?: number;
 }
@@ -25,6 +25,7 @@ export interface SharedEcsPlatformProps
       | 'engine'
       | 'deletionProtection'
       | 'httpTokens'
+      | 'ramPolicies'
       | 'tags'
     >,
     Pick<MachinePoolProps, 'systemUpdates' | 'sidecarPorts'> {

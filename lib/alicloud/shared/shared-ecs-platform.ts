@@ -21,6 +21,7 @@ import { MachinePool } from '../../machine/pool/machine-pool';
 import { pullCommand } from '../../machine/service-place';
 import { PoolGroup } from '../../machine/pool/pool-group';
 import { CloudAccess } from '../agent/shared/request';
+import { noteServed } from '../first-deploy';
 import { withTokens } from '../machine-roll-out';
 import { MachineSupply } from '../machine-supply';
 import { networkAreas } from '../network';
@@ -69,7 +70,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     const { agent, region } = supply;
     const access = (): CloudAccess => ({
       region,
-      ...defined({ identity: withTokens(machines.role) }),
+      ...defined({ identity: withTokens(machines.role), ossEndpoint: props.imageBucket?.endpoint }),
       firewall: firewall.securityGroupId,
       tags: Object.entries(supply.tags()),
     });
@@ -141,7 +142,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
 
   /** Lets the machines' RAM role keep backups in a folder of OSS. @throws ValidationError without a role */
   public allowAccess(access: RoleAccess): void {
-    this.#supply.allowAccess(access);
+    this.#supply.roles.allowAccess(access);
   }
 
   /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
@@ -156,6 +157,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
   ): IPlacedGroup {
     const group = this.#pool.place(spec, after);
     this.#groups.push(group);
+    noteServed(group, group.ready);
     this.#steps.renew.addDependency(group.ready);
     RemovalGuard.of(this).add(group, 'group', this.#props.deletionProtection ?? true);
     return group;
@@ -166,6 +168,11 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     const machine = this.#machines.at(this.#hosts.find(({ name }) => name === hostName)?.address);
     if (machine !== undefined) return machine.instanceId;
     throw new ValidationError(this, `there is no host ${hostName} on this platform`);
+  }
+
+  /** Returns the name of a host's machine, which other hosts share. */
+  public machineName(hostName: string): string {
+    return this.#machines.at(this.#hosts.find(({ name }) => name === hostName)?.address)?.host ?? hostName;
   }
 
   /** Describes the network, and each host with its machine. */

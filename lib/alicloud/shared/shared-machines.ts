@@ -69,6 +69,7 @@ export class SharedMachines extends Construct {
     const common = {
       platform,
       tags,
+      supply,
       bucket: this.bucket,
       firewall: this.firewall,
       spread: options.deploymentSet === false ? undefined : createDeploymentSet(this, name),

@@ -101,6 +101,19 @@ export function machineBundle(host: HostSpec): string {
   return bundleOf(files.map(({ path, text, service }) => ({ path: serviceFolder(path, service), text })));
 }
 
+/** Bundles only the scripts of a machine's services, at the same paths as `machineBundle`. */
+export function scriptsBundle(host: HostSpec): string {
+  const main = mainServiceOf(host);
+  return bundleOf(
+    host.services.flatMap(({ name: service, scripts }) =>
+      scripts.map(({ name, text }) => ({
+        path: serviceFolder(`${SCRIPTS_DIRECTORY}/${name}`, service === main ? undefined : service),
+        text,
+      })),
+    ),
+  );
+}
+
 /**
  * Checks that a bundle can hold the service's files.
  * @throws ValidationError when a line of a file looks like the start of the next one

@@ -84,3 +84,11 @@ export interface RestoreOperation extends Omit<PreviewOperation, 'command'> {
 export type MachineOperation =
   | { readonly command: 'check' | 'owner' }
   | { readonly command: 'reboot'; readonly address?: string };
+
+/** A command's request to the agent of a cloud account. */
+export type AccountOperation =
+  | { readonly command: 'check' }
+  | {
+      readonly command: 'unprotect';
+      readonly resources: readonly { readonly type: string; readonly id: string }[];
+    };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { DeclaredGroup, REQUEST_VARIABLE } from '../agent/request';
-import { MachineOperation, Operation, OPERATION_VARIABLE } from '../operator/operation';
+import { AccountOperation, MachineOperation, Operation, OPERATION_VARIABLE } from '../operator/operation';
 import { ManifestEntry, manifestIn } from './manifest';
 
 const INTERRUPTED = 130;
@@ -54,7 +54,10 @@ function requestOf({ directory, environment }: AgentCall): unknown {
 }
 
 /** Runs an agent at this terminal, and resolves to its exit code. */
-export async function tellAgent(agent: AgentCall, operation: Operation | MachineOperation): Promise<number> {
+export async function tellAgent(
+  agent: AgentCall,
+  operation: Operation | MachineOperation | AccountOperation,
+): Promise<number> {
   const child = start(agent, operation, 'inherit');
   // The agent may have to start a service before it ends.
   const passOn = (signal: NodeJS.Signals): void => void child.kill(signal);
@@ -71,7 +74,7 @@ export async function tellAgent(agent: AgentCall, operation: Operation | Machine
  */
 export async function askAgent(
   agent: AgentCall,
-  operation: Operation | MachineOperation,
+  operation: Operation | MachineOperation | AccountOperation,
   limitSeconds = 0,
 ): Promise<unknown> {
   const child = start(agent, operation, ['ignore', 'pipe', 'pipe'], limitSeconds * 1000);
@@ -83,7 +86,7 @@ export async function askAgent(
 
 function start(
   { program, action, environment, directory }: AgentCall,
-  operation: Operation | MachineOperation,
+  operation: Operation | MachineOperation | AccountOperation,
   stdio: StdioOptions,
   timeout = 0,
 ): ChildProcess {

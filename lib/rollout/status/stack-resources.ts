@@ -9,14 +9,34 @@ export interface StackResource {
   readonly values: Readonly<Record<string, unknown>>;
 }
 
+type Blocks = Readonly<Record<string, Readonly<Record<string, StackResource['values']>>>>;
+
 /** Lists the resources of the stack in `directory`. */
 export function resourcesIn(directory: string): readonly StackResource[] {
-  const { resource = {} } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
-    readonly resource?: Readonly<Record<string, Readonly<Record<string, StackResource['values']>>>>;
+  return blocksIn(directory).filter(({ type }) => !type.includes('.'));
+}
+
+/** Also lists data sources and the backend, with types such as `data.alicloud_images` and `backend.oss`. */
+export function blocksIn(directory: string): readonly StackResource[] {
+  const {
+    resource = {},
+    data = {},
+    terraform,
+  } = JSON.parse(readFileSync(join(directory, 'cdk.tf.json'), 'utf8')) as {
+    readonly resource?: Blocks;
+    readonly data?: Blocks;
+    readonly terraform?: { readonly backend?: Blocks[string] };
   };
-  return Object.entries(resource).flatMap(([type, named]) =>
-    Object.entries(named).map(([name, values]) => ({ type, name, values })),
-  );
+  const listed = (prefix: string, blocks: Blocks): readonly StackResource[] =>
+    Object.entries(blocks).flatMap(([type, named]) =>
+      Object.entries(named).map(([name, values]) => ({ type: prefix + type, name, values })),
+    );
+  const backends = Object.entries(terraform?.backend ?? {}).map(([name, values]) => ({
+    type: `backend.${name}`,
+    name,
+    values,
+  }));
+  return [...listed('', resource), ...listed('data.', data), ...backends];
 }
 
 /** Lists the variables that Terraform gives to the agent of one of the library's resources. */

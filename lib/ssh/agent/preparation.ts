@@ -11,7 +11,7 @@ import { assertUsable } from '../../rollout/agent/image-check';
 import { RollOutError } from '../../rollout/rules/control';
 import { sideBySide } from '../../rollout/rules/targets';
 import { writeExclusions } from './additions';
-import { failure, Finding, hasFailed, ok, tableOf, warning } from './check/findings';
+import { failure, Finding, hasFailed, ok, tableOf, warning } from '../../rollout/agent/findings';
 import { imageTrials } from './check/image-trials';
 import { machineFindings } from './check/machine-checks';
 import { mountFindings } from './check/mounts-check';

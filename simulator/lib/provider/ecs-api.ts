@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { createServer, IncomingMessage, Server, ServerResponse } from 'node:http';
 import { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { accountAnswer, SERVICES } from './account-api';
 import { Cloud } from './cloud';
 import { Faults } from './faults';
 import { offeredChanges, typeRefusal } from './instance-changes';
@@ -57,7 +58,7 @@ export interface ShownExecution {
 
 type Parameters = URLSearchParams;
 
-/** The requests to ECS that people and their programs make beside Terraform: Cloud Assistant and tags. */
+/** The requests to ECS that people and their programs make beside Terraform: Cloud Assistant, tags and checks. */
 export class EcsApi {
   public readonly executions: ShownExecution[] = [];
   private readonly server: Server;
@@ -84,8 +85,9 @@ export class EcsApi {
   /** Variables by which programs find it, and get past their look for credentials. */
   public get environment(): Readonly<Record<string, string>> {
     const { port } = this.server.address() as AddressInfo;
+    const names = Object.values(SERVICES).map((service) => `ALIBABA_CLOUD_ENDPOINT_${service.toUpperCase()}`);
     return {
-      ALIBABA_CLOUD_ENDPOINT_ECS: `http://127.0.0.1:${port}`,
+      ...Object.fromEntries(names.map((name) => [name, `http://127.0.0.1:${port}`])),
       ALICLOUD_ACCESS_KEY: 'LTAI-of-nobody',
       ALICLOUD_SECRET_KEY: 'nothing',
     };
@@ -122,6 +124,10 @@ export class EcsApi {
     const { 'x-acs-action': action, authorization = '' } = headers;
     if (!authorization.startsWith('ACS3-HMAC-SHA256 Credential=LTAI-of-nobody,'))
       return refusal(403, 'InvalidAccessKeyId.NotFound', 'Specified access key is not found.');
+    if (this.faults.denied.includes(`${SERVICES[String(headers['x-acs-version'])] ?? ''}:${String(action)}`))
+      return refusal(403, 'Forbidden.RAM', 'User not authorized to operate on the specified resource.');
+    const ofAccount = accountAnswer(this.cloud, this.faults, String(action), parameters);
+    if (ofAccount !== undefined) return { status: 200, body: ofAccount };
     switch (action) {
       case 'DescribeCloudAssistantStatus':
         return this.assistantStatus(parameters);

@@ -15,6 +15,16 @@ export const SOLD_OUT = {
     'The requested resource is sold out in the specified zone; try other types of resources or other regions and zones.',
 };
 
+/** The RAM actions that the fault `denied` refuses to Terraform. */
+const CREATING: Readonly<Record<string, string>> = {
+  alicloud_instance: 'ecs:RunInstances',
+  alicloud_ecs_disk: 'ecs:CreateDisk',
+  alicloud_slb_load_balancer: 'slb:CreateLoadBalancer',
+  alicloud_oss_bucket: 'oss:PutBucket',
+  alicloud_ram_role: 'ram:CreateRole',
+  alicloud_ram_policy: 'ram:CreatePolicy',
+};
+
 /** Trouble that the cloud is to have. */
 export type Fault =
   | {
@@ -22,8 +32,26 @@ export type Fault =
       readonly kind: 'no-stock';
       /** @default all types */
       readonly instanceType?: string;
+      /** @default all zones */
+      readonly zone?: string;
       /** How many are refused. @default all, until the fault is cleared */
       readonly times?: number;
+    }
+  | {
+      /** No zone sells disks of a category, or the region has no such image. */
+      readonly kind: 'not-sold';
+      /** E.g. `cloud_essd`, or the id of an image. */
+      readonly item: string;
+    }
+  | {
+      /** The account is refused as a new one may be: OSS is not activated, or closes its public endpoint. */
+      readonly kind: 'no-oss' | 'no-public-oss' | 'unverified';
+    }
+  | {
+      /** The caller is a RAM user that may do all but this. */
+      readonly kind: 'denied';
+      /** E.g. `ram:CreatePolicy`. */
+      readonly action: string;
     }
   | {
       /** New instances count as running, and never boot. */
@@ -60,8 +88,14 @@ export type Fault =
 export class Faults {
   private readonly present: { readonly fault: Fault; left: number }[] = [];
 
-  /** @param count how many resources of a type exist */
-  public constructor(private readonly count: (type: string) => number) {}
+  /**
+   * @param count how many resources of a type exist
+   * @param zoneOf the zone of an instance
+   */
+  public constructor(
+    private readonly count: (type: string) => number,
+    private readonly zoneOf: (instance: ObjectValue) => string | undefined = () => undefined,
+  ) {}
 
   /** What was added and has not passed, with the number of times that are left. */
   public get list(): readonly Fault[] {
@@ -108,16 +142,50 @@ export class Faults {
   }
 
   /** Whether an instance cannot get this type, which is then refused once more. */
-  public isSoldOut(instanceType: string): boolean {
-    return this.use(
-      ({ fault }) => fault.kind === 'no-stock' && (fault.instanceType ?? instanceType) === instanceType,
+  public isSoldOut(instanceType: string, zone?: string): boolean {
+    return this.use(({ fault }) => sellsOut(fault, instanceType, zone));
+  }
+
+  /** Whether the cloud lists something as on sale. It does not know of a stock that runs out only some times. */
+  public isOnSale(subject: string, zone?: string): boolean {
+    return !this.present.some(({ fault, left }) =>
+      subject.startsWith('ecs.')
+        ? left === Infinity && sellsOut(fault, subject, zone)
+        : fault.kind === 'not-sold' && fault.item === subject,
+    );
+  }
+
+  public has(kind: Fault['kind']): boolean {
+    return this.present.some(({ fault }) => fault.kind === kind);
+  }
+
+  /** The RAM actions that the caller must not use. */
+  public get denied(): readonly string[] {
+    return this.present.flatMap(({ fault }) => (fault.kind === 'denied' ? [fault.action] : []));
+  }
+
+  /** How many resources of a type may exist. */
+  public quotaOf(type: string): number {
+    return Math.min(
+      ...this.present.map(({ fault }) =>
+        fault.kind === 'quota' && fault.type === type ? fault.most : Infinity,
+      ),
     );
   }
 
   private refuse({ operation, type }: Operation, values: ObjectValue): void {
     if (operation !== 'create') return;
-    if (type === 'alicloud_instance' && this.isSoldOut(spelled(values['instance_type'])))
+    if (type === 'alicloud_instance' && this.isSoldOut(spelled(values['instance_type']), this.zoneOf(values)))
       throw new Error(`${SOLD_OUT.code}: ${SOLD_OUT.message}`);
+    const bought = ['category', 'system_disk_category', 'image_id'].map((name) => spelled(values[name]));
+    const unsold = bought.find((each) => !this.isOnSale(each));
+    if (unsold !== undefined) throw new Error(`InvalidParameter.NotSupported: ${unsold} is not on sale`);
+    if (type === 'alicloud_instance' && this.has('unverified'))
+      throw new Error(
+        'RealNameAuthenticationError: Your account has not passed the real-name authentication yet.',
+      );
+    if (type === 'alicloud_oss_bucket' && this.has('no-oss')) throw new Error('UserDisable');
+    if (this.denied.includes(CREATING[type] ?? '')) throw new Error('Forbidden.RAM: User not authorized');
     for (const { fault } of this.present) {
       if (fault.kind === 'quota' && fault.type === type && this.count(type) >= fault.most)
         throw new Error(`QuotaExceeded: the account has ${fault.most} of ${type}, which is its quota`);
@@ -131,6 +199,14 @@ export class Faults {
     if (found.left <= 0) this.present.splice(this.present.indexOf(found), 1);
     return true;
   }
+}
+
+function sellsOut(fault: Fault, instanceType: string, zone: string | undefined): boolean {
+  return (
+    fault.kind === 'no-stock' &&
+    (fault.instanceType ?? instanceType) === instanceType &&
+    (fault.zone ?? zone) === zone
+  );
 }
 
 function pause(milliseconds: number): Promise<void> {

@@ -9,7 +9,7 @@ import { Hooks, Operations } from './operations';
 import { bindingsSchema } from './schema';
 import { listen } from './server';
 import { ProviderService } from './service';
-import { Value } from './values';
+import { spelled, Value } from './values';
 
 export type { StoredResource } from './cloud';
 export type { CloudMachines, ShownExecution } from './ecs-api';
@@ -17,11 +17,20 @@ export type { Interruption, JournalEntry, Operation } from './journal';
 export type { Hook, Hooks } from './operations';
 
 const ADDRESS = 'registry.terraform.io/aliyun/alicloud';
+const done = (): Promise<void> => Promise.resolve();
+const NO_MACHINES: CloudMachines = {
+  isOnline: () => false,
+  run: () => Promise.resolve({ output: '' }),
+  stop: done,
+  boot: done,
+  renewSystemDisk: done,
+  rulesChanged: () => undefined,
+};
 
 export interface AlicloudProviderOptions extends Hooks {
   /** JSON file in which the cloud outlives this process. It holds secrets, as a state does. @default in memory alone */
   readonly stateFile?: string;
-  /** Machines that Cloud Assistant reaches. @default there are none, and nothing answers for ECS beside Terraform */
+  /** Machines that Cloud Assistant reaches. @default none answers */
   readonly machines?: CloudMachines;
 }
 
@@ -53,18 +62,20 @@ export async function startAlicloudProvider(
   options: AlicloudProviderOptions = {},
 ): Promise<AlicloudProvider> {
   const cloud = new Cloud(options.stateFile);
-  const faults = new Faults((type) => cloud.all(type).length);
+  const faults = new Faults(
+    (type) => cloud.all(type).length,
+    (instance) => spelled(cloud.get('alicloud_vswitch', spelled(instance['vswitch_id']))?.values['zone_id']),
+  );
   const operations = new Operations(cloud, faults.around(options));
   const folder = mkdtempSync(join(tmpdir(), 'alicloud-'));
   const socket = join(folder, 'plugin.sock');
   const schema = bindingsSchema();
   const outside = new ProviderService(schema, cloud, operations);
   const listener = await listen(() => new ProviderService(schema, cloud, operations), socket);
-  const api =
-    options.machines === undefined ? undefined : await EcsApi.start(cloud, options.machines, faults);
+  const api = await EcsApi.start(cloud, options.machines ?? NO_MACHINES, faults);
   return {
-    environment: { TF_REATTACH_PROVIDERS: reattachment(socket), ...api?.environment },
-    executions: api?.executions ?? [],
+    environment: { TF_REATTACH_PROVIDERS: reattachment(socket), ...api.environment },
+    executions: api.executions,
     journal: operations.journal,
     faults,
     resources: (type) => cloud.all(type),
@@ -78,7 +89,7 @@ export async function startAlicloudProvider(
     },
     stop: () => {
       listener.stop();
-      api?.stop();
+      api.stop();
       rmSync(folder, { recursive: true, force: true });
     },
   };

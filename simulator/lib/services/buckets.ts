@@ -10,7 +10,7 @@ import { spelled } from '../provider/values';
 
 const BUCKET = 'alicloud_oss_bucket';
 
-type Cloud = Pick<AlicloudProvider, 'resources'>;
+type Cloud = Pick<AlicloudProvider, 'resources' | 'faults'>;
 
 /** A statement of a RAM policy. */
 interface Statement {
@@ -28,12 +28,11 @@ export class Buckets {
     private readonly roleWith: (securityToken: string) => string | undefined,
   ) {}
 
-  /** Lists the internal host names of a region's buckets. */
+  /** Lists the host names by which a region reaches the buckets: internal ones for its own. */
   public hostsIn(region: string): readonly string[] {
     return this.cloud
       .resources(BUCKET)
-      .filter((bucket) => bucket.region === region)
-      .map(({ id }) => `${id}.oss-${region}-internal.aliyuncs.com`);
+      .map(({ id, region: own }) => `${id}.oss-${own}${own === region ? '-internal' : ''}.aliyuncs.com`);
   }
 
   /** Empties a bucket that is to be deleted. @throws Error for one with objects and without `force_destroy` */
@@ -47,15 +46,27 @@ export class Buckets {
   /** Answers a request whose path begins with the bucket. */
   public serveDeployer(request: IncomingMessage, response: ServerResponse): void {
     const [, bucket = '', ...key] = (request.url ?? '').split('/');
-    this.serve(request, response, bucket, key.join('/'), request.headers.authorization !== undefined);
+    const { faults } = this.cloud;
+    const isMainland = /\/cn-(?!hongkong)[\w-]+\/oss\//.test(request.headers.authorization ?? '');
+    if (faults.has('no-oss')) refuse(response, 403, 'UserDisable');
+    else if (bucket === '') response.end('<ListAllMyBucketsResult/>');
+    else if (isMainland && faults.has('no-public-oss')) refuse(response, 400, 'PublicEndpointForbidden');
+    else this.serve(request, response, bucket, key.join('/'), request.headers.authorization !== undefined);
   }
 
-  /** Answers a request to an internal host name. Only the keys of a role with a fitting policy may read. */
+  /** Answers a machine. It may read with the keys of a role with a fitting policy, or what the deployer has signed. */
   public serveMachine(request: IncomingMessage, response: ServerResponse): void {
     const [bucket = ''] = (request.headers.host ?? '').split('.');
     const key = (request.url ?? '').slice(1);
     const role = this.roleWith(String(request.headers['x-oss-security-token']));
-    this.serve(request, response, bucket, key, request.method === 'GET' && this.mayRead(role, bucket, key));
+    const isSigned = request.headers.authorization?.includes('Credential=LTAI-of-nobody/') === true;
+    this.serve(
+      request,
+      response,
+      bucket,
+      key,
+      request.method === 'GET' && (isSigned || this.mayRead(role, bucket, key)),
+    );
   }
 
   private serve(
@@ -70,6 +81,7 @@ export class Buckets {
     if (!this.cloud.resources(BUCKET).some(({ id }) => id === bucket)) refuse(response, 404, 'NoSuchBucket');
     else if (!isAllowed) refuse(response, 403, 'AccessDenied');
     else if (request.method === 'PUT') store(request, response, file).catch(drop);
+    else if (request.method === 'DELETE') remove(response, file);
     else if (!existsSync(file)) refuse(response, 404, 'NoSuchKey');
     else send(request, response, file).catch(drop);
   }
@@ -133,6 +145,11 @@ async function send(request: IncomingMessage, response: ServerResponse, file: st
     createReadStream(file, range),
     response.writeHead(range === undefined ? 200 : 206, metadata),
   );
+}
+
+function remove(response: ServerResponse, file: string): void {
+  for (const path of [file, `${file}.json`]) rmSync(path, { force: true });
+  response.writeHead(204).end();
 }
 
 function refuse(response: ServerResponse, status: number, code: string): void {

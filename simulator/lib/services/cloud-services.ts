@@ -49,7 +49,7 @@ export class CloudServices {
     const services = new CloudServices(address, certificate, buckets, {
       metadata: createHttpServer(answering((request) => metadata.answer(request))),
       stores: createHttpsServer({ cert: certificate, key }, (request, response) => {
-        if (request.headers.host?.endsWith('-internal.aliyuncs.com')) buckets.serveMachine(request, response);
+        if (request.headers.host?.includes('.oss-')) buckets.serveMachine(request, response);
         else secrets(request, response);
       }),
       uploads: createHttpServer((request, response) => {
@@ -119,7 +119,8 @@ function certificateIn(folder: string): readonly [certificate: string, key: stri
   const [certificate, key] = [join(folder, 'services.crt'), join(folder, 'services.key')];
   if (!existsSync(certificate)) {
     const names = REGIONS.map(
-      (region) => `DNS:*.${region}.aliyuncs.com,DNS:*.oss-${region}-internal.aliyuncs.com`,
+      (region) =>
+        `DNS:*.${region}.aliyuncs.com,DNS:*.oss-${region}-internal.aliyuncs.com,DNS:*.oss-${region}.aliyuncs.com`,
     ).join(',');
     execFileSync(
       'openssl',

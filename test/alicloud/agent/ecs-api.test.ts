@@ -3,7 +3,8 @@ import { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import Credential from '@alicloud/credentials';
 import { findCredentials } from '../../../lib/alicloud/agent/credentials';
-import { EcsApi, endpointOf } from '../../../lib/alicloud/agent/ecs-api';
+import { endpointOf } from '../../../lib/alicloud/agent/cloud-api';
+import { EcsApi } from '../../../lib/alicloud/agent/ecs-api';
 
 /** What one request had. */
 interface Seen {

@@ -4,13 +4,13 @@ import { Pool } from '../../../machine/agent/pool/pool';
 import { PoolMachine } from '../../../machine/agent/pool/request';
 import { IO } from '../../../rollout/agent/console';
 import { UNKNOWN, variable } from '../../../rollout/agent/request';
-import { CloudAssistant } from '../cloud-assistant';
+import { OPERATION_VARIABLE } from '../../../rollout/operator/operation';
 import { findInstances } from '../instance';
 import { idsOf, instanceLock } from '../instance-lock';
 import { ReleasedMachine } from '../release';
 import { isDissolved, noteDeployed, noteDissolved } from '../run-notes';
 import { byTags } from '../status';
-import { apiOf, removeRules, stored } from '../step';
+import { logIn, removeRules, stored } from '../step';
 import { Instances } from './instances';
 import { leavePool, releaseMachine } from './leave';
 import { renewMachines, setUpMachines } from './machines';
@@ -25,7 +25,7 @@ export async function actOnShared(action: string | undefined, request: SharedReq
   if (action === 'set-up') noteDeployed(name);
   // In a destroy, the services go with their machines.
   if (action === 'dissolve' || action === 'remove' || (action === 'release' && isDissolved(name))) return;
-  const api = await apiOf(access);
+  const { api, assistant } = await logIn(access, action);
   if (action === 'remove-rules') return removeRules(api, name);
   const released = action === 'release' ? (stored('BROKERS_RELEASED') as ReleasedMachine) : undefined;
   const firewall = released?.firewall ?? process.env['BROKERS_SECURITY_GROUP'] ?? access.firewall;
@@ -34,9 +34,11 @@ export async function actOnShared(action: string | undefined, request: SharedReq
     api,
     firewall === UNKNOWN ? byTags(access.tags) : { SecurityGroupId: firewall },
   );
-  const instances = new Instances(api, found, 'machines' in request ? request.machines : []);
+  // Before the first deploy, there is only the account to check.
+  if (found.size === 0 && process.env[OPERATION_VARIABLE] === JSON.stringify({ command: 'check' })) return;
+  const instances = new Instances(api, found, 'machines' in request ? request.machines : [], assistant);
   const pool = new Pool(settings, instances, IO);
-  const lock = instanceLock(new CloudAssistant(api), name, idsOf(found));
+  const lock = instanceLock(assistant, name, idsOf(found));
   if ('machines' in request) {
     const [step, work] =
       action === 'set-up' ? [MACHINE_STEPS.setUp, setUpMachines] : [MACHINE_STEPS.renew, renewMachines];

@@ -16,10 +16,11 @@ export class Instances implements IPoolPlatform {
     public readonly api: IEcsApi,
     public readonly found: ReadonlyMap<string, FoundInstance>,
     private readonly declared: readonly BareMachine[] = [],
+    private readonly assistant = new CloudAssistant(api),
   ) {}
 
   public machine(name: string, instanceId: string): Machine {
-    return new Machine(new CloudAssistant(this.api), name, instanceId);
+    return new Machine(this.assistant, name, instanceId);
   }
 
   public async reach({ login }: PoolMachine): Promise<Machine> {

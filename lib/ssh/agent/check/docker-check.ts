@@ -1,5 +1,5 @@
 /** Judges the Docker engine that a server has, or that a deploy would install. */
-import { failure, ok, Verdict, warning } from './findings';
+import { failure, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { installCommands } from './docker-commands';
 import type { Server } from './server';
 

@@ -2,7 +2,7 @@
 import { servicesAt } from '../../../machine/agent/pool/request';
 import { portsText } from '../firewall';
 import { SshRequest } from '../request';
-import { Verdict, warning } from './findings';
+import { Verdict, warning } from '../../../rollout/agent/findings';
 import type { Server } from './server';
 
 /** Warns of each interface with such an address, unless the deploy's own firewall rules protect it. */

@@ -4,7 +4,7 @@ import { portsText } from '../firewall';
 import { SshRequest } from '../request';
 import { docker, logs } from './docker-check';
 import { exposure } from './exposure-check';
-import { failure, Finding, hasFailed, ok, Verdict, warning } from './findings';
+import { failure, Finding, hasFailed, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { Server } from './server';
 import { updates } from './updates-check';
 

@@ -1,6 +1,6 @@
 /** Finds data that is not there now, or would not be there after a boot. */
 import { hostsAt } from '../../../machine/agent/pool/request';
-import { failure, Finding, ok, Verdict, warning } from './findings';
+import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import type { Server } from './server';
 
 /**

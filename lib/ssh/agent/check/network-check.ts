@@ -5,7 +5,7 @@ import { overlap, PooledGroup, servicesAt } from '../../../machine/agent/pool/re
 import { sideBySide } from '../../../rollout/rules/targets';
 import { portsText } from '../firewall';
 import { OpenPort, SshRequest } from '../request';
-import { failure, Finding, hasFailed, ok, Verdict, warning } from './findings';
+import { failure, Finding, hasFailed, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { deployed, mildUnlessGrowing } from './machine-checks';
 import { Server } from './server';
 

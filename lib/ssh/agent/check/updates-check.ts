@@ -1,5 +1,5 @@
 /** Finds automatic updates that restart services, and that no file of a deployment can turn off. */
-import { Verdict, warning } from './findings';
+import { Verdict, warning } from '../../../rollout/agent/findings';
 import type { Server } from './server';
 
 export function updates({ facts: { rebooters, upgraders } }: Server): readonly Verdict[] {

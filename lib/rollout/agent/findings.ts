@@ -1,6 +1,6 @@
 /** One row of the check's table. */
 export interface Finding {
-  /** Login of the machine. */
+  /** Login of the machine, or a zone or region of the cloud. */
   readonly machine: string;
   readonly topic: string;
   readonly verdict: 'ok' | 'warning' | 'FAILED';
@@ -21,7 +21,7 @@ export function hasFailed({ verdict }: Verdict): boolean {
 }
 
 /** Formats findings by topic, each with its cure below. One that all `machines` share takes one row. */
-export function tableOf(findings: readonly Finding[], machines: number): string {
+export function tableOf(findings: readonly Finding[], machines: number, heading = 'MACHINE'): string {
   const topics = [...new Set(findings.map(({ topic }) => topic))];
   const keyOf = ({ topic, verdict, text, cure }: Finding): string => [topic, verdict, text, cure].join('\n');
   const rows = topics
@@ -35,7 +35,7 @@ export function tableOf(findings: readonly Finding[], machines: number): string 
       [topic, machine, verdict, text],
       ...(cure?.split('\n') ?? []).map((line, index) => ['', '', '', `${index === 0 ? '->' : '  '} ${line}`]),
     ]);
-  const table = [['CHECK', 'MACHINE', 'RESULT', 'FINDING'], ...rows];
+  const table = [['CHECK', heading, 'RESULT', 'FINDING'], ...rows];
   const widths = [0, 1, 2].map((column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));
   return table
     .map((row) => row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  '))

@@ -1,0 +1,128 @@
+import { Instance } from '@cdktf/provider-alicloud/lib/instance';
+import { Lazy, TerraformStack } from 'cdktf';
+import { Construct } from 'constructs';
+import { defined } from '../core/model/options';
+import { hasExpression, isUnresolved } from '../core/model/unresolved';
+import { TerraformData } from '../core/terraform/terraform-data';
+import { AgentProgram } from '../rollout/delivery/agent-program';
+import { ACCOUNT_VARIABLE, AccountRequest, WantedDisk, WantedMachine } from './agent/account/request';
+import { ProviderIdentity } from './agent/credentials';
+import { EcsSettings } from './ecs-platform-props';
+import { noteFoundMachines } from './first-deploy';
+import { HostMachine } from './host-machine';
+import { ImageBucket } from './image-bucket';
+import { Disk } from './machine';
+import { PresentMachines } from './present-machines';
+import { providerIdentity } from './provider-identity';
+import { PurchaseOrder, refusable } from './purchase-order';
+
+/** Settings of an `AccountCheck`. */
+export interface AccountCheckProps {
+  readonly platform: EcsSettings;
+  readonly region: string;
+  readonly agent: AgentProgram;
+  /** Is asked at synth. */
+  readonly bucket: () => ImageBucket | undefined;
+}
+
+/** A machine that the stack buys. */
+export interface CheckedMachine {
+  readonly name: string;
+  readonly machine: HostMachine;
+  readonly hasData: boolean;
+  readonly instance: Instance;
+}
+
+/**
+ * Asks the cloud whether the account can have a platform's machines, before a deploy buys anything.
+ * Runs again for other machines, and then checks only those that do not exist yet.
+ */
+export class AccountCheck extends Construct {
+  private readonly machines: CheckedMachine[] = [];
+  private readonly step: TerraformData;
+
+  public constructor(
+    scope: Construct,
+    id: string,
+    private readonly props: AccountCheckProps,
+  ) {
+    super(scope, id);
+    const { agent } = props;
+    this.step = new TerraformData(this, 'check', {
+      triggersReplace: Lazy.anyValue({
+        produce: () =>
+          Object.fromEntries(this.machines.map(({ name, machine }) => [name, machine.instanceType])),
+      }),
+      provisioners: [
+        agent.onCreate('account', {
+          [ACCOUNT_VARIABLE]: Lazy.stringValue({
+            produce: () => JSON.stringify(this.request(), withoutExpressions),
+          }),
+          BROKERS_ROLE: Lazy.stringValue({ produce: () => JSON.stringify(this.identity ?? null) }),
+        }),
+      ],
+    });
+    PurchaseOrder.of(this.step).addCheck(this.step);
+    agent.onCommand('account', this.step, 'account', () => ({
+      [ACCOUNT_VARIABLE]: JSON.stringify(this.request(), withoutExpressions),
+      BROKERS_ROLE: JSON.stringify(this.identity ?? null, withoutExpressions),
+    }));
+  }
+
+  /** The identity of the machines' provider, which is known only at synth. */
+  public get identity(): ProviderIdentity | undefined {
+    const [first] = this.machines;
+    return first && providerIdentity(first.instance);
+  }
+
+  public add(machine: CheckedMachine, present: PresentMachines): void {
+    this.machines.push(machine);
+    if (this.machines.length === 1) refusable(noteFoundMachines(this, present));
+  }
+
+  private request(): AccountRequest {
+    const { platform, region } = this.props;
+    const bucket = this.props.bucket();
+    const provider = this.machines[0]?.instance.provider?.alias;
+    return {
+      stack: TerraformStack.of(this).node.id,
+      region,
+      needsApi: platform.rollOut !== false,
+      ...defined({ provider }),
+      machines: this.machines.map(wantedOf),
+      ...(bucket && {
+        bucket: {
+          ...defined({ name: platform.imageBucket?.name, endpoint: platform.imageBucket?.endpoint }),
+          region: bucket.region,
+          images: bucket.images.map(({ name }) => name),
+        },
+      }),
+    };
+  }
+}
+
+function wantedOf({ name, machine, hasData }: CheckedMachine): WantedMachine {
+  const { instance_charge_type: chargeType, spot_strategy: spot = 'NoSpot' } =
+    machine.overrides['alicloud_instance'] ?? {};
+  const diskOf = ({ category, size, performanceLevel }: Disk): WantedDisk => ({
+    category,
+    size,
+    ...defined({ performanceLevel }),
+  });
+  return {
+    name,
+    zone: machine.vswitch.zone,
+    type: machine.instanceType,
+    image: machine.imageId,
+    payment: chargeType === 'PrePaid' ? 'subscription' : spot === 'NoSpot' ? 'by use' : 'spot',
+    systemDisk: diskOf(machine.systemDisk),
+    ...(hasData && { dataDisk: diskOf(machine.dataDisk) }),
+  };
+}
+
+/** Leaves out the values that only Terraform knows. */
+function withoutExpressions(_: string, value: unknown): unknown {
+  const isUnknown =
+    typeof value === 'string' ? hasExpression(value) : typeof value === 'number' && isUnresolved(value);
+  return isUnknown ? undefined : value;
+}

@@ -1,0 +1,55 @@
+import { Finding, Verdict, warning } from '../../../rollout/agent/findings';
+import { StackResource } from '../../../rollout/status/stack-resources';
+import { CloudApi, CloudError, Service } from '../cloud-api';
+import { BucketAddress, OssApi } from '../oss-api';
+import { AccountRequest, WantedMachine } from './request';
+
+/** An account as the checks see it, with what the stack wants of it. */
+export interface Account {
+  readonly request: AccountRequest;
+  /** The stack's resources and data sources that use this account. The type of a data source begins with `data.`. */
+  readonly resources: readonly StackResource[];
+  /** The machines that a deploy would buy. */
+  readonly missing: readonly WantedMachine[];
+  readonly api: (service: Service) => Pick<CloudApi, 'request' | 'read'>;
+  readonly oss: (address: BucketAddress) => Pick<OssApi, 'probe'>;
+}
+
+/**
+ * Runs one check. If the cloud does not answer its question, the check only warns.
+ * @param byHand tells how to check it in the console
+ */
+export async function checked(
+  topic: string,
+  place: string,
+  check: () => Promise<readonly Verdict[]>,
+  byHand?: string,
+): Promise<readonly Finding[]> {
+  const verdicts = await check().catch((error: unknown) => {
+    if (!(error instanceof CloudError)) throw error;
+    const fix = isDenied(error)
+      ? 'to check it, allow that action; npx cdktf-brokers policy lists all'
+      : 'try again later';
+    return [warning(`not checked: ${shortReason(error)}`, byHand ?? fix)];
+  });
+  return verdicts.map((verdict) => ({ ...verdict, topic, machine: place }));
+}
+
+/** Tells whether the credentials lack a permission. Each service has its own code for that. */
+export function isDenied({ code }: CloudError): boolean {
+  return /Forbidden|NoPermission|NotAuthorized|AccessDenied/i.test(code);
+}
+
+/** Names the action and the cloud's code. The whole message would not fit into a table. */
+export function shortReason({ message, code }: CloudError): string {
+  return code === '' ? message : `${message.split(':', 1).join('')} is refused with ${code}`;
+}
+
+/** Lists each value of `pick` once, and leaves out undefined ones. */
+export function distinct<Item, Value>(
+  items: readonly Item[],
+  pick: (item: Item) => Value | undefined,
+): Value[] {
+  const values = items.map(pick).filter((value) => value !== undefined);
+  return [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
+}

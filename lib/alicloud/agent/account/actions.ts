@@ -1,0 +1,83 @@
+import { existsSync } from 'node:fs';
+import { DockerCommand } from '../../../rollout/agent/docker-command';
+import { AgentError, problemOf } from '../../../rollout/agent/engine';
+import { Finding, hasFailed, tableOf } from '../../../rollout/agent/findings';
+import { variable } from '../../../rollout/agent/request';
+import { AccountOperation, OPERATION_VARIABLE } from '../../../rollout/operator/operation';
+import { RollOutIo } from '../../../rollout/rules/control';
+import { usesProvider } from '../../permissions/deploy-policy';
+import { blocksIn } from '../../../rollout/status/stack-resources';
+import { CloudApi, CloudError } from '../cloud-api';
+import { provenCredentials, ProviderIdentity } from '../credentials';
+import { OssApi } from '../oss-api';
+import { Account, distinct } from './account';
+import { checkAccount, IGNORED_VARIABLE } from './findings';
+import { priceTable } from './prices';
+import { ACCOUNT_VARIABLE, AccountRequest } from './request';
+import { unprotect } from './unprotect';
+
+/** Checks the account for a deploy, or does what a command asks of it. */
+export async function actOnAccount(
+  variables: NodeJS.ProcessEnv,
+  io: Pick<RollOutIo, 'print'>,
+): Promise<void> {
+  const request = JSON.parse(variable(variables, ACCOUNT_VARIABLE)) as AccountRequest;
+  const operation = JSON.parse(variables[OPERATION_VARIABLE] ?? 'null') as AccountOperation | null;
+  const given = await accountOf(request, variables).catch((error: unknown) => {
+    // The provider block may have keys, which no agent gets.
+    if (operation !== null || request.needsApi) throw error;
+    io.print(`Warning: the account is not checked: ${problemOf(error)}`);
+  });
+  if (given === undefined) return;
+  if (operation?.command === 'unprotect') {
+    for (const { type, id } of operation.resources) await unprotect(given, type, id).catch(unlessGone);
+    return;
+  }
+  const isDeploy = operation === null;
+  const ignored = variables[IGNORED_VARIABLE] ?? '';
+  const { findings, account } = await checkAccount(given, { isDeploy, engine: new DockerCommand(), ignored });
+  const table = (rows: readonly Finding[]): string =>
+    tableOf(rows, distinct(request.machines, ({ zone }) => zone).length, 'WHERE');
+  const failed = findings.filter(hasFailed);
+  if (isDeploy) {
+    const problems = findings.filter(({ verdict }) => verdict !== 'ok');
+    if (failed.length > 0)
+      throw new AgentError([table(problems), ...afterFailure(request.stack, failed)].join('\n'));
+    if (problems.length > 0) io.print(table(problems));
+    return;
+  }
+  io.print(table(findings));
+  if (account !== undefined) io.print(`\n${await priceTable(account)}`);
+  if (failed.length > 0)
+    throw new AgentError(`${failed.length} ${failed.length === 1 ? 'check has' : 'checks have'} failed`);
+}
+
+async function accountOf(
+  request: AccountRequest,
+  variables: NodeJS.ProcessEnv,
+): Promise<Omit<Account, 'missing'>> {
+  const identity = JSON.parse(variable(variables, 'BROKERS_ROLE')) as ProviderIdentity | null;
+  const { region } = request;
+  const credential = await provenCredentials(variables, region, identity ?? undefined);
+  // A stack that was synthesised as HCL has no such file.
+  const blocks = existsSync('cdk.tf.json') ? blocksIn('.') : [];
+  return {
+    request,
+    resources: blocks.filter((each) => usesProvider(each, request.provider)),
+    api: (service) => new CloudApi(service, { region, credential, variables, isHurried: true }),
+    oss: (address) => new OssApi(address, () => credential.getCredential(), variables),
+  };
+}
+
+function afterFailure(stack: string, failed: readonly Finding[]): readonly string[] {
+  const topics = distinct(failed, ({ topic }) => topic).join(',');
+  return [
+    'This deploy has bought nothing. Fix the failures above, and deploy again.',
+    `All findings: npx cdktf-brokers check ${stack}`,
+    `If a check is wrong, set ${IGNORED_VARIABLE}='${topics}'.`,
+  ];
+}
+
+function unlessGone(error: unknown): void {
+  if (!(error instanceof CloudError && error.code.includes('NotFound'))) throw error;
+}

@@ -1,0 +1,76 @@
+/** Checks that the deploy can build the images, and upload them to OSS. */
+import { Engine, engineReason, problemOf } from '../../../rollout/agent/engine';
+import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
+import { defined } from '../../../core/model/options';
+import { archiveKey } from '../image-upload';
+import { OssApi } from '../oss-api';
+import { publicEndpointFix } from '../oss-endpoint';
+import { Account } from './account';
+import { WantedBucket } from './request';
+
+const DOCKER_SECONDS = 15;
+
+type Probe = Awaited<ReturnType<OssApi['probe']>>;
+
+export async function bucketFindings(
+  account: Account,
+  engine: Pick<Engine, 'run'>,
+): Promise<readonly Finding[]> {
+  const { bucket, machines } = account.request;
+  if (bucket === undefined) return [];
+  const { name = '', region, endpoint, images } = bucket;
+  const oss = account.oss({ bucket: name, region, ...defined({ endpoint }) });
+  const keys = name === '' ? [''] : images.length === 0 ? ['cdktf-brokers/scripts'] : images.map(archiveKey);
+  const probes = await Promise.all(keys.map((key) => oss.probe(key)));
+  // A stack with machines has uploaded before, and its bucket's name is only in the state.
+  const mustBuild =
+    name === ''
+      ? account.missing.length === machines.length
+      : probes.some(({ status }) => status >= 300 || status === 0);
+  return [
+    ...probes.slice(0, 1).map((probe) => ({ ...ossVerdict(bucket, probe), topic: 'OSS', machine: region })),
+    ...(mustBuild && images.length > 0
+      ? [{ ...(await dockerVerdict(engine)), topic: 'Docker', machine: 'this computer' }]
+      : []),
+  ];
+}
+
+function ossVerdict({ name, region }: WantedBucket, { status, code, host }: Probe): Verdict {
+  if (status === 0)
+    return failure(
+      `${host} does not answer: ${code}`,
+      'check the network, or set imageBucket.endpoint to one that this computer reaches',
+    );
+  if (status < 300 || code === 'NoSuchKey') return ok(`is activated, and answers at ${host}`);
+  switch (code) {
+    case 'UserDisable':
+      return failure(
+        'is not activated, or has an overdue payment',
+        'activate Object Storage Service in the console, which is free',
+      );
+    case 'PublicEndpointForbidden':
+      return failure(`refuses this account at ${host}`, publicEndpointFix(region));
+    case 'NoSuchBucket':
+      // The stack may be about to create it.
+      return warning(
+        `there is no bucket ${name ?? ''}`,
+        `create it in ${region}, or leave out imageBucket.name`,
+      );
+    default:
+      return warning(
+        `not checked: ${host} answers ${code || `HTTP ${status}`}`,
+        'check the region of the bucket, and the permissions that npx cdktf-brokers policy lists',
+      );
+  }
+}
+
+async function dockerVerdict(engine: Pick<Engine, 'run'>): Promise<Verdict> {
+  const problem = await engine
+    .run(['version', '--format', '{{.Server.Version}}'], undefined, DOCKER_SECONDS)
+    .then(({ code, stderr }) => (code === 0 ? undefined : engineReason(stderr)), problemOf);
+  if (problem === undefined) return ok('runs, and can build the images');
+  return failure(
+    `cannot build the images: ${problem}`,
+    'install and start Docker, or push the images from another computer and set registry',
+  );
+}

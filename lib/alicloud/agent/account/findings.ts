@@ -1,0 +1,66 @@
+/** Runs all checks of an account. */
+import { Engine } from '../../../rollout/agent/engine';
+import { failure, Finding, hasFailed, ok, warning } from '../../../rollout/agent/findings';
+import { CloudError } from '../cloud-api';
+import { findInstances } from '../instance';
+import { byTags } from '../status';
+import { Account, isDenied, shortReason } from './account';
+import { bucketFindings } from './bucket-check';
+import { permissionFindings } from './permission-check';
+import { quotaFindings } from './quota-check';
+import { stockFindings } from './stock-check';
+
+/** Lists the checks whose failures only warn, e.g. `permissions,quotas`. */
+export const IGNORED_VARIABLE = 'BROKERS_IGNORE_CHECKS';
+
+/** What the checks have found. */
+export interface Outcome {
+  readonly findings: readonly Finding[];
+  /** Is absent where the cloud takes no requests. */
+  readonly account?: Account;
+}
+
+/** Says how to check. */
+export interface CheckOptions {
+  /** A deploy that buys no machine is not checked, so that no check can keep it from repairing a cluster. */
+  readonly isDeploy: boolean;
+  readonly engine: Pick<Engine, 'run'>;
+  /** Value of `BROKERS_IGNORE_CHECKS`. */
+  readonly ignored: string;
+}
+
+export async function checkAccount(given: Omit<Account, 'missing'>, options: CheckOptions): Promise<Outcome> {
+  const { stack, region, machines, needsApi } = given.request;
+  const row = { topic: 'credentials', machine: region };
+  let account: Account;
+  try {
+    const present = await findInstances(given.api('ecs'), byTags([['stack', stack]]));
+    account = { ...given, missing: machines.filter(({ name }) => !present.has(name)) };
+  } catch (error) {
+    if (!(error instanceof CloudError)) throw error;
+    const verdict = (needsApi ? failure : warning)(shortReason(error), credentialsFix(error, stack));
+    return { findings: withIgnored([{ ...verdict, ...row }], options.ignored) };
+  }
+  if (options.isDeploy && account.missing.length === 0) return { findings: [], account };
+  const findings = await Promise.all([
+    permissionFindings(account),
+    bucketFindings(account, options.engine),
+    stockFindings(account),
+    quotaFindings(account),
+  ]);
+  const all = [{ ...ok('the cloud accepts them'), ...row }, ...findings.flat()];
+  return { findings: withIgnored(all, options.ignored), account };
+}
+
+function credentialsFix(error: CloudError, stack: string): string {
+  if (error.code === '') return 'check the network, and ALIBABA_CLOUD_ENDPOINT_ECS if it is set';
+  if (isDenied(error)) return `attach the policy that this prints:\nnpx cdktf-brokers policy ${stack}`;
+  return 'set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY to an active AccessKey, and check the clock';
+}
+
+function withIgnored(findings: readonly Finding[], ignored: string): readonly Finding[] {
+  const topics = ignored.split(',').map((topic) => topic.trim().toLowerCase());
+  return findings.map((each) =>
+    hasFailed(each) && topics.includes(each.topic.toLowerCase()) ? { ...each, verdict: 'warning' } : each,
+  );
+}

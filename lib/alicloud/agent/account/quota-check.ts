@@ -1,0 +1,96 @@
+/** Checks the quotas that a new account is most likely to exceed. */
+import { failure, Finding, ok, Verdict } from '../../../rollout/agent/findings';
+import { isMainland } from '../oss-endpoint';
+import { Account, checked, distinct } from './account';
+import { shapesOf } from './stock-check';
+
+const HAVIP_QUOTA = 'vpc_privilege_allow_buy_havip_instance';
+const VERIFIED = 'real-name-authentication';
+const COMMANDS = 'max-axt-invocation-daily';
+/** Subscriptions have no such attribute. */
+const VCPU_KINDS = { 'by use': 'postpaid', spot: 'spot' } as const;
+
+interface Attributes {
+  readonly AccountAttributeItems?: {
+    readonly AccountAttributeItem?: readonly {
+      readonly AttributeName: string;
+      readonly AttributeValues?: { readonly ValueItem?: readonly { readonly Value?: string }[] };
+    }[];
+  };
+}
+
+export async function quotaFindings(account: Account): Promise<readonly Finding[]> {
+  const { region } = account.request;
+  const hasHaVip = account.resources.some(({ type }) => type === 'alicloud_vpc_ha_vip');
+  const findings = await Promise.all([
+    checked('quotas', region, () => ecsVerdicts(account)),
+    hasHaVip
+      ? checked(
+          'quotas',
+          region,
+          async () => [await haVipVerdict(account)],
+          `a HaVip needs ${HAVIP_QUOTA}: look it up in the Quota Center`,
+        )
+      : [],
+  ]);
+  return findings.flat();
+}
+
+async function ecsVerdicts(account: Account): Promise<readonly Verdict[]> {
+  const { api, missing, request } = account;
+  const ofCpus = Object.values(VCPU_KINDS).flatMap((kind) =>
+    ['max', 'used'].map((each) => `${each}-${kind}-instance-vcpu-count`),
+  );
+  const answer = (await api('ecs').request('DescribeAccountAttributes', {
+    AttributeName: [...ofCpus, VERIFIED, COMMANDS],
+  })) as Attributes;
+  const valueOf = (name: string): string | undefined =>
+    answer.AccountAttributeItems?.AccountAttributeItem?.find(({ AttributeName }) => AttributeName === name)
+      ?.AttributeValues?.ValueItem?.[0]?.Value;
+  const types = distinct(missing, ({ type }) => type);
+  const shapes = types.length === 0 ? [] : await shapesOf(account, { InstanceTypes: types });
+  const cpus = Object.entries(VCPU_KINDS).flatMap(([payment, kind]) => {
+    const needed = missing
+      .filter((each) => each.payment === payment)
+      .reduce(
+        (sum, { type }) => sum + (shapes.find((each) => each.InstanceTypeId === type)?.CpuCoreCount ?? 0),
+        0,
+      );
+    const free =
+      Number(valueOf(`max-${kind}-instance-vcpu-count`)) -
+      Number(valueOf(`used-${kind}-instance-vcpu-count`) ?? 0);
+    if (needed === 0 || Number.isNaN(free)) return [];
+    const text = `the new ${kind === 'spot' ? 'spot' : 'pay-as-you-go'} machines need ${needed} vCPUs, and ${free} are free`;
+    return [
+      needed <= free
+        ? ok(text)
+        : failure(text, 'raise the vCPU quota of ECS in the Quota Center, or use smaller machines'),
+    ];
+  });
+  const isUnverified = isMainland(request.region) && /^(?:no|false)$/i.test(valueOf(VERIFIED) ?? '');
+  const commands = valueOf(COMMANDS);
+  return [
+    ...cpus,
+    ...(isUnverified
+      ? [
+          failure(
+            'the account is not verified',
+            'complete real-name verification, or use a region outside the Chinese mainland',
+          ),
+        ]
+      : []),
+    ...(commands === undefined ? [] : [ok(`Cloud Assistant runs up to ${commands} commands a day`)]),
+  ];
+}
+
+async function haVipVerdict({ api }: Account): Promise<Verdict> {
+  const { Quota } = (await api('quotas').request('GetProductQuota', {
+    ProductCode: 'vpc',
+    QuotaActionCode: HAVIP_QUOTA,
+  })) as { readonly Quota?: { readonly TotalQuota?: number } };
+  if (Quota?.TotalQuota !== 0) return ok('the account may create a HaVip');
+  return failure(
+    'the account may not create a HaVip',
+    `apply for ${HAVIP_QUOTA} in the Quota Center, or use a load balancer in place of the virtual IP`,
+  );
+}

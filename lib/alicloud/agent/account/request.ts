@@ -1,0 +1,41 @@
+/** What a stack asks of a cloud account. Values that only Terraform knows are left out. */
+
+export const ACCOUNT_VARIABLE = 'BROKERS_ACCOUNT';
+
+export interface WantedDisk {
+  readonly category?: string;
+  readonly size: number;
+  readonly performanceLevel?: string;
+}
+
+export interface WantedMachine {
+  readonly name: string;
+  readonly zone: string;
+  readonly type?: string;
+  readonly image?: string;
+  readonly payment: 'by use' | 'subscription' | 'spot';
+  readonly systemDisk: WantedDisk;
+  readonly dataDisk?: WantedDisk;
+}
+
+/** The bucket that a deploy fills. */
+export interface WantedBucket {
+  /** @default the deploy creates it */
+  readonly name?: string;
+  readonly region: string;
+  readonly endpoint?: string;
+  /** Names of the images that are built for it. */
+  readonly images: readonly string[];
+}
+
+/** Contents of `BROKERS_ACCOUNT`, for one platform. */
+export interface AccountRequest {
+  readonly stack: string;
+  readonly region: string;
+  /** Alias of the platform's provider. @default the provider has none */
+  readonly provider?: string;
+  /** Whether a deploy fails without a direct connection to the cloud's API. */
+  readonly needsApi: boolean;
+  readonly machines: readonly WantedMachine[];
+  readonly bucket?: WantedBucket;
+}

@@ -1,0 +1,189 @@
+/** Checks that each zone sells the instance types and disks, and that the region has the machine image. */
+import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
+import { CloudError, Parameters } from '../cloud-api';
+import { Account, checked, distinct } from './account';
+import { WantedMachine } from './request';
+
+const MOST_ALTERNATIVES = 4;
+const PAYMENTS: Readonly<Record<WantedMachine['payment'], Parameters>> = {
+  'by use': { InstanceChargeType: 'PostPaid' },
+  subscription: { InstanceChargeType: 'PrePaid' },
+  spot: { InstanceChargeType: 'PostPaid', SpotStrategy: 'SpotAsPriceGo' },
+};
+
+/** See "DescribeAvailableResource" in the ECS API reference. */
+interface Offers {
+  readonly AvailableZones?: {
+    readonly AvailableZone?: readonly {
+      readonly ZoneId: string;
+      readonly AvailableResources?: {
+        readonly AvailableResource?: readonly {
+          readonly SupportedResources?: {
+            readonly SupportedResource?: readonly { readonly Value: string; readonly Status: string }[];
+          };
+        }[];
+      };
+    }[];
+  };
+}
+
+/** An instance type, as "DescribeInstanceTypes" has it. */
+export interface Shape {
+  readonly InstanceTypeId: string;
+  readonly CpuCoreCount: number;
+  readonly MemorySize: number;
+  readonly CpuArchitecture?: string;
+  readonly GPUAmount?: number;
+}
+
+export async function shapesOf({ api }: Account, filter: Parameters): Promise<readonly Shape[]> {
+  const answer = (await api('ecs').request('DescribeInstanceTypes', filter)) as {
+    readonly InstanceTypes?: { readonly InstanceType?: readonly Shape[] };
+  };
+  return answer.InstanceTypes?.InstanceType ?? [];
+}
+
+export async function stockFindings(account: Account): Promise<readonly Finding[]> {
+  const { missing, request } = account;
+  const kinds = distinct(missing, ({ type, payment }) =>
+    type === undefined ? undefined : { type, payment },
+  );
+  const findings = await Promise.all([
+    ...kinds.map(({ type, payment }) => {
+      const machines = missing.filter((each) => each.type === type && each.payment === payment);
+      return typeFindings(account, type, machines, PAYMENTS[payment]);
+    }),
+    ...distinct(missing, ({ image }) => image).map((image) =>
+      checked('machine image', request.region, async () => [await imageVerdict(account, image)]),
+    ),
+  ]);
+  return findings.flat();
+}
+
+/** Resolves to what is on sale, by zone. */
+async function onSale({ api }: Account, filter: Parameters): Promise<ReadonlyMap<string, readonly string[]>> {
+  const answer = (await api('ecs').request('DescribeAvailableResource', {
+    IoOptimized: 'optimized',
+    NetworkCategory: 'vpc',
+    ...filter,
+  })) as Offers;
+  return new Map(
+    (answer.AvailableZones?.AvailableZone ?? []).map(({ ZoneId, AvailableResources }) => [
+      ZoneId,
+      (AvailableResources?.AvailableResource ?? [])
+        .flatMap(({ SupportedResources }) => SupportedResources?.SupportedResource ?? [])
+        .flatMap(({ Value, Status }) => (Status === 'Available' ? [Value] : [])),
+    ]),
+  );
+}
+
+async function typeFindings(
+  account: Account,
+  type: string,
+  machines: readonly WantedMachine[],
+  payment: Parameters,
+): Promise<readonly Finding[]> {
+  const zones = distinct(machines, ({ zone }) => zone);
+  const types = onSale(account, { ...payment, DestinationResource: 'InstanceType' });
+  const ofDisks = (DestinationResource: string): ReturnType<typeof onSale> =>
+    onSale(account, { ...payment, DestinationResource, InstanceType: type });
+  const ofTypes = await Promise.all(
+    zones.map((zone) =>
+      checked('instance type', zone, async () => [
+        await typeVerdict(account, type, zone, zones, await types),
+      ]),
+    ),
+  );
+  const selling = ofTypes.flat().flatMap(({ machine: zone, verdict }) => (verdict === 'ok' ? [zone] : []));
+  if (selling.length === 0) return ofTypes.flat();
+  const disks = await Promise.all(
+    (['systemDisk', 'dataDisk'] as const).flatMap((disk) => {
+      const offers = ofDisks(disk === 'systemDisk' ? 'SystemDisk' : 'DataDisk');
+      return selling.map((zone) =>
+        checked('disks', zone, async () => {
+          const categories = (await offers).get(zone) ?? [];
+          const wanted = distinct(machines, (each) =>
+            each.zone === zone ? each[disk]?.category : undefined,
+          );
+          return wanted.map((category) => diskVerdict(`${disk} of ${type}`, category, categories));
+        }),
+      );
+    }),
+  );
+  return [...ofTypes, ...disks].flat();
+}
+
+async function typeVerdict(
+  account: Account,
+  type: string,
+  zone: string,
+  zones: readonly string[],
+  sold: ReadonlyMap<string, readonly string[]>,
+): Promise<Verdict> {
+  const sells = (place: string, name: string): boolean => sold.get(place)?.includes(name) === true;
+  if (sells(zone, type)) return ok(`${type} is on sale`);
+  const others = [...sold.keys()].filter((each) => !zones.includes(each) && sells(each, type)).sort();
+  const alike = (await similarTypes(account, type)).filter((name) =>
+    zones.every((each) => sells(each, name)),
+  );
+  const fixes = [
+    ...(alike.length === 0
+      ? []
+      : [`set instanceType to one of ${alike.slice(0, MOST_ALTERNATIVES).join(', ')}`]),
+    ...(others.length === 0 ? [] : [`replace this zone with one of ${others.join(', ')}`]),
+  ];
+  return failure(`${type} is not on sale`, fixes.join(', or ') || 'choose another instanceType or region');
+}
+
+/** Lists types with the same CPUs and memory. Those of the same class come first, the newest first. */
+async function similarTypes(account: Account, type: string): Promise<readonly string[]> {
+  try {
+    const [own] = await shapesOf(account, { InstanceTypes: [type] });
+    if (own === undefined) return [];
+    const { CpuCoreCount: cpus, MemorySize: memory } = own;
+    const shapes = await shapesOf(account, {
+      ...{ MinimumCpuCoreCount: cpus, MaximumCpuCoreCount: cpus },
+      ...{ MinimumMemorySize: memory, MaximumMemorySize: memory },
+    });
+    const classOf = (name: string): string => name.replace(/\d.*/, '');
+    const rank = (name: string): number => Number(classOf(name) !== classOf(type));
+    return shapes
+      .filter((each) => each.CpuArchitecture === own.CpuArchitecture && each.GPUAmount === own.GPUAmount)
+      .map(({ InstanceTypeId }) => InstanceTypeId)
+      .sort((one, other) => rank(one) - rank(other) || other.localeCompare(one, 'en', { numeric: true }));
+  } catch (error) {
+    // The type is not on sale, whether or not there is an alternative to name.
+    if (error instanceof CloudError) return [];
+    throw error;
+  }
+}
+
+function diskVerdict(what: string, category: string, sold: readonly string[]): Verdict {
+  if (sold.includes(category)) return ok(`${category} is on sale as ${what}`);
+  const fix = sold.length === 0 ? 'choose another zone' : `set its category to one of ${sold.join(', ')}`;
+  return failure(`${category} is not on sale as ${what}`, `${fix}, or choose another instanceType`);
+}
+
+async function imageVerdict({ api }: Account, image: string): Promise<Verdict> {
+  const find = async (filter: Parameters): Promise<readonly string[]> => {
+    const answer = (await api('ecs').request('DescribeImages', { PageSize: 100, ...filter })) as {
+      readonly Images?: { readonly Image?: readonly { readonly ImageId: string }[] };
+    };
+    return (answer.Images?.Image ?? []).map(({ ImageId }) => ImageId);
+  };
+  if ((await find({ ImageId: image, ShowExpired: true })).length > 0) return ok(`${image} exists`);
+  // The list leaves out the images of the marketplace and the community.
+  const [, series] = /^(.+?_(?:x64|arm64))_.*\.vhd$/.exec(image) ?? [];
+  if (series === undefined)
+    return warning(`${image} is not among the account's images`, 'check its id and region');
+  const others = (await find({ ImageOwnerAlias: 'system', ImageName: `${series}*` })).filter((each) =>
+    each.startsWith(series),
+  );
+  const newest = others.sort().reverse().slice(0, MOST_ALTERNATIVES);
+  return failure(
+    `${image} does not exist`,
+    newest.length === 0
+      ? 'choose a public image in the ECS console'
+      : `set the image to one of ${newest.join(', ')}`,
+  );
+}

@@ -1,0 +1,152 @@
+import Credential from '@alicloud/credentials';
+import OpenApi, { $OpenApiUtil, OpenApiUtil } from '@alicloud/openapi-core';
+import { RuntimeOptions } from '@darabonba/typescript';
+import { AgentError, pause } from '../../rollout/agent/engine';
+
+/** Network errors. */
+const UNREACHED = /Timeout|ECONN|ENOTFOUND|EAI_AGAIN|EPIPE|socket hang up/i;
+/**
+ * Temporary cloud errors, throttling, and conflicts with an earlier request.
+ * Also matches the answer of a gateway, which is not JSON.
+ */
+const REFUSED_FOR_NOW =
+  /Throttling|ServiceUnavailable|InternalError|SystemBusy|IdempotentProcessing|InstanceNotReady|InvalidOperation\.Conflict|Unexpected (token|end of JSON)|not valid JSON/i;
+/** How long to retry temporary errors. An instance can change its type only once in five minutes. */
+const PATIENCE_MILLISECONDS = 120_000;
+const PATIENCE_BY_ACTION: Readonly<Record<string, number>> = { ModifyInstanceSpec: 360_000 };
+const PAUSE_MILLISECONDS = { first: 500, longest: 8000 };
+
+/** A check makes several requests in a row, and must end within a minute. */
+const HURRIED_MILLISECONDS = 8000;
+
+/** The version of each service's API, and the host that serves a region. */
+const SERVICES = {
+  ecs: ['2014-05-26', endpointOf],
+  vpc: ['2016-04-28', (region) => `vpc.${region}.aliyuncs.com`],
+  slb: ['2014-05-15', (region) => `slb.${region}.aliyuncs.com`],
+  nlb: ['2022-04-30', (region) => `nlb.${region}.aliyuncs.com`],
+  sts: ['2015-04-01', (region) => `sts.${region}.aliyuncs.com`],
+  ram: ['2015-05-01', () => 'ram.aliyuncs.com'],
+  quotas: ['2020-05-10', () => 'quotas.aliyuncs.com'],
+  cloudcontrol: ['2022-08-30', () => 'cloudcontrol.aliyuncs.com'],
+} as const satisfies Readonly<Record<string, readonly [string, (region: string) => string]>>;
+
+/** Regions that use the central endpoint, as in the official SDK and the provider. Others have their own. */
+const CENTRAL = ['cn-hangzhou-finance', 'cn-north-2-gov-1', 'cn-shanghai-finance-1', 'cn-shenzhen-finance-1'];
+
+export type Service = keyof typeof SERVICES;
+
+/** Parameters of a request by their names in the API reference. */
+export type Parameters = Readonly<Record<string, string | number | boolean | readonly unknown[]>>;
+
+/** Says who calls the cloud, and in which region. */
+export interface CloudLogin {
+  readonly region: string;
+  readonly credential: Credential;
+  readonly variables: NodeJS.ProcessEnv;
+  /** Gives up after seconds instead of minutes. @default false */
+  readonly isHurried?: boolean;
+}
+
+/** A request that the cloud has refused, or not answered. */
+export class CloudError extends AgentError {
+  /** @param code the cloud's, such as `Forbidden.RAM`. Is empty without an answer */
+  public constructor(
+    message: string,
+    public readonly code: string,
+  ) {
+    super(message);
+  }
+}
+
+/** The API of one service. Uses only the core of the official SDK, whose request classes take 30 MB. */
+export class CloudApi {
+  private readonly client: OpenApi;
+  private readonly version: string;
+  /** Added to the reason where the cloud cannot be reached. */
+  private readonly hint: string;
+
+  /** Honours the provider's endpoint variables, e.g. `https://ecs-vpc.cn-hangzhou.aliyuncs.com`. */
+  public constructor(
+    service: Service,
+    private readonly login: CloudLogin,
+  ) {
+    const { region, credential, variables, isHurried } = login;
+    const name = service.toUpperCase();
+    const named = variables[`ALIBABA_CLOUD_ENDPOINT_${name}`] ?? variables[`${name}_ENDPOINT`];
+    const proxy = variables['HTTPS_PROXY'] ?? variables['https_proxy'] ?? '';
+    this.hint =
+      proxy === '' ? '' : ' (HTTPS_PROXY is for the provider alone: roll-outs ask the cloud directly)';
+    const [, protocol = 'https', host = ''] = /^(?:(https?):\/\/)?(.*?)\/?$/.exec(named ?? '') ?? [];
+    const [version, hostOf] = SERVICES[service];
+    this.version = version;
+    const endpoint = host === '' ? hostOf(region) : host;
+    const readTimeout = isHurried === true ? HURRIED_MILLISECONDS : 60_000;
+    this.client = new OpenApi(
+      new $OpenApiUtil.Config({ credential, endpoint, protocol, regionId: region, readTimeout }),
+    );
+  }
+
+  /** Sends a request, which must be safe to repeat. @throws CloudError when the cloud refuses */
+  public request(action: string, parameters: Parameters): Promise<unknown> {
+    // Parameters go in the body. A URL has a length limit, and shows up in SDK errors and logs.
+    const body = OpenApiUtil.query({ RegionId: this.login.region, ...parameters });
+    return this.patiently(action, { pathname: '/', method: 'POST', style: 'RPC' }, { body });
+  }
+
+  /** Works as `request`, for an API whose actions have paths. */
+  public read(action: string, pathname: string, query: Readonly<Record<string, string>>): Promise<unknown> {
+    return this.patiently(action, { pathname, method: 'GET', style: 'ROA' }, { query });
+  }
+
+  private async patiently(action: string, form: object, content: object): Promise<unknown> {
+    const patience =
+      this.login.isHurried === true
+        ? HURRIED_MILLISECONDS
+        : (PATIENCE_BY_ACTION[action] ?? PATIENCE_MILLISECONDS);
+    const deadline = Date.now() + patience;
+    for (let wait = PAUSE_MILLISECONDS.first; ; wait = Math.min(2 * wait, PAUSE_MILLISECONDS.longest)) {
+      try {
+        return await this.ask(action, form, content);
+      } catch (error) {
+        const reason = reasonOf(error);
+        const unreached = UNREACHED.test(reason);
+        const passes = unreached || isServerError(error) || REFUSED_FOR_NOW.test(reason);
+        if (!passes || Date.now() + wait > deadline) {
+          const { code = '' } = unreached ? {} : (error as { readonly code?: string });
+          throw new CloudError(`${action}: ${reason}${unreached ? this.hint : ''}`, code);
+        }
+        await pause(wait);
+      }
+    }
+  }
+
+  private async ask(action: string, form: object, content: object): Promise<unknown> {
+    const answer = await this.client.callApi(
+      new $OpenApiUtil.Params({
+        ...{ action, version: this.version, protocol: 'HTTPS', authType: 'AK' },
+        ...{ reqBodyType: 'formData', bodyType: 'json', ...form },
+      }),
+      new $OpenApiUtil.OpenApiRequest(content),
+      new RuntimeOptions({}),
+    );
+    return answer['body'];
+  }
+}
+
+/** Returns the ECS endpoint of `region`. */
+export function endpointOf(region: string): string {
+  return CENTRAL.includes(region) ? 'ecs.aliyuncs.com' : `ecs.${region}.aliyuncs.com`;
+}
+
+function isServerError(error: unknown): boolean {
+  const { statusCode } = error as { readonly statusCode?: unknown };
+  return typeof statusCode === 'number' && statusCode >= 500;
+}
+
+/** Formats the code and message of an SDK error as one line. */
+function reasonOf(error: unknown): string {
+  const { code, message } = error as { readonly code?: unknown; readonly message?: unknown };
+  const words = String(message).split('\n')[0] ?? '';
+  return typeof code !== 'string' || words.includes(code) ? words : `${code}: ${words}`;
+}

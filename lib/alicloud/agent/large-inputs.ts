@@ -1,0 +1,87 @@
+import { randomUUID } from 'node:crypto';
+import { must } from '../../machine/agent/commands';
+import { IMachine } from '../../machine/agent/machine';
+import { HOST_DIRECTORY } from '../../core/node/machine-folders';
+import { AgentError, problemOf } from '../../rollout/agent/engine';
+import { RollOutIo } from '../../rollout/rules/control';
+import { BucketAddress, OssApi } from './oss-api';
+
+/** Names a bucket in the machines' region, for a stack whose images come from a registry. */
+const BUCKET_VARIABLE = 'BROKERS_TRANSFER_BUCKET';
+/** A larger input goes through OSS. The way through OSS takes about four commands. */
+const MOST_COMMANDS = 16;
+/** Is 4 MiB. A restore may send the file to each host. */
+const MOST_WITHOUT_OSS = 512;
+const DOWNLOAD_SECONDS = 840;
+
+/** Opens the buckets through which inputs go. */
+export interface LargeInputsProps {
+  /** Region of the machines. */
+  readonly region: string;
+  readonly open: (
+    address: Omit<BucketAddress, 'endpoint'>,
+  ) => Pick<OssApi, 'write' | 'remove' | 'downloadHeaders'>;
+  readonly variables: NodeJS.ProcessEnv;
+  readonly io: Pick<RollOutIo, 'print'>;
+}
+
+/** Sends an encrypted input through OSS, since Cloud Assistant takes 8 KiB a command and has a daily quota. */
+export class LargeInputs {
+  public constructor(private readonly props: LargeInputsProps) {}
+
+  /**
+   * Puts `data` into the file `path` of a machine, unless commands should carry it.
+   * @param commands how many that would take
+   * @returns whether the file is there
+   * @throws AgentError when OSS cannot be used, and the commands would use up the quota
+   */
+  public async send(machine: IMachine, data: Buffer, path: string, commands: number): Promise<boolean> {
+    if (commands <= MOST_COMMANDS) return false;
+    const problem = await this.throughBucket(machine, data, path).catch(problemOf);
+    if (problem === undefined) return true;
+    const sentence =
+      `the file takes ${commands} commands of Cloud Assistant for each host, whose default quota is 5000 a day in a region, ` +
+      `since it cannot go through OSS: ${problem}`;
+    if (commands > MOST_WITHOUT_OSS) throw new AgentError(sentence);
+    this.props.io.print(`Warning: ${sentence}`);
+    return false;
+  }
+
+  private async throughBucket(machine: IMachine, data: Buffer, path: string): Promise<undefined> {
+    const [bucket = '', region = this.props.region] = (await this.bucketOf(machine)).split('@');
+    const oss = this.props.open({ bucket, region });
+    const key = `cdktf-brokers/transfers/${randomUUID()}`;
+    const internal = region === this.props.region ? '-internal' : '';
+    await oss.write(key, data);
+    try {
+      // The signature is an input, which is encrypted, since the cloud keeps all commands.
+      const lines = Object.entries(await oss.downloadHeaders(key)).map(
+        ([name, value]) => `header = "${name}: ${value}"\n`,
+      );
+      const url = `https://${bucket}.oss-${region}${internal}.aliyuncs.com/${key}`;
+      await must(
+        machine,
+        `umask 077 && curl -q -fsS --retry 3 -K - -o ${path} ${url} || { rm -f ${path}; exit 1; }`,
+        'the machine cannot download it',
+        { input: Buffer.from(lines.join('')), limitSeconds: DOWNLOAD_SECONDS },
+      );
+    } finally {
+      await oss.remove(key).catch((error: unknown) => {
+        this.props.io.print(`Warning: delete oss://${bucket}/${key} yourself: ${problemOf(error)}`);
+      });
+    }
+    return undefined;
+  }
+
+  /** Asks the machine for the bucket of its images, whose name only Terraform's state has otherwise. */
+  private async bucketOf(machine: IMachine): Promise<string> {
+    const command = `. ${HOST_DIRECTORY}/settings && echo "\${BUCKET:-}"`;
+    const bucket =
+      this.props.variables[BUCKET_VARIABLE] ??
+      (await must(machine, command, 'its settings cannot be read')).trim();
+    if (/^[a-z0-9-]+(?:@[a-z0-9-]+)?$/.test(bucket)) return bucket;
+    throw new AgentError(
+      `set ${BUCKET_VARIABLE} to the name of a bucket in ${this.props.region}${bucket === '' ? '' : `, got "${bucket}"`}`,
+    );
+  }
+}

@@ -1,0 +1,23 @@
+/** Chooses the endpoint of OSS, and explains the refusal of the public one. */
+
+/** Matches the endpoint of one region, and finds that region. */
+const REGIONAL = /(?:^|\/\/)oss-((?!accelerate)[a-z0-9-]+?)(?:-internal)?\.aliyuncs\.com/;
+
+/** Tells whether `region` is in the Chinese mainland. */
+export function isMainland(region: string): boolean {
+  return /^cn-(?!hongkong$)/.test(region);
+}
+
+/** Returns the endpoint that the provider's variables name, unless it belongs to another region. */
+export function endpointIn(variables: NodeJS.ProcessEnv, region: string): string | undefined {
+  const named = [variables['ALIBABA_CLOUD_ENDPOINT_OSS'], variables['OSS_ENDPOINT']].find(Boolean);
+  return (REGIONAL.exec(named ?? '')?.[1] ?? region) === region ? named : undefined;
+}
+
+/** Says what an account can do that OSS refuses at the public endpoint of `region`. */
+export function publicEndpointFix(region: string): string {
+  return (
+    'create a bucket in cn-hongkong, set imageBucket to its name and region, and add a natGateway; ' +
+    `or deploy from a VPC of the region, with imageBucket.endpoint oss-${region}-internal.aliyuncs.com`
+  );
+}

@@ -1,0 +1,150 @@
+// The package root loads this module on first use.
+import { ramPolicy } from '@cdktf/provider-alicloud';
+import { Annotations, Fn, Lazy } from 'cdktf';
+import { Construct } from 'constructs';
+import { ValidationError } from '../core/model/errors';
+import { describeValue } from '../core/model/unresolved';
+import { RoleAccess } from '../core/savable';
+import { listBesideStack } from '../core/terraform/beside-stack';
+import { TOKEN } from '../core/terraform/text';
+import { EcsSettings } from './ecs-platform-props';
+import { ImageBucket } from './image-bucket';
+import { backupStatements, imageStatements } from './permissions/machine-statements';
+import { policyDocument, ROLE_POLICIES_FILE, RolePolicy } from './permissions/policy-document';
+import { Attachment, attachPolicy, createRole } from './ram-role';
+
+/** The clusters that one role saves for one `Backup`. */
+interface Grant {
+  readonly role: string;
+  readonly access: RoleAccess;
+  readonly clusters: string[];
+}
+
+/**
+ * Chooses the RAM role of each group's machines, and lets it keep that group's backups.
+ * An instance has one role, so a group with backups in OSS gets its own, unless the user has named one.
+ */
+export class MachineRoles {
+  /** The role that the user has named for each group with machines of its own. */
+  private readonly named = new Map<string, string | undefined>();
+  private readonly created = new Map<string, string>();
+  private readonly grants: Grant[] = [];
+
+  /** @throws ValidationError for `ramPolicies: false` without a role */
+  public constructor(
+    private readonly platform: Construct,
+    private readonly props: EcsSettings,
+    private readonly bucket: () => ImageBucket | undefined,
+  ) {
+    if (props.ramPolicies === false && props.ramRole === undefined)
+      throw new ValidationError(
+        platform,
+        'ramPolicies: false needs a role that exists, got none: set ramRole',
+      );
+    if (props.ramRole !== undefined) listBesideStack(platform, ROLE_POLICIES_FILE, () => this.policies());
+    platform.node.addValidation({
+      validate: () => {
+        this.warnOfSharedRoles();
+        return [];
+      },
+    });
+  }
+
+  /** Notes a group with machines of its own. @throws ValidationError for its role without the platform's */
+  public addGroup(group: string, role: string | undefined): void {
+    if (role !== undefined && this.props.ramRole === undefined) {
+      throw new ValidationError(
+        this.platform,
+        `the ramRole of ${group} replaces that of the platform, got none there: set ramRole on the platform too`,
+      );
+    }
+    this.named.set(group, role ?? this.props.ramRole);
+    if (role !== undefined) this.bucket()?.letRead(role, group);
+  }
+
+  /** Returns the role of `group`, unless it has that of the bucket. Ask it at synth. */
+  public roleOf(group: string): string | undefined {
+    return this.created.get(group) ?? this.named.get(group);
+  }
+
+  /** @throws ValidationError for machines without a role */
+  public allowAccess(access: RoleAccess): void {
+    // Without a name, the whole folder is meant.
+    const { cluster = '*' } = access;
+    const [bucket, named] = [this.bucket(), this.named.get(cluster) ?? this.props.ramRole];
+    if (named === undefined && bucket !== undefined && this.named.has(cluster)) {
+      this.created.set(cluster, this.createOwnRole(cluster, access, bucket));
+      return;
+    }
+    const role = named ?? bucket?.role;
+    if (role === undefined)
+      throw new ValidationError(
+        this.platform,
+        'Backup.oss needs a RAM role of the machines, got none: set ramRole',
+      );
+    const known = this.grants.find((each) => each.role === role && each.access.id === access.id);
+    const grant = known ?? { role, access, clusters: [] };
+    grant.clusters.push(cluster);
+    if (known !== undefined) return;
+    this.grants.push(grant);
+    if (this.props.ramPolicies === false) return;
+    const owner = role === (this.props.ramRole ?? bucket?.role) ? '' : `-${cluster}`;
+    this.attachBackups(new Construct(this.platform, `backups-${access.id.slice(-8)}${owner}`), grant);
+  }
+
+  /** Returns a token that makes the machines wait for both policies of the role. */
+  private createOwnRole(cluster: string, access: RoleAccess, bucket: ImageBucket): string {
+    // No group has a capital in its name.
+    const scope = new Construct(this.platform, `Role-${cluster}`);
+    const role = createRole(scope, this.uniqueName(scope), this.props.overrides);
+    const reading = bucket.letRead(role, cluster);
+    return this.attachBackups(scope, { role, access, clusters: [cluster] }, reading).roleName;
+  }
+
+  private attachBackups(scope: Construct, { role, access, clusters }: Grant, after?: Attachment): Attachment {
+    const { policyName } = new ramPolicy.RamPolicy(scope, 'policy', {
+      policyName: this.uniqueName(scope),
+      policyDocument: Lazy.stringValue({ produce: () => policyDocument(backupStatements(access, clusters)) }),
+      // A policy keeps five versions, and refuses a sixth.
+      rotateStrategy: 'DeleteOldestNonDefaultVersionWhenLimitExceeded',
+      force: true,
+    });
+    return attachPolicy(scope, 'attachment', {
+      policyName,
+      roleName: role,
+      ...(after && { dependsOn: [after] }),
+    });
+  }
+
+  /** The VPC's id tells the name from those of other deployments in the account. */
+  private uniqueName({ node }: Construct): string {
+    return `backups-${Fn.substr(Fn.sha256(Fn.join(' ', [this.props.network.vpcId, node.addr])), 0, 16)}`;
+  }
+
+  /** Lists what the user's roles need. A name that only Terraform knows becomes a placeholder. */
+  private policies(): readonly RolePolicy[] {
+    const pattern = this.bucket()?.namePattern;
+    const roles = new Set([this.props.ramRole, ...this.named.values()].filter((role) => role !== undefined));
+    const all = [...roles].map((role) => ({
+      role,
+      statements: [
+        ...(pattern === undefined ? [] : imageStatements(pattern)),
+        ...this.grants.flatMap((each) =>
+          each.role === role ? backupStatements(each.access, each.clusters) : [],
+        ),
+      ],
+    }));
+    return JSON.parse(JSON.stringify(all).replace(TOKEN, 'FILL-IN')) as RolePolicy[];
+  }
+
+  private warnOfSharedRoles(): void {
+    for (const role of new Set(this.grants.map((grant) => grant.role))) {
+      const groups = [...this.named].flatMap(([group, own]) => (own === role ? [group] : []));
+      if (groups.length < 2) continue;
+      Annotations.of(this.platform).addWarning(
+        `the machines of ${groups.join(', ')} share the RAM role ${describeValue(role)}, so each can delete the ` +
+          'backups of the others: give each cluster a role in machines.NAME.ramRole',
+      );
+    }
+  }
+}

@@ -1,0 +1,154 @@
+/** Derives from a synthesised stack what its deploy, plan and destroy must be allowed. */
+import { StackResource } from '../../rollout/status/stack-resources';
+import { AccountRequest } from '../agent/account/request';
+import { BUCKET_FOLDER } from './machine-statements';
+import { Statement } from './policy-document';
+import { Actions, actions, OF_ARGUMENTS, OF_TYPES } from './resource-actions';
+
+/** What the agent of a roll-out calls, and the commands. */
+const ROLL_OUT = actions(
+  'ecs',
+  `RunCommand DescribeInvocationResults DescribeCloudAssistantStatus DescribeInstances ListTagResources
+    TagResources UntagResources`,
+  `StopInstance StartInstance ModifyInstanceSpec ModifyPrepayInstanceSpec AttachKeyPair ModifyInstanceAttribute
+    ReplaceSystemDisk DescribeResourcesModification DescribeKeyPairs DescribeSecurityGroupAttribute
+    RevokeSecurityGroup RevokeSecurityGroupEgress`,
+);
+const UPLOAD = actions('oss', 'GetObject PutObject', 'DeleteObject');
+/** What the checks read. Each only warns where it may not. */
+const CHECKS = actions(
+  'ecs',
+  `DescribeAccountAttributes DescribeAvailableResource DescribeImages DescribeInstanceTypes DescribePrice
+    quotas:GetProductQuota cloudcontrol:GetPrice ram:GetPolicy ram:ListGroupsForUser ram:ListPoliciesForGroup
+    ram:ListPoliciesForRole ram:ListPoliciesForUser`,
+).first;
+/** The services that create a role of their own with their first resource. */
+const LINKED_SERVICES = ['nat.aliyuncs.com', 'nlb.aliyuncs.com'];
+
+type Needs = Pick<AccountRequest, 'needsApi' | 'bucket'>;
+
+/** Tells whether a block belongs to the provider of Alibaba Cloud with this alias. */
+export function usesProvider({ type, values }: StackResource, alias: string | undefined): boolean {
+  const provider = alias === undefined ? 'alicloud' : `alicloud.${alias}`;
+  return isOfCloud(type) && (values['provider'] ?? 'alicloud') === provider;
+}
+
+/** Lists the types of Alibaba Cloud whose actions are not known here. */
+export function unknownTypes(blocks: readonly StackResource[]): readonly string[] {
+  return sorted(
+    blocks.flatMap(({ type }) => (isOfCloud(type) && OF_TYPES[type] === undefined ? [type] : [])),
+  );
+}
+
+/** Lists the actions of the provider and the agents. */
+export function neededActions(blocks: readonly StackResource[], ...platforms: readonly Needs[]): Actions {
+  const all = [
+    ...blocks.flatMap(({ type, values }) => [
+      OF_TYPES[type] ?? [],
+      ...Object.entries(values).map(([name, value]) =>
+        value === 0 ? [] : (OF_ARGUMENTS[`${type}.${name}`] ?? []),
+      ),
+    ]),
+    ...platforms.flatMap(({ needsApi, bucket }) => [
+      needsApi ? ROLL_OUT : [],
+      bucket === undefined ? [] : UPLOAD,
+    ]),
+  ].flat();
+  return {
+    first: sorted(all.flatMap(({ first }) => first)),
+    later: sorted(all.flatMap(({ later }) => later)),
+  };
+}
+
+/** Returns the statements of the policy. Those for RAM and OSS name the stack's own roles, policies and buckets. */
+export function deployStatements(
+  blocks: readonly StackResource[],
+  platforms: readonly Needs[],
+): readonly Statement[] {
+  const { first, later } = neededActions(blocks, ...platforms);
+  const [linked, listing, passing] = ['ram:CreateServiceLinkedRole', 'oss:ListBuckets', 'ram:PassRole'];
+  const all = sorted([...first, ...later]);
+  const of = (service: string): readonly string[] =>
+    all.filter((each) => each.startsWith(`${service}:`) && ![linked, listing, passing].includes(each));
+  const named = (type: string, name: string): readonly string[] =>
+    blocks.flatMap((each) => (each.type === type ? [patternOf(each.values[name], blocks)] : []));
+  const roles = [
+    ...named('alicloud_ram_role', 'role_name'),
+    ...named('alicloud_ram_role_policy_attachment', 'role_name'),
+  ];
+  const uploads = platforms
+    .flatMap(({ bucket }) => bucket?.name ?? [])
+    .map((name) => `${name}/${BUCKET_FOLDER}/*`);
+  const buckets = named('alicloud_oss_bucket', 'bucket').flatMap((name) => [name, `${name}/*`]);
+  const anywhere = sorted([
+    ...all.filter((each) => each === listing || !/^(?:ram|oss):/.test(each)),
+    ...CHECKS,
+  ]);
+  const services = sorted(anywhere.map((each) => each.replace(/:.*/, '')));
+  return [
+    ...services.flatMap((service) =>
+      allow(
+        anywhere.filter((each) => each.startsWith(`${service}:`)),
+        ['*'],
+      ),
+    ),
+    ...allow(
+      of('oss'),
+      [...buckets, ...uploads].map((name) => `acs:oss:*:*:${name}`),
+    ),
+    ...allow(of('ram'), [
+      ...roles.map((name) => `acs:ram:*:*:role/${name}`),
+      ...named('alicloud_ram_policy', 'policy_name').map((name) => `acs:ram:*:*:policy/${name}`),
+    ]),
+    ...allow(
+      [passing],
+      named('alicloud_ecs_ram_role_attachment', 'ram_role_name').map((name) => `acs:ram:*:*:role/${name}`),
+    ),
+    ...allow(
+      all.filter((each) => each === linked),
+      ['*'],
+      { StringEquals: { 'ram:ServiceName': LINKED_SERVICES } },
+    ),
+    ...blocks.filter(({ type }) => type === 'backend.oss').flatMap(backendStatements),
+  ];
+}
+
+function backendStatements({ values }: StackResource): readonly Statement[] {
+  const text = (name: string): string => patternOf(values[name], []);
+  const [, instance = '*'] = /^(?:https?:\/\/)?([\w-]+)\./.exec(text('tablestore_endpoint')) ?? [];
+  const bucket = `acs:oss:*:*:${text('bucket')}`;
+  return [
+    ...allow(['oss:GetBucketInfo', 'oss:ListObjects'], [bucket]),
+    ...allow(['oss:DeleteObject', 'oss:GetObject', 'oss:PutObject'], [`${bucket}/${text('prefix')}/*`]),
+    ...allow(actions('ots', 'DeleteRow DescribeTable GetRow PutRow').first, [
+      `acs:ots:*:*:instance/${instance.toLowerCase()}/table/${text('tablestore_table')}`,
+    ]),
+  ];
+}
+
+/** Follows a reference to a role, and puts `*` in the place of what only Terraform knows. */
+function patternOf(value: unknown, blocks: readonly StackResource[]): string {
+  if (typeof value !== 'string') return '*';
+  const [, type, name] = /^\$\{(alicloud_ram_role\w*)\.([\w-]+)\.\w+\}$/.exec(value) ?? [];
+  const target = blocks.find((each) => each.type === type && each.name === name);
+  return target === undefined
+    ? value.replace(/\$\{.*\}/s, '*')
+    : patternOf(target.values['role_name'], blocks);
+}
+
+function allow(
+  Action: readonly string[],
+  resources: readonly string[],
+  Condition?: object,
+): readonly Statement[] {
+  if (Action.length === 0 || resources.length === 0) return [];
+  return [{ Effect: 'Allow', Action, Resource: sorted(resources), ...(Condition && { Condition }) }];
+}
+
+function isOfCloud(type: string): boolean {
+  return /^(?:data\.)?alicloud_/.test(type);
+}
+
+function sorted(names: readonly string[]): readonly string[] {
+  return [...new Set(names)].sort();
+}

@@ -1,0 +1,37 @@
+/** What the RAM role of a machine may do. */
+import { RoleAccess } from '../../core/savable';
+import { Statement } from './policy-document';
+
+/** All that this package puts into the bucket of images is in this folder. */
+export const BUCKET_FOLDER = 'cdktf-brokers';
+/** The objects of a restic repository. */
+const OF_REPOSITORY = ['config', 'keys/*', 'index/*', 'snapshots/*', 'data/*', 'locks/*'];
+const WRITING = ['oss:PutObject', 'oss:DeleteObject', 'oss:AbortMultipartUpload', 'oss:ListParts'];
+
+export function imageStatements(bucket: string): readonly Statement[] {
+  return [
+    { Effect: 'Allow', Action: ['oss:GetObject'], Resource: [`acs:oss:*:*:${bucket}/${BUCKET_FOLDER}/*`] },
+  ];
+}
+
+/**
+ * Allows writing the backups of `clusters`, and reading the encrypted ones of others, which a restore may need.
+ * Denies Terraform states, since a cluster may have the name of their folder.
+ */
+export function backupStatements(
+  { bucket, prefix }: RoleAccess,
+  clusters: readonly string[],
+): readonly Statement[] {
+  const whole = `acs:oss:*:*:${bucket}`;
+  const folder = prefix === '' ? whole : `${whole}/${prefix}`;
+  return [
+    { Effect: 'Allow', Action: ['oss:ListObjects'], Resource: [whole] },
+    {
+      Effect: 'Allow',
+      Action: ['oss:GetObject'],
+      Resource: OF_REPOSITORY.map((each) => `${folder}/*/${each}`),
+    },
+    { Effect: 'Allow', Action: WRITING, Resource: [...clusters].sort().map((name) => `${folder}/${name}/*`) },
+    { Effect: 'Deny', Action: ['oss:*'], Resource: [`${whole}/*.tfstate*`] },
+  ];
+}

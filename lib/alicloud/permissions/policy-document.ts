@@ -1,0 +1,37 @@
+/** A statement of a RAM policy. */
+export interface Statement {
+  readonly Effect: 'Allow' | 'Deny';
+  readonly Action: string | readonly string[];
+  readonly Resource?: string | readonly string[];
+  readonly Principal?: object;
+  readonly Condition?: object;
+}
+
+/** Is beside the synthesised stack, and lists `RolePolicy`. */
+export const ROLE_POLICIES_FILE = 'role-policies.json';
+
+/** What a role that exists already must be allowed. */
+export interface RolePolicy {
+  readonly role: string;
+  readonly statements: readonly Statement[];
+}
+
+export function policyDocument(statements: readonly Statement[]): string {
+  return JSON.stringify({ Version: '1', Statement: statements });
+}
+
+/** The most characters of a custom policy. */
+const MOST_CHARACTERS = 6144;
+
+/** Formats statements one a line, in as few policies as RAM's limit allows. */
+export function printedPolicies(statements: readonly Statement[]): readonly string[] {
+  const print = (some: readonly Statement[]): string =>
+    `{"Version":"1","Statement":[\n${some.map((each) => JSON.stringify(each)).join(',\n')}\n]}`;
+  const policies: Statement[][] = [];
+  for (const statement of statements) {
+    const last = policies.at(-1);
+    if (last !== undefined && print([...last, statement]).length <= MOST_CHARACTERS) last.push(statement);
+    else policies.push([statement]);
+  }
+  return policies.map(print);
+}

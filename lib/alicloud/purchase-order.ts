@@ -1,0 +1,44 @@
+import { TerraformResource, TerraformStack } from 'cdktf';
+import { dependAtSynth } from '../core/terraform/late-dependencies';
+
+const ofStacks = new WeakMap<TerraformStack, PurchaseOrder>();
+
+/**
+ * Orders a stack's resources so that nothing is bought for a deploy that cannot finish.
+ * The checks of the account come first, then what is free but may be refused, then what costs money.
+ */
+export class PurchaseOrder {
+  public static of({ cdktfStack: stack }: TerraformResource): PurchaseOrder {
+    const order = ofStacks.get(stack) ?? new PurchaseOrder();
+    ofStacks.set(stack, order);
+    return order;
+  }
+
+  private readonly checks: TerraformResource[] = [];
+  private readonly refusable: TerraformResource[] = [];
+
+  public addCheck(check: TerraformResource): void {
+    this.checks.push(check);
+  }
+
+  public addRefusable(resource: TerraformResource): void {
+    this.refusable.push(resource);
+    dependAtSynth(resource, () => this.checks);
+  }
+
+  public addBillable(resource: TerraformResource): void {
+    dependAtSynth(resource, () => [...this.checks, ...this.refusable]);
+  }
+}
+
+/** Marks a resource that costs money, and returns it. */
+export function billable<Resource extends TerraformResource>(resource: Resource): Resource {
+  PurchaseOrder.of(resource).addBillable(resource);
+  return resource;
+}
+
+/** Marks a free resource that an account may be refused without a check knowing it, and returns it. */
+export function refusable<Resource extends TerraformResource>(resource: Resource): Resource {
+  PurchaseOrder.of(resource).addRefusable(resource);
+  return resource;
+}

@@ -1,0 +1,37 @@
+// The package root loads these modules on first use.
+import { ramRole, ramRolePolicyAttachment } from '@cdktf/provider-alicloud';
+import { ITerraformDependable } from 'cdktf';
+import { Construct } from 'constructs';
+import { applyOverrides } from './overrides/apply-overrides';
+import { Overrides } from './overrides/overrides';
+import { policyDocument } from './permissions/policy-document';
+
+export type Attachment = ramRolePolicyAttachment.RamRolePolicyAttachment;
+
+/** Creates a role that machines may assume, and returns its name. */
+export function createRole(
+  scope: Construct,
+  roleName: string,
+  overrides: Overrides<string> | undefined,
+): string {
+  const role = new ramRole.RamRole(scope, 'role', {
+    roleName,
+    assumeRolePolicyDocument: policyDocument([
+      { Effect: 'Allow', Action: 'sts:AssumeRole', Principal: { Service: ['ecs.aliyuncs.com'] } },
+    ]),
+  });
+  applyOverrides(overrides, [role]);
+  return role.id;
+}
+
+export function attachPolicy(
+  scope: Construct,
+  id: string,
+  names: {
+    readonly policyName: string;
+    readonly roleName: string;
+    readonly dependsOn?: ITerraformDependable[];
+  },
+): Attachment {
+  return new ramRolePolicyAttachment.RamRolePolicyAttachment(scope, id, { ...names, policyType: 'Custom' });
+}

@@ -1,0 +1,34 @@
+/** Decides from a state whether a stack on ECS has never served, so that nothing can be lost with it. */
+import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/first-deploy-markers';
+import { StateResource } from '../core/terraform/state-file';
+
+/** The types that can hold data. */
+const MACHINES = ['alicloud_instance', 'alicloud_ecs_disk'];
+
+/** What the program declares. */
+export interface Declared {
+  /** Number of platforms on ECS. */
+  readonly platforms: number;
+  /** Whether it has groups on other platforms, which keep no such record. */
+  readonly hasOtherGroups: boolean;
+}
+
+/** Says why the stack may have served. Returns nothing if it never has. */
+export function whyMayHaveServed(
+  resources: readonly StateResource[],
+  declared: Declared,
+): string | undefined {
+  const present = resources.filter(({ mode, instances }) => mode === 'managed' && instances.length > 0);
+  const inputs = present
+    .filter(({ type }) => type === 'terraform_data')
+    .map(
+      ({ instances }) => Object(instances[0]?.attributes.input?.value) as Readonly<Record<string, unknown>>,
+    );
+  const found = inputs.flatMap((input) => (FOUND_MACHINES in input ? [input[FOUND_MACHINES]] : []));
+  if (inputs.some((input) => HAS_SERVED in input)) return 'a deploy has brought one of its clusters up';
+  if (declared.hasOtherGroups) return 'it also has hosts outside ECS';
+  const hasMachines = present.some(({ type }) => MACHINES.includes(type));
+  if (found.some((count) => count !== 0) || (hasMachines && found.length < declared.platforms))
+    return 'its machines or disks are from an earlier release or another state';
+  return undefined;
+}

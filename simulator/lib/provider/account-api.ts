@@ -1,0 +1,156 @@
+/** The requests by which a deploy asks what an account may buy, and lifts deletion protection. */
+import { Cloud } from './cloud';
+import { Faults } from './faults';
+import { OFFERED, shapeOf } from './instance-types';
+import { spelled } from './values';
+
+const DISKS = ['cloud_essd', 'cloud_auto', 'cloud_essd_entry', 'cloud_efficiency', 'cloud_ssd'];
+const DEFAULT_VCPUS = 500;
+/** Prices an hour, in CNY. They are round numbers, and not the cloud's. */
+const PRICES = { vcpu: 0.25, gib: 0.002, balancer: 0.15 };
+/** The service of each version of an API. */
+export const SERVICES: Readonly<Record<string, string>> = {
+  '2014-05-26': 'ecs',
+  '2016-04-28': 'vpc',
+  '2014-05-15': 'slb',
+  '2022-04-30': 'nlb',
+  '2015-04-01': 'sts',
+  '2015-05-01': 'ram',
+  '2020-05-10': 'quotas',
+  '2022-08-30': 'cloudcontrol',
+};
+/** Beside `OFFERED`, the sizes and families that are on sale. */
+const TYPES = ['e-c1m1', 'e-c1m2', 'e-c1m4', 'u1-c1m2', 'u1-c1m4', 'g8y', 'c8y', 'g6', 'c6']
+  .flatMap((family) => ['large', 'xlarge', '2xlarge'].map((size) => `ecs.${family}.${size}`))
+  .concat(OFFERED.map(({ type }) => type));
+
+/** Returns the body of the answer, or nothing for another action. */
+export function accountAnswer(
+  cloud: Cloud,
+  faults: Faults,
+  action: string,
+  parameters: URLSearchParams,
+): object | undefined {
+  const given = (name: string): string => parameters.get(name) ?? '';
+  const unprotected = (
+    type: string,
+    id: string,
+    values: Readonly<Record<string, string | boolean>>,
+  ): object => {
+    cloud.change(type, given(id), values);
+    return {};
+  };
+  switch (action) {
+    case 'GetCallerIdentity':
+      return { Arn: `acs:ram::${cloud.accountId}:${faults.has('denied') ? 'user/deployer' : 'root'}` };
+    case 'ListGroupsForUser':
+      return { Groups: { Group: [] } };
+    case 'ListPoliciesForUser':
+      return { Policies: { Policy: [{ PolicyName: 'deploy', PolicyType: 'Custom' }] } };
+    case 'GetPolicy': {
+      const Statement = [
+        { Effect: 'Allow', Action: '*', Resource: '*' },
+        { Effect: 'Deny', Action: faults.denied, Resource: '*' },
+      ];
+      return { DefaultPolicyVersion: { PolicyDocument: JSON.stringify({ Version: '1', Statement }) } };
+    }
+    case 'DescribeAvailableResource':
+      return offers(
+        faults,
+        given('RegionId'),
+        given('DestinationResource') === 'InstanceType' ? TYPES : DISKS,
+      );
+    case 'DescribeInstanceTypes':
+      return shapes(parameters);
+    case 'DescribeImages': {
+      const ids = [given('ImageId') || given('ImageName').replace('*', '_20G_alibase_20261115.vhd')];
+      return { Images: { Image: ids.filter((id) => faults.isOnSale(id)).map((ImageId) => ({ ImageId })) } };
+    }
+    case 'DescribeAccountAttributes':
+      return attributes(cloud, faults);
+    case 'GetProductQuota':
+      return { Quota: { TotalQuota: Math.min(1, faults.quotaOf('alicloud_vpc_ha_vip')) } };
+    case 'DescribePrice': {
+      const cpus = given('ResourceType') === 'instance' ? shapeOf(given('InstanceType')).cpus : 0;
+      const hourly =
+        PRICES.vcpu * cpus + PRICES.gib * Number(given('SystemDisk.Size') || given('DataDisk.1.Size'));
+      return {
+        PriceInfo: {
+          Price: { TradePrice: hourly * (given('PriceUnit') === 'Month' ? 480 : 1), Currency: 'CNY' },
+        },
+      };
+    }
+    case 'GetPrice':
+      return {
+        price: {
+          currency: 'CNY',
+          moduleDetails: [{ priceType: 'Hour', costAfterDiscount: PRICES.balancer }],
+        },
+      };
+    case 'ModifyInstanceAttribute':
+      return parameters.has('DeletionProtection')
+        ? unprotected('alicloud_instance', 'InstanceId', { deletion_protection: false })
+        : undefined;
+    case 'SetLoadBalancerDeleteProtection':
+      return unprotected('alicloud_slb_load_balancer', 'LoadBalancerId', { delete_protection: 'off' });
+    case 'UpdateLoadBalancerProtection':
+      return unprotected('alicloud_nlb_load_balancer', 'LoadBalancerId', {
+        deletion_protection_enabled: false,
+      });
+    case 'DeletionProtection':
+      return unprotected('alicloud_nat_gateway', 'InstanceId', { deletion_protection: false });
+    default:
+      return undefined;
+  }
+}
+
+function offers(faults: Faults, region: string, subjects: readonly string[]): object {
+  const zones = 'abcdefghijkl'.split('').map((letter) => region + (/\d$/.test(region) ? '' : '-') + letter);
+  const AvailableZone = zones.map((ZoneId) => {
+    const SupportedResource = subjects.map((Value) => ({
+      Value,
+      Status: faults.isOnSale(Value, ZoneId) ? 'Available' : 'SoldOut',
+    }));
+    return {
+      ZoneId,
+      AvailableResources: { AvailableResource: [{ SupportedResources: { SupportedResource } }] },
+    };
+  });
+  return { AvailableZones: { AvailableZone } };
+}
+
+function shapes(parameters: URLSearchParams): object {
+  const named = [...parameters].flatMap(([name, value]) =>
+    name.startsWith('InstanceTypes.') ? [value] : [],
+  );
+  const fits = (name: string, value: number): boolean => Number(parameters.get(name) ?? value) === value;
+  const InstanceType = (named.length > 0 ? named : TYPES)
+    .map(shapeOf)
+    .filter(
+      ({ cpus, memoryGiB }) => fits('MinimumCpuCoreCount', cpus) && fits('MinimumMemorySize', memoryGiB),
+    )
+    .map(({ type, family, cpus, memoryGiB }) => ({
+      InstanceTypeId: type,
+      CpuCoreCount: cpus,
+      MemorySize: memoryGiB,
+      CpuArchitecture: family.endsWith('y') ? 'ARM' : 'X86',
+    }));
+  return { InstanceTypes: { InstanceType } };
+}
+
+/** A quota of instances counts as two vCPUs for each. */
+function attributes(cloud: Cloud, faults: Faults): object {
+  const values = {
+    'max-postpaid-instance-vcpu-count': Math.min(DEFAULT_VCPUS, 2 * faults.quotaOf('alicloud_instance')),
+    'used-postpaid-instance-vcpu-count': cloud
+      .all('alicloud_instance')
+      .reduce((sum, each) => sum + shapeOf(spelled(each.values['instance_type'])).cpus, 0),
+    'real-name-authentication': faults.has('unverified') ? 'no' : 'yes',
+    'max-axt-invocation-daily': 5000,
+  };
+  const AccountAttributeItem = Object.entries(values).map(([AttributeName, value]) => ({
+    AttributeName,
+    AttributeValues: { ValueItem: [{ Value: String(value) }] },
+  }));
+  return { AccountAttributeItems: { AccountAttributeItem } };
+}

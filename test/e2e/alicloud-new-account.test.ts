@@ -1,0 +1,154 @@
+// Deploys `prod` to an account that refuses something, with Terraform and the agent. No broker runs.
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { Fault } from '../../simulator/lib';
+import { NewAccount } from './ecs/new-account';
+
+const IMAGE = 'ubuntu_24_04_x64_20G_alibase_20260828.vhd';
+const PAIR = { frontEnd: 'haproxy-keepalived' };
+const REGISTRY = { registry: 'registry.example.com/brokers' };
+const NO_HAVIP: Fault = { kind: 'quota', type: 'alicloud_vpc_ha_vip', most: 0 };
+
+/** What an account refuses, and what the failed deploy says. */
+interface Refusal {
+  readonly faults?: readonly Fault[];
+  readonly settings?: object;
+  readonly variables?: Readonly<Record<string, string>>;
+  readonly says: RegExp;
+}
+
+const REFUSALS: Readonly<Record<string, Refusal>> = {
+  'a wrong key': {
+    variables: { ALICLOUD_ACCESS_KEY: 'wrong' },
+    says: /InvalidAccessKeyId.*to an active AccessKey/,
+  },
+  'a missing permission': {
+    faults: [{ kind: 'denied', action: 'slb:CreateLoadBalancer' }],
+    says: /may not call slb:CreateLoadBalancer .*npx cdktf-brokers policy prod/,
+  },
+  'OSS that is not activated': { faults: [{ kind: 'no-oss' }], says: /activate Object Storage Service/ },
+  'no Docker': { variables: { DOCKER_HOST: 'unix:///nowhere.sock' }, says: /install and start Docker/ },
+  'a type that one zone does not sell': {
+    faults: [{ kind: 'no-stock', instanceType: 'ecs.g8i.large', zone: 'cn-hangzhou-i' }],
+    says: /cn-hangzhou-i FAILED ecs.g8i.large is not on sale -> set instanceType to one of ecs.g7.large.*replace this zone/,
+  },
+  'a disk category that is not sold': {
+    faults: [{ kind: 'not-sold', item: 'cloud_essd' }],
+    says: /cloud_essd is not on sale .* one of cloud_auto/,
+  },
+  'a withdrawn machine image': {
+    faults: [{ kind: 'not-sold', item: IMAGE }],
+    says: /set the image to one of ubuntu_24_04_x64_20G_alibase_20261115.vhd/,
+  },
+  'too few vCPUs': {
+    faults: [{ kind: 'quota', type: 'alicloud_instance', most: 2 }],
+    says: /need 6 vCPUs, and 4 are free -> raise/,
+  },
+  'no real-name verification': { faults: [{ kind: 'unverified' }], says: /complete real-name verification/ },
+  'no quota for a HaVip': {
+    faults: [NO_HAVIP],
+    settings: PAIR,
+    says: /FAILED the account may not create a HaVip -> apply for/,
+  },
+  'a HaVip, and also the question for its quota': {
+    faults: [NO_HAVIP, { kind: 'denied', action: 'quotas:GetProductQuota' }],
+    settings: { ...PAIR, ...REGISTRY },
+    says: /warning not checked: GetProductQuota is refused.*vpc_privilege_allow_buy_havip_instance.*QuotaExceeded/,
+  },
+  'the public endpoint of OSS': {
+    faults: [{ kind: 'no-public-oss' }],
+    settings: { natGateway: true },
+    says: /PublicEndpointForbidden.*create a bucket in cn-hongkong/,
+  },
+};
+
+let account: NewAccount;
+
+async function succeeding(result: ReturnType<NewAccount['brokers']>): Promise<string> {
+  const { code, output } = await result;
+  expect(code, output.slice(-4000)).toBe(0);
+  return output;
+}
+
+beforeAll(async () => {
+  account = await NewAccount.start();
+});
+
+beforeEach(() => {
+  account.cloud.provider.faults.clear();
+  account.cloud.refusals = [];
+  account.variables = {};
+  account.configure({});
+});
+
+afterAll(() => {
+  account.remove();
+});
+
+describe('a new account', () => {
+  it('is checked and told the price, and nothing is created', async () => {
+    const output = await succeeding(account.brokers('check'));
+    expect(output).toMatch(/^instance type +all +ok +ecs.g8i.large is on sale$/m);
+    expect(output).toMatch(/^ +3 +data disk of 100 GiB cloud_essd PL1 +438 CNY$/m);
+    expect(output).toMatch(/in all, about +1,818 CNY$/m);
+    expect(account.cloud.provider.size()).toBe(0);
+  });
+
+  it('is only warned of what it may not ask', async () => {
+    for (const action of ['ram:GetPolicy', 'ecs:DescribeAvailableResource', 'ecs:DescribePrice'])
+      account.cloud.provider.faults.add({ kind: 'denied', action });
+    const output = await succeeding(account.brokers('check'));
+    expect(output).toMatch(/^permissions .* warning +not checked: GetPolicy is refused/m);
+    expect(output).toContain('A price is not known, since DescribePrice is refused');
+  });
+
+  it.each(Object.entries(REFUSALS))('buys nothing with %s, and is told the fix', async (_, refusal) => {
+    const { faults = [], settings = {}, variables = {}, says } = refusal;
+    for (const fault of faults) account.cloud.provider.faults.add(fault);
+    account.configure(settings);
+    account.variables = variables;
+    const { code, output } = await account.deploy();
+    expect(output).toMatch(says);
+    expect([code, account.billed]).toEqual([1, []]);
+    account.variables = {};
+    await succeeding(account.brokers('discard', '--yes'));
+    expect(account.cloud.provider.size()).toBe(0);
+  });
+
+  it('discards the protected machines of a first deploy that fails after the checks', async () => {
+    account.configure(REGISTRY);
+    account.cloud.provider.faults.add({ kind: 'no-stock', times: 1 });
+    expect((await account.deploy()).code).toBe(1);
+    expect(account.billed.filter((type) => type === 'instance')).toHaveLength(2);
+    expect((await account.brokers('discard')).output).toContain('Machines: 2. Data disks: 3. Add --yes');
+    await succeeding(account.brokers('discard', '--yes'));
+    expect(account.cloud.provider.size()).toBe(0);
+    expect(await succeeding(account.brokers('discard', '--yes'))).toContain('prod has no resources');
+  });
+
+  it('deploys after a fix, through a bucket in Hong Kong, with its own role and no right to create policies', async () => {
+    const { provider } = account.cloud;
+    provider.faults.add({ kind: 'no-public-oss' });
+    provider.faults.add({ kind: 'denied', action: 'ram:CreatePolicy' });
+    await provider.add('alicloud_oss_bucket', { bucket: 'acme-images' });
+    const abroad = { imageBucket: { name: 'acme-images', region: 'cn-hongkong' }, natGateway: true };
+    account.configure(abroad);
+    expect((await account.deploy()).output).toContain('may not call ram:CreatePolicy');
+    const settings = { ...abroad, ramRole: 'brokers', ramPolicies: false };
+    account.configure(settings);
+    expect(await succeeding(account.brokers('policy', '--role', 'brokers'))).toContain(
+      'acme-images/cdktf-brokers/*',
+    );
+    await succeeding(account.deploy());
+    await succeeding(account.terraform('plan', '-detailed-exitcode'));
+
+    const refused = await account.brokers('discard', '--yes');
+    expect([refused.code, refused.output]).toEqual([1, expect.stringContaining('prod may hold data')]);
+
+    provider.faults.add({ kind: 'no-stock' });
+    await succeeding(account.brokers('check'));
+    const before = account.billed;
+    account.configure({ ...settings, hosts: 5 });
+    expect((await account.deploy()).output).toContain('This deploy has bought nothing');
+    expect(account.billed).toEqual(before);
+  });
+});
