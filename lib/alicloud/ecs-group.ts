@@ -248,7 +248,6 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       boot: {
         imageOf: (service) => props.imageOf(service, machine),
         host: () => hostNamed(this.onMachines(props.spec()), host.name),
-        leanHost: () => hostNamed(forFirstBoot(this.onMachines(props.spec())), host.name),
         scripts,
       },
     });

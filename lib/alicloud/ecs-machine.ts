@@ -40,7 +40,7 @@ export interface EcsMachineProps {
   readonly bucket: ImageBucket | undefined;
   /** Whether it gets a data disk. */
   readonly hasData: boolean;
-  readonly boot: Omit<UserDataProps, 'platform' | 'bucket' | 'scriptBucket' | 'diskSerial'>;
+  readonly boot: Omit<UserDataProps, 'platform' | 'bucket' | 'diskSerial'>;
   /** Resources that must exist before it boots. */
   readonly after: readonly ITerraformDependable[];
   readonly tags: Readonly<Record<string, string>>;
@@ -77,7 +77,6 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
   const userData = new UserData(scope, `${host.name}-user-data`, {
     platform: props.platform,
     bucket: props.bucket?.address,
-    scriptBucket: (isNeeded) => (isNeeded ? supply.images.anyBucket(props.tags) : props.bucket),
     ...props.boot,
     diskSerial,
   });
@@ -112,7 +111,7 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
       ...machineLifecycle(host, vswitch.zone, props.platform, payment),
       preventDestroy: deletionProtection,
       precondition: [
-        ...userData.conditions(present.attribute(host.name, 'id')),
+        userData.condition,
         ...present.diskConditions(host.name, systemDisk, dataDisk),
         ...protection.conditions,
       ],
@@ -123,14 +122,22 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
     { name: host.name, machine, hasData: props.hasData, instance: billable(instance) },
     present,
   );
-  const { ramRole = (props.bucket ?? userData.scriptBucket)?.role } = props.platform;
-  const role =
-    ramRole === undefined
-      ? undefined
-      : new ecsRamRoleAttachment.EcsRamRoleAttachment(scope, `${host.name}-role`, {
-          instanceId: instance.id,
-          ramRoleName: Lazy.stringValue({ produce: () => props.role?.() ?? ramRole }),
-        });
+  const attachRole = (name: string): TerraformResource =>
+    new ecsRamRoleAttachment.EcsRamRoleAttachment(scope, `${host.name}-role`, {
+      instanceId: instance.id,
+      ramRoleName: Lazy.stringValue({ produce: () => props.role?.() ?? name }),
+    });
+  const { ramRole = props.bucket?.role } = props.platform;
+  const role = ramRole === undefined ? undefined : attachRole(ramRole);
+  if (props.platform.rollOut === false) {
+    supply.beforeSynth(() => {
+      if (!userData.isTooLarge) return;
+      const bucket = supply.images.anyBucket(props.tags);
+      userData.moveScriptsTo(bucket);
+      supply.roles.letAllRead();
+      if (role === undefined) applyOverrides(machine.overrides, [attachRole(bucket.role)]);
+    });
+  }
   const diskAttachment =
     disk === undefined
       ? undefined

@@ -59,7 +59,12 @@ export class MachineRoles {
       );
     }
     this.named.set(group, role ?? this.props.ramRole);
-    if (role !== undefined) this.bucket()?.letRead(role, group);
+    this.letAllRead();
+  }
+
+  /** Lets the roles of the groups read the bucket, once there is one. */
+  public letAllRead(): void {
+    for (const [group, role] of this.named) if (role !== undefined) this.bucket()?.letRead(role, group);
   }
 
   /** Returns the role of `group`, unless it has that of the bucket. Ask it at synth. */

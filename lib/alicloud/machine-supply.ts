@@ -1,4 +1,4 @@
-import { TerraformStack } from 'cdktf';
+import { Aspects, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 import { AddressPlan } from '../core/model/addresses';
 import { ValidationError } from '../core/model/errors';
@@ -83,6 +83,15 @@ export class MachineSupply {
       bucket: () => this.images.madeBucket,
     });
     return this.check;
+  }
+
+  /** Runs `step` when the program is complete, but may still get resources. */
+  public beforeSynth(step: () => void): void {
+    Aspects.of(this.platform).add({
+      visit: (node) => {
+        if (node === this.platform) step();
+      },
+    });
   }
 
   /** e.g. `cn-hangzhou`. */

@@ -1,4 +1,4 @@
-import { Annotations, Fn, Lazy, Precondition, TerraformLocal } from 'cdktf';
+import { Fn, Lazy, Precondition, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
 import {
   assertUserDataSize,
@@ -61,18 +61,12 @@ interface Boot {
   readonly parts: readonly Part[];
   /** The bundle that the machine downloads first. @default the parts have the scripts */
   readonly scripts?: string;
-  /** Names the part that does not fit into the user data. No roll-out brings that part. @default nothing */
-  readonly lacks?: 'commands' | 'services';
 }
 
 /** Settings of the user data of a machine. */
 export interface UserDataProps extends MachineSources {
   /** The host, asked again at synth. */
   readonly host: () => HostSpec;
-  /** The same host with only the scripts that its services run themselves. */
-  readonly leanHost: () => HostSpec;
-  /** Returns the bucket for scripts that do not fit. Creates one only if it is needed. */
-  readonly scriptBucket: (isNeeded: boolean) => ImageBucket | undefined;
   /** Scripts of the group. */
   readonly scripts: PackedScripts;
   /** Begins the names of all units on a machine whose services come later. @default the host's units */
@@ -91,15 +85,15 @@ export class UserData extends Construct {
   public readonly os: MachineOs;
   public readonly docker: DockerSource;
   public readonly imageOf: UserDataProps['imageOf'];
-  /** Can hold the scripts of a machine without a roll-out. */
-  public readonly scriptBucket: ImageBucket | undefined;
   /** Terraform condition that the user data is within the cloud's limit. */
   private readonly fits: string;
   /** Expressions of the packed texts, by path. They are locals, which cannot be added at synth. */
   private readonly packed = new Map<string, string>();
   private hostScripts: readonly Part[] = [];
   private readonly partsOf = keepingLast((host: HostSpec) => this.takeApart(host));
-  private readonly bootOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
+  /** Address of the bucket with the scripts that do not fit. */
+  private scriptBucket: string | undefined;
+  private bootOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
 
   public constructor(
     scope: Construct,
@@ -112,12 +106,6 @@ export class UserData extends Construct {
     this.imageOf = props.imageOf;
     this.docker = (docker ?? DockerInstallation.fromMirror()).source;
     this.packServices();
-    if (props.platform.rollOut === false) {
-      this.scriptBucket = props.scriptBucket(!this.hasRoom(inOneBundle(this.parts())));
-      this.scriptBucket?.addScripts(() => this.bootOf(this.parts()).scripts);
-      const { path, text } = imageProgram();
-      if (this.scriptBucket !== undefined) this.packed.set(path, props.scripts.pack(path, text).expression);
-    }
     const document = new TerraformLocal(
       this,
       'document',
@@ -129,8 +117,6 @@ export class UserData extends Construct {
       validate: () => {
         this.assertRole();
         this.assertSize();
-        const { lacks } = this.bootOf(this.parts());
-        if (lacks !== undefined) Annotations.of(this).addWarning(this.needsRollOut(lacks));
         return [];
       },
     });
@@ -157,18 +143,24 @@ export class UserData extends Construct {
     }
   }
 
-  /**
-   * Returns the conditions under which a machine can have this user data.
-   * @param presentId expression for the id of the machine, which is empty before it exists
-   */
-  public conditions(presentId: string): readonly Precondition[] {
-    const { name } = this.props.host();
-    const errorMessage = `the user data of ${name} is larger than the 32 KiB that an instance takes`;
-    const fits = { condition: this.fits, errorMessage };
-    if (this.props.platform.rollOut !== false) return [fits];
-    const produce = (): string =>
-      `\${${presentId} != "" || ${this.bootOf(this.parts()).lacks !== 'services'}}`;
-    return [fits, { condition: Lazy.stringValue({ produce }), errorMessage: this.needsRollOut('services') }];
+  /** The condition under which a machine can have this user data. */
+  public get condition(): Precondition {
+    const errorMessage = `the user data of ${this.props.host().name} is larger than the 32 KiB that an instance takes`;
+    return { condition: this.fits, errorMessage };
+  }
+
+  /** Whether a machine without a roll-out needs `moveScriptsTo`. Ask it once the services are complete. */
+  public get isTooLarge(): boolean {
+    return this.scriptBucket === undefined && !this.hasRoom(inOneBundle(this.parts()));
+  }
+
+  /** Makes a new machine download the scripts of its services. */
+  public moveScriptsTo(bucket: ImageBucket): void {
+    const { path, text } = imageProgram();
+    this.packed.set(path, this.props.scripts.pack(path, text).expression);
+    this.scriptBucket = bucket.address;
+    this.bootOf = keepingLast((parts: readonly Part[]) => this.fitting(parts));
+    bucket.addScripts(() => this.bootOf(this.parts()).scripts);
   }
 
   /** Files of the machine itself. They lack the disk's serial number, which only a deploy knows. */
@@ -190,14 +182,6 @@ export class UserData extends Construct {
     return this.registrySecrets()
       .filter(({ secret }) => secret.reference === undefined)
       .map(({ name, secret }) => ({ name: `${HOST_DIRECTORY}/${name}`, secret }));
-  }
-
-  private needsRollOut(lacks: Boot['lacks']): string {
-    const what = lacks === 'services' ? 'its services' : 'the commands ready and leave';
-    return (
-      `a new machine for ${this.props.host().name} would lack ${what}, which do not fit into the user data: ` +
-      'leave out rollOut: false before you add or replace a machine'
-    );
   }
 
   private assertRole(): void {
@@ -234,26 +218,17 @@ export class UserData extends Construct {
       : { parts: this.withoutServices(parts) };
   }
 
-  /**
-   * Packs all into one bundle, for a machine without a roll-out. If that is too large, moves the scripts to the
-   * bucket. Without one, gives up commands, then services, since existing machines must go on.
-   */
+  /** Packs all into one bundle, for a machine without a roll-out. Leaves out scripts that a bucket has. */
   private tightest(parts: readonly Part[]): Boot {
-    const fits = (all: readonly Part[]): boolean => this.sizeOf(all) <= USER_DATA_LIMIT_BYTES;
-    const whole = inOneBundle(parts);
-    if (this.hasRoom(whole)) return { parts: whole };
+    if (this.scriptBucket === undefined) return { parts: inOneBundle(parts) };
     const host = this.props.host();
-    const bare = inOneBundle(
-      this.takeApart({ ...host, services: host.services.map((each) => ({ ...each, scripts: [] })) }),
-    );
-    if (this.scriptBucket !== undefined) {
-      const scripts = scriptsBundle(host);
-      const download = this.props.bucket === undefined ? [imageProgram()] : [];
-      return { parts: withScriptsIn(this.scriptBucket.address, scripts, [...bare, ...download]), scripts };
-    }
-    const lean = inOneBundle(this.takeApart(this.props.leanHost()));
-    if (fits(lean)) return { parts: lean, lacks: 'commands' };
-    return fits(bare) ? { parts: this.withoutServices(parts), lacks: 'services' } : { parts: whole };
+    const bare = this.takeApart({
+      ...host,
+      services: host.services.map((each) => ({ ...each, scripts: [] })),
+    });
+    const download = this.props.bucket === undefined ? [imageProgram()] : [];
+    const scripts = scriptsBundle(host);
+    return { parts: withScriptsIn(this.scriptBucket, scripts, [...inOneBundle(bare), ...download]), scripts };
   }
 
   private hasRoom(parts: readonly Part[]): boolean {

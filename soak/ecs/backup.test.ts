@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -89,8 +90,27 @@ describe('machines with backups', () => {
     expect([tokens.size > 0, tokens.has(undefined)]).toEqual([true, false]);
   });
 
+  it('get a large file through OSS, with few commands', async () => {
+    const value = randomBytes(1_500_000).toString('base64');
+    await tell('SET', 'large', value);
+    const dump = join(deployment.directory, 'dump.rdb');
+    const { output: printed } = await deployment.brokers('cli', 'cache', '--', 'valkey-cli', 'SAVE');
+    expect(printed).toContain('OK');
+    const find = "find /var/lib/brokers/data -name dump.rdb -size +1000k -exec base64 {} ';' -quit";
+    const dumps = await Promise.all(HOSTS.map((host) => cloud.instances.machine(host).must(find)));
+    writeFileSync(dump, Buffer.from(dumps.find(Boolean) ?? '', 'base64'));
+    await tell('DEL', 'large');
+    const before = cloud.provider.executions.length;
+    expect((await type(`restore cache --from ${dump} --yes`)).output).not.toContain('Warning');
+    expect(await tell('GETSET', 'large', '')).toBe(value);
+    expect(cloud.provider.executions.slice(before).filter(({ name }) => /part \d+ of/.test(name))).toEqual(
+      [],
+    );
+    await type('backup now');
+  });
+
   it('are verified on the engine of this machine', async () => {
-    expect((await type('backup verify')).output).toContain('lasting keys: 1 restored, 1 recorded');
+    expect((await type('backup verify')).output).toContain('lasting keys: 2 restored, 2 recorded');
   });
 
   it('are taken into a new state by import blocks, without a restart', async () => {

@@ -38,7 +38,7 @@ it('machines come after another stack as a whole, since Terraform takes no resou
   const { first, second, cluster } = stacks();
   const options = { platform: platformIn(second), nodes: 1, version: RabbitMqVersion.V4_3 };
   new RabbitMqCluster(second, 'rabbitmq', { ...options, after: [cluster.ready] });
-  expect(dependenciesOf(second, 'alicloud_instance')).toEqual([[]]);
+  expect(dependenciesOf(second, 'alicloud_instance').join()).not.toContain('hosts-serve');
   expect(second.dependsOn(first)).toBe(true);
 });
 

@@ -5,9 +5,12 @@ import {
   CloudMonitorTarget,
   LoadBalancer,
   LoadBalancerListener,
+  MachineImage,
   Network,
   NetworkLoadBalancer,
+  SharedEcsPlatform,
 } from '../../lib/alicloud';
+import { KafkaCluster, RabbitMqCluster } from '../../lib';
 import { Peer } from '../../lib/core/connections/peer';
 import { ISecret } from '../../lib/core/model/secret';
 import { Secret } from '../../lib/core/secret';
@@ -55,15 +58,34 @@ describe('alarms of CloudMonitor', () => {
     expect(new Set(rules.map((rule) => rule['metric_alarm_rule_id'])).size).toBe(rules.length);
   });
 
-  it('fire for a machine without metrics, but not before its group serves', () => {
+  it('fire for a machine without metrics, and go only after its host has left', () => {
     expect(named('proxy-2-is-down')).toMatchObject({
       namespace: 'acs_ecs_dashboard',
       no_data_policy: 'INSUFFICIENT_DATA',
       resources: expect.stringMatching(
         /^\[\{"instanceId":"\$\{alicloud_instance\.ecs_proxy_proxy-2_\w+\.id\}"\}\]$/,
       ) as string,
-      depends_on: [expect.stringContaining('ecs_proxy_roll-out_hosts-serve')],
     });
+    // Terraform deletes in the reverse order.
+    const release = resources['terraform_data.ecs/proxy/roll-out/machines/proxy-2'];
+    expect(release?.['depends_on']).toContainEqual(expect.stringContaining('alarms_machine-proxy-2'));
+  });
+
+  it('cover a shared machine once, under its own name', () => {
+    const made = resourcesOf((stack) => {
+      const platform = new SharedEcsPlatform(stack, 'ecs', {
+        network: new Network(stack, 'network', { cidr: '10.0.0.0/16', zones: ['cn-hangzhou-h'] }),
+        machineImage: MachineImage.of('m-custom', 'debian-13'),
+        machines: { count: 1, zoneSpread: 1, instanceType: 'ecs.g8i.xlarge' },
+      });
+      new CloudMonitorAlarms(stack, 'alarms', { servers: platform, contactGroups: ['ops'] }).watch(
+        new RabbitMqCluster(stack, 'jobs', { platform, hosts: 1, memoryMiB: 1024 }),
+        new KafkaCluster(stack, 'events', { platform, hosts: 1 }),
+      );
+    });
+    expect(Object.values(ofType(made, RULE))).toMatchObject([{ rule_name: 'stack-ecs-1-is-down' }]);
+    const [attachment] = Object.values(ofType(made, 'alicloud_ecs_disk_attachment'));
+    expect(attachment?.['depends_on']).toContainEqual(expect.stringContaining(RULE));
   });
 
   it.each([

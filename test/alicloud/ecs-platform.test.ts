@@ -11,6 +11,9 @@ import { broker, platformIn, topology } from './ecs-fixture';
 import { Arguments, ofType, Resources, resourcesOf, stackOf } from './synthesis';
 import { shownMachine, shownService } from '../rollout/requests';
 
+const BEFORE_BUYING = ['Account_check', 'Account_found-machines', 'ha_vip'].map((name): unknown =>
+  expect.stringContaining(name),
+);
 const INSTANCE = 'alicloud_instance.ecs/rabbitmq/rabbitmq-1';
 const DISK = 'alicloud_ecs_disk.ecs/rabbitmq/rabbitmq-1-data';
 
@@ -53,7 +56,7 @@ describe('a broker', () => {
       deletion_protection: true,
       tags: { stack: 'stack' },
       user_data: expression('base64encode\\(local\\.ecs_rabbitmq_rabbitmq-1-user-data_document_\\w+\\)'),
-      depends_on: [],
+      depends_on: BEFORE_BUYING,
       lifecycle: expect.objectContaining({
         prevent_destroy: true,
         precondition: [
@@ -75,6 +78,7 @@ describe('a broker', () => {
 
   it('keeps its data on an encrypted disk in its zone, which outlives it and is not destroyed', () => {
     expect(made[DISK]).toEqual({
+      depends_on: BEFORE_BUYING,
       disk_name: 'rabbitmq-1-data',
       zone_id: 'cn-hangzhou-h',
       category: 'cloud_essd',
@@ -174,7 +178,7 @@ describe('a proxy', () => {
 
   it('boots beside the brokers, and is asked to serve after them', () => {
     const [proxy] = withType(made, 'alicloud_instance', 'proxy');
-    expect(proxy?.['depends_on']).toEqual([]);
+    expect(proxy?.['depends_on']).toEqual(BEFORE_BUYING);
     expect(made['terraform_data.ecs/proxy/roll-out/hosts-serve']?.['depends_on']).toContainEqual(
       expect.stringMatching(/^terraform_data\.ecs_rabbitmq_roll-out_hosts-serve_\w+$/),
     );
@@ -296,7 +300,10 @@ describe('a setting of the platform', () => {
         natGateway: true,
       }),
     }));
-    expect(made[INSTANCE]?.['depends_on']).toEqual([expect.stringMatching(/^alicloud_snat_entry\./)]);
+    expect(made[INSTANCE]?.['depends_on']).toEqual([
+      expect.stringMatching(/^alicloud_snat_entry\./),
+      ...BEFORE_BUYING,
+    ]);
   });
 });
 

@@ -67,6 +67,42 @@ describe('a platform without images', () => {
     expect(resources[UPLOAD]).toMatchObject({ input: { bucket: 'acme', endpoint: 'images.example.com' } });
   });
 
+  it('leaves alone what others set on the bucket, unless overrides declare it', () => {
+    const overrides = {
+      alicloud_oss_bucket: { versioning: { status: 'Enabled' } },
+      alicloud_ram_role: { description: 'brokers' },
+      alicloud_ecs_auto_snapshot_policy: { resource_group_id: 'rg-1' },
+    };
+    const made = oneHost({ overrides, machines: { rabbitmq: { ...BROKER, snapshots: {} } } });
+    expect(made['alicloud_oss_bucket.ecs/image-archives/bucket']).toMatchObject(
+      overrides.alicloud_oss_bucket,
+    );
+    expect(made['alicloud_ram_role.ecs/image-archives/role']).toMatchObject(overrides.alicloud_ram_role);
+    expect(Object.values(ofType(made, 'alicloud_ecs_auto_snapshot_policy'))).toMatchObject([
+      { resource_group_id: 'rg-1' },
+    ]);
+    const lifecycle = JSON.stringify(made['alicloud_oss_bucket.ecs/image-archives/bucket']?.['lifecycle']);
+    expect(lifecycle).toContain('"policy","server_side_encryption_rule","logging"');
+  });
+
+  it.each<[Partial<EcsPlatformProps>, number]>([
+    [{}, 1],
+    [{ imageBucket: { endpoint: 'oss-cn-hangzhou.aliyuncs.com' } }, 0],
+    [{ registry: 'registry.example.com/brokers' }, 0],
+  ])('warns of the public endpoint in the mainland: %j', (props, count) => {
+    const stack = stackOf(
+      (scope) => new RabbitMqCluster(scope, 'mq', { platform: platformIn(scope, props), hosts: 1 }),
+    );
+    const said = stack.node.findAll().flatMap(({ node }) => node.metadata.map(({ data }) => String(data)));
+    expect(said.filter((text) => text.includes('public OSS endpoint'))).toHaveLength(count);
+  });
+
+  it('refuses a bucket in another region for machines without a way to the internet', () => {
+    expect(() => oneHost({ imageBucket: { name: 'acme', region: 'cn-hongkong' } })).toThrow(
+      'set natGateway to true',
+    );
+  });
+
   it('makes no bucket and no role with a registry', () => {
     const resources = oneHost({ registry: 'registry.example.com/brokers' });
     expect(typesOf(resources)).toEqual([]);
@@ -97,6 +133,8 @@ describe('a platform without images', () => {
     [{ registry: 'me:secret@a.example.com' }, 'got one with a login'],
     [{ imageBucket: { name: 'Acme' } }, 'imageBucket.name must be 3 to 63'],
     [{ imageBucket: { name: 'acme', endpoint: 'oss://acme/images' } }, 'imageBucket.endpoint must be a host'],
+    [{ imageBucket: { region: 'cn-hongkong' } }, 'set imageBucket.name'],
+    [{ ramPolicies: false }, 'set ramRole'],
     [{ mirrors: 'cn' as 'china' }, "mirrors must be 'china'"],
   ])('refuses %j', (props, message) => {
     expect(() => stackOf((stack) => platformIn(stack, props))).toThrow(message);

@@ -27,6 +27,13 @@ describe('a machine', () => {
     expect(machine(spot, false).deletion_protection).toBe(false);
   });
 
+  it('has a protection that the plan knows, if it is a subscription', () => {
+    expect(machine(SUBSCRIPTION)).toMatchObject({
+      deletion_protection: false,
+      lifecycle: { prevent_destroy: true },
+    });
+  });
+
   it.each<[ResourceArguments, readonly string[]]>([
     [{}, ['renewal_status', 'auto_renew_period']],
     [SUBSCRIPTION, ['renewal_status', 'auto_renew_period']],

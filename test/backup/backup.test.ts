@@ -121,9 +121,7 @@ describe('machines', () => {
     };
     const [before, after] = [namesOf(false), namesOf(true)];
     expect(after).toEqual(expect.arrayContaining([...before]));
-    expect(after.filter((each) => !before.includes(each))).toEqual([
-      expect.stringMatching(/backups.*policy/),
-    ]);
+    expect(after.filter((each) => !before.includes(each))).toEqual([expect.stringMatching(/Role-mq.policy/)]);
   });
 
   it('may write only below the prefix', () => {
@@ -135,7 +133,7 @@ describe('machines', () => {
       String(each['policy_document']),
     );
     expect(documents.find((each) => each.includes('PutObject'))).toMatch(
-      /PutObject[^}]*"Resource":\["acs:oss:\*:\*:acme\/prod\/\*"\]/,
+      /PutObject[^}]*"Resource":\["acs:oss:\*:\*:acme\/prod\/mq\/\*"\]/,
     );
   });
 

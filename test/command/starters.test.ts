@@ -28,7 +28,14 @@ describe('the programs of init', () => {
       const network = platform === 'docker' ? '127.0.0.1' : '10.0.\\d+.\\d+';
       expect(addresses).toMatch(new RegExp(`^${kind}: (${network}:\\d+[,;]?)+$`));
       expect(next).toBe(`npx cdktf-brokers connect ${kind} --user app`);
-      expect(notices).toMatch(platform === 'ssh' ? /to 10.0.0.11 from 10.0.0.0\/16: \d/ : /^none$/);
+      const told = {
+        ssh: /to 10.0.0.11 from 10.0.0.0\/16: \d/,
+        alicloud: /^[^\n]*public OSS endpoint[^\n]*$/,
+        docker: /^none$/,
+      };
+      expect(notices).toMatch(told[platform]);
+      // A new account has no quota for it.
+      expect(resource).not.toHaveProperty('alicloud_vpc_ha_vip');
     },
   );
 

@@ -82,6 +82,7 @@ const MEMBERS = [
   'terraform_data.ecs_prod-rabbitmq_roll-out_first-deploy depends_on',
   ...ENDS,
   'terraform_data.deletionProtection for_each',
+  'terraform_data.ecs_Account_check triggers_replace',
   ...['depends_on', 'input', 'triggers_replace'].map(
     (argument) => `terraform_data.ecs_prod-rabbitmq_roll-out_hosts ${argument}`,
   ),

@@ -129,7 +129,7 @@ export class SharedMachines extends Construct {
     // User data is rendered again only for another object.
     const bare = keepingLast<string, HostSpec>(() => ({ ...alias, services: [], aliases: [alias] }));
     const host = (): HostSpec => bare(images().join());
-    return { imageOf, images, host, leanHost: host, scripts, unitPrefix: `${this.props.name}.` };
+    return { imageOf, images, host, scripts, unitPrefix: `${this.props.name}.` };
   }
 
   /** Refuses a plan with another name, which would replace all machines and their disks at once. */

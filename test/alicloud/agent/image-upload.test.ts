@@ -149,7 +149,7 @@ describe('the upload of images', () => {
   });
 
   it.each([
-    ['PublicEndpointForbidden', 'ALIBABA_CLOUD_ENDPOINT_OSS=oss-cn-hangzhou-internal.aliyuncs.com'],
+    ['PublicEndpointForbidden', 'imageBucket.endpoint oss-cn-hangzhou-internal.aliyuncs.com'],
     ['AccessDenied', 'needs oss:GetObject and oss:PutObject'],
     ['NoSuchBucket', 'Create it in cn-hangzhou'],
   ])('names the way out of %s', async (code, way) => {

@@ -38,7 +38,7 @@ export const WAIT_BOUNDS: Readonly<Record<string, WaitBounds>> = {
   ordinary: { any: 30, stoppedBy: 'cut home off' },
   single: { any: 30, stoppedBy: 'cut off' },
   // A node that Mnesia keeps out is restarted after 45 s.
-  'ram-nodes': { any: 90 },
+  'ram-nodes': { any: 90, stoppedBy: 'cut RAM node off' },
   rocketmq: { any: 160, faults: { 'kill master': 30, 'lose disk of the master': 45 } },
   'rocketmq-2m-2s': { any: 130, faults: { 'kill master': 50, 'lose disk of the master': 45 } },
   'rocketmq-2m-2s-sync': { any: 160, faults: { 'kill master': 50, 'lose disk of the master': 45 } },

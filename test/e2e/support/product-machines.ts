@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { defined } from '../../../lib/core/model/options';
 import { eventually } from '../../../scripts/command';
 import { engineImages } from '../../../scripts/engine-images';
 import { Machine, MachineCloud, MachineNetwork, Registry, startMachineCloud } from '../../../simulator/lib';
@@ -13,6 +14,8 @@ export interface ProductMachinesProps {
   readonly image?: string;
   readonly cidr: string;
   readonly registryAddress: string;
+  /** Gives the cloud OSS and a metadata service, which keep their files there. @default it has neither */
+  readonly servicesFolder?: string;
   /** More settings of the environment. @default none */
   readonly settings?: object;
 }
@@ -29,7 +32,11 @@ export class ProductMachines {
       image = engineImages()[architecture],
     } = props;
     const network = await MachineNetwork.create(`e2e-${architecture}-ecs`, cidr);
-    const cloud = await startMachineCloud(network);
+    const cloud = await startMachineCloud(
+      network,
+      undefined,
+      defined({ servicesFolder: props.servicesFolder }),
+    );
     const { proxy } = engineImages();
     const images = [image, ...(frontEnd === 'haproxy-keepalived' ? [proxy] : [])];
     const registry = await Registry.start(network, { address, images });
@@ -39,7 +46,7 @@ export class ProductMachines {
       ...own,
       images: { [architecture]: basename(image), proxy: basename(proxy) },
     };
-    const environments = new Environments(cloud.provider.environment, { prod });
+    const environments = new Environments(cloud.environment, { prod });
     return new ProductMachines(architecture, network, cloud, environments);
   }
 

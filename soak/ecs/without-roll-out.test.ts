@@ -1,0 +1,73 @@
+// Boots machines whose scripts do not fit into the user data, and which no roll-out reaches.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { eventually } from '../../scripts/command';
+import { ProductMachines, ProductMachinesProps } from '../../test/e2e/support/product-machines';
+import { TerraformFolder } from '../../test/e2e/support/terraform';
+
+const ABROAD = { name: 'acme-scripts', region: 'cn-hongkong' };
+
+async function started(
+  architecture: ProductMachinesProps['architecture'],
+  settings: object,
+): Promise<ProductMachines> {
+  const servicesFolder = mkdtempSync(join(tmpdir(), 'services-'));
+  const machines = await ProductMachines.start({
+    ...{
+      architecture,
+      frontEnd: 'slb',
+      cidr: '172.26.96.0/22',
+      registryAddress: '172.26.99.5',
+      servicesFolder,
+    },
+    settings: { rollOut: false, memoryMiB: 640, ...settings },
+  });
+  onTestFinished(async () => {
+    await machines.remove();
+    rmSync(servicesFolder, { recursive: true });
+  });
+  return machines;
+}
+
+async function expectServing(
+  { environments, cloud }: ProductMachines,
+  host: string,
+  ready: string,
+): Promise<void> {
+  const { code, output } = await environments.deploy('prod');
+  expect(code, output).toBe(0);
+  await eventually(`${host} serves`, 400, () => cloud.instances.machine(host).must(ready), 3000);
+  expect(cloud.provider.executions).toEqual([]);
+  expect((await environments.plan('prod')).output).toContain('No changes.');
+}
+
+it('Kafka serves with scripts from a bucket that the stack creates', async () => {
+  const machines = await started('kafka', { hosts: 1 });
+  await expectServing(machines, 'prod-kafka-1', 'docker exec broker /opt/brokers/bin/kafka-node ready');
+});
+
+it('RocketMQ serves with scripts from a bucket in another region', async () => {
+  const machines = await started('rocketmq', {
+    hosts: 2,
+    groups: 1,
+    replication: 'sync',
+    imageBucket: ABROAD,
+    natGateway: true,
+  });
+  const folder = new TerraformFolder();
+  onTestFinished(() => {
+    folder.remove();
+  });
+  folder.write({
+    terraform: { required_providers: { alicloud: { source: 'aliyun/alicloud' } } },
+    provider: { alicloud: { region: ABROAD.region } },
+    resource: { alicloud_oss_bucket: { scripts: { bucket: ABROAD.name } } },
+  });
+  expect((await folder.apply(machines.cloud.environment)).code).toBe(0);
+  machines.cloud.provider.faults.add({ kind: 'no-public-oss' });
+  const ready =
+    'test -e /opt/brokers/host/fetch-scripts && docker exec broker-a /opt/brokers/bin/rocketmq-node ready';
+  await expectServing(machines, 'prod-rocketmq-1', ready);
+});

@@ -1,0 +1,175 @@
+import { App } from 'cdktf';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { mayAllow } from '../../lib/alicloud/agent/account/permission-check';
+import { deployStatements, unknownTypes } from '../../lib/alicloud/permissions/deploy-policy';
+import { printedPolicies, Statement } from '../../lib/alicloud/permissions/policy-document';
+import { OF_TYPES } from '../../lib/alicloud/permissions/resource-actions';
+import { accountAgents } from '../../lib/command/cloud-accounts';
+import { parseSettings } from '../../lib/environments/settings';
+import { blocksIn } from '../../lib/rollout/status/stack-resources';
+import { ProdStack } from '../../stacks/prod';
+import { ROOT } from '../docs/repository';
+
+/** What provider 1.289 and the agent were recorded to call for `prod`, from its first deploy to its destroy. */
+const RECORDED = {
+  ecs: `AttachDisk AttachInstanceRamRole AuthorizeSecurityGroup CreateDeploymentSet CreateDisk CreateSecurityGroup
+    DeleteDeploymentSet DeleteDisk DeleteInstance DeleteSecurityGroup DescribeCloudAssistantStatus
+    DescribeDeploymentSets DescribeDisks DescribeInstanceAttachmentAttributes DescribeInstanceAttribute
+    DescribeInstanceMaintenanceAttributes DescribeInstanceRamRole DescribeInstances DescribeInvocationResults
+    DescribeNetworkInterfaces DescribeSecurityGroupAttribute DescribeSecurityGroups DescribeUserData DetachDisk
+    DetachInstanceRamRole ListTagResources ModifyInstanceAttribute ModifyInstanceMetadataOptions
+    ModifySecurityGroupPolicy RevokeSecurityGroup RunCommand RunInstances TagResources UntagResources`,
+  oss: `DeleteBucket DeleteObjectVersion GetBucketCors GetBucketInfo GetBucketLifecycle GetBucketLogging
+    GetBucketPolicy GetBucketReferer GetBucketResourceGroup GetBucketTagging GetBucketTransferAcceleration
+    GetBucketWebsite GetObject ListBuckets ListObjectVersions PutBucket PutBucketTagging PutObject`,
+  ram: `AttachPolicyToRole CreatePolicy CreateRole DeletePolicy DeleteRole DetachPolicyFromRole GetPolicy GetRole
+    ListPoliciesForRole ListTagResources`,
+  slb: `AddAccessControlListEntry AddVServerGroupBackendServers CreateAccessControlList CreateLoadBalancer
+    CreateLoadBalancerTCPListener CreateVServerGroup DeleteAccessControlList DeleteLoadBalancer
+    DeleteLoadBalancerListener DeleteVServerGroup DescribeAccessControlListAttribute DescribeLoadBalancerAttribute
+    DescribeLoadBalancerTCPListenerAttribute DescribeVServerGroupAttribute ListTagResources
+    RemoveAccessControlListEntry RemoveVServerGroupBackendServers SetLoadBalancerDeleteProtection
+    SetLoadBalancerTCPListenerAttribute SetVServerGroupAttribute StartLoadBalancerListener TagResources`,
+  vpc: `CreateVSwitch CreateVpc DeleteVSwitch DeleteVpc DescribeRouteTableList DescribeVSwitchAttributes
+    DescribeVpcAttribute TagResources`,
+};
+
+function policyOf(changes: object = {}): readonly Statement[] {
+  const outdir = mkdtempSync(join(tmpdir(), 'policy-'));
+  onTestFinished(() => {
+    rmSync(outdir, { recursive: true });
+  });
+  const app = new App({ outdir });
+  const file = parse(readFileSync(join(ROOT, 'environments/prod.yaml'), 'utf8')) as object;
+  new ProdStack(app, 'prod', parseSettings('test', { ...file, ...changes }));
+  app.synth();
+  const stack = { name: 'prod', directory: join(outdir, 'stacks/prod') };
+  const blocks = blocksIn(stack.directory);
+  expect(unknownTypes(blocks)).toEqual([]);
+  return deployStatements(
+    blocks,
+    accountAgents(stack).map(({ request }) => request),
+  );
+}
+
+function sourcesIn(folder: string): string {
+  const files = readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' });
+  return files
+    .flatMap((file) => (file.endsWith('.ts') ? readFileSync(join(ROOT, folder, file), 'utf8') : []))
+    .join();
+}
+
+const ALL_TYPES = Object.keys(OF_TYPES).map((type) => ({ type, name: 'x', values: {} }));
+const OF_EVERYTHING = deployStatements(ALL_TYPES, [{ needsApi: true }]);
+
+describe('the policy of a deploy', () => {
+  it('allows all that prod was recorded to call, and passing the role', () => {
+    const recorded = Object.entries(RECORDED).flatMap(([service, names]) =>
+      names.split(/\s+/).map((name) => `${service}:${name}`),
+    );
+    const policy = policyOf();
+    expect([...recorded, 'ram:PassRole'].filter((action) => !mayAllow(policy, action))).toEqual([]);
+    expect(printedPolicies(policy)).toHaveLength(1);
+  });
+
+  it("changes no role, policy or bucket but the stack's own", () => {
+    const changing = policyOf({ backup: { to: { kind: 'oss', bucket: 'acme' } } }).filter(({ Action }) =>
+      /(?:ram|oss):(?!Get|List)/.test(String(Action)),
+    );
+    expect([...new Set(changing.flatMap(({ Resource }) => Resource))].sort()).toEqual([
+      'acs:oss:*:*:prod-images-*',
+      'acs:oss:*:*:prod-images-*/*',
+      'acs:ram:*:*:policy/backups-*',
+      'acs:ram:*:*:policy/prod-images-*',
+      'acs:ram:*:*:role/backups-*',
+      'acs:ram:*:*:role/prod-images-*',
+    ]);
+  });
+
+  it('only passes a role that the company has made', () => {
+    const policy = policyOf({ ramRole: 'brokers', ramPolicies: false });
+    expect(policy.filter(({ Action }) => /ram:(?!Get|List)/.test(String(Action)))).toEqual([
+      { Effect: 'Allow', Action: ['ram:PassRole'], Resource: ['acs:ram:*:*:role/brokers'] },
+    ]);
+  });
+
+  it('allows the state and its lock', () => {
+    const backend = { bucket: 'acme-states', lockInstance: 'acme-locks', lockTable: 'locks' };
+    expect(policyOf({ backend }).flatMap(({ Resource }) => Resource)).toEqual(
+      expect.arrayContaining([
+        'acs:oss:*:*:acme-states/prod/*',
+        'acs:ots:*:*:instance/acme-locks/table/locks',
+      ]),
+    );
+  });
+
+  it('knows each type that the library imports from the bindings, or names', () => {
+    const source = sourcesIn('lib');
+    const modules = [
+      ...[...source.matchAll(/import \{([^}]+)\} from '@cdktf\/provider-alicloud';/g)].flatMap(
+        ([, names = '']) => names.match(/\w+/g) ?? [],
+      ),
+      ...(source.match(/(?<=@cdktf\/provider-alicloud\/lib\/)(?!provider')[\w-]+/g) ?? []),
+    ].map((name) => name.replace(/[A-Z]/g, '_$&').replaceAll('-', '_').toLowerCase());
+    const types = [
+      ...modules.map((name) =>
+        name.startsWith('data_') ? name.replace('data_', 'data.') : `alicloud_${name}`,
+      ),
+      ...(source.match(/(?<=')alicloud_\w+(?=')/g) ?? []),
+    ];
+    expect(modules.length).toBeGreaterThan(40);
+    expect(types.filter((type) => OF_TYPES[type] === undefined)).toEqual([]);
+  });
+
+  it('allows each call of the agent', () => {
+    const called = sourcesIn('lib/alicloud/agent').match(
+      /(?<=')(?:Describe|Modify|Run|Get|List|Set|Update|Attach|Detach|Replace|Revoke|Start|Stop|Reboot|Tag|Untag|Create|Delete)[A-Z]\w+(?=')/g,
+    );
+    const allowed = OF_EVERYTHING.flatMap(({ Action }) => Action).map((action) => action.replace(/.*:/, ''));
+    expect(called?.length).toBeGreaterThan(30);
+    // The first needs no permission, and the second is a parameter.
+    expect([...new Set(called)].filter((name) => !allowed.includes(name)).sort()).toEqual([
+      'GetCallerIdentity',
+      'RunShellScript',
+    ]);
+  });
+
+  it('is split where RAM would refuse its length', () => {
+    const printed = printedPolicies(OF_EVERYTHING);
+    expect(printed.map(({ length }) => length <= 6144)).toEqual([true, true]);
+    expect(printed.flatMap((text) => (JSON.parse(text) as { Statement: unknown[] }).Statement)).toEqual(
+      OF_EVERYTHING,
+    );
+  });
+});
+
+it.each<[readonly Statement[], boolean]>([
+  [[{ Effect: 'Allow', Action: 'ECS:Run*', Resource: '*' }], true],
+  [[{ Effect: 'Allow', Action: ['ecs:Describe*', 'ecs:RunInstance'], Resource: '*' }], false],
+  [
+    [
+      { Effect: 'Allow', Action: '*' },
+      { Effect: 'Deny', Action: 'ecs:*', Resource: '*' },
+    ],
+    false,
+  ],
+  [
+    [
+      { Effect: 'Allow', Action: '*' },
+      { Effect: 'Deny', Action: 'ecs:*', Resource: '*', Condition: {} },
+    ],
+    true,
+  ],
+  [
+    [
+      { Effect: 'Allow', Action: '*' },
+      { Effect: 'Deny', Action: 'ecs:*', Resource: 'acs:ecs:cn-beijing:*' },
+    ],
+    true,
+  ],
+])('%j may allow ecs:RunInstances: %s', (statements, expected) => {
+  expect(mayAllow(statements, 'ecs:RunInstances')).toBe(expected);
+});

@@ -1,0 +1,23 @@
+import { whyMayHaveServed } from '../../lib/command/unserved-state';
+import { StateResource } from '../../lib/core/terraform/state-file';
+
+function resource(type: string, value?: object): StateResource {
+  return { mode: 'managed', type, name: 'x', instances: [{ attributes: { input: { value } } }] };
+}
+
+const found = (foundMachines: number): StateResource => resource('terraform_data', { foundMachines });
+const SERVED = resource('terraform_data', { hasServed: true });
+const DISK = resource('alicloud_ecs_disk');
+const ONE = { platforms: 1, hasOtherGroups: false };
+
+it.each<[string, readonly StateResource[], Partial<typeof ONE>, boolean]>([
+  ['has only a network', [resource('alicloud_vpc')], {}, false],
+  ['has bought its first disks', [found(0), DISK], {}, false],
+  ['has served', [found(0), DISK, SERVED], {}, true],
+  ['is of an earlier release', [DISK], {}, true],
+  ['is of an earlier release, whose upgrade has failed', [found(3), DISK], {}, true],
+  ['has a platform without a marker beside a new one', [found(0), DISK], { platforms: 2 }, true],
+  ['has hosts on other platforms', [found(0)], { hasOtherGroups: true }, true],
+])('a stack that %s', (_, resources, declared, mayHoldData) => {
+  expect(whyMayHaveServed(resources, { ...ONE, ...declared }) !== undefined).toBe(mayHoldData);
+});
