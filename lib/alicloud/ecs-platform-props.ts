@@ -89,7 +89,8 @@ export interface EcsPlatformProps {
   /**
    * Name of the RAM role of the machines, which secrets of KMS and OOS need.
    * Where images come through a bucket, the role gets a policy to read them.
-   * @default a role that only reads the images, and one for each cluster with `Backup.oss`; none with a registry
+   * @default a role that only reads the images, and one for each cluster with `Backup.oss`.
+   *   None with a registry
    */
   readonly ramRole?: string;
   /**

@@ -2,7 +2,7 @@
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { TerraformData } from '../core/terraform/terraform-data';
-import { FOUND_MACHINES, HAS_SERVED } from './first-deploy-markers';
+import { FOUND_MACHINES, HAS_SERVED } from './agent/account/first-deploy-markers';
 import { PresentMachines } from './present-machines';
 
 /** Keeps how many machines the first deploy with this marker found. An older deployment has some. */

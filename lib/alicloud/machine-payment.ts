@@ -71,7 +71,7 @@ export function cloudProtection(
   { payment, deletionProtection, present }: ProtectionProps,
 ): { readonly argument: boolean | IResolvable; readonly conditions: readonly Precondition[] } {
   const { spot_strategy: strategy, instance_charge_type: chargeType } = payment;
-  // The provider drops the argument for a subscription, and Terraform rejects that for a value that was unknown.
+  // The provider drops the argument for a subscription, which Terraform rejects if it was unknown.
   if (!deletionProtection || chargeType === 'PrePaid') return { argument: false, conditions: [] };
   const presentStrategy = present.attribute(host, 'spot_strategy');
   if (strategy === undefined && chargeType === undefined) {

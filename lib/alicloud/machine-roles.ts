@@ -9,8 +9,8 @@ import { listBesideStack } from '../core/terraform/beside-stack';
 import { TOKEN } from '../core/terraform/text';
 import { EcsSettings } from './ecs-platform-props';
 import { ImageBucket } from './image-bucket';
-import { backupStatements, imageStatements } from './permissions/machine-statements';
-import { policyDocument, ROLE_POLICIES_FILE, RolePolicy } from './permissions/policy-document';
+import { backupStatements, imageStatements } from './agent/permissions/machine-statements';
+import { policyDocument, ROLE_POLICIES_FILE, RolePolicy } from './agent/permissions/policy-document';
 import { Attachment, attachPolicy, createRole } from './ram-role';
 
 /** The clusters that one role saves for one `Backup`. */

@@ -4,7 +4,7 @@ import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { applyOverrides } from './overrides/apply-overrides';
 import { Overrides } from './overrides/overrides';
-import { policyDocument } from './permissions/policy-document';
+import { policyDocument } from './agent/permissions/policy-document';
 
 export type Attachment = ramRolePolicyAttachment.RamRolePolicyAttachment;
 

@@ -132,6 +132,6 @@ function keeper(
       .concat(link),
     // A target that is away must not stop a deploy. The shell ignores the options that a roll-out appends.
     ready: ['bash', '-c', 'test -e /run/brokers/started', 'ready'],
-    reports: [{ command: [NODE, 'metrics'], everySeconds: 30 }],
+    reports: [{ command: [NODE, 'metrics'], everySeconds: 60 }],
   });
 }

@@ -1,7 +1,7 @@
 import { Command } from 'commander';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { usesProvider } from '../alicloud/permissions/deploy-policy';
+import { usesProvider } from '../alicloud/agent/permissions/deploy-policy';
 import { StateResource } from '../core/terraform/state-file';
 import { groupAgents, tellAgent } from '../rollout/status/stack-agents';
 import { resourcesIn } from '../rollout/status/stack-resources';

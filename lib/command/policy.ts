@@ -1,13 +1,13 @@
 import { Command } from 'commander';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { deployStatements, unknownTypes } from '../alicloud/permissions/deploy-policy';
+import { deployStatements, unknownTypes } from '../alicloud/agent/permissions/deploy-policy';
 import {
   printedPolicies,
   ROLE_POLICIES_FILE,
   RolePolicy,
   Statement,
-} from '../alicloud/permissions/policy-document';
+} from '../alicloud/agent/permissions/policy-document';
 import { blocksIn } from '../rollout/status/stack-resources';
 import { requireAccountAgents } from './cloud-accounts';
 import { Project, Stack } from './project';

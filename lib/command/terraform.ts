@@ -4,8 +4,9 @@ import { once } from 'node:events';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { LOCK_FILE } from '../core/terraform/provider-lock';
 import { Stack } from './project';
+
+const LOCK_FILE = '.terraform.lock.hcl';
 
 /** Terraform in the folder of one stack. */
 export class Terraform {

@@ -1,5 +1,5 @@
 /** Decides from a state whether a stack on ECS has never served, so that nothing can be lost with it. */
-import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/first-deploy-markers';
+import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/agent/account/first-deploy-markers';
 import { StateResource } from '../core/terraform/state-file';
 
 /** The types that can hold data. */

@@ -54,6 +54,20 @@ describe.each(toolsOf('').filter(([group]) => group === 'rabbitmq'))(
       expect(await succeeding(project.cdktf('diff'))).toContain('No changes.');
     });
 
+    // docs/alicloud.md states these counts.
+    it('takes few commands of Cloud Assistant', async () => {
+      const { executions } = cloud.provider;
+      const counts: Record<string, number> = { deploy: executions.length };
+      for (const words of [['status'], ['restart', group]]) {
+        const before = executions.length;
+        await succeeding(project.brokers(...words));
+        counts[words[0] ?? ''] = executions.length - before;
+      }
+      console.log(counts);
+      expect(counts['status']).toBeLessThanOrEqual(25);
+      expect(Math.max(...Object.values(counts))).toBeLessThanOrEqual(200);
+    });
+
     nightCommands({
       project,
       group,

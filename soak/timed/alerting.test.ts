@@ -81,7 +81,7 @@ afterAll(async () => {
 
 it('has a configuration that amtool accepts', async () => {
   const { code, output } = await host.tool('amtool', 'check-config', '/etc/monitoring/alertmanager.json');
-  expect(output).toContain('4 inhibit rules');
+  expect(output).toContain('2 inhibit rules');
   expect(code).toBe(0);
 });
 

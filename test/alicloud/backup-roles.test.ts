@@ -1,7 +1,7 @@
 import { TerraformStack, Testing } from 'cdktf';
 import { Backup, HaproxyPair, RabbitMqCluster, ValkeyReplication } from '../../lib';
 import { EcsPlatform, EcsPlatformProps, MachineImage, Network } from '../../lib/alicloud';
-import { Statement } from '../../lib/alicloud/permissions/policy-document';
+import { Statement } from '../../lib/alicloud/agent/permissions/policy-document';
 import { stackOf } from './synthesis';
 
 type Blocks = Record<string, Record<string, Record<string, string>> | undefined>;

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { mayAllow } from '../../lib/alicloud/agent/account/permission-check';
-import { deployStatements, unknownTypes } from '../../lib/alicloud/permissions/deploy-policy';
-import { printedPolicies, Statement } from '../../lib/alicloud/permissions/policy-document';
-import { OF_TYPES } from '../../lib/alicloud/permissions/resource-actions';
+import { deployStatements, unknownTypes } from '../../lib/alicloud/agent/permissions/deploy-policy';
+import { printedPolicies, Statement } from '../../lib/alicloud/agent/permissions/policy-document';
+import { OF_TYPES } from '../../lib/alicloud/agent/permissions/resource-actions';
 import { accountAgents } from '../../lib/command/cloud-accounts';
 import { parseSettings } from '../../lib/environments/settings';
 import { blocksIn } from '../../lib/rollout/status/stack-resources';
@@ -55,10 +55,12 @@ function policyOf(changes: object = {}): readonly Statement[] {
   );
 }
 
-function sourcesIn(folder: string): string {
+function sourcesIn(folder: string, skipped = 'node_modules'): string {
   const files = readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' });
   return files
-    .flatMap((file) => (file.endsWith('.ts') ? readFileSync(join(ROOT, folder, file), 'utf8') : []))
+    .flatMap((file) =>
+      file.endsWith('.ts') && !file.startsWith(skipped) ? readFileSync(join(ROOT, folder, file), 'utf8') : [],
+    )
     .join();
 }
 
@@ -125,7 +127,7 @@ describe('the policy of a deploy', () => {
   });
 
   it('allows each call of the agent', () => {
-    const called = sourcesIn('lib/alicloud/agent').match(
+    const called = sourcesIn('lib/alicloud/agent', 'permissions').match(
       /(?<=')(?:Describe|Modify|Run|Get|List|Set|Update|Attach|Detach|Replace|Revoke|Start|Stop|Reboot|Tag|Untag|Create|Delete)[A-Z]\w+(?=')/g,
     );
     const allowed = OF_EVERYTHING.flatMap(({ Action }) => Action).map((action) => action.replace(/.*:/, ''));

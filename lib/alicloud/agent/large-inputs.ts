@@ -25,7 +25,7 @@ export interface LargeInputsProps {
   readonly io: Pick<RollOutIo, 'print'>;
 }
 
-/** Sends an encrypted input through OSS, since Cloud Assistant takes 8 KiB a command and has a daily quota. */
+/** Sends an encrypted input through OSS, since commands carry only 8 KiB and have a daily quota. */
 export class LargeInputs {
   public constructor(private readonly props: LargeInputsProps) {}
 

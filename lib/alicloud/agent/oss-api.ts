@@ -93,7 +93,7 @@ export class OssApi {
     return answer;
   }
 
-  /** Asks once for an object, or without a bucket for the list of buckets. Resolves to the code of a refusal. */
+  /** Asks once for an object, or without a bucket for the list of buckets. Does not throw for a refusal. */
   public async probe(key = ''): Promise<Pick<Answer, 'status' | 'code'> & { readonly host: string }> {
     const headers = key === '' ? {} : { range: 'bytes=0-0' };
     return {

@@ -47,11 +47,12 @@ store() {
 
 # Takes back the reports of silent services, so that no alert rests on an old one.
 expire() {
-  local service working
+  local service working published=''
   while :; do
     for service; do is_younger "$folder/$service.seen" "$silent_seconds" || state "$service" 0 | publish "$service"; done
     is_younger "$lease" "$lease_seconds" && working=1 || working=0
-    echo "brokers_at_work $working" | publish at.work
+    [[ $working == "$published" ]] || echo "brokers_at_work $working" | publish at.work
+    published=$working
     sleep 5
   done
 }

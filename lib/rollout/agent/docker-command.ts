@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import { clientVariables, withoutClientProxies } from './client-settings';
 import { AgentError, CommandResult, Engine, LIMIT_SECONDS, TIMED_OUT } from './engine';
 
@@ -17,13 +18,31 @@ export function engineOptions({ engine, context }: EngineName): readonly string[
   return engine === undefined ? [] : ['--host', engine];
 }
 
+/** Ends what `docker inspect` prints of one container. */
+const END = '@@inspected';
+
+/** Containers that one command inspects. The answers are absent if it has failed for any of them. */
+interface Batch {
+  readonly containers: string[];
+  readonly answers: Promise<readonly string[] | undefined>;
+}
+
 /** The `docker` command of this machine against one engine. */
 export class DockerCommand extends Engine {
   private readonly options: readonly string[];
+  /** The inspections that are about to run, by their format. */
+  private readonly batches = new Map<string, Batch>();
 
   public constructor(name: EngineName = {}) {
     super();
     this.options = engineOptions(name);
+  }
+
+  /** Inspects containers that are asked for together with one command, since each takes long to start. */
+  public override async inspect(container: string, format: string): Promise<string | undefined> {
+    const batch = this.batches.get(format) ?? this.newBatch(format);
+    const index = batch.containers.push(container) - 1;
+    return (await batch.answers)?.[index]?.trimEnd() ?? super.inspect(container, format);
   }
 
   public override async attach(container: string, command: readonly string[]): Promise<number> {
@@ -68,6 +87,25 @@ export class DockerCommand extends Engine {
       child.stdin.on('error', () => undefined);
       child.stdin.end(input);
     });
+  }
+
+  private newBatch(format: string): Batch {
+    const containers: string[] = [];
+    const answers = setImmediate().then(async () => {
+      this.batches.delete(format);
+      if (containers.length < 2) return undefined;
+      const { code, stdout } = await this.run([
+        'inspect',
+        '--type=container',
+        '--format',
+        format + END,
+        ...containers,
+      ]);
+      const printed = stdout.split(`${END}\n`);
+      return code === 0 && printed.length === containers.length + 1 ? printed : undefined;
+    });
+    this.batches.set(format, { containers, answers });
+    return { containers, answers };
   }
 
   /** Selects the engine's builder, which has the context's name. Others do not share its images. */

@@ -7,7 +7,7 @@ import { AccountRequest, WantedMachine } from './request';
 /** An account as the checks see it, with what the stack wants of it. */
 export interface Account {
   readonly request: AccountRequest;
-  /** The stack's resources and data sources that use this account. The type of a data source begins with `data.`. */
+  /** The stack's resources and data sources that use this account. */
   readonly resources: readonly StackResource[];
   /** The machines that a deploy would buy. */
   readonly missing: readonly WantedMachine[];

@@ -5,7 +5,7 @@ import { Finding, hasFailed, tableOf } from '../../../rollout/agent/findings';
 import { variable } from '../../../rollout/agent/request';
 import { AccountOperation, OPERATION_VARIABLE } from '../../../rollout/operator/operation';
 import { RollOutIo } from '../../../rollout/rules/control';
-import { usesProvider } from '../../permissions/deploy-policy';
+import { usesProvider } from '../permissions/deploy-policy';
 import { blocksIn } from '../../../rollout/status/stack-resources';
 import { CloudApi, CloudError } from '../cloud-api';
 import { provenCredentials, ProviderIdentity } from '../credentials';

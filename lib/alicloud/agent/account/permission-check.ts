@@ -1,7 +1,7 @@
 /** Compares the policies of the caller with the actions that the stack needs. */
 import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/findings';
-import { neededActions } from '../../permissions/deploy-policy';
-import { Statement } from '../../permissions/policy-document';
+import { neededActions } from '../permissions/deploy-policy';
+import { Statement } from '../permissions/policy-document';
 import { Parameters } from '../cloud-api';
 import { Account, checked } from './account';
 

@@ -1,6 +1,6 @@
 /** Derives from a synthesised stack what its deploy, plan and destroy must be allowed. */
-import { StackResource } from '../../rollout/status/stack-resources';
-import { AccountRequest } from '../agent/account/request';
+import { StackResource } from '../../../rollout/status/stack-resources';
+import { AccountRequest } from '../account/request';
 import { BUCKET_FOLDER } from './machine-statements';
 import { Statement } from './policy-document';
 import { Actions, actions, OF_ARGUMENTS, OF_TYPES } from './resource-actions';
@@ -60,7 +60,7 @@ export function neededActions(blocks: readonly StackResource[], ...platforms: re
   };
 }
 
-/** Returns the statements of the policy. Those for RAM and OSS name the stack's own roles, policies and buckets. */
+/** Returns the policy. Its statements for RAM and OSS name the stack's own roles, policies and buckets. */
 export function deployStatements(
   blocks: readonly StackResource[],
   platforms: readonly Needs[],

@@ -1,5 +1,5 @@
 /** What the RAM role of a machine may do. */
-import { RoleAccess } from '../../core/savable';
+import { RoleAccess } from '../../../core/savable';
 import { Statement } from './policy-document';
 
 /** All that this package puts into the bucket of images is in this folder. */
@@ -15,7 +15,7 @@ export function imageStatements(bucket: string): readonly Statement[] {
 }
 
 /**
- * Allows writing the backups of `clusters`, and reading the encrypted ones of others, which a restore may need.
+ * Allows writing the backups of `clusters`, and reading the encrypted ones of others for a restore.
  * Denies Terraform states, since a cluster may have the name of their folder.
  */
 export function backupStatements(
