@@ -114,7 +114,7 @@ function wantedOf({ name, machine, hasData }: CheckedMachine): WantedMachine {
     zone: machine.vswitch.zone,
     type: machine.instanceType,
     image: machine.imageId,
-    payment: chargeType === 'PrePaid' ? 'subscription' : spot === 'NoSpot' ? 'by use' : 'spot',
+    payment: chargeType === 'PrePaid' ? 'subscription' : spot === 'NoSpot' ? 'pay-as-you-go' : 'spot',
     systemDisk: diskOf(machine.systemDisk),
     ...(hasData && { dataDisk: diskOf(machine.dataDisk) }),
   };

@@ -13,7 +13,7 @@ import { keptWhen } from '../core/terraform/removal-guard';
 import { parseNetwork, subnets, VPC_PREFIX_LENGTHS, VSWITCH_PREFIX_LENGTHS } from './cidr';
 import { regionOfZone } from './region';
 import { defaultName, resourceName } from './resource-name';
-import { billable } from './purchase-order';
+import { billable, PurchaseOrder } from './purchase-order';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
 import { assertInteger } from '../core/config/values';
@@ -245,6 +245,8 @@ export class Network extends Construct implements INetwork, ITopologySource {
       ...tagsOf(this, this.props.tags),
       ...keptWhen(this.props.deletionProtection ?? false),
     });
+    // A protected vSwitch would keep a user from replacing a zone that the check finds sold out.
+    PurchaseOrder.of(vswitch).addAfterChecks(vswitch);
     return { vswitchId: vswitch.id, zone, cidr };
   }
 

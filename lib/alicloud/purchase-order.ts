@@ -21,9 +21,13 @@ export class PurchaseOrder {
     this.checks.push(check);
   }
 
+  public addAfterChecks(resource: TerraformResource): void {
+    dependAtSynth(resource, () => this.checks);
+  }
+
   public addRefusable(resource: TerraformResource): void {
     this.refusable.push(resource);
-    dependAtSynth(resource, () => this.checks);
+    this.addAfterChecks(resource);
   }
 
   public addBillable(resource: TerraformResource): void {

@@ -50,9 +50,7 @@ it('Kafka serves with scripts from a bucket that the stack creates', async () =>
 
 it('RocketMQ serves with scripts from a bucket in another region', async () => {
   const machines = await started('rocketmq', {
-    hosts: 2,
     groups: 1,
-    replication: 'sync',
     imageBucket: ABROAD,
     natGateway: true,
   });

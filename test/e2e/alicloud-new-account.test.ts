@@ -114,6 +114,13 @@ describe('a new account', () => {
     expect(account.cloud.provider.size()).toBe(0);
   });
 
+  it('can replace a zone that a first deploy has found sold out', async () => {
+    account.cloud.provider.faults.add({ kind: 'no-stock', zone: 'cn-hangzhou-j' });
+    expect((await account.deploy()).code).toBe(1);
+    account.configure({ zones: ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-k'] });
+    await succeeding(account.terraform('plan'));
+  });
+
   it('discards the protected machines of a first deploy that fails after the checks', async () => {
     account.configure(REGISTRY);
     account.cloud.provider.faults.add({ kind: 'no-stock', times: 1 });

@@ -11,7 +11,7 @@ export const DEPLOYED_FOLDER = 'deployed';
 
 /** One call of an agent. Paths begin in the folder of the manifest. */
 export interface ManifestEntry {
-  /** What it works on: the hosts of a group, machines that groups share, published ports, or a cloud account. */
+  /** What it works on: the hosts of a group, shared machines, published ports, or a cloud account. */
   readonly kind: 'group' | 'machines' | 'ports' | 'account';
   /** Name of a `terraform_data`: the roll-out of a group, or the owner of machines. */
   readonly resource: string;

@@ -41,8 +41,11 @@ export async function actOnAccount(
   const failed = findings.filter(hasFailed);
   if (isDeploy) {
     const problems = findings.filter(({ verdict }) => verdict !== 'ok');
-    if (failed.length > 0)
-      throw new AgentError([table(problems), ...afterFailure(request.stack, failed)].join('\n'));
+    // Terraform wraps the lines of an error, unless they are indented.
+    const lines = [...table(problems).split('\n'), ...afterFailure(request.stack, failed)].map(
+      (line) => `  ${line}`,
+    );
+    if (failed.length > 0) throw new AgentError(['the account cannot run this stack:', ...lines].join('\n'));
     if (problems.length > 0) io.print(table(problems));
     return;
   }
@@ -74,6 +77,7 @@ function afterFailure(stack: string, failed: readonly Finding[]): readonly strin
   return [
     'This deploy has bought nothing. Fix the failures above, and deploy again.',
     `All findings: npx cdktf-brokers check ${stack}`,
+    `To give up a first deploy: npx cdktf-brokers discard ${stack}`,
     `If a check is wrong, set ${IGNORED_VARIABLE}='${topics}'.`,
   ];
 }

@@ -8,7 +8,7 @@ const HAVIP_QUOTA = 'vpc_privilege_allow_buy_havip_instance';
 const VERIFIED = 'real-name-authentication';
 const COMMANDS = 'max-axt-invocation-daily';
 /** Subscriptions have no such attribute. */
-const VCPU_KINDS = { 'by use': 'postpaid', spot: 'spot' } as const;
+const VCPU_KINDS = { 'pay-as-you-go': 'postpaid', spot: 'spot' } as const;
 
 interface Attributes {
   readonly AccountAttributeItems?: {
@@ -60,7 +60,7 @@ async function ecsVerdicts(account: Account): Promise<readonly Verdict[]> {
       Number(valueOf(`max-${kind}-instance-vcpu-count`)) -
       Number(valueOf(`used-${kind}-instance-vcpu-count`) ?? 0);
     if (needed === 0 || Number.isNaN(free)) return [];
-    const text = `the new ${kind === 'spot' ? 'spot' : 'pay-as-you-go'} machines need ${needed} vCPUs, and ${free} are free`;
+    const text = `the new ${payment} machines need ${needed} vCPUs, and ${free} are free`;
     return [
       needed <= free
         ? ok(text)

@@ -13,7 +13,7 @@ export interface WantedMachine {
   readonly zone: string;
   readonly type?: string;
   readonly image?: string;
-  readonly payment: 'by use' | 'subscription' | 'spot';
+  readonly payment: 'pay-as-you-go' | 'subscription' | 'spot';
   readonly systemDisk: WantedDisk;
   readonly dataDisk?: WantedDisk;
 }

@@ -6,7 +6,7 @@ import { WantedMachine } from './request';
 
 const MOST_ALTERNATIVES = 4;
 const PAYMENTS: Readonly<Record<WantedMachine['payment'], Parameters>> = {
-  'by use': { InstanceChargeType: 'PostPaid' },
+  'pay-as-you-go': { InstanceChargeType: 'PostPaid' },
   subscription: { InstanceChargeType: 'PrePaid' },
   spot: { InstanceChargeType: 'PostPaid', SpotStrategy: 'SpotAsPriceGo' },
 };
@@ -130,9 +130,11 @@ async function typeVerdict(
     ...(alike.length === 0
       ? []
       : [`set instanceType to one of ${alike.slice(0, MOST_ALTERNATIVES).join(', ')}`]),
-    ...(others.length === 0 ? [] : [`replace this zone with one of ${others.join(', ')}`]),
+    ...(others.length === 0
+      ? []
+      : [`replace this zone with one of ${others.slice(-MOST_ALTERNATIVES).join(', ')}`]),
   ];
-  return failure(`${type} is not on sale`, fixes.join(', or ') || 'choose another instanceType or region');
+  return failure(`${type} is not on sale`, fixes.join(',\nor ') || 'choose another instanceType or region');
 }
 
 /** Lists types with the same CPUs and memory. Those of the same class come first, the newest first. */
