@@ -17,6 +17,7 @@ import { ImageBucket } from './image-bucket';
 import { machineLifecycle } from './machine-changes';
 import { cloudProtection, withoutDataDisks } from './machine-payment';
 import { RolledMachine } from './machine-roll-out';
+import { GroupRole } from './machine-roles';
 import { MachineSupply } from './machine-supply';
 import { applyOverrides } from './overrides/apply-overrides';
 import { PresentMachines } from './present-machines';
@@ -31,7 +32,7 @@ export interface EcsMachineProps {
   readonly platform: EcsSettings;
   readonly supply: MachineSupply;
   /** Is asked at synth. @default that of the platform, or of its bucket */
-  readonly role?: () => string | undefined;
+  readonly role?: () => GroupRole;
   readonly machine: HostMachine;
   readonly firewall: SecurityGroup;
   readonly spread: EcsDeploymentSet | undefined;
@@ -125,10 +126,11 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
   const attachRole = (name: string): TerraformResource =>
     new ecsRamRoleAttachment.EcsRamRoleAttachment(scope, `${host.name}-role`, {
       instanceId: instance.id,
-      ramRoleName: Lazy.stringValue({ produce: () => props.role?.() ?? name }),
+      ramRoleName: Lazy.stringValue({ produce: () => props.role?.().name ?? name }),
     });
   const { ramRole = props.bucket?.role } = props.platform;
   const role = ramRole === undefined ? undefined : attachRole(ramRole);
+  if (role !== undefined) dependAtSynth(role, () => props.role?.().policies ?? []);
   if (props.platform.rollOut === false) {
     supply.beforeSynth(() => {
       if (!userData.isTooLarge) return;

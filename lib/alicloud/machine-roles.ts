@@ -13,6 +13,14 @@ import { backupStatements, imageStatements } from './agent/permissions/machine-s
 import { policyDocument, ROLE_POLICIES_FILE, RolePolicy } from './agent/permissions/policy-document';
 import { Attachment, attachPolicy, createRole } from './ram-role';
 
+/** The role of a group's machines. */
+export interface GroupRole {
+  /** @default that of the bucket */
+  readonly name?: string | undefined;
+  /** A machine takes the role only when these policies are attached. */
+  readonly policies: readonly Attachment[];
+}
+
 /** The clusters that one role saves for one `Backup`. */
 interface Grant {
   readonly role: string;
@@ -27,7 +35,7 @@ interface Grant {
 export class MachineRoles {
   /** The role that the user has named for each group with machines of its own. */
   private readonly named = new Map<string, string | undefined>();
-  private readonly created = new Map<string, string>();
+  private readonly created = new Map<string, GroupRole>();
   private readonly grants: Grant[] = [];
 
   /** @throws ValidationError for `ramPolicies: false` without a role */
@@ -67,9 +75,9 @@ export class MachineRoles {
     for (const [group, role] of this.named) if (role !== undefined) this.bucket()?.letRead(role, group);
   }
 
-  /** Returns the role of `group`, unless it has that of the bucket. Ask it at synth. */
-  public roleOf(group: string): string | undefined {
-    return this.created.get(group) ?? this.named.get(group);
+  /** Returns the role of `group`. Ask it at synth. */
+  public roleOf(group: string): GroupRole {
+    return this.created.get(group) ?? { name: this.named.get(group), policies: [] };
   }
 
   /** @throws ValidationError for machines without a role */
@@ -97,16 +105,18 @@ export class MachineRoles {
     this.attachBackups(new Construct(this.platform, `backups-${access.id.slice(-8)}${owner}`), grant);
   }
 
-  /** Returns a token that makes the machines wait for both policies of the role. */
-  private createOwnRole(cluster: string, access: RoleAccess, bucket: ImageBucket): string {
+  private createOwnRole(cluster: string, access: RoleAccess, bucket: ImageBucket): GroupRole {
     // No group has a capital in its name.
     const scope = new Construct(this.platform, `Role-${cluster}`);
     const role = createRole(scope, this.uniqueName(scope), this.props.overrides);
-    const reading = bucket.letRead(role, cluster);
-    return this.attachBackups(scope, { role, access, clusters: [cluster] }, reading).roleName;
+    const policies = [
+      bucket.letRead(role, cluster),
+      this.attachBackups(scope, { role, access, clusters: [cluster] }),
+    ];
+    return { name: role, policies: policies.filter((each) => each !== undefined) };
   }
 
-  private attachBackups(scope: Construct, { role, access, clusters }: Grant, after?: Attachment): Attachment {
+  private attachBackups(scope: Construct, { role, access, clusters }: Grant): Attachment {
     const { policyName } = new ramPolicy.RamPolicy(scope, 'policy', {
       policyName: this.uniqueName(scope),
       policyDocument: Lazy.stringValue({ produce: () => policyDocument(backupStatements(access, clusters)) }),
@@ -114,11 +124,7 @@ export class MachineRoles {
       rotateStrategy: 'DeleteOldestNonDefaultVersionWhenLimitExceeded',
       force: true,
     });
-    return attachPolicy(scope, 'attachment', {
-      policyName,
-      roleName: role,
-      ...(after && { dependsOn: [after] }),
-    });
+    return attachPolicy(scope, 'attachment', { policyName, roleName: role });
   }
 
   /** The VPC's id tells the name from those of other deployments in the account. */

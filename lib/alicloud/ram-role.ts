@@ -1,6 +1,5 @@
 // The package root loads these modules on first use.
 import { ramRole, ramRolePolicyAttachment } from '@cdktf/provider-alicloud';
-import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
 import { applyOverrides } from './overrides/apply-overrides';
 import { Overrides } from './overrides/overrides';
@@ -30,7 +29,6 @@ export function attachPolicy(
   names: {
     readonly policyName: string;
     readonly roleName: string;
-    readonly dependsOn?: ITerraformDependable[];
   },
 ): Attachment {
   return new ramRolePolicyAttachment.RamRolePolicyAttachment(scope, id, { ...names, policyType: 'Custom' });

@@ -36,10 +36,9 @@ function permissionsIn(stack: TerraformStack): (host: string, action: string, ke
       .flat()
       .some((each) => new RegExp(`^${each.replace(/[^\w*]/g, '\\$&').replaceAll('*', '.*')}$`).test(name));
   return (host, action, key) => {
-    const given = all('ecs_ram_role_attachment').find(
+    const role = all('ecs_ram_role_attachment').find(
       (each) => target(each['instance_id'])?.['host_name'] === host,
     )?.['ram_role_name'];
-    const role = given?.includes('policy_attachment') === true ? target(given)?.['role_name'] : given;
     const effects = all('ram_role_policy_attachment')
       .filter((each) => each['role_name'] === role)
       .flatMap(
