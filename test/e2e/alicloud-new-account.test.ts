@@ -152,7 +152,8 @@ describe('a new account', () => {
     expect([refused.code, refused.output]).toEqual([1, expect.stringContaining('prod may hold data')]);
 
     provider.faults.add({ kind: 'no-stock' });
-    await succeeding(account.brokers('check'));
+    provider.faults.add({ kind: 'denied', action: 'vpc:CreateVpc' });
+    expect(await succeeding(account.brokers('check'))).toMatch(/warning .* may not call vpc:CreateVpc/);
     const before = account.billed;
     account.configure({ ...settings, hosts: 5 });
     expect((await account.deploy()).output).toContain('This deploy has bought nothing');

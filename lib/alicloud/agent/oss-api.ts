@@ -6,7 +6,6 @@ import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { AgentError, pause } from '../../rollout/agent/engine';
-import { CloudError } from './cloud-api';
 import { endpointIn, publicEndpointFix } from './oss-endpoint';
 
 const ALGORITHM = 'OSS4-HMAC-SHA256';
@@ -193,9 +192,8 @@ export class OssApi {
       AccessDenied: `${message} The deploy needs oss:GetObject and oss:PutObject on a bucket in ${region}`,
       NoSuchBucket: `Create it in ${region}, or leave out imageBucket`,
     };
-    throw new CloudError(
+    throw new AgentError(
       `bucket ${bucket} takes no uploads at ${this.url.host}: ${code || `HTTP ${status}`}. ${advice[code] ?? message}`,
-      code,
     );
   }
 }

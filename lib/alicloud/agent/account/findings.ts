@@ -13,6 +13,9 @@ import { stockFindings } from './stock-check';
 /** Lists the checks whose failures only warn, e.g. `permissions,quotas`. */
 export const IGNORED_VARIABLE = 'BROKERS_IGNORE_CHECKS';
 
+/** A later deploy may need none of these, so their failures only warn then. */
+const OF_FIRST_DEPLOY = 'permissions,OSS,Docker';
+
 /** What the checks have found. */
 export interface Outcome {
   readonly findings: readonly Finding[];
@@ -49,7 +52,11 @@ export async function checkAccount(given: Omit<Account, 'missing'>, options: Che
     quotaFindings(account),
   ]);
   const all = [{ ...ok('the cloud accepts them'), ...row }, ...findings.flat()];
-  return { findings: withIgnored(all, options.ignored), account };
+  const isFirst = account.missing.length === machines.length;
+  return {
+    findings: withIgnored(all, isFirst ? options.ignored : `${options.ignored},${OF_FIRST_DEPLOY}`),
+    account,
+  };
 }
 
 function credentialsFix(error: CloudError, stack: string): string {
