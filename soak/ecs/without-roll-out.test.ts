@@ -1,4 +1,5 @@
 // Boots machines whose scripts do not fit into the user data, and which no roll-out reaches.
+import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,6 +39,10 @@ async function expectServing(
 ): Promise<void> {
   const { code, output } = await environments.deploy('prod');
   expect(code, output).toBe(0);
+  await eventually('the user data', 300, () =>
+    cloud.instances.machine(host).must('test -e /opt/brokers/host/settings'),
+  );
+  expect(await cloud.instances.machine(host).must('ls /opt/brokers/host')).toContain('fetch-scripts');
   await eventually(`${host} serves`, 400, () => cloud.instances.machine(host).must(ready), 3000);
   expect(cloud.provider.executions).toEqual([]);
   expect((await environments.plan('prod')).output).toContain('No changes.');
@@ -50,7 +55,15 @@ it('Kafka serves with scripts from a bucket that the stack creates', async () =>
 
 it('RocketMQ serves with scripts from a bucket in another region', async () => {
   const machines = await started('rocketmq', {
+    hosts: 2,
     groups: 1,
+    replication: 'sync',
+    // The smallest cluster fits into the user data, but not with these.
+    topics: createHash('shake256', { outputLength: 4000 })
+      .digest('hex')
+      .replace(/.{40}/g, 't$& ')
+      .trim()
+      .split(' '),
     imageBucket: ABROAD,
     natGateway: true,
   });
@@ -65,7 +78,6 @@ it('RocketMQ serves with scripts from a bucket in another region', async () => {
   });
   expect((await folder.apply(machines.cloud.environment)).code).toBe(0);
   machines.cloud.provider.faults.add({ kind: 'no-public-oss' });
-  const ready =
-    'test -e /opt/brokers/host/fetch-scripts && docker exec broker-a /opt/brokers/bin/rocketmq-node ready';
+  const ready = 'docker exec broker-a /opt/brokers/bin/rocketmq-node ready';
   await expectServing(machines, 'prod-rocketmq-1', ready);
 });
