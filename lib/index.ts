@@ -1,9 +1,49 @@
-export type { ServerProperties } from './core/config/given-properties';
+// The products, and the constructs that serve them.
+export * from './kafka/index';
+export * from './monitoring/index';
+export * from './proxy/index';
+export * from './rabbitmq/index';
+export * from './rocketmq/index';
+export * from './valkey/index';
+export * from './zookeeper/index';
+export * from './backup/index';
+
+// The platforms, and what all constructs take.
 export { Connections, type IConnectable, type ISecurityGroup } from './core/connections/connections';
 export { Peer, type PeerRule } from './core/connections/peer';
 export { Port } from './core/connections/port';
 export { DeploySummary } from './core/deploy-summary';
-export { HostGroup, type HostGroupProps } from './core/host-group';
+export { DockerPlatform } from './docker/docker-platform';
+export { SshPlatform } from './ssh/ssh-platform';
+export { type IImageSource, type ImageName, type ImageNames, Images } from './core/images';
+export { ValidationError } from './core/model/errors';
+export { Secret } from './core/secret';
+export type { ServerProperties } from './core/config/given-properties';
+export type { HostGroupProps } from './core/host-group';
+export type { DockerPlatformProps } from './docker/docker-platform-props';
+export type { IPublishable, PublishedPorts } from './docker/publications';
+export type { MachinePoolProps } from './machine/pool/pool-props';
+export type { SshMachineOptions, SshPlatformProps } from './ssh/ssh-platform-props';
+export type { Endpoint, PublishedEndpoint } from './core/model/advertised-addresses';
+export type { HostAlias } from './core/model/host';
+export type { RemovalOptions, RemovalPolicy } from './core/model/removal-policy';
+export type { ISecret } from './core/model/secret';
+export type {
+  KmsSecretOptions,
+  OosParameterOptions,
+  SecretFetchOptions,
+} from './core/model/secret-reference';
+export type { IPlatform } from './core/platform';
+export type { MirrorChoice, Mirrors } from './images/mirrors';
+export type { ClientCertificates, NodeTls, ServedTls, ServerTlsOptions, TlsOptions } from './core/model/tls';
+export type { IFrontEnd, Listener } from './core/listener';
+export type { Login } from './core/model/login';
+export type { Administrator, ServerGroupProps } from './core/server-group';
+export type { LogFormat } from './core/model/log-format';
+export type { IWatchable } from './core/watching/watchable';
+export type { ISavable } from './core/savable';
+
+// Deprecated. What a product or platform of one's own needs is in `cdktf-brokers/extend`.
 export {
   type AclAction,
   type AclOptions,
@@ -20,28 +60,33 @@ export {
   type TopicOptions,
   type TopicType,
   type WarrenProps,
-} from './compatibility/former-names';
-export { DockerPlatform } from './docker/docker-platform';
-export type { DockerPlatformProps } from './docker/docker-platform-props';
-export type { IPublishable, PublishedPorts } from './docker/publications';
-export type { MachinePoolProps } from './machine/pool/pool-props';
-export { SshPlatform } from './ssh/ssh-platform';
-export type { SshMachineOptions, SshPlatformProps } from './ssh/ssh-platform-props';
-export { type IImageSource, type ImageName, type ImageNames, Images } from './core/images';
+} from './deprecated-names';
 export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  HostGroup,
+} from './core/host-group';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   AdvertisedAddresses,
-  type Endpoint,
-  type PublishedEndpoint,
 } from './core/model/advertised-addresses';
-export { type ErrorSubject, ValidationError } from './core/model/errors';
 export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ErrorSubject,
+} from './core/model/errors';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type GroupSpec,
-  type HostAlias,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type HostSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   portsOf,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type RollOutSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   secretsOf,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type SingleContainerGroup,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   volumesOf,
   /** @deprecated Is internal. */
   byService,
@@ -53,115 +98,230 @@ export {
   severalServices,
 } from './core/model/host';
 export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ChangeEffect,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type Command,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   DELIVERY_DIRECTORY,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type FailurePattern,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type FileSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type HealthCheck,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type PortSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type Report,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   SCRIPTS_DIRECTORY,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ScriptSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   SECRETS_DIRECTORY,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ServiceCommand,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ServiceOperations,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ServiceSecret,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ServiceSettings,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ServiceSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type SoftwareSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type VolumeSpec,
   /** @deprecated Is internal. */
   commandsOf,
 } from './core/model/service';
-export { assertServices } from './core/model/services';
-export type { RemovalOptions, RemovalPolicy } from './core/model/removal-policy';
-export type {
-  ClientFormat,
-  ClientTexts,
-  ClientUser,
-  OperatorSpec,
-  ProductCommands,
-  WayIn,
-} from './core/model/operator';
-export type { ClientAccess } from './core/operator-spec';
-export type { NodePorts } from './core/model/ports';
-export { escapePattern } from './core/model/regular-expression';
-export type { ISecret, NamedSecret } from './core/model/secret';
 export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  assertServices,
+} from './core/model/services';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ClientFormat,
+  /** @deprecated Import `ClientTemplates` from `cdktf-brokers/extend`. */
+  type ClientTexts,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ClientUser,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type OperatorSpec,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ProductCommands,
+  /** @deprecated Import `ClientEndpoints` from `cdktf-brokers/extend`. */
+  type WayIn,
+} from './core/model/operator';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ClientAccess,
+} from './core/operator-spec';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type NodePorts,
+} from './core/model/ports';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  escapePattern,
+} from './core/model/regular-expression';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type NamedSecret,
+} from './core/model/secret';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   describeReference,
-  type KmsSecretOptions,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type KmsSecretReference,
-  type OosParameterOptions,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type OosParameterReference,
-  type SecretFetchOptions,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type SecretReference,
 } from './core/model/secret-reference';
 export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   isTopologySource,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type ITopologySource,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   mergeTopology,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type Topology,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyArea,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyDisk,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   topologyDisks,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyEnd,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyFirewall,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyFrontEnd,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyFrontEndPort,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyHost,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   topologyHost,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyLink,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyLinkPort,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyName,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyPeer,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyPeering,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   topologyPorts,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyRule,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type TopologyService,
 } from './core/model/topology';
-export type {
-  AddressRequest,
-  FloatingAddress,
-  IPlacedGroup,
-  IPlatform,
-  RoleAddressRequest,
-} from './core/platform';
-export { Secret } from './core/secret';
-export type { MirrorChoice, Mirrors } from './images/mirrors';
-export * from './kafka/index';
-export * from './monitoring/index';
-export * from './proxy/index';
-export * from './rabbitmq/index';
-export * from './rocketmq/index';
-export * from './valkey/index';
-export * from './zookeeper/index';
-export type { ClientCertificates, NodeTls, ServedTls, ServerTlsOptions, TlsOptions } from './core/model/tls';
-export { clientPair, nodePair, type ServedPair, withPairs } from './core/tls/served-pair';
-export type { IFrontEnd, Listener, ListenerTarget } from './core/listener';
-export { type Login, userNameCheck } from './core/model/login';
-export type { ClientPort, Product, ProductTls, Reach } from './core/model/product';
-export { privateFile, readableFile, type Server, serverService } from './core/model/server-service';
-export { type KnownSeries, SoftwareVersion } from './core/model/software-version';
 export {
-  type Administrator,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type AddressRequest,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type FloatingAddress,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type IPlacedGroup,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type RoleAddressRequest,
+} from './core/platform';
+export {
+  /** @deprecated Import `clientCertificate` from `cdktf-brokers/extend`. */
+  clientPair,
+  /** @deprecated Import `interNodeCertificate` from `cdktf-brokers/extend`. */
+  nodePair,
+  /** @deprecated Import `ServedCertificate` from `cdktf-brokers/extend`. */
+  type ServedPair,
+  /** @deprecated Import `withCertificates` from `cdktf-brokers/extend`. */
+  withPairs,
+} from './core/tls/served-pair';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ListenerTarget,
+} from './core/listener';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  userNameCheck,
+} from './core/model/login';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ClientPort,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type Product,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ProductTls,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type Reach,
+} from './core/model/product';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  privateFile,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  readableFile,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type Server,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  serverService,
+} from './core/model/server-service';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type KnownSeries,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  SoftwareVersion,
+} from './core/model/software-version';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   type CommonSettings,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
   ServerGroup,
-  type ServerGroupProps,
 } from './core/server-group';
-export type { LogFormat } from './core/model/log-format';
-export type {
-  AlertRole,
-  AlertRule,
-  GroupMetrics,
-  MetricsEndpoint,
-  Panel,
-  PanelQuery,
-  ProductMetrics,
-  Series,
-  Texts,
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type AlertRole,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type AlertRule,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type GroupMetrics,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type MetricsEndpoint,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type Panel,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type PanelQuery,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ProductMetrics,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type Series,
+  /** @deprecated Import `LocalizedText` from `cdktf-brokers/extend`. */
+  type Texts,
 } from './core/model/metrics';
-export type { IWatchable, WatchedGroup } from './core/watching/watchable';
-export * from './backup/index';
-export type { GroupBackup, ProductBackup, TrialCluster } from './core/model/backup';
-export type { ISavable, Keeping, RoleAccess, SavedCluster } from './core/savable';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type WatchedGroup,
+} from './core/watching/watchable';
+export {
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type GroupBackup,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type ProductBackup,
+  /** @deprecated Import `VerificationCluster` from `cdktf-brokers/extend`. */
+  type TrialCluster,
+} from './core/model/backup';
+export {
+  /** @deprecated Import `BackupAttachment` from `cdktf-brokers/extend`. */
+  type Keeping,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type RoleAccess,
+  /** @deprecated Import it from `cdktf-brokers/extend`. */
+  type SavedCluster,
+} from './core/savable';

@@ -64,14 +64,33 @@ async function report({ folder, module, tsconfig }, check) {
 }
 
 async function reference({ tsconfig }) {
-  const { Application } = await import('typedoc');
+  const { Application, Comment, CommentTag, Converter, ReflectionKind } = await import('typedoc');
   const typedoc = await Application.bootstrap({
-    entryPoints: ENTRIES.map(({ file }) => file),
+    // A name is documented in the first entry that has it, and the main entry repeats those of `extend`.
+    entryPoints: [...ENTRIES]
+      .sort((a, b) => Number(b.name === 'extend') - Number(a.name === 'extend'))
+      .map(({ file }) => file),
+    groupOrder: ['Classes', 'Props', '*', 'References', 'Deprecated'],
+    navigation: { includeGroups: true },
     tsconfig,
     readme: 'none',
     disableSources: true,
     excludeExternals: true,
     includeVersion: true,
+  });
+  typedoc.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => {
+    const taken = new Set(
+      project
+        .getReflectionsByKind(ReflectionKind.ConstructorSignature)
+        .flatMap(({ parameters = [] }) => parameters.map(({ type }) => type?.name)),
+    );
+    for (const member of project.children.flatMap(({ children = [] }) => children)) {
+      const isProps = taken.has(member.name) && /(Props|Options)$/.test(member.name);
+      const group = member.isDeprecated() ? 'Deprecated' : isProps ? 'Props' : undefined;
+      if (group === undefined) continue;
+      member.comment ??= new Comment();
+      member.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: group }]));
+    }
   });
   const project = await typedoc.convert();
   if (project !== undefined) await typedoc.generateDocs(project, join(ROOT, REFERENCE));

@@ -17,6 +17,7 @@ export interface KafkaStackProps
       | 'moveMiBPerSecond'
       | 'diskFreeLimitMiB'
       | 'memoryMiB'
+      | 'settings'
       | 'brokerProperties'
       | 'controllerProperties'
       | 'extraLines'

@@ -22,7 +22,7 @@ export class ShopStack extends TerraformStack {
       memoryMiB: 1024,
     });
     const worker = rabbitmq.addUser('shop');
-    const orders = rabbitmq.addExchange('orders', { type: 'fanout' }).grantPublish(worker);
+    const orders = rabbitmq.addExchange('orders', { type: 'fanout' }).grantProduce(worker);
     rabbitmq.addQueue('orders', { type: 'quorum' }).bindTo(orders).grantConsume(worker);
 
     // Events stay in a topic. Clients of Kafka reach each broker themselves.

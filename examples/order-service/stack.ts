@@ -39,7 +39,7 @@ export class OrderServiceStack extends TerraformStack {
     const support = this.cluster.addUser('support');
 
     const vhost = this.cluster.addVhost('shop');
-    const events = vhost.addExchange('events', { type: 'topic' }).grantPublish(shop);
+    const events = vhost.addExchange('events', { type: 'topic' }).grantProduce(shop);
     const parked = vhost.addQueue('orders.parked').grantConsume(support);
     const orders = vhost
       .addQueue('orders')
@@ -48,7 +48,7 @@ export class OrderServiceStack extends TerraformStack {
       .grantConsume(service);
 
     // Nobody consumes these queues. A message expires there, and returns as a dead letter.
-    const retry = vhost.addExchange('orders.retry').grantPublish(service);
+    const retry = vhost.addExchange('orders.retry').grantProduce(service);
     for (const seconds of RETRIES_SECONDS) {
       vhost
         .addQueue(`orders.retry.${seconds}s`, { messageTtlMilliseconds: seconds * 1000 })

@@ -13,7 +13,7 @@ import {
   IListenerTarget,
   IRabbitMqTarget,
   managementPortOf,
-} from '../proxy/listener-target';
+} from '../core/listener-target';
 import { CLASSIC_LISTENER_TYPES, ListenerResourceType, NETWORK_LISTENER_TYPES } from './listener-resources';
 import { assertReachable, managementCheck, tlsOn } from './listener-tls';
 import { OPTIONS } from './options.generated';

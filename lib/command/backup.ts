@@ -7,7 +7,7 @@ import { atOption } from './chosen-backup';
 import { Project } from './project';
 import { backupLines, backupsOf } from './stored-backups';
 import { verify } from './verify';
-import { command, known, UsageError } from './usage';
+import { command, known, UsageError, withChoices } from './usage';
 
 const MORE = `  list     shows the backups of each cluster, the oldest first, with times in UTC
   now      takes one of each cluster, and deletes those beyond keep
@@ -29,7 +29,9 @@ interface Options {
 export function backupCommand(): Command {
   return command('backup', 'List, take, verify, repair or delete backups, or print their key', MORE)
     .addArgument(
-      new Argument('[ACTION]').choices(['list', 'now', 'verify', 'repair', 'delete', 'key']).default('list'),
+      withChoices(new Argument('[ACTION]'), ['list', 'now', 'verify', 'repair', 'delete', 'key']).default(
+        'list',
+      ),
     )
     .argument('[STACK]', 'may be left out where there is one')
     .option('--only <GROUP>', 'only this cluster')

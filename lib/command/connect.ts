@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { ClientFormat } from '../core/model/operator';
 import { defined } from '../core/model/options';
+import { spelledAs } from '../core/model/spelling';
 import { tellAgent } from '../rollout/status/stack-agents';
 import { Project } from './project';
 import { command, known, UsageError } from './usage';
@@ -36,7 +37,7 @@ export function connectCommand(): Command {
           options.user,
           operator.users.map((user) => user.name),
         ),
-        format: known('format', options.as ?? formats[0] ?? '', formats),
+        format: known('format', spelledAs(options.as ?? formats[0] ?? '', formats), formats),
         ...defined({ at: options.at }),
       });
     });

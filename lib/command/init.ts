@@ -3,13 +3,15 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
+import { spelledAs } from '../core/model/spelling';
+import { STARTERS } from '../products/starters';
 import { parseLogin } from '../ssh/agent/login';
 import { machinesOf } from '../ssh/machines';
 import { SshPlatformProps } from '../ssh/ssh-platform-props';
 import { missingInstalls, provideCli, SETTINGS } from './cdktf-cli';
 import { NpmProject } from './npm-project';
-import { memoryNote, Place, programOf, STARTERS } from './starters';
-import { command, unknown, UsageError } from './usage';
+import { memoryNote, Place, programOf } from './starters';
+import { command, unknown, UsageError, withChoices } from './usage';
 
 const KINDS = Object.keys(STARTERS);
 const MORE = `Writes main.ts and cdktf.json into this folder, and keeps states out of Git. Overwrites nothing.
@@ -32,14 +34,15 @@ export function initCommand(): Command {
   return command('init', 'Write a project that deploys as it is', MORE)
     .argument('[PRODUCT]', KINDS.join(', '), KINDS[0])
     .addOption(
-      new Option('--platform <NAME>', 'where it runs')
-        .choices(['docker', 'alicloud', 'ssh'])
-        .default('docker'),
+      withChoices(new Option('--platform <NAME>', 'where it runs'), ['docker', 'alicloud', 'ssh']).default(
+        'docker',
+      ),
     )
     .option('--machines <LOGINS>', `for ssh: your servers, e.g. ${LOGINS}`)
-    .addOption(new Option('--mirrors <WHERE>', 'download images from mirrors').choices(['china']))
+    .addOption(withChoices(new Option('--mirrors <WHERE>', 'download images from mirrors'), ['china']))
     .option('--no-install', 'install no package, and print the commands instead')
-    .action((kind: string, { platform, machines, mirrors, install }: Options) => {
+    .action((product: string, { platform, machines, mirrors, install }: Options) => {
+      const kind = spelledAs(product, KINDS);
       const starter = Object.hasOwn(STARTERS, kind) ? STARTERS[kind] : undefined;
       if (starter === undefined) throw unknown('product', kind, KINDS);
       const files = {

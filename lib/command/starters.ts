@@ -1,62 +1,5 @@
+import { Starter } from '../core/model/starter';
 import { SshPlatformProps } from '../ssh/ssh-platform-props';
-
-/** The part of a first program that is about its product. */
-export interface Starter {
-  /** Makes `cluster` with the user `app`. */
-  readonly lines: readonly string[];
-  /** Whether only a pair of proxies can find the server that takes writes. @default false */
-  readonly needsPair?: boolean;
-  /** What the services of each host are given by default. @default they have no fixed size */
-  readonly hostMemoryMiB?: readonly number[];
-}
-
-/** Starters by the kind of their product, which also names the group. The first is the default. */
-export const STARTERS: Readonly<Record<string, Starter>> = {
-  rabbitmq: {
-    lines: [
-      'const version = brokers.RabbitMqVersion.V4_3;',
-      "const cluster = new brokers.RabbitMqCluster(stack, 'rabbitmq', { platform, version });",
-      "cluster.addQueue('orders');",
-      "cluster.addUser('app', { permissions: [{ configure: '.*', write: '.*', read: '.*' }] });",
-    ],
-  },
-  rocketmq: {
-    lines: [
-      "// The default remotingPort, 8080, is also Spring Boot's own port.",
-      "const cluster = new brokers.RocketMqCluster(stack, 'rocketmq', { platform, remotingPort: 18080 });",
-      "const user = cluster.addUser('app');",
-      "const orders = cluster.addTopic('orders');",
-      'orders.grantProduce(user);',
-      "orders.grantConsume(user, { groups: [cluster.addConsumerGroup('orders')] });",
-    ],
-    hostMemoryMiB: [1536, 2304, 1536],
-  },
-  kafka: {
-    lines: [
-      "const cluster = new brokers.KafkaCluster(stack, 'kafka', { platform });",
-      "const user = cluster.addUser('app');",
-      "const orders = cluster.addTopic('orders');",
-      'orders.grantProduce(user);',
-      "orders.grantConsume(user, { groups: ['*'] });",
-    ],
-    hostMemoryMiB: [1536, 1536, 1536],
-  },
-  zookeeper: {
-    lines: [
-      "const cluster = new brokers.ZooKeeperEnsemble(stack, 'zookeeper', { platform });",
-      "cluster.addUser('app');",
-    ],
-    hostMemoryMiB: [2048, 2048, 2048],
-  },
-  valkey: {
-    lines: [
-      "const cluster = new brokers.ValkeyReplication(stack, 'valkey', { platform });",
-      "cluster.addUser('app');",
-    ],
-    needsPair: true,
-    hostMemoryMiB: [1056, 1056, 1056],
-  },
-};
 
 const PAIR =
   "const pair = new brokers.HaproxyPair(stack, 'front', { platform, listeners: cluster.listeners() });";
@@ -71,7 +14,7 @@ const CLOUD_PAIR = [
 const TO_PROXIES = [
   '  listeners: cluster.listeners().map(({ name, port }) =>',
   '    alicloud.LoadBalancerListener.tcp(',
-  '      { nodes: pair.hosts, connections: pair.connections },',
+  '      { nodes: pair.nodes, connections: pair.connections },',
   '      { name, targetPort: port },',
   '    ),',
   '  ),',

@@ -1,11 +1,11 @@
 /** Describes the throw-away cluster of `backup verify`. Only that command loads the constructs. */
 import { App, TerraformStack } from 'cdktf';
-import { Construct } from 'constructs';
 import { join } from 'node:path';
 import { withKeepers } from '../backup/keepers';
 import { GroupBackup } from '../core/model/backup';
-import { ISavable } from '../core/savable';
-import * as brokers from '../index';
+import { Secret } from '../core/secret';
+import { DockerPlatform } from '../docker/docker-platform';
+import { verificationOf } from '../products/verification';
 import { TargetAccess } from '../rollout/operator/backups';
 
 /** Says what a throw-away cluster gets, and from where. */
@@ -19,8 +19,6 @@ export interface Trial {
   /** The folders of the machine that its keepers see. */
   readonly folders: Readonly<Record<string, string>>;
 }
-
-type Cluster = new (scope: Construct, id: string, props: object) => ISavable;
 
 /**
  * Writes the stack below `outdir`. Returns its folder, and the variables that give Terraform its secrets.
@@ -39,9 +37,9 @@ export function synthesiseTrial(
   const stack = new TerraformStack(app, name);
   stack.addOverride('terraform.backend.local.path', join(outdir, 'trial.tfstate'));
   const variables: Record<string, string> = {};
-  const secretOf = (id: string, value: string): brokers.Secret => {
+  const secretOf = (id: string, value: string): Secret => {
     variables[`TF_VAR_${id}`] = value;
-    return brokers.Secret.fromVariable(stack, id);
+    return Secret.fromVariable(stack, id);
   };
   const credentials = Object.fromEntries(
     Object.entries(access.variables).map(([variable, value]) => [
@@ -55,20 +53,14 @@ export function synthesiseTrial(
     credentials,
     machineFolders: isLocal ? folders : {},
   };
-  const secrets = { key: secretOf('key', access.key), link: brokers.Secret.generate(stack, 'link') };
-  const { classes, props } = backup.trial;
-  const exported: Readonly<Record<string, unknown>> = brokers;
-  const version = (exported[classes.version] as { of(series: string): unknown }).of(backup.series);
-  const platform = new brokers.DockerPlatform(stack, 'docker');
-  new (exported[classes.cluster] as Cluster)(stack, 'trial', {
-    ...props,
-    platform,
-    name,
-    version,
-  }).keepBackups({
-    withKeepers: (spec, cluster) =>
-      withKeepers(spec, cluster, { target, stack: name, everySeconds: 0, keep: 1, ...secrets }),
-  });
+  const secrets = { key: secretOf('key', access.key), link: Secret.generate(stack, 'link') };
+  const props = { ...backup.trial.props, platform: new DockerPlatform(stack, 'docker'), name };
+  verificationOf(backup)
+    .create(stack, 'trial', props, backup.series)
+    .keepBackups({
+      withKeepers: (spec, cluster) =>
+        withKeepers(spec, cluster, { target, stack: name, everySeconds: 0, keep: 1, ...secrets }),
+    });
   app.synth();
   return { directory: join(outdir, 'stacks', name), variables };
 }

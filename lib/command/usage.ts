@@ -1,5 +1,6 @@
-import { Command, InvalidArgumentError } from 'commander';
+import { Argument, Command, InvalidArgumentError, Option } from 'commander';
 import { nearest } from '../core/model/nearest';
+import { spelledAs } from '../core/model/spelling';
 
 /** Words that name nothing, or do not go together. The program ends with 2. */
 export class UsageError extends Error {}
@@ -27,4 +28,15 @@ export function known<Name extends string>(what: string, name: string, names: re
 export function wholeNumber(text: string): number {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
   throw new InvalidArgumentError('Write a whole number from 1.');
+}
+
+/** Limits an option or an argument to `choices`, which may be written in any letter case. */
+export function withChoices<Parameter extends Argument | Option>(
+  parameter: Parameter,
+  choices: readonly string[],
+): Parameter {
+  parameter.choices(choices);
+  const check = parameter.parseArg?.bind(parameter);
+  parameter.argParser((text, previous: unknown) => check?.(spelledAs(text, choices), previous));
+  return parameter;
 }

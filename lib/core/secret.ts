@@ -6,6 +6,7 @@ import { Construct } from 'constructs';
 import { ValidationError } from './model/errors';
 import { REQUIRED_TEXT } from './model/option-kinds';
 import { assertKind, assertOptions, defined } from './model/options';
+import { authorityIn } from './model/renamed-option';
 import { ISecret } from './model/secret';
 import {
   assertReference,
@@ -161,7 +162,10 @@ export class Secret implements ISecret {
     return new Secret(Token.asString(Fn.sensitive(token)), generated, file);
   }
 
-  private static fetched(subject: string, reference: SecretReference): Secret {
+  private static fetched(subject: string, given: SecretReference & { readonly authority?: string }): Secret {
+    const certificateAuthority = authorityIn(subject, given);
+    const { authority, ...rest } = given;
+    const reference = authority === undefined ? rest : { ...rest, ...defined({ certificateAuthority }) };
     assertReference(subject, reference);
     return new Secret(reference, false);
   }

@@ -1,4 +1,5 @@
 import { defined } from '../core/model/options';
+import { PRODUCTS } from '../products/adapters';
 import { ClusterSettings } from './cluster-schema';
 import { EnvironmentSettings } from './settings-schema';
 
@@ -18,7 +19,7 @@ export function clustersOf({ clusters = {}, ...environment }: EnvironmentSetting
     const version = 'version' in own ? own.version : undefined;
     const settings: EnvironmentSettings = {
       ...environment,
-      architecture: product === 'rabbitmq' ? 'quorum' : product,
+      architecture: PRODUCTS[product].architecture,
       ...defined({ hosts, instanceType, dataDiskGiB, frontEnd, clients, logFormat, version }),
       ...defined({ floatingAddress: own.floatingAddress }),
     };
@@ -38,67 +39,5 @@ export function clusterProblems(cluster: NamedCluster, all: readonly NamedCluste
   const lacksKey = own.tls !== undefined && own.tls.key === undefined && settings.secrets === 'generated';
   const fetched = settings.machines === undefined ? ', or set secrets to kms or oos' : '';
   const key = lacksKey ? [`tls.key: is missing: name its PEM file${fetched}`] : [];
-  return [...taken, ...key, ...referenceProblems(own)];
-}
-
-function referenceProblems(own: ClusterSettings): readonly string[] {
-  switch (own.product) {
-    case 'rabbitmq': {
-      const way = 'declare it in exchanges, or name amq.default, which reaches every queue';
-      const custom = (names: readonly string[] = []) => names.filter((name) => !name.startsWith('amq.'));
-      return [
-        ...Object.entries(own.queues ?? {}).flatMap(([queue, { bindings = {} }]) =>
-          undeclared(
-            `queues.${queue}.bindings`,
-            custom(Object.keys(bindings)),
-            own.exchanges,
-            'add it to exchanges',
-          ),
-        ),
-        ...Object.entries(own.users ?? {}).flatMap(([user, { produce, consume }]) => [
-          ...undeclared(`users.${user}.produce`, custom(produce), own.exchanges, way),
-          ...undeclared(`users.${user}.consume`, consume, own.queues, 'add it to queues'),
-        ]),
-      ];
-    }
-    case 'kafka':
-    case 'rocketmq':
-      return Object.entries<TopicRights>(own.users ?? {}).flatMap(([user, rights]) =>
-        rightsProblems(`users.${user}`, rights, own.topics),
-      );
-    default:
-      return [];
-  }
-}
-
-type TopicRights = Readonly<
-  Partial<Record<'produce' | 'consume' | 'groups' | 'transactionalIds', readonly string[] | undefined>>
->;
-
-function rightsProblems(path: string, rights: TopicRights, topics: object | undefined): readonly string[] {
-  const { produce = [], consume = [], groups, transactionalIds } = rights;
-  return [
-    ...undeclared(`${path}.produce`, produce, topics, 'add it to topics'),
-    ...undeclared(`${path}.consume`, consume, topics, 'add it to topics'),
-    ...(consume.length > 0 && groups === undefined
-      ? [`${path}.groups: is missing: name the consumer groups that it joins`]
-      : []),
-    ...(consume.length === 0 && groups !== undefined
-      ? [`${path}.consume: is missing: name the topics of its groups`]
-      : []),
-    ...(produce.length === 0 && transactionalIds !== undefined
-      ? [`${path}.produce: is missing: name the topics of its transactions`]
-      : []),
-  ];
-}
-
-function undeclared(
-  path: string,
-  names: readonly string[] | undefined,
-  declared: object | undefined,
-  way: string,
-): readonly string[] {
-  return (names ?? [])
-    .filter((name) => !Object.hasOwn(declared ?? {}, name))
-    .map((name) => `${path}: must be declared, got ${name}: ${way}`);
+  return [...taken, ...key, ...(PRODUCTS[own.product].referenceProblems?.(own) ?? [])];
 }

@@ -3,35 +3,16 @@ import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { ServerTlsOptions } from '../core/model/tls';
 import { Secret } from '../core/secret';
-import { ServerGroup } from '../core/server-group';
-import { RABBITMQ_ARCHITECTURES } from './architectures/index';
-import { ClusterSettings } from './cluster-schema';
+import { productOf, PRODUCTS } from '../products/adapters';
 import { clustersOf, NamedCluster } from './cluster-settings';
-import { addKafka, serveKafka } from './kafka-site';
-import { ProductName } from './products';
-import { addRabbitMq, rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
-import { addRocketMq, serveRocketMq } from './rocketmq-site';
-import { isRabbitMq } from './settings';
-import { ClusterPlace, Site } from './site';
+import { Site } from './site';
 import { existingFile, readText } from './text-file';
-import { addValkey, serveValkey } from './valkey-site';
-import { addZooKeeper, serveZooKeeper } from './zookeeper-site';
-
-const SERVE: Readonly<Record<ProductName, (scope: Construct, site: Site) => void>> = {
-  rocketmq: serveRocketMq,
-  kafka: serveKafka,
-  zookeeper: serveZooKeeper,
-  valkey: serveValkey,
-};
 
 /** Adds the cluster of the site's `architecture`, or its `clusters`, with front ends and outputs. */
 export function addClusters(stack: TerraformStack, site: Site): void {
-  const { clusters, architecture, queues, quorumQueues } = site.settings;
-  if (clusters !== undefined) addNamedClusters(stack, site);
-  else if (isRabbitMq(architecture)) {
-    const { create } = RABBITMQ_ARCHITECTURES[architecture];
-    serveRabbitMq(site, create(stack, 'rabbitmq', { ...rabbitMqProps(site), queues, quorumQueues }));
-  } else SERVE[architecture](stack, site);
+  const { clusters, architecture } = site.settings;
+  if (clusters === undefined) productOf(architecture).serve(stack, site);
+  else addNamedClusters(stack, site);
 }
 
 function addNamedClusters(stack: TerraformStack, shared: Site): void {
@@ -46,12 +27,13 @@ function addNamedClusters(stack: TerraformStack, shared: Site): void {
       alias: id,
       ...defined({ addresses: own.addresses }),
     });
+    const product = PRODUCTS[own.product];
     const { hosts, openFiles, readyTimeoutSeconds } = own;
     const props = {
       platform: site.platform,
       name,
       administrator: site.secret('password', 'administrator-password'),
-      ...site.secret('innerPassword', own.product === 'rabbitmq' ? 'erlang-cookie' : 'inner-password'),
+      ...site.secret('innerPassword', product.innerSecretName ?? 'inner-password'),
       ...defined({
         hosts,
         openFiles,
@@ -62,24 +44,9 @@ function addNamedClusters(stack: TerraformStack, shared: Site): void {
         tls: tlsOf(cluster, site),
       }),
     };
-    const servers = addCluster({ scope: stack, id, site, props }, own);
+    const servers = product.add({ scope: stack, id, site, props }, own);
     site.output('administrator_name', servers.administratorName);
     site.outputSecret('administrator_password', servers.administratorPassword);
-  }
-}
-
-function addCluster(place: ClusterPlace, own: ClusterSettings): ServerGroup {
-  switch (own.product) {
-    case 'rabbitmq':
-      return addRabbitMq(place, own);
-    case 'rocketmq':
-      return addRocketMq(place, own);
-    case 'kafka':
-      return addKafka(place, own);
-    case 'zookeeper':
-      return addZooKeeper(place, own);
-    case 'valkey':
-      return addValkey(place, own);
   }
 }
 

@@ -9,7 +9,7 @@ import { defined } from '../core/model/options';
 import { Secret } from '../core/secret';
 import { clustersOf } from './cluster-settings';
 import { environmentImages } from './images';
-import { kindOf } from './settings';
+import { productOf } from '../products/adapters';
 import { EnvironmentSettings } from './settings-schema';
 
 /** Holds the metrics of 30 days. */
@@ -108,7 +108,7 @@ export function ecsPlatformProps(
 
 /** Lists the settings of the brokers' machines, by a kind of software or by the name of a group. */
 function brokersOf(settings: EnvironmentSettings, network: string): readonly [string, EnvironmentSettings][] {
-  if (settings.clusters === undefined) return [[kindOf(settings.architecture), settings]];
+  if (settings.clusters === undefined) return [[productOf(settings.architecture).kind, settings]];
   return clustersOf(settings).map((each) => [`${network}-${each.name}`, each.settings]);
 }
 

@@ -10,7 +10,7 @@ import { Listener } from '../core/listener';
 import { ValidationError } from '../core/model/errors';
 import { clustersOf } from './cluster-settings';
 import { NetworkNames } from './ecs-props';
-import { kindOf } from './settings';
+import { productOf } from '../products/adapters';
 import { EnvironmentSettings } from './settings-schema';
 import { FrontEnd, Site, SiteListeners, SiteNames, SiteParts } from './site';
 
@@ -43,7 +43,7 @@ export class EcsSite extends Site<EcsPlatform> {
       parts.platform,
       new Map(clustersOf(settings).map(({ slot, name }) => [slot, `${names.name}-${name}`])),
     );
-    const brokersName = `${names.name}-${kindOf(settings.architecture)}`;
+    const brokersName = `${names.name}-${productOf(settings.architecture).kind}`;
     return new EcsSite(scope, { ...parts, zone }, settings, { ...names, brokersName });
   }
 

@@ -11,7 +11,7 @@ import { ecsPlatformProps, NetworkNames, networkProps } from './ecs-props';
 import { EcsSite } from './ecs-site';
 import { Environment } from './environments';
 import { PLAIN_FRONT_ENDS } from './front-ends';
-import { addLinkedSites } from './linked-sites';
+import { addLinkedSites } from '../products/environment-exports';
 import { addMonitoring } from './monitoring-site';
 import { keepState, providerProps } from './provider';
 import { ServerSite, sshPlatformProps } from './server-site';

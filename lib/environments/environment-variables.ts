@@ -1,5 +1,6 @@
 import { ValidationError } from '../core/model/errors';
 import { nearest } from '../core/model/nearest';
+import { PRODUCTS } from '../products/adapters';
 import { VariableSettings } from './settings';
 import { SETTING_NAMES } from './settings-schema';
 import { readYaml } from './yaml-text';
@@ -9,7 +10,7 @@ const SETTINGS: ReadonlyMap<string, string> = new Map(
   SETTING_NAMES.map((setting) => [snake(setting), setting]),
 );
 /** Variables of other things that end like those of a setting. */
-const OTHERS: readonly string[] = ['BROKERS_RABBITMQ_IMAGE', 'BROKERS_PROXY_IMAGE', 'BROKERS_ROCKETMQ_IMAGE'];
+const OTHERS = ['proxy', ...Object.keys(PRODUCTS)].map((kind) => `BROKERS_${kind.toUpperCase()}_IMAGE`);
 
 /**
  * Reads the variables of one environment or site.

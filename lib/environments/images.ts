@@ -3,8 +3,8 @@ import { IImageSource, ImageName, Images } from '../core/images';
 import { EXPORTER } from '../core/watching/exporters';
 import { MONITORING } from '../monitoring/product';
 import { clustersOf } from './cluster-settings';
-import { pushedImages, SeriesImages } from './image-names';
-import { kindOf, seriesOf } from './settings';
+import { pushedImages, SeriesImages } from '../products/image-names';
+import { productOf } from '../products/adapters';
 import { EnvironmentSettings } from './settings-schema';
 
 /**
@@ -18,7 +18,7 @@ export function environmentImages(settings: EnvironmentSettings): { readonly ima
     `${registry}/${settings.images[kind] ?? pushedImages(series)[kind]}`;
   const clusters =
     settings.clusters === undefined ? [settings] : clustersOf(settings).map((each) => each.settings);
-  const rabbitmq: Record<string, string> = {};
+  const bySeries: Record<string, Record<string, string>> = {};
   const names: Record<string, ImageName> = { proxy: nameOf('proxy') };
   if (settings.monitoring !== undefined) {
     names['exporter'] = `${registry}/${settings.images.exporter ?? `exporter:${EXPORTER.version}`}`;
@@ -28,9 +28,11 @@ export function environmentImages(settings: EnvironmentSettings): { readonly ima
   if (settings.backup !== undefined)
     names['backup'] = `${registry}/${settings.images.backup ?? `backup:${KEEPER_SOFTWARE.version}`}`;
   for (const cluster of clusters) {
-    const kind = kindOf(cluster.architecture);
-    if (kind === 'rabbitmq') rabbitmq[seriesOf(cluster)] = nameOf(kind, seriesOf(cluster));
-    names[kind] = kind === 'rabbitmq' ? rabbitmq : nameOf(kind);
+    const product = productOf(cluster.architecture);
+    const { kind } = product;
+    const series = product.imageSeries?.(cluster);
+    if (series !== undefined) bySeries[kind] = { ...bySeries[kind], [series]: nameOf(kind, series) };
+    names[kind] = bySeries[kind] ?? nameOf(kind);
   }
   return { images: Images.fromRegistry(names) };
 }

@@ -1,8 +1,4 @@
-export type { Architecture, ArchitectureProps, StackChoices } from './architectures/architecture';
-export { createFederatedSites, type FederatedSitesProps } from './architectures/federation';
-export { ARCHITECTURE_NAMES, type ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
-export { createShovelSites, type ShovelSites, type ShovelSitesProps } from './architectures/shovel';
-export type { SiteProps } from './architectures/site';
+export * from '../products/environment-exports';
 export { addBackup } from './backup-site';
 export type { ClusterSettings } from './cluster-schema';
 export { addClusters } from './clusters';
@@ -11,12 +7,9 @@ export { EcsSite, type EcsSiteParts } from './ecs-site';
 export { addEnvironment, buildEnvironment, EnvironmentStack } from './environment-stack';
 export { type Environment, readEnvironments } from './environments';
 export type { FrontEnds } from './front-ends';
-export { pushedImages, registryImages, type SeriesImages } from './image-names';
 export { environmentImages } from './images';
-export { addLinkedSites, type PlaceSite } from './linked-sites';
 export { addMonitoring } from './monitoring-site';
 export { keepState, providerProps } from './provider';
-export { rabbitMqProps, serveRabbitMq } from './rabbitmq-site';
 export { ServerSite, sshPlatformProps } from './server-site';
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- copies of an earlier stacks/prod.ts import it
 export { asksForMore, parseSettings } from './settings';

@@ -8,7 +8,10 @@ const KINDS = ['dingTalk', 'feishu', 'weCom', 'slack', 'webhook', 'email'];
 const HIDDEN = 'got something else';
 
 const secret = v.optional(v.never('is a secret: leave it out, and set the variable that a deploy asks for'));
-const certificateAuthority = v.optional(about('PEM file of the authority that signed the server.', path));
+const AUTHORITY = {
+  authority: v.optional(about('PEM file of the authority that signed the server.', path)),
+  certificateAuthority: v.optional(about('Deprecated: use `authority`.', path)),
+};
 const severity = v.optional(
   about('The least severity that it gets; warning when absent.', oneOf('critical', 'warning')),
 );
@@ -30,14 +33,14 @@ const RECEIVER = v.variant(
       secret,
     }),
     section({ kind: v.picklist(['weCom', 'slack']), severity, mention, url: secret }),
-    section({ kind: v.literal('webhook'), certificateAuthority, severity, url: secret }),
+    section({ kind: v.literal('webhook'), ...AUTHORITY, severity, url: secret }),
     section(
       {
         kind: v.literal('email'),
         host: about('Name or IPv4 address of the SMTP server.', text),
         port: v.optional(whole(1, 65_535)),
         tls: v.optional(oneOf('starttls', 'implicit', 'none')),
-        certificateAuthority,
+        ...AUTHORITY,
         from: about("The sender's address.", text),
         to: about('Addresses that get the alerts.', texts),
         username: v.optional(about('Login at the server, whose password is a secret.', text)),

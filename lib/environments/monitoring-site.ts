@@ -7,6 +7,7 @@ import { NetworkLoadBalancer } from '../alicloud/network-load-balancer';
 import { Peer } from '../core/connections/peer';
 import { ValidationError } from '../core/model/errors';
 import { defined } from '../core/model/options';
+import { authorityIn } from '../core/model/renamed-option';
 import { ServerGroup } from '../core/server-group';
 import { Monitoring, Notify } from '../monitoring/index';
 import { HaproxyPair } from '../proxy/haproxy-pair';
@@ -118,10 +119,10 @@ function watchInCloud(
 function receiverOf(site: Site, name: string, own: ReceiverSettings): Notify {
   const secret = (part: string, title: string) =>
     site.givenSecret(`notify-${name}-${part}`, `${title} of the receiver ${name}`);
-  const file = 'certificateAuthority' in own ? own.certificateAuthority : undefined;
-  const setting = `monitoring.notify.${name}.certificateAuthority`;
+  const path = `monitoring.notify.${name}`;
+  const file = own.kind === 'webhook' || own.kind === 'email' ? authorityIn(path, own) : undefined;
   const authority =
-    file === undefined ? {} : { certificateAuthority: readText(existingFile(setting, file), file) };
+    file === undefined ? {} : { authority: readText(existingFile(`${path}.authority`, file), file) };
   const whom = defined({ severity: own.severity, mention: 'mention' in own ? own.mention : undefined });
   if (own.kind === 'email') {
     const { host, from, to, port, tls, username } = own;

@@ -4,15 +4,10 @@ import { defined } from '../core/model/options';
 import { SshPlatform } from '../ssh/ssh-platform';
 import { SshPlatformProps } from '../ssh/ssh-platform-props';
 import { environmentImages } from './images';
-import { kindOf } from './settings';
+import { productOf } from '../products/adapters';
 import { EnvironmentSettings } from './settings-schema';
 import { FrontEnd, Site, SiteListeners, SiteNames, SiteParts } from './site';
 
-/**
- * The first of three ports that the pair of a product has for itself: statistics, health and metrics.
- * Two clusters of one product share no machine, so their pairs do not either.
- */
-const PAIR_PORTS = { rabbitmq: 1080, rocketmq: 1180, kafka: 1280, valkey: 1380, zookeeper: 1480 } as const;
 const PAIR_HOSTS = 2;
 
 /** Returns the props of the `SshPlatform` that the settings describe. */
@@ -51,7 +46,7 @@ export class ServerSite extends Site<SshPlatform> {
     const { id: name } = stack.node;
     return new ServerSite(stack, parts, settings, {
       name,
-      brokersName: `${name}-${kindOf(settings.architecture)}`,
+      brokersName: `${name}-${productOf(settings.architecture).kind}`,
     });
   }
 
@@ -61,7 +56,7 @@ export class ServerSite extends Site<SshPlatform> {
 
   public override createFrontEnd(listeners: SiteListeners): FrontEnd {
     const { architecture, floatingAddress, machines = [] } = this.settings;
-    const port = PAIR_PORTS[kindOf(architecture)];
+    const port = productOf(architecture).pairPort;
     const addresses = this.props.addresses?.slice(0, PAIR_HOSTS);
     return this.createPair(listeners, {
       hosts: Math.min(PAIR_HOSTS, (addresses ?? machines).length),

@@ -1,19 +1,19 @@
 import * as v from 'valibot';
-import { ARCHITECTURE_NAMES } from './architectures/index';
+import { ARCHITECTURES, DEFAULT_ARCHITECTURE, PRODUCT_IMAGES, PRODUCT_SETTINGS } from '../products/schemas';
 import { CLUSTERS } from './cluster-schema';
-import { KAFKA_SETTINGS } from './kafka-settings';
 import { BACKUP_SETTINGS } from './backup-schema';
 import { MONITORING_SETTINGS } from './monitoring-schema';
-import { FRONT_ENDS, PRODUCT_NAMES } from './products';
 import { SERVER_SETTINGS } from './server-schema';
 import {
   about,
   flag,
+  FRONT_ENDS,
   identifier,
   logFormat,
   network,
   networks,
   oneOf,
+  properties,
   releaseSeries,
   section,
   text,
@@ -22,7 +22,13 @@ import {
 } from './values';
 
 const DOCKER = 'must be mirror, distribution, image or the address of a mirror';
-const dockerSource = v.pipe(v.string(DOCKER), v.regex(/^(mirror|distribution|image|https?:\/\/.+)$/, DOCKER));
+const dockerSource = v.union(
+  [
+    v.picklist(['mirror', 'distribution', 'image']),
+    v.pipe(v.string(DOCKER), v.regex(/^https?:\/\/.+$/, DOCKER)),
+  ],
+  DOCKER,
+);
 
 /** Says what to write for each setting that has no default. */
 const MISSING: Readonly<Record<string, string>> = {
@@ -55,9 +61,9 @@ export const SETTINGS = section(
     architecture: v.optional(
       about(
         'Names an architecture of RabbitMQ, or `rocketmq`, `kafka`, `zookeeper` or `valkey`.',
-        oneOf(...ARCHITECTURE_NAMES, ...PRODUCT_NAMES),
+        oneOf(...ARCHITECTURES),
       ),
-      'quorum',
+      DEFAULT_ARCHITECTURE,
     ),
     hosts: v.optional(
       about(
@@ -145,12 +151,8 @@ export const SETTINGS = section(
       about(
         'Names of the images below the registry, by product.',
         section({
-          rabbitmq: v.optional(text),
+          ...PRODUCT_IMAGES,
           proxy: v.optional(text),
-          rocketmq: v.optional(text),
-          kafka: v.optional(text),
-          zookeeper: v.optional(text),
-          valkey: v.optional(text),
           exporter: v.optional(text),
           monitoring: v.optional(text),
           backup: v.optional(text),
@@ -177,7 +179,6 @@ export const SETTINGS = section(
       about('Saves all clusters, but no message of RabbitMQ, Kafka or RocketMQ.', BACKUP_SETTINGS),
     ),
     logFormat: v.optional(about('Format of the logs of all servers; text when absent.', logFormat)),
-    heartbeatSeconds: v.optional(about('AMQP heartbeat of brokers and clients.', whole(1)), 60),
     memoryMiB: v.optional(
       about(
         "Memory of a broker, of RabbitMQ a hard limit; the rest of the machine's is the page cache's.",
@@ -276,40 +277,13 @@ export const SETTINGS = section(
       ),
       {},
     ),
-    queues: v.optional(about('Queues to declare, of the type that the architecture is about.', texts), []),
-    quorumQueues: v.optional(
-      about('Quorum queues to declare beside those, e.g. to move to them from mirrored ones.', texts),
-      [],
-    ),
     topics: v.optional(
       about('Topics to declare, of RocketMQ each with a consumer group of its name.', texts),
       [],
     ),
-    groups: v.optional(about('Groups of brokers, over which topics are spread; 2 when absent.', whole(1))),
-    replication: v.optional(about('Replication mode of RocketMQ.', oneOf('controllers', 'sync', 'async'))),
-    retentionHours: v.optional(
-      about('Hours for which RocketMQ keeps messages; 48 for a new cluster when absent.', whole(1)),
-    ),
-    remotingPort: v.optional(
-      about("The port of RocketMQ's proxies for remoting clients; 8080 when absent.", whole(1024, 65_535)),
-    ),
-    metadataVersion: v.optional(
-      about(
-        'Series whose features Kafka uses. Raise it after an upgrade of `version`; there is no way back.',
-        releaseSeries,
-      ),
-    ),
-    rebalance: v.optional(
-      about("Move replicas of Kafka's partitions to brokers that join; false when absent.", flag),
-    ),
+    settings: v.optional(about("Settings of the servers, by the product's own names.", properties)),
+    ...PRODUCT_SETTINGS,
     ...SERVER_SETTINGS,
-    ...KAFKA_SETTINGS,
-    downAfterMilliseconds: v.optional(
-      about(
-        "Limits the silence of Valkey's primary before sentinels replace it; 1500 when absent.",
-        whole(500, 600_000, 'milliseconds'),
-      ),
-    ),
   },
   MISSING,
 );

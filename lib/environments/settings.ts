@@ -1,14 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import { ValidationError } from '../core/model/errors';
-import { Architecture } from './architectures/architecture';
-import { ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
+import { productOf, PRODUCTS } from '../products/adapters';
 import { clusterProblems, clustersOf } from './cluster-settings';
-import { pushedImages } from './image-names';
-import { FRONT_ENDS, Product, ProductName, PRODUCTS } from './products';
+import { hostsOf } from './host-count';
+import { normalised } from './normalised';
 import { isOfServers, misplacedSettings, withSlots } from './server-settings';
 import { EnvironmentSettings, SETTING_NAMES, SETTINGS, SETTINGS_OF_SERVERS } from './settings-schema';
-import { alternatives } from './values';
+import { alternatives, FRONT_ENDS } from './values';
 
 /** Settings that only some products read. */
 const OF_PRODUCTS = [...new Set(Object.values(PRODUCTS).flatMap(({ settings }) => settings))];
@@ -20,12 +19,11 @@ const OF_ONE_CLUSTER = [
   'frontEnd',
   'floatingAddress',
   'memoryMiB',
+  'settings',
   'openFiles',
   'readyTimeoutSeconds',
   ...OF_PRODUCTS,
 ];
-
-type HostCount = Readonly<Partial<Record<'hosts' | 'nodes', number | undefined>>>;
 
 /** Settings that variables of the process take the place of. */
 export interface VariableSettings {
@@ -48,7 +46,7 @@ export function parseSettings(
   chosen: VariableSettings = NO_OVERRIDES,
 ): EnvironmentSettings {
   const hasChosen = Object.keys(chosen.values).length > 0;
-  const values = hasChosen ? overlaid(given as object, chosen.values) : given;
+  const values = normalised(SETTINGS, hasChosen ? overlaid(given as object, chosen.values) : given);
   const misplaced = misplacedSettings(values);
   if (misplaced.length > 0) throw refusal(source, chosen, misplaced);
   // Each of several clusters names its own front end.
@@ -93,11 +91,6 @@ export function overlaid(lower: object, upper: object): Record<string, unknown> 
   return { ...lower, ...replaced, ...upper };
 }
 
-/** Reads the number of machines for brokers under either of its names. */
-export function hostsOf({ hosts, nodes }: HostCount): number | undefined {
-  return nodes ?? hosts;
-}
-
 /** `problem` with the variable that its setting is from, if it is from one. */
 function naming({ variables }: VariableSettings, problem: string): string {
   return problem.replace(/^(\w+)[\w.-]*/, (path, setting: string) =>
@@ -124,22 +117,6 @@ function strangersIn(values: unknown, { architecture, clusters }: EnvironmentSet
   return OF_PRODUCTS.filter((name) => !own.includes(name) && Object.hasOwn(values as object, name)).map(
     (name) => `${name}: does nothing for the architecture ${architecture}: leave it out`,
   );
-}
-
-function productOf(architecture: EnvironmentSettings['architecture']): Product {
-  return PRODUCTS[kindOf(architecture)];
-}
-
-/** Names the software of an architecture. */
-export function kindOf(architecture: EnvironmentSettings['architecture']): keyof typeof PRODUCTS {
-  return isRabbitMq(architecture) ? 'rabbitmq' : architecture;
-}
-
-/** Tells the architectures of RabbitMQ from the other products. */
-export function isRabbitMq(
-  architecture: EnvironmentSettings['architecture'],
-): architecture is ArchitectureName {
-  return Object.hasOwn(RABBITMQ_ARCHITECTURES, architecture);
 }
 
 /** Settings that do not go together. */
@@ -193,41 +170,9 @@ function monitoringProblems({ monitoring, rollOut, clusters = {} }: EnvironmentS
 }
 
 function brokersProblems(settings: EnvironmentSettings): readonly string[] {
-  return [...hostsProblems(settings), ...imageProblems(settings), ...frontEndProblems(settings)];
-}
-
-/** Release series of RabbitMQ that an environment runs. */
-export function seriesOf({ architecture, version }: EnvironmentSettings): string {
-  return version ?? (isRabbitMq(architecture) ? RABBITMQ_ARCHITECTURES[architecture].version.line : '');
-}
-
-/** An image of another series than the declared one would be found out on the machines. */
-function imageProblems(settings: EnvironmentSettings): readonly string[] {
-  if (settings.architecture === 'rocketmq' || settings.registry === undefined) return [];
-  if (!isRabbitMq(settings.architecture)) return productImageProblems(settings.architecture, settings);
-  const series = seriesOf(settings);
-  const image = settings.images.rabbitmq ?? pushedImages(series).rabbitmq;
-  if (image === '') return [`images.rabbitmq: is missing: name your image of RabbitMQ ${series}`];
-  // Named like the official ones: tags of one's own may mean something else.
-  const [, tagged = series] = /(?:^|\/)rabbitmq:([34]\.\d+)\.\d+[^/]*$/.exec(image) ?? [];
-  return tagged === series
-    ? []
-    : [`version: must be that of the image, got ${series} for ${image}: add the line version: '${tagged}'`];
-}
-
-function productImageProblems(
-  kind: ProductName,
-  { version, images }: EnvironmentSettings,
-): readonly string[] {
-  const own = pushedImages()[kind];
-  const given = images[kind];
-  const seriesIn = (image: string) => new RegExp(`(?:^|/)${kind}:(\\d+\\.\\d+)[^/]*$`).exec(image)?.[1];
-  const declared = version ?? seriesIn(own) ?? '';
-  const tagged = seriesIn(given ?? own) ?? declared;
-  if (tagged === declared) return [];
-  return given === undefined
-    ? [`images.${kind}: is missing: name your image of ${PRODUCTS[kind].title} ${declared}`]
-    : [`version: must be that of the image, got ${declared} for ${given}: add the line version: '${tagged}'`];
+  const images =
+    settings.registry === undefined ? [] : (productOf(settings.architecture).imageProblems?.(settings) ?? []);
+  return [...hostsProblems(settings), ...images, ...frontEndProblems(settings)];
 }
 
 function frontEndProblems({
@@ -252,9 +197,6 @@ function hostsProblems(settings: EnvironmentSettings): readonly string[] {
   const count = hostsOf(settings);
   if (hosts !== undefined && hosts !== count)
     return [`nodes: is the former name of hosts, got ${count} beside hosts ${hosts}: leave it out`];
-  // The other products check their size themselves.
-  if (!isRabbitMq(architecture) || count === undefined) return [];
-  const { hostsProblem }: Architecture = RABBITMQ_ARCHITECTURES[architecture];
-  const problem = hostsProblem?.(count);
+  const problem = count === undefined ? undefined : productOf(architecture).hostsProblem?.(settings, count);
   return problem === undefined ? [] : [`${hosts === undefined ? 'nodes' : 'hosts'}: ${problem}`];
 }

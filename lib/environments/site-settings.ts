@@ -49,7 +49,7 @@ const PROBLEMS: Readonly<
 
 /** Whether settings are of several sites. */
 export function isOfSites(values: unknown): boolean {
-  return isRecord(values) && ('sites' in values || isSitesArchitecture(values['architecture']));
+  return isRecord(values) && ('sites' in values || sitesArchitectureOf(values['architecture']) !== undefined);
 }
 
 /** Names of the sites in settings, which may still be wrong. */
@@ -71,11 +71,12 @@ export function parseSitesSettings(
   everywhere: VariableSettings = NO_OVERRIDES,
   overrides: Readonly<Record<string, VariableSettings>> = {},
 ): SitesSettings {
-  const { architecture, sites, ...common } = overlaid(values as object, everywhere.values);
-  if (!isSitesArchitecture(architecture)) {
+  const { architecture: named, sites, ...common } = overlaid(values as object, everywhere.values);
+  const architecture = sitesArchitectureOf(named);
+  if (architecture === undefined) {
     throw new ValidationError(
       source,
-      `sites are for an architecture of several, got ${JSON.stringify(architecture ?? 'none')}: name ${SITES_ARCHITECTURES.join(' or ')}`,
+      `sites are for an architecture of several, got ${JSON.stringify(named ?? 'none')}: name ${SITES_ARCHITECTURES.join(' or ')}`,
     );
   }
   const parsed = new Map(
@@ -126,8 +127,8 @@ function without(
   return Object.fromEntries(Object.entries(values).filter(([name]) => !names.includes(name)));
 }
 
-function isSitesArchitecture(value: unknown): value is SitesArchitecture {
-  return (SITES_ARCHITECTURES as readonly unknown[]).includes(value);
+function sitesArchitectureOf(value: unknown): SitesArchitecture | undefined {
+  return SITES_ARCHITECTURES.find((name) => typeof value === 'string' && name === value.toLowerCase());
 }
 
 function list(names: readonly string[]): string {

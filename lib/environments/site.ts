@@ -18,7 +18,7 @@ import { HaproxyPairProps } from '../proxy/haproxy-pair-props';
 import { FrontEnds } from './front-ends';
 import { IOutputs } from './logins';
 import { fetchedSecret } from './secrets';
-import { hostsOf } from './settings';
+import { hostsOf } from './host-count';
 import { EnvironmentSettings } from './settings-schema';
 
 /** Tells one cluster with its front end from the others. */
@@ -35,7 +35,7 @@ export interface SiteNames {
   readonly addresses?: readonly string[];
 }
 
-/** Holds the props that RocketMQ, Kafka, ZooKeeper and Valkey share. */
+/** Holds the props that the products share. */
 export interface ProductProps {
   readonly platform: IPlatform;
   readonly name: string;
@@ -45,6 +45,7 @@ export interface ProductProps {
   readonly logFormat?: LogFormat;
   readonly administrator: { readonly password?: Secret };
   readonly innerPassword?: Secret;
+  readonly settings?: Readonly<Record<string, string | number | boolean>>;
 }
 
 /** Tells where one of several `clusters` goes, and holds the props that all products share. */
@@ -52,10 +53,7 @@ export interface ClusterPlace {
   readonly scope: Construct;
   readonly id: string;
   readonly site: Site;
-  readonly props: Omit<ProductProps, 'openFiles'> &
-    Pick<ServerGroupProps, 'openFiles' | 'tls' | 'addresses'> & {
-      readonly settings?: Readonly<Record<string, string | number | boolean>>;
-    };
+  readonly props: Omit<ProductProps, 'openFiles'> & Pick<ServerGroupProps, 'openFiles' | 'tls' | 'addresses'>;
 }
 
 /** Ports of a site's brokers, as each kind of front end opens them. */
@@ -116,7 +114,7 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
     return this.another(this.scope, this.settings, { name, brokersName: name, idPrefix });
   }
 
-  /** Reads from the settings what the products beside RabbitMQ have in common. */
+  /** Reads from the settings what the products have in common. */
   public productProps(): ProductProps {
     const { platform, brokersName: name, settings } = this;
     return {
@@ -129,6 +127,7 @@ export abstract class Site<Platform extends IPlatform = IPlatform> implements IO
         hosts: hostsOf(settings),
         readyTimeoutSeconds: settings.readyTimeoutSeconds,
         logFormat: settings.logFormat,
+        settings: settings.settings,
       }),
     };
   }

@@ -2,6 +2,9 @@ import * as v from 'valibot';
 import { nearest } from '../core/model/nearest';
 import { hasTemplate } from '../core/terraform/identifiers';
 
+/** Lists the values of the setting `frontEnd`. */
+export const FRONT_ENDS = ['slb', 'nlb', 'haproxy-keepalived', 'none'] as const;
+
 const NETWORK = 'must be a network such as 10.0.0.0/16';
 /** Matches the quotes of a word processor, which YAML takes for a part of the text. */
 const TYPOGRAPHIC = /^[\u2018-\u201f\u00ab\u00bb].*[\u2018-\u201f\u00ab\u00bb]$/su;

@@ -1,8 +1,8 @@
 import { ServerProperties } from '../core/config/given-properties';
-import { HostGroupProps } from '../core/host-group';
 import { LogFormat } from '../core/model/log-format';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
+import { ServerGroupProps } from '../core/server-group';
 import { KafkaQuota, KafkaUserOptions } from './declarations/user';
 import { KafkaVersion } from './version';
 
@@ -43,8 +43,13 @@ export interface KafkaDedicatedControllers {
   readonly addresses?: readonly string[];
 }
 
-/** Settings of a `KafkaCluster`. */
-export interface KafkaClusterProps extends HostGroupProps {
+/**
+ * Settings of a `KafkaCluster`.
+ * @typeParam Memory an object by default, as released programs read it. A cluster also takes a number
+ */
+export interface KafkaClusterProps<
+  Memory extends number | KafkaMemory = KafkaMemory,
+> extends ServerGroupProps<KafkaVersion> {
   /** @default KafkaVersion.V4_4 */
   readonly version?: KafkaVersion;
   /**
@@ -97,8 +102,8 @@ export interface KafkaClusterProps extends HostGroupProps {
   readonly tls?: KafkaTls;
   /** Limits of all users. A user's own `quota` replaces only the limits that it names. @default none */
   readonly defaultQuota?: KafkaQuota;
-  /** Memory of each kind of server. */
-  readonly memoryMiB?: KafkaMemory;
+  /** Memory of each broker in MiB, or an object with that of each kind of server. @default 1024 */
+  readonly memoryMiB?: Memory;
   /**
    * Limit of open files for each server, at least 1024. Kafka recommends 100,000 or more.
    * @default the hard limit, up to 1,048,576
@@ -111,7 +116,7 @@ export interface KafkaClusterProps extends HostGroupProps {
    * @default none
    */
   readonly settings?: ServerProperties;
-  /** Counts like `settings`. @default none */
+  /** @deprecated Use `settings`. */
   readonly brokerProperties?: ServerProperties;
   /**
    * Properties of every controller, e.g. `{ 'num.io.threads': 4 }`. Those that only brokers read go to them.
@@ -125,3 +130,6 @@ export interface KafkaClusterProps extends HostGroupProps {
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
 }
+
+/** All forms of the props that a cluster takes. */
+export type GivenKafkaProps = KafkaClusterProps<number | KafkaMemory>;

@@ -15,9 +15,9 @@ import { isUnresolved } from '../core/model/unresolved';
 import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
 import { WatchedGroup } from '../core/watching/watchable';
-import { IListenerTarget } from '../proxy/listener-target';
+import { IListenerTarget } from '../core/listener-target';
 import { clientProperties, clientTexts } from './client-properties';
-import { KafkaClusterProps } from './cluster-props';
+import { GivenKafkaProps, KafkaClusterProps, KafkaMemory } from './cluster-props';
 import { clientListeners, endpointText } from './config/listeners';
 import { BrokerPlace, refuseProperties, SASL_MECHANISM } from './config/server-properties';
 import { ControlledCluster, ControllerGroup } from './controller-group';
@@ -93,13 +93,13 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     { from: WATCHER_PORTS.controller, to: WATCHER_PORTS.broker, use: 'the watchers of the disks' },
     { from: FORWARDED_PORTS_ABOVE + 1, to: FORWARDED_PORTS_ABOVE + MOST_HOSTS, use: 'one of `brokers`' },
   ];
-  readonly #props: KafkaClusterProps;
+  readonly #props: GivenKafkaProps;
   readonly #servers: KafkaServers;
   readonly #declared: KafkaDeclarations;
   readonly #dedicated: ControllerGroup | undefined;
 
   /** @throws ValidationError for bad input; each rule is named in the error */
-  public constructor(scope: Construct, id: string, props: KafkaClusterProps) {
+  public constructor(scope: Construct, id: string, props: KafkaClusterProps<number | KafkaMemory>) {
     super(scope, id, props, KAFKA, new.target === KafkaCluster ? KAFKA_CLUSTER_PROPS : undefined);
     this.#props = props;
     const { servers, declared, dedicated } = Refusals.gather(this, (refusals) => this.#planServers(refusals));

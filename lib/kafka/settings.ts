@@ -6,14 +6,15 @@ import { assertOptions, OptionNames, withDefaults } from '../core/model/options'
 import { Refusals } from '../core/model/refusals';
 import { compareSeries } from '../core/model/series';
 import { CommonSettings, versionKindOf } from '../core/server-group';
-import { KafkaClusterProps, KafkaMemory, KafkaTimeouts, KafkaTls } from './cluster-props';
+import { memoryByServer } from '../core/config/memory';
+import { GivenKafkaProps, KafkaMemory, KafkaTimeouts, KafkaTls } from './cluster-props';
 import { RoleProperties, routed } from './config/roles';
 import { OPTIONS } from './options.generated';
 import { KAFKA } from './product';
 import { KafkaVersion } from './version';
 
 /** Option names of `KafkaClusterProps`, to refuse misspelt ones. */
-export const KAFKA_CLUSTER_PROPS: OptionNames<KafkaClusterProps> = {
+export const KAFKA_CLUSTER_PROPS: OptionNames<GivenKafkaProps> = {
   ...OPTIONS.KafkaClusterProps,
   metadataVersion: versionKindOf(KAFKA),
 };
@@ -48,7 +49,7 @@ export interface KafkaSettings extends CommonSettings<KafkaVersion> {
  */
 export function settingsOf(
   refusals: Refusals,
-  props: KafkaClusterProps,
+  props: GivenKafkaProps,
   common: CommonSettings<KafkaVersion>,
 ): KafkaSettings {
   const { subject } = refusals;
@@ -74,6 +75,7 @@ export function settingsOf(
     properties: routed(refusals, {
       broker: givenProperties(
         refusals,
+        // eslint-disable-next-line @typescript-eslint/no-deprecated -- still works
         { settings: props.settings, brokerProperties: props.brokerProperties },
         props.extraLines,
       ),
@@ -91,7 +93,7 @@ function assertBrokers(subject: ErrorSubject, count: number): void {
   );
 }
 
-function controllersOf(subject: ErrorSubject, props: KafkaClusterProps): number | undefined {
+function controllersOf(subject: ErrorSubject, props: GivenKafkaProps): number | undefined {
   const { dedicatedControllers } = props;
   if (dedicatedControllers === undefined) return undefined;
   assertOptions(subject, dedicatedControllers, OPTIONS.KafkaDedicatedControllers, 'dedicatedControllers');
@@ -114,7 +116,7 @@ function assertMetadataVersion(subject: ErrorSubject, metadata: KafkaVersion, ve
 
 function diskLimitsOf(
   subject: ErrorSubject,
-  { moveMiBPerSecond = 50, diskFreeLimitMiB }: KafkaClusterProps,
+  { moveMiBPerSecond = 50, diskFreeLimitMiB }: GivenKafkaProps,
 ): Pick<KafkaSettings, 'moveMiBPerSecond' | 'diskFreeLimitMiB'> {
   assertInteger(subject, 'moveMiBPerSecond', moveMiBPerSecond, 1, 10_000);
   if (diskFreeLimitMiB !== undefined)
@@ -122,9 +124,9 @@ function diskLimitsOf(
   return { moveMiBPerSecond, diskFreeLimitMiB };
 }
 
-function memoryOf(subject: ErrorSubject, props: KafkaClusterProps): Required<KafkaMemory> {
-  assertOptions(subject, props.memoryMiB, OPTIONS.KafkaMemory, 'memoryMiB');
-  const memory = withDefaults(MEMORY, props.memoryMiB);
+function memoryOf(subject: ErrorSubject, props: GivenKafkaProps): Required<KafkaMemory> {
+  const given = memoryByServer(subject, props.memoryMiB, OPTIONS.KafkaMemory, LEAST_MEMORY_MIB);
+  const memory = withDefaults(MEMORY, given);
   for (const server of ['broker', 'controller'] as const)
     assertInteger(subject, `memoryMiB.${server}`, memory[server], LEAST_MEMORY_MIB, 1024 * 1024);
   return memory;

@@ -18,7 +18,7 @@ import {
   IRabbitMqTarget,
   managementPortOf,
   TLS_PORTS,
-} from './listener-target';
+} from '../core/listener-target';
 import { OPTIONS } from './options.generated';
 
 /** Servers that a proxy reaches behind a listener. */

@@ -132,6 +132,11 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   }
 
   /** The hosts, in a fixed order. Which of them holds the floating address is known at run time only. */
+  public get nodes(): readonly ProxyHost[] {
+    return [...this.#hosts];
+  }
+
+  /** @deprecated Use `nodes`, which clusters have too. */
   public get hosts(): readonly ProxyHost[] {
     return [...this.#hosts];
   }
@@ -144,7 +149,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
     if (this.floating !== undefined) return this.floating.address;
     throw new ValidationError(
       this,
-      `there is no floating address, ${this.#withoutAddress('use endpoints or hosts')}`,
+      `there is no floating address, ${this.#withoutAddress('use endpoints or nodes')}`,
     );
   }
 
@@ -226,7 +231,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
   }
 
   public describeTopology(): Partial<Topology> {
-    const { hostGroupName: name, hosts } = this;
+    const { hostGroupName: name, nodes: hosts } = this;
     const serving = this.#listeners.flatMap((listener) => listener.links(hosts));
     if (this.floating === undefined) return { links: serving };
     const { address } = this.floating;
@@ -292,7 +297,7 @@ export class HaproxyPair extends HostGroup implements ITopologySource {
       const sharesNetwork = this.hasWatcher || this.props.platform.sharesMachines === true;
       const needsGuard = sharesNetwork && this.floating !== undefined;
       const services = needsGuard ? [{ ...service, isMain: true }, addressGuard(service)] : [service];
-      return { ...host, services, aliases: this.hosts };
+      return { ...host, services, aliases: this.nodes };
     };
     return {
       name: this.hostGroupName,

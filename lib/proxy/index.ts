@@ -1,5 +1,5 @@
 export { HaproxyListener, type ListenerServers } from './haproxy-listener';
-export { heartbeatOf, type IListenerTarget, type IRabbitMqTarget } from './listener-target';
+export { heartbeatOf, type IListenerTarget, type IRabbitMqTarget } from '../core/listener-target';
 export { HaproxyPair, type ProxyHost, type TlsForClients } from './haproxy-pair';
 export type {
   HaproxyExtraLines,

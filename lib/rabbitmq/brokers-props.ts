@@ -1,7 +1,7 @@
-import { HostGroupProps } from '../core/host-group';
 import { LogFormat } from '../core/model/log-format';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
+import { ServerGroupProps } from '../core/server-group';
 import { CommunityPlugin } from './community/community-plugin';
 import { AdvancedTerms } from './config/advanced-terms';
 import { NodeSettings } from './config/rabbitmq-conf';
@@ -13,17 +13,20 @@ import { RabbitMqTls } from './tls-options';
 import { RabbitMqVersion } from './version';
 
 /** The one user that may do everything. */
-export interface AdministratorProps {
+export interface RabbitMqAdministrator {
   /** Name of the user. `guest` is refused. @default 'administrator' */
   readonly name?: string;
   /** Password of the user. @default a generated one */
   readonly password?: ISecret;
 }
 
-export const ADMINISTRATOR_PROPS: OptionNames<AdministratorProps> = OPTIONS.AdministratorProps;
+/** @deprecated Use `RabbitMqAdministrator`. */
+export type AdministratorProps = RabbitMqAdministrator;
+
+export const ADMINISTRATOR_PROPS: OptionNames<RabbitMqAdministrator> = OPTIONS.RabbitMqAdministrator;
 
 /** Settings that every group of brokers has. */
-export interface RabbitMqBrokersOptions extends HostGroupProps, NodeSettings {
+export interface RabbitMqBrokersOptions extends ServerGroupProps<RabbitMqVersion>, NodeSettings {
   /**
    * Release series or release of RabbitMQ. Without it, a deploy refuses to upgrade brokers of another series.
    * @default the newest series that this library knows
@@ -40,10 +43,10 @@ export interface RabbitMqBrokersOptions extends HostGroupProps, NodeSettings {
   /** Plugins that `plugins` adds to. @default `rabbitmq_management` and `rabbitmq_prometheus` */
   readonly defaultPlugins?: readonly RabbitMqPlugin[];
   /** The user that may do everything. @default named `administrator`, with a generated password */
-  readonly administrator?: AdministratorProps;
-  /** Secret with which nodes and tools authenticate to each other. @default a generated one */
+  readonly administrator?: RabbitMqAdministrator;
+  /** The Erlang cookie, with which nodes and tools authenticate to each other. @default a generated one */
   readonly innerPassword?: ISecret;
-  /** Is `innerPassword` under RabbitMQ's own name. */
+  /** @deprecated Use `innerPassword`. */
   readonly erlangCookie?: ISecret;
   /**
    * Type of a queue that is declared without one, in every vhost without a default of its own.

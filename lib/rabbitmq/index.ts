@@ -2,7 +2,9 @@ export type { ShovelAckMode } from './config/static-shovels';
 export type { LogLevel, NodeSettings, ResourceLimit } from './config/rabbitmq-conf';
 export { RabbitMqBrokers, type RabbitMqBrokersShape, type RabbitMqNode } from './brokers';
 export {
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs import it
   type AdministratorProps,
+  type RabbitMqAdministrator,
   type RabbitMqBrokersOptions,
   /** @deprecated Is internal. */
   ADMINISTRATOR_PROPS,

@@ -1,9 +1,9 @@
 import { ServerProperties } from '../core/config/given-properties';
-import { HostGroupProps } from '../core/host-group';
 import { LogFormat } from '../core/model/log-format';
 import { OptionNames } from '../core/model/options';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
+import { ServerGroupProps } from '../core/server-group';
 import { OPTIONS } from './options.generated';
 import { RocketMqVersion } from './version';
 
@@ -63,8 +63,14 @@ export interface RocketMqAdministrator {
   readonly password?: ISecret;
 }
 
-/** Settings of a `RocketMqCluster`. */
-export interface RocketMqClusterProps<Certificate extends string | ISecret = string> extends HostGroupProps {
+/**
+ * Settings of a `RocketMqCluster`.
+ * @typeParam Memory an object by default, as released programs read it. A cluster also takes a number
+ */
+export interface RocketMqClusterProps<
+  Certificate extends string | ISecret = string,
+  Memory extends number | RocketMqMemory = RocketMqMemory,
+> extends ServerGroupProps<RocketMqVersion> {
   /** @default RocketMqVersion.V5_5 */
   readonly version?: RocketMqVersion;
   /**
@@ -121,8 +127,8 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   readonly remotingPort?: number;
   /** Certificate of the proxies. @default self-signed certificates, which clients cannot verify */
   readonly tls?: RocketMqTls<Certificate>;
-  /** Memory of each kind of server. */
-  readonly memoryMiB?: RocketMqMemory;
+  /** Memory of each broker in MiB, or an object with that of each kind of server. @default 768 */
+  readonly memoryMiB?: Memory;
   /**
    * Whether servers offer Prometheus metrics over HTTP at `/metrics`. Proxies use port 5557. Brokers use
    * 10913 in the first group, 10923 in the second, and so on. Open these ports to Prometheus only.
@@ -143,7 +149,7 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
    * @default none
    */
   readonly settings?: RocketMqProperties;
-  /** Counts like `settings`. @default none */
+  /** @deprecated Use `settings`. */
   readonly brokerProperties?: RocketMqProperties;
   /**
    * Properties of every proxy. For example, `{ maxDelayTimeMills: 259_200_000 }` allows delays of three days.
@@ -166,6 +172,9 @@ export interface RocketMqClusterProps<Certificate extends string | ISecret = str
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
 }
+
+/** All forms of the props that a cluster takes. */
+export type GivenRocketMqProps = RocketMqClusterProps<string | ISecret, number | RocketMqMemory>;
 
 /** Option names of `RocketMqClusterProps`, to refuse misspelt ones. */
 export const ROCKETMQ_CLUSTER_PROPS: OptionNames<RocketMqClusterProps> = OPTIONS.RocketMqClusterProps;

@@ -2,6 +2,7 @@ import { Annotations, Aspects } from 'cdktf';
 import { Construct } from 'constructs';
 import { frontEndOf } from '../core/front-ends';
 import { Returned } from '../compatibility/returned';
+import { memoryByServer } from '../core/config/memory';
 import { assertInteger } from '../core/config/values';
 import { IConnectable } from '../core/connections/connections';
 import { Peer } from '../core/connections/peer';
@@ -12,7 +13,7 @@ import { GroupSpec } from '../core/model/host';
 import { Login } from '../core/model/login';
 import { ProductMetrics } from '../core/model/metrics';
 import { has } from '../core/model/option-kinds';
-import { assertOptions, defined, nameOf, withDefaults } from '../core/model/options';
+import { defined, nameOf, withDefaults } from '../core/model/options';
 import { ClientPort } from '../core/model/product';
 import { Refusals } from '../core/model/refusals';
 import { renamedOption } from '../core/model/renamed-option';
@@ -21,10 +22,11 @@ import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ITopologySource, Topology } from '../core/model/topology';
 import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
-import { IListenerTarget } from '../proxy/listener-target';
+import { IListenerTarget } from '../core/listener-target';
 import {
   ROCKETMQ_CLUSTER_PROPS,
   ROCKETMQ_MEMORY,
+  GivenRocketMqProps,
   RocketMqClusterProps,
   RocketMqMemory,
   RocketMqReplication,
@@ -89,7 +91,7 @@ export class RocketMqCluster
   public constructor(
     scope: Construct,
     id: string,
-    private readonly props: RocketMqClusterProps<string | ISecret>,
+    private readonly props: RocketMqClusterProps<string | ISecret, number | RocketMqMemory>,
   ) {
     const options = new.target === RocketMqCluster ? ROCKETMQ_CLUSTER_PROPS : undefined;
     super(scope, id, withAdministratorPassword(id, withoutKeyAsText(props)), ROCKETMQ, options);
@@ -371,8 +373,8 @@ export class RocketMqCluster
   }
 
   private memory(): Required<RocketMqMemory> {
-    assertOptions(this, this.props.memoryMiB, ROCKETMQ_MEMORY, 'memoryMiB');
-    const memory: Required<RocketMqMemory> = withDefaults(MEMORY, this.props.memoryMiB);
+    const given = memoryByServer(this, this.props.memoryMiB, ROCKETMQ_MEMORY, LEAST_MEMORY_MIB);
+    const memory: Required<RocketMqMemory> = withDefaults(MEMORY, given);
     for (const [server, mib] of Object.entries<number>({ ...memory }))
       assertInteger(this, `memoryMiB.${server}`, mib, LEAST_MEMORY_MIB, 1024 * 1024);
     return memory;
@@ -380,7 +382,7 @@ export class RocketMqCluster
 }
 
 /** Moves the password from its former option to `administrator`. Leaves bad props to the base class. */
-function withAdministratorPassword(id: string, props: RocketMqClusterProps<string | ISecret>): typeof props {
+function withAdministratorPassword(id: string, props: GivenRocketMqProps): typeof props {
   if (!has(props, 'administratorPassword')) return props;
   const given = { ...props, 'administrator.password': props.administrator?.password };
   const password = renamedOption(id, given, 'administrator.password', 'administratorPassword');

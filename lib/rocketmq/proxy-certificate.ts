@@ -4,12 +4,10 @@ import { ISecret } from '../core/model/secret';
 import { SCRIPTS_DIRECTORY, ServiceSpec } from '../core/model/service';
 import { nodeScript } from '../core/node/script';
 import { clientPair, withPairs } from '../core/tls/served-pair';
-import { RocketMqClusterProps, RocketMqTls } from './cluster-props';
+import { GivenRocketMqProps, RocketMqTls } from './cluster-props';
 
 /** Takes a private key out of the text of the certificate, where released programs may have one. */
-export function withoutKeyAsText(
-  props: RocketMqClusterProps<string | ISecret>,
-): RocketMqClusterProps<string | ISecret> {
+export function withoutKeyAsText(props: GivenRocketMqProps): GivenRocketMqProps {
   const tls = has(props, 'tls') ? props.tls : undefined;
   if (typeof tls?.certificate !== 'string' || !tls.certificate.includes('PRIVATE KEY-----')) return props;
   return { ...props, tls: { ...tls, certificate: certificatesIn(tls.certificate) } };

@@ -1,7 +1,7 @@
-import { HostGroupProps } from '../core/host-group';
 import { LogFormat } from '../core/model/log-format';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
+import { ServerGroupProps } from '../core/server-group';
 import { ValkeyVersion } from './version';
 
 /**
@@ -26,7 +26,7 @@ export interface ValkeyAdministrator {
 export type ValkeySettings = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** Settings of a `ValkeyReplication`. */
-export interface ValkeyReplicationProps extends HostGroupProps {
+export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> {
   /** Chooses among images that are given by series. @default ValkeyVersion.V8_1 */
   readonly version?: ValkeyVersion;
   /** Number of hosts, 3 to 9. Each runs a server and a sentinel. @default 3 */

@@ -14,7 +14,7 @@ import { sensitive, uriEncoded } from '../core/terraform/client-values';
 import { WatchedGroup } from '../core/watching/watchable';
 import { HaproxyListener } from '../proxy/haproxy-listener';
 import { ListenerOptions } from '../proxy/listener-options';
-import { IListenerTarget } from '../proxy/listener-target';
+import { IListenerTarget } from '../core/listener-target';
 import { linesForData } from './config/limits';
 import { relianceWarnings } from './config/reliance';
 import { renderSentinelConf } from './config/sentinel-conf';

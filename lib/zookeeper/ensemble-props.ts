@@ -1,8 +1,8 @@
 import { ServerProperties } from '../core/config/given-properties';
-import { HostGroupProps } from '../core/host-group';
 import { LogFormat } from '../core/model/log-format';
 import { ISecret } from '../core/model/secret';
 import { ServerTlsOptions } from '../core/model/tls';
+import { ServerGroupProps } from '../core/server-group';
 import { ZooKeeperVersion } from './version';
 
 /** The TLS of the members. With `plain`, the client port takes clients with and without TLS. */
@@ -20,7 +20,7 @@ export interface ZooKeeperAdministrator {
 }
 
 /** Settings of a `ZooKeeperEnsemble`. */
-export interface ZooKeeperEnsembleProps extends HostGroupProps {
+export interface ZooKeeperEnsembleProps extends ServerGroupProps<ZooKeeperVersion> {
   /** @default ZooKeeperVersion.V3_9 */
   readonly version?: ZooKeeperVersion;
   /** Number of members: 3 or 5. Another number restarts no member. @default 3 */
@@ -54,7 +54,7 @@ export interface ZooKeeperEnsembleProps extends HostGroupProps {
    * @default none
    */
   readonly settings?: ServerProperties;
-  /** Counts like `settings`. @default none */
+  /** @deprecated Use `settings`. */
   readonly properties?: ServerProperties;
   /** Lines of a `zoo.cfg`, comments included. They count like `settings`. @default none */
   readonly extraLines?: readonly string[];

@@ -8,7 +8,7 @@ import { Refusals } from '../core/model/refusals';
 import { SCRIPTS_DIRECTORY } from '../core/model/service';
 import { ClientAccess } from '../core/operator-spec';
 import { ServerGroup } from '../core/server-group';
-import { IListenerTarget } from '../proxy/listener-target';
+import { IListenerTarget } from '../core/listener-target';
 import { renderEnsembleJson } from './config/ensemble-json';
 import { renderZooCfg } from './config/zoo-cfg';
 import { ZooKeeperEnsembleProps } from './ensemble-props';

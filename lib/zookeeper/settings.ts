@@ -40,6 +40,7 @@ export function settingsOf(
   };
   assertHosts(refusals.subject, hosts);
   assertInteger(refusals.subject, 'memoryMiB', memoryMiB, LEAST_MEMORY_MIB, 1024 * 1024);
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- still works
   const records = { settings: props.settings, properties: props.properties };
   const properties = givenProperties(refusals, records, props.extraLines);
   return { ...common, hosts, anonymousClients, tls, memoryMiB, properties };

@@ -9,7 +9,7 @@ import {
   SecurityGroup,
 } from '../../lib/alicloud';
 import { Peer } from '../../lib/core/connections/peer';
-import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
+import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { TerraformData } from '../../lib/core/terraform/terraform-data';
 
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];

@@ -7,7 +7,7 @@ import {
   NetworkLoadBalancer,
 } from '../../lib/alicloud';
 import { Peer } from '../../lib/core/connections/peer';
-import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
+import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { certificateFor } from '../rabbitmq/certificates';

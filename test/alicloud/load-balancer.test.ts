@@ -2,7 +2,7 @@ import { SlbLoadBalancer } from '@cdktf/provider-alicloud/lib/slb-load-balancer'
 import { TerraformStack, Token } from 'cdktf';
 import { LoadBalancer, LoadBalancerListener, LoadBalancerProps } from '../../lib/alicloud';
 import { Peer } from '../../lib/core/connections/peer';
-import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
+import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { FrontOptions, frontOf, networkOf } from './brokers';
 import { changed, ofType, Resources, resourcesOf } from './synthesis';
 

@@ -1,4 +1,5 @@
-import { memoryNote, programOf, STARTERS } from '../../lib/command/starters';
+import { memoryNote, programOf } from '../../lib/command/starters';
+import { STARTERS } from '../../lib/products/starters';
 import { agentRequests } from '../docker/agent-view';
 import { problemsOf } from '../docs/compiler';
 import { synthesise } from '../docs/program';

@@ -17,7 +17,7 @@ export function problemsOf(text: string): string[] {
       tsBuildInfoFile: null,
       types: ['node'],
       noUnusedLocals: false,
-      paths: { 'cdktf-brokers': ['./lib/index.ts'], 'cdktf-brokers/alicloud': ['./lib/alicloud/index.ts'] },
+      paths: { 'cdktf-brokers': ['./lib/index.ts'], 'cdktf-brokers/*': ['./lib/*/index.ts'] },
     },
     ROOT,
   );

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { QUESTIONS, rowsOf, withSummaries } from '../../bench/figures-page';
-import { ARCHITECTURE_NAMES } from '../../lib/environments/architectures';
+import { ARCHITECTURE_NAMES } from '../../lib/rabbitmq/environment/architectures';
 import { SITES_ARCHITECTURES } from '../../lib/environments/site-settings';
 import { pages, ROOT } from './repository';
 

@@ -14,6 +14,7 @@ import { Construct } from 'constructs';
 import { Definitions, KafkaCluster, ValkeyReplication, ValkeyVersion, ZooKeeperEnsemble, ZooKeeperVersion } from 'cdktf-brokers';
 import * as brokers from 'cdktf-brokers';
 import * as alicloud from 'cdktf-brokers/alicloud';
+import * as extend from 'cdktf-brokers/extend';
 import {
   HaproxyListener, HaproxyPair, IPlatform, LinkEndpoint, mirroredQueues, RabbitMqCluster, RabbitMqVersion, RocketMqCluster, Secret,
   Warren, GroupSpec, HostAlias, HostGroup, HostGroupProps, ServiceSpec,

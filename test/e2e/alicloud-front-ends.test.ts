@@ -14,7 +14,7 @@ import {
 } from '../../lib/alicloud';
 import { Peer } from '../../lib/core/connections/peer';
 import { Port } from '../../lib/core/connections/port';
-import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
+import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { AlicloudProvider, startAlicloudProvider } from '../../simulator/lib';
 import { TerraformFolder } from './support/terraform';
 

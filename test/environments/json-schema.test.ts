@@ -2,13 +2,13 @@ import { toJsonSchema } from '@valibot/to-json-schema';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import { ARCHITECTURE_NAMES } from '../../lib/environments/architectures';
-import { PRODUCT_NAMES } from '../../lib/environments/products';
+import { ARCHITECTURES } from '../../lib/products/schemas';
 import { SERVER_SETTINGS } from '../../lib/environments/server-schema';
 import { SETTINGS } from '../../lib/environments/settings-schema';
 import { SITES_ARCHITECTURES } from '../../lib/environments/site-settings';
 import { about } from '../../lib/environments/values';
 import { ROOT } from '../docs/repository';
+import { yamlReference } from './yaml-reference';
 
 /** Requires no setting of a file, since a site or a variable may supply it. */
 const SOME = v.partial(SETTINGS);
@@ -18,7 +18,7 @@ const FILE = v.strictObject({
   architecture: v.optional(
     about(
       'Names an architecture of RabbitMQ, or another product.',
-      v.picklist([...ARCHITECTURE_NAMES, ...SITES_ARCHITECTURES, ...PRODUCT_NAMES]),
+      v.picklist([...ARCHITECTURES, ...SITES_ARCHITECTURES]),
     ),
     'quorum',
   ),
@@ -46,6 +46,13 @@ describe('the JSON Schema of environments', () => {
     await expect(`${JSON.stringify(schema, undefined, 2)}\n`).toMatchFileSnapshot(
       join(ROOT, 'environment.schema.json'),
     );
+  });
+
+  it('has a current reference page, which the same command writes', async () => {
+    const required = Object.entries(SETTINGS.entries).flatMap(([key, { type }]) =>
+      type === 'optional' ? [] : key,
+    );
+    await expect(yamlReference(schema, required)).toMatchFileSnapshot(join(ROOT, 'docs/yaml-reference.md'));
   });
 
   it('explains every setting', () => {

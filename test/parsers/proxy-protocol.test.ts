@@ -2,7 +2,7 @@ import { Connection } from 'rabbitmq-client';
 import { stretched } from '../../scripts/patience';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
-import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
+import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { nodeConfigurationFiles } from '../../lib/rabbitmq/node-configuration';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { engineImages } from '../../scripts/engine-images';

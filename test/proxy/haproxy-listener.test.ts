@@ -2,7 +2,7 @@ import { TerraformStack, Testing } from 'cdktf';
 import { renderHaproxy } from '../../lib/proxy/config/haproxy';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { AmqpListenerOptions } from '../../lib/proxy/listener-options';
-import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
+import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { brokers, FakePlatform } from './fake-platform';

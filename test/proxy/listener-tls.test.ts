@@ -4,7 +4,7 @@ import { Secret } from '../../lib/core/secret';
 import { ListenerTls } from '../../lib/proxy/config/haproxy-tls';
 import { HaproxyListener } from '../../lib/proxy/haproxy-listener';
 import { AmqpListenerOptions } from '../../lib/proxy/listener-options';
-import { IRabbitMqTarget } from '../../lib/proxy/listener-target';
+import { IRabbitMqTarget } from '../../lib/core/listener-target';
 import { Authority } from '../certificates/authority';
 import { certificateFor } from '../rabbitmq/certificates';
 import { brokers, placePair } from './fake-platform';

@@ -5,7 +5,7 @@ import {
   ARCHITECTURE_NAMES,
   RABBITMQ_ARCHITECTURES,
   ArchitectureName,
-} from '../../lib/environments/architectures';
+} from '../../lib/rabbitmq/environment/architectures';
 import { LocalStack, LocalStackProps } from '../../stacks/local';
 import { ProdStack } from '../../stacks/prod';
 import { parseSettings } from '../../lib/environments/settings';

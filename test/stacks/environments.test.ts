@@ -6,7 +6,7 @@ import { ValidationError } from '../../lib/core/model/errors';
 import { Environment, readEnvironments } from '../../lib/environments/environments';
 import { createApp } from '../../stacks/app';
 import { ProdStack } from '../../stacks/prod';
-import { hostsOf } from '../../lib/environments/settings';
+import { hostsOf } from '../../lib/environments/host-count';
 import { EnvironmentSettings } from '../../lib/environments/settings-schema';
 import { FEWEST } from './fewest-settings';
 

@@ -19,3 +19,14 @@ export function renamedOption<
     `${formerName} is the former name of ${name}, got both with different values: leave ${formerName} out`,
   );
 }
+
+/**
+ * Reads the CA certificates under either of their names.
+ * @throws ValidationError when both are given and differ
+ */
+export function authorityIn(
+  subject: ErrorSubject,
+  options: Readonly<Partial<Record<'authority' | 'certificateAuthority', string | undefined>>>,
+): string | undefined {
+  return renamedOption(subject, options, 'authority', 'certificateAuthority');
+}

@@ -18,6 +18,8 @@ export interface SecretFetchOptions {
    * PEM certificates to verify the endpoint with. A KMS instance needs its CA certificate here.
    * @default the certificates that the node's operating system trusts
    */
+  readonly authority?: string;
+  /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
   /**
    * Member of the JSON object that the secret holds, e.g. `password`; its value is a string.
@@ -50,15 +52,19 @@ export interface OosParameterOptions extends SecretFetchOptions {
 }
 
 /** A secret of Key Management Service. */
-export interface KmsSecretReference extends KmsSecretOptions {
+export interface KmsSecretReference extends Omit<KmsSecretOptions, 'authority'> {
   readonly store: 'kms';
+  /** The option `authority`, under the name that hosts read. */
+  readonly certificateAuthority?: string;
   /** Name in the account of the node, or the ARN of a secret that another account shares. */
   readonly name: string;
 }
 
 /** An encrypted parameter of CloudOps Orchestration Service. */
-export interface OosParameterReference extends OosParameterOptions {
+export interface OosParameterReference extends Omit<OosParameterOptions, 'authority'> {
   readonly store: 'oos';
+  /** The option `authority`, under the name that hosts read. */
+  readonly certificateAuthority?: string;
   readonly name: string;
 }
 
@@ -109,7 +115,7 @@ export function assertReference(subject: ErrorSubject, reference: SecretReferenc
   check(
     reference.certificateAuthority,
     new RegExp(CERTIFICATE),
-    `certificateAuthority must be PEM text that begins with ${CERTIFICATE}: give the certificate, not its path`,
+    `authority must be PEM text that begins with ${CERTIFICATE}: give the certificate, not its path`,
   );
   check(field, NOT_EMPTY, `field of "${name}" must have a name: leave it out for the whole secret`);
   if (reference.store === 'kms') {

@@ -51,7 +51,7 @@ export function messageSizeWarning(topic: string, bytes: number, limits: HeapLim
   if (!(bytes > limits[REQUEST]) || bytes >= 2 ** 31 - 1) return undefined;
   return (
     `topic ${topic} has max.message.bytes=${bytes}, but brokers read requests of up to ${limits[REQUEST]} ` +
-    `bytes: raise ${REQUEST} in brokerProperties, and memoryMiB.broker with it`
+    `bytes: raise ${REQUEST} in settings, and memoryMiB.broker with it`
   );
 }
 

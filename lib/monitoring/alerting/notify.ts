@@ -3,6 +3,7 @@ import { certificatesIn, firstCertificateOf } from '../../core/model/certificate
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { kindOf } from '../../core/model/option-kinds';
 import { assertOptions, defined } from '../../core/model/options';
+import { authorityIn } from '../../core/model/renamed-option';
 import { assertNoPlaceholder, assertSecret, ISecret } from '../../core/model/secret';
 import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
@@ -45,6 +46,8 @@ export interface SignedRobotOptions extends RobotOptions {
 /** A program of your own. A login in its URL is sent as basic authentication. */
 export interface WebhookOptions extends UrlReceiverOptions {
   /** PEM certificates to verify the server with. @default the public authorities */
+  readonly authority?: string;
+  /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
 }
 
@@ -60,6 +63,8 @@ export interface EmailOptions extends ReceiverOptions {
    */
   readonly tls?: 'starttls' | 'implicit' | 'none';
   /** PEM certificates to verify the server with. @default the public authorities */
+  readonly authority?: string;
+  /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
   /** The sender's address. */
   readonly from: string;
@@ -195,15 +200,13 @@ function signed(subject: string, options: SignedRobotOptions): ReceiverSettings 
   return { ...robotOf(subject, options), ...defined({ secret }) };
 }
 
-function authorityOf(
-  subject: string,
-  { certificateAuthority: authority }: Pick<WebhookOptions, 'certificateAuthority'>,
-): ReceiverSettings {
+function authorityOf(subject: string, options: WebhookOptions | EmailOptions): ReceiverSettings {
+  const authority = authorityIn(subject, options);
   if (authority === undefined) return {};
   // The relay reads JSON, which the line breaks in the value of a token would break.
   if (isUnresolved(authority))
-    throw new ValidationError(subject, 'certificateAuthority must be known at synth: read it from a file');
-  firstCertificateOf(subject, 'certificateAuthority', authority);
+    throw new ValidationError(subject, 'authority must be known at synth: read it from a file');
+  firstCertificateOf(subject, 'authority', authority);
   return { authority: certificatesIn(authority) };
 }
 
@@ -232,8 +235,8 @@ function mailSettings(subject: string, options: EmailOptions): ReceiverSettings 
   assertNoPlaceholder(subject, username);
   if (password !== undefined) assertSecret(subject, 'password', password);
   else if (options.username !== undefined) refuse('username needs a password: add it, or leave both out');
-  if (tls === 'none' && (password ?? options.certificateAuthority) !== undefined)
-    refuse("password and certificateAuthority need TLS, got tls 'none': use 'starttls' or 'implicit'");
+  if (tls === 'none' && (password ?? authorityIn(subject, options)) !== undefined)
+    refuse("password and authority need TLS, got tls 'none': use 'starttls' or 'implicit'");
   const login = password === undefined ? {} : { username, secret: password };
   return {
     host,

@@ -9,6 +9,7 @@ import { keepingLast } from '../../core/model/last-answer';
 import { defined } from '../../core/model/options';
 import { NodePorts } from '../../core/model/ports';
 import { problemsIn } from '../../core/model/problems';
+import { authorityIn } from '../../core/model/renamed-option';
 import { ISecret } from '../../core/model/secret';
 import { ServedTls } from '../../core/model/tls';
 import { BindingOptions } from '../declarations/binding';
@@ -254,7 +255,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
     return new ManagementDeploy(this, 'management', {
       ...access,
       ...defined({
-        certificateAuthority: access.certificateAuthority ?? this.tls?.authority,
+        certificateAuthority: authorityIn(this, access) ?? this.tls?.authority,
         serverName: url === undefined ? this.tls?.serverName : undefined,
       }),
       name: this.clusterName,

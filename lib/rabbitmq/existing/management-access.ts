@@ -2,6 +2,7 @@ import { ITerraformDependable } from 'cdktf';
 import { assertInteger } from '../../core/config/values';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { assertOptions } from '../../core/model/options';
+import { authorityIn } from '../../core/model/renamed-option';
 import { assertSecret, ISecret } from '../../core/model/secret';
 import { isUnresolved } from '../../core/model/unresolved';
 import { assertEntityName } from '../declarations/entity-name';
@@ -23,6 +24,8 @@ export interface ManagementAccess {
    */
   readonly url?: string;
   /** PEM certificates that verify the pages. @default `tls.authority`, or what Node.js trusts */
+  readonly authority?: string;
+  /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
   /** How long a deploy waits for the API to answer, 1 to 3600. @default 60 */
   readonly timeoutSeconds?: number;
@@ -33,7 +36,8 @@ export interface ManagementAccess {
 /** @throws ValidationError for a bad option, a URL with a login, or a password that only nodes know */
 export function assertManagement(subject: ErrorSubject, access: ManagementAccess): void {
   assertOptions(subject, access, OPTIONS.ManagementAccess, 'management');
-  const { user, password, url, certificateAuthority, timeoutSeconds = 1 } = access;
+  const { user, password, url, timeoutSeconds = 1 } = access;
+  const authority = authorityIn(subject, access);
   assertEntityName(subject, 'management.user', user);
   if (user.includes(':')) {
     throw new ValidationError(
@@ -44,8 +48,7 @@ export function assertManagement(subject: ErrorSubject, access: ManagementAccess
   assertSecret(subject, 'management.password', password);
   assertKnownToTerraform(subject, 'management.password', password);
   if (url !== undefined) assertUrl(subject, url);
-  if (certificateAuthority !== undefined)
-    assertCertificates(subject, 'management.certificateAuthority', certificateAuthority);
+  if (authority !== undefined) assertCertificates(subject, 'management.authority', authority);
   assertInteger(subject, 'management.timeoutSeconds', timeoutSeconds, 1, 3600);
 }
 

@@ -9,12 +9,12 @@ export class Exchange extends Destination {
    * Lets `user` publish here, by the permission `write` on this name alone.
    * @throws ValidationError for a user of other brokers, or a name that is known only at apply
    */
-  public grantPublish(user: User): this {
+  public grantProduce(user: User): this {
     return this.grant(user, 'write');
   }
 
-  /** Is `grantPublish` under the name that the topics of the other products have. */
-  public grantProduce(user: User): this {
-    return this.grantPublish(user);
+  /** @deprecated Use `grantProduce`. */
+  public grantPublish(user: User): this {
+    return this.grantProduce(user);
   }
 }

@@ -59,7 +59,7 @@ export class User extends Handle {
     if (vhosts.includes(vhost)) return vhost;
     throw new ValidationError(
       this.subject,
-      `connectionUri needs permissions in vhost "${vhost}", got none: call grantConsume or grantPublish, or give permissions`,
+      `connectionUri needs permissions in vhost "${vhost}", got none: call grantConsume or grantProduce, or give permissions`,
     );
   }
 }

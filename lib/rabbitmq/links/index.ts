@@ -11,6 +11,7 @@ export {
   type LinkOptions,
   type LinkTarget,
   type LinkTls,
+  type LinkTlsOptions,
   type OfferedTls,
 } from './link-endpoint';
 export type { LinkedBrokers, LinkGraph, Place, Route, Source } from './link-graph';

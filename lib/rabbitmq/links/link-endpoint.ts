@@ -9,7 +9,15 @@ import { assertSecret, ISecret } from '../../core/model/secret';
 import { TopologyEnd } from '../../core/model/topology';
 import { assertEntityName } from '../declarations/entity-name';
 import { LinkedBrokers } from './link-graph';
-import { assertLinkTls, ClusterLinkTls, followTls, LinkTls, OfferedTls, uriTls } from './link-tls';
+import {
+  addressTls,
+  ClusterLinkTls,
+  followTls,
+  LinkTls,
+  LinkTlsOptions,
+  OfferedTls,
+  uriTls,
+} from './link-tls';
 import { IExistingCluster, ILinkedCluster, ILinkGateway } from './linked-cluster';
 import { assertCount } from '../numbers';
 import { DEFAULT_VHOST } from '../declarations/vhost';
@@ -18,7 +26,7 @@ import { RABBITMQ_PORTS } from '../ports';
 import { OPTIONS } from '../options.generated';
 
 export type { IExistingCluster, ILinkedCluster, ILinkGateway, IReachableCluster } from './linked-cluster';
-export type { ClusterLinkTls, LinkTls, OfferedTls } from './link-tls';
+export type { ClusterLinkTls, LinkTls, LinkTlsOptions, OfferedTls } from './link-tls';
 
 /** RabbitMQ closes a connection after two silent heartbeats, so a dead link is noticed in 5 to 10 s. */
 const LINK_HEARTBEAT_SECONDS = 5;
@@ -50,7 +58,7 @@ export interface AddressLinkOptions extends LinkOptions {
   /** Port of AMQP. @default 5672, or 5671 with `tls` */
   readonly port?: number;
   /** Encryption of the link. @default none: messages and the password can be read on the way */
-  readonly tls?: LinkTls;
+  readonly tls?: LinkTlsOptions | LinkTls;
 }
 
 /** Host and port of a broker. */
@@ -67,7 +75,7 @@ interface EndpointProps {
   readonly cluster?: ILinkedCluster | IExistingCluster;
   /** Construct that lets the other end's nodes in. */
   readonly gate?: IConnectable;
-  readonly tls?: LinkTls;
+  readonly tls?: LinkTlsOptions;
 }
 
 /** One end of a shovel, or the upstream of a federation: brokers, a vhost, and a login. */
@@ -152,11 +160,10 @@ export class LinkEndpoint {
       );
     }
     assertOptions(subject, options, OPTIONS.AddressLinkOptions);
-    assertOptions(subject, options.tls, OPTIONS.LinkTls, 'tls');
+    const tls = options.tls === undefined ? undefined : addressTls(subject, options.tls);
     assertSecret(subject, 'password', options.password);
-    const { tls, port = tls === undefined ? RABBITMQ_PORTS.amqp : RABBITMQ_PORTS.amqps } = options;
+    const { port = tls === undefined ? RABBITMQ_PORTS.amqp : RABBITMQ_PORTS.amqps } = options;
     assertCount(subject, 'port', port, 1, 65_535);
-    if (tls !== undefined) assertLinkTls(subject, tls);
     return LinkEndpoint.of(subject, options, { targets: [{ host, port }], ...defined({ tls }) });
   }
 
@@ -229,14 +236,15 @@ export class LinkEndpoint {
     return targets.map(({ host }) => ({ name: host, address: host }));
   }
 
-  /** PEM certificates of the trusted authorities. Undefined without TLS. */
+  /** @deprecated Use `tls.authority`. */
   public get certificateAuthority(): string | undefined {
-    return this.props.tls?.certificateAuthority;
+    return this.props.tls?.authority;
   }
 
   /** Encryption of the link. Undefined without TLS. */
-  public get tls(): LinkTls | undefined {
-    return this.props.tls;
+  public get tls(): (LinkTlsOptions & LinkTls) | undefined {
+    const { tls } = this.props;
+    return tls && { ...tls, certificateAuthority: tls.authority };
   }
 
   /** Name of the user. Undefined without a login. */

@@ -1,6 +1,8 @@
 import { AmqpUriTls } from '../config/amqp-uri';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
-import { assertOptions, defined } from '../../core/model/options';
+import { assertKind, assertOptions, defined } from '../../core/model/options';
+import { REQUIRED_TEXT } from '../../core/model/option-kinds';
+import { authorityIn } from '../../core/model/renamed-option';
 import { assertNoPlaceholder, assertSecret, NamedSecret, secretPlaceholder } from '../../core/model/secret';
 import { NOT_EMPTY, PRIVATE_KEY_FORM } from '../../core/model/secret-form';
 import { FileSpec } from '../../core/model/service';
@@ -9,9 +11,9 @@ import { isUnresolved } from '../../core/model/unresolved';
 import { OPTIONS } from '../options.generated';
 
 /** How a link verifies the broker and encrypts its connection. */
-export interface LinkTls {
+export interface LinkTlsOptions {
   /** PEM certificates of the authorities that may sign the broker's certificate. */
-  readonly certificateAuthority: string;
+  readonly authority: string;
   /**
    * Subject alternative name that the broker's certificate must have. Write a wildcard as it stands there.
    * @default the host of the address
@@ -21,6 +23,12 @@ export interface LinkTls {
   readonly clientCertificate?: TlsOptions;
 }
 
+/** The form of `LinkTlsOptions` that earlier releases took. */
+export interface LinkTls extends Omit<LinkTlsOptions, 'authority'> {
+  /** @deprecated Use `authority`. */
+  readonly certificateAuthority: string;
+}
+
 /** Adds to the `tls` of the cluster at a link's other end. */
 export interface ClusterLinkTls {
   /**
@@ -28,6 +36,8 @@ export interface ClusterLinkTls {
    * authority by itself.
    * @default the authority that the cluster names
    */
+  readonly authority?: string;
+  /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
   /** Name that the certificate must have. @default the name that the cluster gives, or a node's address */
   readonly serverName?: string;
@@ -54,7 +64,7 @@ export function followTls(
   owner: string,
   offered: OfferedTls | undefined,
   own: ClusterLinkTls | undefined,
-): LinkTls | undefined {
+): LinkTlsOptions | undefined {
   assertOptions(subject, own, OPTIONS.ClusterLinkTls, 'tls');
   if (offered === undefined) {
     if (own === undefined) return undefined;
@@ -64,16 +74,16 @@ export function followTls(
     );
   }
   const {
-    certificateAuthority = offered.authority,
     // Erlang finds a wildcard only when it is asked for that very text.
     serverName = offered.wildcard ?? offered.serverName,
     clientCertificate,
   } = own ?? {};
-  if (certificateAuthority === undefined) {
+  const authority = authorityIn(subject, own ?? {}) ?? offered.authority;
+  if (authority === undefined) {
     throw new ValidationError(
       subject,
       `a link trusts only the authorities that it is given, got none from ${owner}: pass the root certificate as ` +
-        'tls.certificateAuthority',
+        'tls.authority',
     );
   }
   if (offered.clientCertificates === 'required' && clientCertificate === undefined) {
@@ -82,15 +92,26 @@ export function followTls(
       `${owner} requires a certificate of each client, got none: pass tls.clientCertificate`,
     );
   }
-  const tls = { certificateAuthority, ...defined({ serverName, clientCertificate }) };
+  const tls = { authority, ...defined({ serverName, clientCertificate }) };
+  assertLinkTls(subject, tls);
+  return tls;
+}
+
+/** Checks the TLS of a link to an address. @throws ValidationError for a bad or missing option */
+export function addressTls(subject: ErrorSubject, given: LinkTlsOptions | LinkTls): LinkTlsOptions {
+  assertOptions<ClusterLinkTls>(subject, given, OPTIONS.ClusterLinkTls, 'tls');
+  const authority = authorityIn(subject, given);
+  assertKind(subject, 'tls.authority', REQUIRED_TEXT, authority);
+  const { serverName, clientCertificate } = given;
+  const tls = { authority: authority ?? '', ...defined({ serverName, clientCertificate }) };
   assertLinkTls(subject, tls);
   return tls;
 }
 
 /** @throws ValidationError for a text that is no PEM certificate, a bad name, or a key that is no secret */
-export function assertLinkTls(subject: ErrorSubject, tls: LinkTls): void {
-  const { certificateAuthority, serverName, clientCertificate } = tls;
-  assertCertificates(subject, 'tls.certificateAuthority', certificateAuthority);
+function assertLinkTls(subject: ErrorSubject, tls: LinkTlsOptions): void {
+  const { authority, serverName, clientCertificate } = tls;
+  assertCertificates(subject, 'tls.authority', authority);
   if (serverName !== undefined) assertServerName(subject, serverName);
   if (clientCertificate === undefined) return;
   assertOptions(subject, clientCertificate, { certificate: true, key: true }, 'tls.clientCertificate');
@@ -125,7 +146,7 @@ export function assertServerName(subject: ErrorSubject, serverName: string): voi
 }
 
 /** Returns the parameters of the URI for `host`. @param link name of the link's password on the node */
-export function uriTls(link: string, tls: LinkTls, host: string): AmqpUriTls {
+export function uriTls(link: string, tls: LinkTlsOptions, host: string): AmqpUriTls {
   const client = { certificatePath: pathOf(link, 'certificate'), keyPath: pathOf(link, 'key') };
   return {
     certificateAuthorityPath: pathOf(link, 'ca'),
@@ -135,23 +156,23 @@ export function uriTls(link: string, tls: LinkTls, host: string): AmqpUriTls {
 }
 
 /** Describes the files that `uriTls` names. A link reads them when it connects. */
-export function tlsFiles(link: string, { certificateAuthority, clientCertificate }: LinkTls): FileSpec[] {
+export function tlsFiles(link: string, { authority, clientCertificate }: LinkTlsOptions): FileSpec[] {
   const file = { mode: '0644', owner: 'root', onChange: 'reload' } as const;
-  const authority = { path: pathOf(link, 'ca'), text: certificateAuthority, ...file };
-  if (clientCertificate === undefined) return [authority];
+  const caFile = { path: pathOf(link, 'ca'), text: authority, ...file };
+  if (clientCertificate === undefined) return [caFile];
   const { certificate } = clientCertificate;
   const secret = (part: Part): string =>
     `${secretPlaceholder(secretOf(link, part), part === 'key' ? 'key' : 'chain')}\n`;
   const text = typeof certificate === 'string' ? certificate : secret('certificate');
   return [
-    authority,
+    caFile,
     { path: pathOf(link, 'certificate'), text, ...file },
     { path: pathOf(link, 'key'), text: secret('key'), ...file, mode: '0400', owner: 'rabbitmq' },
   ];
 }
 
 /** Lists the secrets that `tlsFiles` refers to. */
-export function tlsSecrets(link: string, { clientCertificate }: LinkTls): NamedSecret[] {
+export function tlsSecrets(link: string, { clientCertificate }: LinkTlsOptions): NamedSecret[] {
   if (clientCertificate === undefined) return [];
   const { certificate, key } = clientCertificate;
   return [

@@ -24,7 +24,7 @@ export interface ServerSettings {
   readonly warnings: readonly string[];
 }
 
-const BROKER = new KnownProperties('brokerProperties', BROKER_PROPERTIES);
+const BROKER = new KnownProperties('settings', BROKER_PROPERTIES);
 const PROXY = new KnownProperties('proxyProperties', PROXY_PROPERTIES);
 const RETENTION_HOURS = 48;
 
@@ -52,13 +52,14 @@ const USUAL_PORTS = [`listenPort=${brokerPort(0)}`, `haListenPort=${brokerPort(0
  */
 export function serverSettings(
   refusals: Refusals,
-  props: Omit<RocketMqClusterProps, 'tls'>,
+  props: Omit<RocketMqClusterProps, 'tls' | 'memoryMiB'>,
   layout: Pick<BrokerFacts, 'replication' | 'copies' | 'directMiB'>,
 ): ServerSettings {
   const { subject } = refusals;
   const lines = renamedOption(subject, props, 'extraLines', 'extraBrokerLines');
   const broker = givenProperties(
     refusals,
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- still works
     { settings: props.settings, brokerProperties: props.brokerProperties },
     lines,
   );

@@ -23,7 +23,7 @@ const WITH_TRAILER = /^(?:-?[\d.]+|true|false) +(?:#.*)?$/;
 export class KnownProperties {
   public readonly kinds: ReadonlyMap<string, Kind>;
 
-  /** @param option where the user gives them, e.g. `brokerProperties` */
+  /** @param option where the user gives them, e.g. `settings` */
   public constructor(
     private readonly option: string,
     names: PropertyNames,

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { ArchitectureName } from '../../../lib/environments/architectures';
+import { ArchitectureName } from '../../../lib/rabbitmq/environment/architectures';
 import { CommandResult, must, run } from '../../../scripts/command';
 import { rollOutsAmong, Triggers } from '../../rollout/announced';
 import { haltChildren, killTree } from './process-tree';

@@ -29,8 +29,8 @@ describe('handles', () => {
     const service = cluster.addUser('service', { permissions: [{ read: '^audit', write: '' }] });
     cluster.addQueue('b.1').grantConsume(service).grantConsume(service);
     cluster.addQueue('a').grantConsume(service);
-    cluster.vhost().exchange('').grantPublish(service);
-    cluster.addVhost('other').addExchange('x+').grantPublish(service);
+    cluster.vhost().exchange('').grantProduce(service);
+    cluster.addVhost('other').addExchange('x+').grantProduce(service);
     expect(documentOf(cluster).permissions.filter(({ user }) => user === 'service')).toEqual([
       {
         user: 'service',

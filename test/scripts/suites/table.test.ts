@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PRODUCTS } from '../../../lib/environments/products';
+import { PRODUCTS } from '../../../lib/products/adapters';
 import { ROOT } from '../../docs/repository';
 import { ScratchRepository } from './scratch-repository';
 import { loadSuites, TestFile, testFiles } from './test-files';

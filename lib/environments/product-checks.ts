@@ -1,0 +1,64 @@
+/** Checks of settings that several products' adapters share. */
+import { pushedImages } from '../products/image-names';
+import { ProductKind } from './product-adapter';
+import { EnvironmentSettings } from './settings-schema';
+
+type TopicRights = Readonly<
+  Partial<Record<'produce' | 'consume' | 'groups' | 'transactionalIds', readonly string[] | undefined>>
+>;
+
+/** Lists the problems in the permissions of users who produce to and consume from topics. */
+export function topicUserProblems(own: {
+  readonly users?: Readonly<Record<string, TopicRights>> | undefined;
+  readonly topics?: object | undefined;
+}): readonly string[] {
+  return Object.entries(own.users ?? {}).flatMap(([user, rights]) =>
+    rightsProblems(`users.${user}`, rights, own.topics),
+  );
+}
+
+function rightsProblems(path: string, rights: TopicRights, topics: object | undefined): readonly string[] {
+  const { produce = [], consume = [], groups, transactionalIds } = rights;
+  return [
+    ...undeclared(`${path}.produce`, produce, topics, 'add it to topics'),
+    ...undeclared(`${path}.consume`, consume, topics, 'add it to topics'),
+    ...(consume.length > 0 && groups === undefined
+      ? [`${path}.groups: is missing: name the consumer groups that it joins`]
+      : []),
+    ...(consume.length === 0 && groups !== undefined
+      ? [`${path}.consume: is missing: name the topics of its groups`]
+      : []),
+    ...(produce.length === 0 && transactionalIds !== undefined
+      ? [`${path}.produce: is missing: name the topics of its transactions`]
+      : []),
+  ];
+}
+
+/** Lists a problem for each of `names` that is no key of `declared`. */
+export function undeclared(
+  path: string,
+  names: readonly string[] | undefined,
+  declared: object | undefined,
+  way: string,
+): readonly string[] {
+  return (names ?? [])
+    .filter((name) => !Object.hasOwn(declared ?? {}, name))
+    .map((name) => `${path}: must be declared, got ${name}: ${way}`);
+}
+
+/** Compares `version` with the tag of the image. A mismatch would otherwise show only on the machines. */
+export function taggedImageProblems(
+  kind: ProductKind,
+  title: string,
+  { version, images }: EnvironmentSettings,
+): readonly string[] {
+  const own = pushedImages()[kind];
+  const given = images[kind];
+  const seriesIn = (image: string) => new RegExp(`(?:^|/)${kind}:(\\d+\\.\\d+)[^/]*$`).exec(image)?.[1];
+  const declared = version ?? seriesIn(own) ?? '';
+  const tagged = seriesIn(given ?? own) ?? declared;
+  if (tagged === declared) return [];
+  return given === undefined
+    ? [`images.${kind}: is missing: name your image of ${title} ${declared}`]
+    : [`version: must be that of the image, got ${declared} for ${given}: add the line version: '${tagged}'`];
+}

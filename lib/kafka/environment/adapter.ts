@@ -1,0 +1,91 @@
+import { Construct } from 'constructs';
+import { defined } from '../../core/model/options';
+import { KafkaCluster, KafkaClusterProps, KafkaVersion } from '../index';
+import { HaproxyListener } from '../../proxy/haproxy-listener';
+import { ProductAdapter } from '../../environments/product-adapter';
+import { taggedImageProblems, topicUserProblems } from '../../environments/product-checks';
+import { ClusterPlace, Site } from '../../environments/site';
+import { declareTopics } from './topics';
+import { outputLogins } from '../../environments/logins';
+import { KAFKA_SETTINGS, KafkaClusterSettings } from './schema';
+
+/** Runs Kafka from the settings of an environment. */
+export const KAFKA_ADAPTER: ProductAdapter<KafkaClusterSettings> = {
+  kind: 'kafka',
+  architecture: 'kafka',
+  settings: ['topics', 'version', ...Object.keys(KAFKA_SETTINGS)],
+  pairPort: 1280,
+  referenceProblems: topicUserProblems,
+  serve: serveKafka,
+  add: addKafka,
+  imageProblems: (settings) => taggedImageProblems('kafka', 'Kafka', settings),
+};
+
+/** Makes a Kafka cluster on the machines of a site, lets clients reach every broker, and says how. */
+function serveKafka(scope: Construct, site: Site): void {
+  const { settings } = site;
+  const cluster = new KafkaCluster(scope, 'kafka', {
+    ...site.productProps(),
+    ...ownProps(settings),
+    ...defined({ brokerProperties: settings.brokerProperties }),
+  });
+  const password = site.createAppPassword();
+  declareTopics(cluster, settings.topics, password, settings.topicOptions);
+  site.output('bootstrap_servers', openToClients(site, cluster).join(','));
+  outputLogins(site, cluster, password);
+}
+
+/** Puts in front of the brokers what the settings choose, and returns the bootstrap servers. */
+function openToClients(site: Site, cluster: KafkaCluster): readonly string[] {
+  const { frontEnd } = site.settings;
+  const { nodes, clientPort } = cluster;
+  const isBalanced = frontEnd === 'slb' || frontEnd === 'nlb';
+  // A pair serves the bootstrap only: clients then connect to the brokers, as they do without a front end.
+  if (!isBalanced) site.allowClients(cluster.connections, [clientPort]);
+  if (frontEnd === 'none') {
+    site.nameHosts?.(nodes);
+    return cluster.bootstrapServers;
+  }
+  const { host, endpoint } = site.createFrontEnd({
+    alias: 'kafka',
+    nodes,
+    balancer: () => cluster.listeners(),
+    proxy: () => [HaproxyListener.tcp(cluster, { name: 'bootstrap', targetPort: clientPort })],
+    ports: { clients: [clientPort], operators: [] },
+  });
+  if (!isBalanced) return [endpoint(clientPort)];
+  cluster.sendClientsTo(host);
+  return cluster.forwardedServers;
+}
+
+function versionOf(series: string | undefined): KafkaVersion | undefined {
+  return series === undefined ? undefined : KafkaVersion.of(series);
+}
+
+/** Runs one of several clusters with Kafka. */
+function addKafka({ scope, id, site, props }: ClusterPlace, own: KafkaClusterSettings): KafkaCluster {
+  const cluster = new KafkaCluster(scope, id, { ...props, ...ownProps(own) });
+  const topics = Object.entries(own.topics ?? {}).map(([name, options]) =>
+    cluster.addTopic(name, defined(options)),
+  );
+  for (const [name, { produce, consume, groups = [], transactionalIds }] of Object.entries(own.users ?? {})) {
+    const user = site.addUser(name, (login) => cluster.addUser(name, login));
+    for (const topic of topics) {
+      if (produce?.includes(topic.name)) topic.grantProduce(user, defined({ transactionalIds }));
+      if (consume?.includes(topic.name)) topic.grantConsume(user, { groups });
+    }
+  }
+  site.output('bootstrap_servers', openToClients(site, cluster).join(','));
+  return cluster;
+}
+
+function ownProps(
+  own: Omit<KafkaClusterSettings, 'product' | 'slot' | 'topics'>,
+): Partial<KafkaClusterProps> {
+  const { memoryMiB: broker, rebalance, timeouts, moveMiBPerSecond, diskFreeLimitMiB } = own;
+  const [version, metadataVersion] = [own.version, own.metadataVersion].map(versionOf);
+  return {
+    memoryMiB: defined({ broker }),
+    ...defined({ version, metadataVersion, rebalance, timeouts, moveMiBPerSecond, diskFreeLimitMiB }),
+  };
+}

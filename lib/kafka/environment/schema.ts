@@ -1,0 +1,99 @@
+import * as v from 'valibot';
+import {
+  byName,
+  COMMON,
+  count,
+  list,
+  MISSING,
+  removalPolicy,
+  userName,
+  USERS,
+  version,
+} from '../../environments/cluster-values';
+import {
+  about,
+  alarm,
+  flag,
+  properties,
+  releaseSeries,
+  threshold,
+  whole,
+  section,
+} from '../../environments/values';
+
+/** Describes the options of a topic. */
+const KAFKA_TOPIC = {
+  partitions: count,
+  replicationFactor: count,
+  config: v.optional(properties),
+  alarm: alarm({ consumerLag: threshold('Alerts when a consumer group is this many messages behind.') }),
+};
+const topic = v.strictObject(KAFKA_TOPIC, 'must be partitions, replicationFactor, config or alarm');
+
+/** Describes the settings of an environment that only Kafka reads. */
+export const KAFKA_SETTINGS = {
+  metadataVersion: v.optional(
+    about(
+      'Series whose features Kafka uses. Raise it after an upgrade of `version`; there is no way back.',
+      releaseSeries,
+    ),
+  ),
+  rebalance: v.optional(
+    about("Move replicas of Kafka's partitions to brokers that join; false when absent.", flag),
+  ),
+  topicOptions: v.optional(
+    about(
+      "Partitions, `replicationFactor`, `config` and `alarm` of Kafka's `topics`, by name.",
+      v.record(v.string(), topic, 'must be options by the name of a topic'),
+    ),
+  ),
+  brokerProperties: v.optional(about('Deprecated: use `settings`.', properties)),
+  timeouts: v.optional(
+    about(
+      'How soon Kafka gives up a silent server; tolerant when absent.',
+      v.picklist(['tolerant', 'fast'], 'must be tolerant or fast'),
+    ),
+  ),
+  moveMiBPerSecond: v.optional(
+    about(
+      'MiB a second that a broker of Kafka sends or receives while replicas move; 50 when absent.',
+      whole(1),
+    ),
+  ),
+  diskFreeLimitMiB: v.optional(
+    about(
+      "Free disk space in MiB under which a broker of Kafka stops producers; by the disk's size when absent.",
+      whole(1),
+    ),
+  ),
+};
+
+/** Describes an entry of `clusters` with Kafka. */
+export const KAFKA_CLUSTER = section(
+  {
+    product: v.literal('kafka'),
+    ...COMMON,
+    version,
+    metadataVersion: v.optional(
+      about('Series whose features Kafka uses. There is no way back.', releaseSeries),
+    ),
+    rebalance: v.optional(about('Moves replicas to brokers that join.', flag)),
+    timeouts: KAFKA_SETTINGS.timeouts,
+    moveMiBPerSecond: KAFKA_SETTINGS.moveMiBPerSecond,
+    diskFreeLimitMiB: KAFKA_SETTINGS.diskFreeLimitMiB,
+    topics: byName('Topics by name.', { ...KAFKA_TOPIC, removalPolicy }),
+    users: byName(
+      USERS,
+      {
+        produce: list('Topics that it may send to.'),
+        consume: list('Topics that it may read.'),
+        groups: list('Consumer groups that it may join. A final `*` makes a prefix.'),
+        transactionalIds: list('Ids of its transactions. A final `*` makes a prefix.'),
+      },
+      userName,
+    ),
+  },
+  MISSING,
+);
+
+export type KafkaClusterSettings = v.InferOutput<typeof KAFKA_CLUSTER>;

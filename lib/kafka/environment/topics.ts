@@ -1,0 +1,29 @@
+import { ValidationError } from '../../core/model/errors';
+import { defined } from '../../core/model/options';
+import { ISecret } from '../../core/model/secret';
+import { KafkaCluster, KafkaTopicOptions } from '../index';
+import { APP_NAME } from '../../environments/logins';
+
+type Options = { readonly [Name in keyof KafkaTopicOptions]?: KafkaTopicOptions[Name] | undefined };
+
+/**
+ * Declares topics, and a user who may produce to them, also in transactions, and consume them in any group.
+ * @throws ValidationError for options of a topic that `topics` lacks
+ */
+export function declareTopics(
+  cluster: KafkaCluster,
+  topics: readonly string[],
+  password: ISecret,
+  topicOptions: Readonly<Record<string, Options>> = {},
+): void {
+  const options = new Map(Object.entries(topicOptions));
+  const strangers = [...options.keys()].filter((name) => !topics.includes(name)).join(', ');
+  if (strangers !== '')
+    throw new ValidationError(cluster, `topicOptions must be for topics, got ${strangers}: add it to topics`);
+  const app = cluster.addUser(APP_NAME, { password });
+  for (const name of topics) {
+    const topic = cluster.addTopic(name, defined(options.get(name) ?? {}));
+    topic.grantProduce(app, { transactionalIds: [`${APP_NAME}-*`] });
+    topic.grantConsume(app, { groups: ['*'] });
+  }
+}

@@ -1,0 +1,39 @@
+/** Joins what the products add to the schema of an environment. */
+import * as v from 'valibot';
+import { text } from '../environments/values';
+import { KAFKA_CLUSTER, KAFKA_SETTINGS } from '../kafka/environment/schema';
+import { ARCHITECTURE_NAMES } from '../rabbitmq/environment/architectures/index';
+import { RABBITMQ_CLUSTER, RABBITMQ_SETTINGS } from '../rabbitmq/environment/schema';
+import { ROCKETMQ_CLUSTER, ROCKETMQ_SETTINGS } from '../rocketmq/environment/schema';
+import { VALKEY_CLUSTER, VALKEY_SETTINGS } from '../valkey/environment/schema';
+import { ZOOKEEPER_CLUSTER } from '../zookeeper/environment/schema';
+
+/** Lists the values of the setting `architecture`. Each product but RabbitMQ has one, of its own name. */
+export const ARCHITECTURES = [...ARCHITECTURE_NAMES, 'rocketmq', 'kafka', 'zookeeper', 'valkey'] as const;
+export const DEFAULT_ARCHITECTURE = 'quorum';
+
+/** Describes the entries of `clusters`. */
+export const CLUSTER_SCHEMAS = [
+  RABBITMQ_CLUSTER,
+  ROCKETMQ_CLUSTER,
+  KAFKA_CLUSTER,
+  ZOOKEEPER_CLUSTER,
+  VALKEY_CLUSTER,
+] as const;
+
+/** Describes the top-level settings that only one product reads. */
+export const PRODUCT_SETTINGS = {
+  ...RABBITMQ_SETTINGS,
+  ...ROCKETMQ_SETTINGS,
+  ...KAFKA_SETTINGS,
+  ...VALKEY_SETTINGS,
+};
+
+/** Describes the products' part of the setting `images`. */
+export const PRODUCT_IMAGES = {
+  rabbitmq: v.optional(text),
+  rocketmq: v.optional(text),
+  kafka: v.optional(text),
+  zookeeper: v.optional(text),
+  valkey: v.optional(text),
+};

@@ -1,0 +1,125 @@
+import { LoadBalancerListener } from '../../alicloud/load-balancer-listener';
+import { Peer } from '../../core/connections/peer';
+import { defined } from '../../core/model/options';
+import { HaproxyListener } from '../../proxy/haproxy-listener';
+import { RabbitMqBrokers } from '../brokers';
+import { RabbitMqCluster } from '../cluster';
+import { RabbitMqVersion } from '../version';
+import { quorum } from './architectures/quorum';
+import { SiteProps } from './architectures/site';
+import { ONE_ADDRESS, ProductAdapter } from '../../environments/product-adapter';
+import { ClusterPlace, Site } from '../../environments/site';
+import { hostsOf } from '../../environments/host-count';
+import { architectureOf, imageProblems, referenceProblems, seriesOf } from './checks';
+import { RABBITMQ_SETTINGS, RabbitMqClusterSettings } from './schema';
+
+/** Runs RabbitMQ from the settings of an environment. */
+export const RABBITMQ_ADAPTER: ProductAdapter<RabbitMqClusterSettings> = {
+  kind: 'rabbitmq',
+  architecture: 'quorum',
+  settings: ['version', ...Object.keys(RABBITMQ_SETTINGS)],
+  frontEnds: ONE_ADDRESS,
+  pairPort: 1080,
+  innerSecretName: 'erlang-cookie',
+  serve: (scope, site) => {
+    const { queues, quorumQueues } = site.settings;
+    const props = { ...rabbitMqProps(site), queues, quorumQueues };
+    serveRabbitMq(site, architectureOf(site.settings).create(scope, 'rabbitmq', props));
+  },
+  add: addRabbitMq,
+  referenceProblems,
+  hostsProblem: (settings, hosts) => architectureOf(settings).hostsProblem?.(hosts),
+  imageProblems,
+  imageSeries: seriesOf,
+};
+
+/** Props of the RabbitMQ brokers of a site. */
+export function rabbitMqProps(site: Site): SiteProps {
+  const { settings, platform, brokersName: name } = site;
+  return {
+    platform,
+    name,
+    ...(settings.version === undefined
+      ? { versionSetting: 'version' }
+      : { version: RabbitMqVersion.of(settings.version) }),
+    openFiles: settings.openFiles,
+    heartbeatSeconds: settings.heartbeatSeconds,
+    // Released programs override it under this name.
+    ...site.secret('erlangCookie', 'erlang-cookie'),
+    administrator: site.secret('password', 'administrator-password'),
+    ...defined({
+      memoryMiB: settings.memoryMiB,
+      hosts: hostsOf(settings),
+      readyTimeoutSeconds: settings.readyTimeoutSeconds,
+      logFormat: settings.logFormat,
+      settings: settings.settings,
+    }),
+  };
+}
+
+/** Creates the front end of the settings, and outputs how to reach the brokers and log in. */
+export function serveRabbitMq(site: Site, brokers: RabbitMqBrokers): void {
+  openToClients(site, brokers);
+  site.output('administrator_name', brokers.administratorName);
+  site.outputSecret('administrator_password', brokers.administratorPassword);
+}
+
+/** Runs one of several clusters with RabbitMQ. */
+function addRabbitMq(
+  { scope, id, site, props }: ClusterPlace,
+  own: RabbitMqClusterSettings,
+): RabbitMqCluster {
+  const cluster = new RabbitMqCluster(scope, id, {
+    ...props,
+    ...(own.version === undefined
+      ? { version: quorum.version, versionSetting: `clusters.${id}.version` }
+      : { version: RabbitMqVersion.of(own.version) }),
+    ...defined({ memoryMiB: own.memoryMiB }),
+  });
+  for (const [name, options] of Object.entries(own.exchanges ?? {}))
+    cluster.addExchange(name, defined(options));
+  for (const [destination, { bindings = {}, ...options }] of Object.entries(own.queues ?? {})) {
+    cluster.addQueue(destination, defined(options));
+    for (const [source, keys] of Object.entries(bindings)) {
+      for (const routingKey of keys.length === 0 ? [''] : keys)
+        cluster.addBinding({ source, destination, routingKey });
+    }
+  }
+  for (const [name, { produce, consume, tags }] of Object.entries(own.users ?? {})) {
+    const [write, read] = [produce, consume].map((names = []) =>
+      names.length === 0 ? undefined : { names },
+    );
+    const permissions = [defined({ write, read })];
+    site.addUser(name, (login) => cluster.addUser(name, { ...login, permissions, ...defined({ tags }) }));
+  }
+  openToClients(site, cluster);
+  return cluster;
+}
+
+function openToClients(site: Site, brokers: RabbitMqBrokers): void {
+  const operators = site.settings.operators.map((cidr) => Peer.ipv4(cidr));
+  const { tls, amqpPort, managementPort = 0 } = brokers;
+  // Without plain clients, `amqpPort` is that of TLS.
+  const secondPorts = tls === undefined || tls.only ? [] : [tls.amqpPort];
+  const { endpoint } = site.createFrontEnd({
+    alias: 'amqp',
+    nodes: brokers.nodes,
+    balancer: () => [
+      LoadBalancerListener.amqp(brokers),
+      ...secondPorts.map(() => LoadBalancerListener.amqps(brokers)),
+      ...(operators.length === 0 ? [] : [LoadBalancerListener.management(brokers, { allowFrom: operators })]),
+    ],
+    proxy: () => [
+      HaproxyListener.amqp(brokers),
+      ...secondPorts.map(() => HaproxyListener.amqps(brokers)),
+      HaproxyListener.management(brokers),
+    ],
+    ports: {
+      clients: [amqpPort, ...secondPorts],
+      operators: [managementPort],
+    },
+  });
+  if (tls?.only !== true) site.output('amqp_endpoint', endpoint(amqpPort));
+  if (tls !== undefined) site.output('amqps_endpoint', endpoint(tls.amqpPort));
+  site.output('management_urls', brokers.managementUrls);
+}

@@ -1,0 +1,37 @@
+import { renamedOption } from '../../../core/model/renamed-option';
+import { escapePattern } from '../../../core/model/regular-expression';
+import { RabbitMqCluster, sizeProblem } from '../../cluster';
+import { mirroredQueues } from '../../mirroring';
+import { RabbitMqVersion } from '../../version';
+import { Architecture, declareQueues } from './architecture';
+
+const version = RabbitMqVersion.V3_10;
+/** They move messages to quorum queues, here or in a new cluster. */
+const TO_MOVE_ON = ['rabbitmq_shovel', 'rabbitmq_shovel_management'] as const;
+
+/**
+ * A cluster of RabbitMQ 3 whose classic queues have mirrors on a majority of the nodes.
+ * For what cannot move to 4 yet.
+ */
+export const mirrored: Architecture = {
+  version,
+  hostsProblem: sizeProblem,
+  create: (scope, id, { queues, quorumQueues = [], ...props }) => {
+    const hosts = renamedOption(scope, props, 'hosts', 'nodes') ?? 3;
+    // Enabled from the start: a plugin that is added later restarts every node.
+    const cluster = new RabbitMqCluster(scope, id, { version, ...props, hosts, plugins: TO_MOVE_ON });
+    declareQueues(cluster, { queues, quorumQueues }, { type: 'classic' });
+    cluster.addPolicy('mirrored', {
+      pattern: everyQueueBut(quorumQueues),
+      applyTo: 'queues',
+      definition: mirroredQueues({ copies: Math.floor(hosts / 2) + 1 }),
+    });
+    return cluster;
+  },
+};
+
+/** Matches every name but those of the broker itself and `others`. */
+function everyQueueBut(others: readonly string[]): string {
+  const names = others.map((name) => `${escapePattern(name)}$`);
+  return `^(?!${['amq\\.', ...names].join('|')})`;
+}

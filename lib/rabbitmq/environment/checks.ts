@@ -1,0 +1,48 @@
+import { undeclared } from '../../environments/product-checks';
+import { EnvironmentSettings } from '../../environments/settings-schema';
+import { pushedImages } from '../../products/image-names';
+import { Architecture } from './architectures/architecture';
+import { ArchitectureName, RABBITMQ_ARCHITECTURES } from './architectures/index';
+import { RabbitMqClusterSettings } from './schema';
+
+/** Returns the architecture of an environment that runs RabbitMQ. */
+export function architectureOf({ architecture }: EnvironmentSettings): Architecture {
+  return RABBITMQ_ARCHITECTURES[architecture as ArchitectureName];
+}
+
+/** Returns the release series of RabbitMQ that an environment runs. */
+export function seriesOf(settings: EnvironmentSettings): string {
+  return settings.version ?? architectureOf(settings).version.line;
+}
+
+/** Compares `version` with the tag of the image. A mismatch would otherwise show only on the machines. */
+export function imageProblems(settings: EnvironmentSettings): readonly string[] {
+  const series = seriesOf(settings);
+  const image = settings.images.rabbitmq ?? pushedImages(series).rabbitmq;
+  if (image === '') return [`images.rabbitmq: is missing: name your image of RabbitMQ ${series}`];
+  // Named like the official ones: tags of one's own may mean something else.
+  const [, tagged = series] = /(?:^|\/)rabbitmq:([34]\.\d+)\.\d+[^/]*$/.exec(image) ?? [];
+  return tagged === series
+    ? []
+    : [`version: must be that of the image, got ${series} for ${image}: add the line version: '${tagged}'`];
+}
+
+/** Lists the exchanges and queues that bindings and users refer to, but that are not declared. */
+export function referenceProblems(own: RabbitMqClusterSettings): readonly string[] {
+  const way = 'declare it in exchanges, or name amq.default, which reaches every queue';
+  const custom = (names: readonly string[] = []) => names.filter((name) => !name.startsWith('amq.'));
+  return [
+    ...Object.entries(own.queues ?? {}).flatMap(([queue, { bindings = {} }]) =>
+      undeclared(
+        `queues.${queue}.bindings`,
+        custom(Object.keys(bindings)),
+        own.exchanges,
+        'add it to exchanges',
+      ),
+    ),
+    ...Object.entries(own.users ?? {}).flatMap(([user, { produce, consume }]) => [
+      ...undeclared(`users.${user}.produce`, custom(produce), own.exchanges, way),
+      ...undeclared(`users.${user}.consume`, consume, own.queues, 'add it to queues'),
+    ]),
+  ];
+}

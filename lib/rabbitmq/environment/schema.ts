@@ -1,0 +1,81 @@
+import * as v from 'valibot';
+import {
+  byName,
+  COMMON,
+  count,
+  list,
+  MISSING,
+  removalPolicy,
+  userName,
+  USERS,
+  version,
+} from '../../environments/cluster-values';
+import {
+  about,
+  alarm,
+  flag,
+  oneOf,
+  properties,
+  section,
+  text,
+  texts,
+  threshold,
+  whole,
+} from '../../environments/values';
+
+/** Describes the settings of an environment that only RabbitMQ reads. */
+export const RABBITMQ_SETTINGS = {
+  heartbeatSeconds: v.optional(about('AMQP heartbeat of brokers and clients.', whole(1)), 60),
+  queues: v.optional(about('Queues to declare, of the type that the architecture is about.', texts), []),
+  quorumQueues: v.optional(
+    about('Quorum queues to declare beside those, e.g. to move to them from mirrored ones.', texts),
+    [],
+  ),
+};
+
+/** Describes an entry of `clusters` with RabbitMQ. */
+export const RABBITMQ_CLUSTER = section(
+  {
+    product: v.literal('rabbitmq'),
+    ...COMMON,
+    version,
+    exchanges: byName('Exchanges by name.', {
+      type: v.optional(oneOf('direct', 'fanout', 'topic', 'headers')),
+    }),
+    queues: byName('Queues by name.', {
+      type: v.optional(oneOf('quorum', 'classic', 'stream')),
+      bindings: v.optional(
+        about('Routing keys by the name of an exchange.', v.record(text, texts, 'must be lists by name')),
+      ),
+      deadLetterExchange: v.optional(text),
+      deadLetterRoutingKey: v.optional(text),
+      deadLetterStrategy: v.optional(oneOf('at-most-once', 'at-least-once')),
+      deliveryLimit: v.optional(whole(-1)),
+      maxAgeSeconds: count,
+      maxLength: v.optional(whole(0)),
+      maxLengthBytes: v.optional(whole(0)),
+      maxPriority: count,
+      messageTtlMilliseconds: v.optional(whole(0)),
+      overflow: v.optional(oneOf('drop-head', 'reject-publish', 'reject-publish-dlx')),
+      singleActiveConsumer: v.optional(flag),
+      arguments: v.optional(about('Further x-arguments.', properties)),
+      alarm: alarm({
+        backlog: threshold('Messages in the queue.'),
+        deadLetters: threshold('Messages in the queue that gets its dead letters.'),
+      }),
+      removalPolicy,
+    }),
+    users: byName(
+      USERS,
+      {
+        produce: list('Exchanges that it may publish to. `amq.default` reaches every queue.'),
+        consume: list('Queues that it may consume.'),
+        tags: list('Rights in the management pages, e.g. monitoring.'),
+      },
+      userName,
+    ),
+  },
+  MISSING,
+);
+
+export type RabbitMqClusterSettings = v.InferOutput<typeof RABBITMQ_CLUSTER>;

@@ -1,0 +1,84 @@
+import { Construct } from 'constructs';
+import { defined } from '../../core/model/options';
+import { RocketMqCluster } from '../cluster';
+import { RocketMqClusterProps } from '../cluster-props';
+import { ONE_ADDRESS, ProductAdapter } from '../../environments/product-adapter';
+import { topicUserProblems } from '../../environments/product-checks';
+import { ClusterPlace, Site } from '../../environments/site';
+import { outputLogins } from '../../environments/logins';
+import { declareTopics } from './topics';
+import { ROCKETMQ_SETTINGS, RocketMqClusterSettings } from './schema';
+
+/** Runs RocketMQ from the settings of an environment. */
+export const ROCKETMQ_ADAPTER: ProductAdapter<RocketMqClusterSettings> = {
+  kind: 'rocketmq',
+  architecture: 'rocketmq',
+  settings: ['topics', ...Object.keys(ROCKETMQ_SETTINGS)],
+  frontEnds: ONE_ADDRESS,
+  pairPort: 1180,
+  referenceProblems: topicUserProblems,
+  serve: serveRocketMq,
+  add: addRocketMq,
+};
+
+/** Runs RocketMQ on the machines of a site, behind the front end of the settings. */
+function serveRocketMq(scope: Construct, site: Site): void {
+  const { settings } = site;
+  const cluster = new RocketMqCluster(scope, 'rocketmq', { ...site.productProps(), ...propsOf(settings) });
+  const password = site.createAppPassword();
+  declareTopics(cluster, settings.topics, password);
+  openToClients(site, cluster);
+  outputLogins(site, cluster, password);
+}
+
+/** Runs one of several clusters with RocketMQ. */
+function addRocketMq(
+  { scope, id, site, props }: ClusterPlace,
+  own: RocketMqClusterSettings,
+): RocketMqCluster {
+  const cluster = new RocketMqCluster(scope, id, { ...props, ...propsOf(own) });
+  const topics = Object.entries(own.topics ?? {}).map(([name, options]) =>
+    cluster.addTopic(name, defined(options)),
+  );
+  for (const [name, options] of Object.entries(own.consumerGroups ?? {}))
+    cluster.addConsumerGroup(name, defined(options));
+  for (const [name, rights] of Object.entries(own.users ?? {})) {
+    const user = site.addUser(name, (login) => cluster.addUser(name, login));
+    for (const topic of topics) {
+      if (rights.produce?.includes(topic.name)) topic.grantProduce(user);
+      if (rights.consume?.includes(topic.name)) topic.grantConsume(user, { groups: rights.groups ?? [] });
+    }
+  }
+  openToClients(site, cluster);
+  return cluster;
+}
+
+function propsOf({
+  groups,
+  replication,
+  retentionHours,
+  remotingPort,
+  memoryMiB: broker,
+}: Pick<
+  RocketMqClusterSettings,
+  'groups' | 'replication' | 'retentionHours' | 'remotingPort' | 'memoryMiB'
+>): Partial<RocketMqClusterProps> {
+  return {
+    memoryMiB: defined({ broker }),
+    ...defined({ groups, replication, retentionHours, remotingPort }),
+  };
+}
+
+function openToClients(site: Site, cluster: RocketMqCluster): void {
+  const listeners = cluster.listeners();
+  const { host, endpoint } = site.createFrontEnd({
+    alias: 'rocketmq',
+    nodes: cluster.nodes,
+    balancer: () => listeners,
+    proxy: () => listeners,
+    ports: { clients: listeners.map(({ port }) => port), operators: [] },
+  });
+  // Clients come back to the pair by the name that they know.
+  if (site.settings.frontEnd === 'haproxy-keepalived') cluster.sendRemotingClientsTo(host);
+  for (const { name: protocol, port } of listeners) site.output(`${protocol}_endpoint`, endpoint(port));
+}

@@ -1,0 +1,14 @@
+import { Starter } from '../core/model/starter';
+
+/** The cluster in the program that `init rocketmq` writes. */
+export const ROCKETMQ_STARTER: Starter = {
+  lines: [
+    "// The default remotingPort, 8080, is also Spring Boot's own port.",
+    "const cluster = new brokers.RocketMqCluster(stack, 'rocketmq', { platform, remotingPort: 18080 });",
+    "const user = cluster.addUser('app');",
+    "const orders = cluster.addTopic('orders');",
+    'orders.grantProduce(user);',
+    "orders.grantConsume(user, { groups: [cluster.addConsumerGroup('orders')] });",
+  ],
+  hostMemoryMiB: [1536, 2304, 1536],
+};

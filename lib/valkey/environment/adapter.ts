@@ -1,0 +1,75 @@
+import { Construct } from 'constructs';
+import { defined } from '../../core/model/options';
+import { ValkeyReplication, ValkeyVersion } from '../index';
+import { VALKEY_PORTS } from '../ports';
+import { ProductAdapter } from '../../environments/product-adapter';
+import { taggedImageProblems } from '../../environments/product-checks';
+import { ClusterPlace, Site } from '../../environments/site';
+import { APP_NAME, outputLogins } from '../../environments/logins';
+import { VALKEY_SETTINGS, ValkeyClusterSettings } from './schema';
+
+/** Runs Valkey from the settings of an environment. */
+export const VALKEY_ADAPTER: ProductAdapter<ValkeyClusterSettings> = {
+  kind: 'valkey',
+  architecture: 'valkey',
+  settings: ['version', ...Object.keys(VALKEY_SETTINGS)],
+  frontEnds: {
+    only: ['haproxy-keepalived', 'none'],
+    reason: "a load balancer cannot tell Valkey's primary from a replica",
+  },
+  pairPort: 1380,
+  serve: serveValkey,
+  add: addValkey,
+  imageProblems: (settings) => taggedImageProblems('valkey', 'Valkey', settings),
+};
+
+/** Runs Valkey on the machines of a site, behind a pair if the settings choose one. */
+function serveValkey(scope: Construct, site: Site): void {
+  const { memoryMiB, downAfterMilliseconds, version: series } = site.settings;
+  const version = series === undefined ? undefined : ValkeyVersion.of(series);
+  const replication = new ValkeyReplication(scope, 'valkey', {
+    ...site.productProps(),
+    ...site.secret('probePassword', 'probe-password'),
+    ...defined({ memoryMiB, downAfterMilliseconds, version }),
+  });
+  const password = site.createAppPassword();
+  replication.addUser(APP_NAME, { password, channels: [`${APP_NAME}:*`] });
+  outputLogins(site, replication, password);
+  openToClients(site, replication);
+}
+
+/** Runs one of several clusters with Valkey. */
+function addValkey({ scope, id, site, props }: ClusterPlace, own: ValkeyClusterSettings): ValkeyReplication {
+  const { memoryMiB, downAfterMilliseconds } = own;
+  const version = own.version === undefined ? undefined : ValkeyVersion.of(own.version);
+  const replication = new ValkeyReplication(scope, id, {
+    ...props,
+    ...site.secret('probePassword', 'probe-password'),
+    ...defined({ memoryMiB, downAfterMilliseconds, version }),
+  });
+  for (const [name, rights] of Object.entries(own.users ?? {}))
+    site.addUser(name, (login) => replication.addUser(name, { ...login, ...defined(rights) }));
+  if (own.tls?.plain === true)
+    site.allowClients(replication.connections, [VALKEY_PORTS.server.plain, VALKEY_PORTS.sentinel.plain]);
+  openToClients(site, replication);
+  return replication;
+}
+
+function openToClients(site: Site, replication: ValkeyReplication): void {
+  const { nodes, port, sentinelPort } = replication;
+  site.output('sentinels', replication.sentinels.join(','));
+  site.output('primary_name', replication.primaryName);
+  // Clients that ask the sentinels connect to the primary itself, also beside a pair.
+  site.allowClients(replication.connections, [port, sentinelPort]);
+  if (site.settings.frontEnd === 'none') {
+    site.nameHosts?.(nodes);
+    return;
+  }
+  const { endpoint } = site.createFrontEnd({
+    alias: 'valkey',
+    nodes,
+    proxy: () => replication.listeners(),
+    ports: { clients: [port], operators: [] },
+  });
+  site.output('primary_address', endpoint(port));
+}

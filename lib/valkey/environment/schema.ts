@@ -1,0 +1,40 @@
+import * as v from 'valibot';
+import { byName, COMMON, list, MISSING, userName, USERS, version } from '../../environments/cluster-values';
+import { about, whole, section } from '../../environments/values';
+
+/** Describes the settings of an environment that only Valkey reads. */
+export const VALKEY_SETTINGS = {
+  downAfterMilliseconds: v.optional(
+    about(
+      "Limits the silence of Valkey's primary before sentinels replace it; 1500 when absent.",
+      whole(500, 600_000, 'milliseconds'),
+    ),
+  ),
+};
+
+/** Describes an entry of `clusters` with Valkey. */
+export const VALKEY_CLUSTER = section(
+  {
+    product: v.literal('valkey'),
+    ...COMMON,
+    version,
+    downAfterMilliseconds: v.optional(
+      about(
+        'Limits the silence of the primary before sentinels replace it.',
+        whole(500, 600_000, 'milliseconds'),
+      ),
+    ),
+    users: byName(
+      USERS,
+      {
+        keys: list('Patterns of the keys that it may use.'),
+        channels: list('Patterns of the channels that it may use.'),
+        commands: list('Rules for commands, e.g. +@read.'),
+      },
+      userName,
+    ),
+  },
+  MISSING,
+);
+
+export type ValkeyClusterSettings = v.InferOutput<typeof VALKEY_CLUSTER>;

@@ -1,0 +1,60 @@
+import { Construct } from 'constructs';
+import { defined } from '../../core/model/options';
+import { ZooKeeperEnsemble, ZooKeeperEnsembleProps, ZooKeeperVersion } from '../index';
+import { ProductAdapter } from '../../environments/product-adapter';
+import { taggedImageProblems } from '../../environments/product-checks';
+import { ClusterPlace, Site } from '../../environments/site';
+import { APP_NAME, outputLogins } from '../../environments/logins';
+import { ZooKeeperClusterSettings } from './schema';
+
+/** Runs ZooKeeper from the settings of an environment. */
+export const ZOOKEEPER_ADAPTER: ProductAdapter<ZooKeeperClusterSettings> = {
+  kind: 'zookeeper',
+  architecture: 'zookeeper',
+  settings: ['version'],
+  frontEnds: {
+    only: ['none'],
+    reason: 'clients of ZooKeeper choose a server from the output connect_string',
+  },
+  pairPort: 1480,
+  serve: serveZooKeeper,
+  add: addZooKeeper,
+  imageProblems: (settings) => taggedImageProblems('zookeeper', 'ZooKeeper', settings),
+};
+
+/** Makes a ZooKeeper ensemble on the machines of a site, lets clients reach every server, and says how. */
+function serveZooKeeper(scope: Construct, site: Site): void {
+  const ensemble = new ZooKeeperEnsemble(scope, 'zookeeper', {
+    ...site.productProps(),
+    ...propsOf(site.settings),
+  });
+  const password = site.createAppPassword();
+  ensemble.addUser(APP_NAME, { password });
+  openToClients(site, ensemble);
+  outputLogins(site, ensemble, password);
+}
+
+/** Runs one of several clusters with ZooKeeper. */
+function addZooKeeper(
+  { scope, id, site, props }: ClusterPlace,
+  own: ZooKeeperClusterSettings,
+): ZooKeeperEnsemble {
+  const ensemble = new ZooKeeperEnsemble(scope, id, { ...props, ...propsOf(own) });
+  for (const name of Object.keys(own.users ?? {}))
+    site.addUser(name, (login) => ensemble.addUser(name, login));
+  openToClients(site, ensemble);
+  return ensemble;
+}
+
+function propsOf({
+  memoryMiB,
+  version,
+}: Pick<ZooKeeperClusterSettings, 'memoryMiB' | 'version'>): Partial<ZooKeeperEnsembleProps> {
+  return defined({ memoryMiB, version: version === undefined ? undefined : ZooKeeperVersion.of(version) });
+}
+
+function openToClients(site: Site, ensemble: ZooKeeperEnsemble): void {
+  site.allowClients(ensemble.connections, [ensemble.clientPort]);
+  site.nameHosts?.(ensemble.nodes);
+  site.output('connect_string', ensemble.connectString);
+}
