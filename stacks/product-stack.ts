@@ -1,5 +1,6 @@
 import { TerraformOutput, TerraformStack } from 'cdktf';
-import { DockerPlatform, IImageSource, ISecret, Secret, ServerGroup } from 'cdktf-brokers';
+import { DockerPlatform, IImageSource, ISecret, Secret } from 'cdktf-brokers';
+import { ServerGroup } from 'cdktf-brokers/extend';
 
 /** Settings of every product's stack. */
 export interface ProductStackProps {

@@ -18,7 +18,7 @@ const cluster = new DayTwoCluster({
   prefix: PREFIX,
   subnet: '172.31.10.0/24',
   images: { kafka: IMAGE },
-  brokerProperties: FEW_PARTITIONS,
+  settings: FEW_PARTITIONS,
   topics: { orders: { partitions: 3 }, single: { partitions: 3, replicationFactor: 1 } },
 });
 let admin: KafkaAdmin;

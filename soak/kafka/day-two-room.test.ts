@@ -31,7 +31,7 @@ const cluster = new DayTwoCluster({
   hosts: 1,
   disks,
   // Shortens the minutes that Kafka takes to delete what has expired.
-  brokerProperties: {
+  settings: {
     ...FEW_PARTITIONS,
     'log.retention.check.interval.ms': 2000,
     'log.segment.delete.delay.ms': 1000,

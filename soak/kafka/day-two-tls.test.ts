@@ -27,7 +27,7 @@ const cluster = new DayTwoCluster({
   hosts: 1,
   addresses: [ADDRESS],
   dedicatedControllers: { hosts: 5 },
-  brokerProperties: FEW_PARTITIONS,
+  settings: FEW_PARTITIONS,
   topics: { orders: {} },
   publishedAbove: PUBLISHED_ABOVE,
 });

@@ -21,7 +21,7 @@ const cluster = new DayTwoCluster({
   subnet: '172.26.30.0/24',
   images: { kafka: OLD },
   version: '4.3',
-  brokerProperties: FEW_PARTITIONS,
+  settings: FEW_PARTITIONS,
   topics,
 });
 let admin: KafkaAdmin;
@@ -58,10 +58,10 @@ describe('a Kafka cluster under traffic', () => {
   it('refuses a property that Kafka would not start with, before a server stops', async () => {
     const before = await containers(SERVERS);
     const brokerProperties = { ...FEW_PARTITIONS, 'log.retention.hours': 'three' };
-    expect(await cluster.refused({ brokerProperties })).toContain(
+    expect(await cluster.refused({ settings: brokerProperties })).toContain(
       'Kafka refuses the properties: Invalid value three for configuration log.retention.hours',
     );
-    cluster.change({ brokerProperties: FEW_PARTITIONS });
+    cluster.change({ settings: FEW_PARTITIONS });
     expect(await containers(SERVERS)).toEqual(before);
   });
 

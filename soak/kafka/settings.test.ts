@@ -27,7 +27,7 @@ const deployment = new Deployment<KafkaSettingsApp>(
     addresses: [ADDRESS],
     topics: TOPICS,
     users: { [LEGACY]: true, modern: false },
-    brokerProperties: PROPERTIES,
+    settings: PROPERTIES,
     extraLines: [
       'min.insync.replicas=1',
       'num.partitions=5',
@@ -169,7 +169,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
     const before = await containers(SERVERS);
     await administer('done(admin.alter_configs([ConfigResource("topic", "fresh", {"retention.ms": "-1"})]))');
     const { code, output } = await deploy({
-      brokerProperties: { ...PROPERTIES, 'log.retention.hours': undefined },
+      settings: { ...PROPERTIES, 'log.retention.hours': undefined },
       topics: {
         ...ADOPTED,
         orders: { partitions: 2 },
@@ -190,7 +190,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
     const raised = 'log.retention.ms=-1,message.max.bytes=1500';
     await configCommand(`--alter --entity-type brokers --entity-default --add-config ${raised}`);
     const topics = { ...ADOPTED, fresh: { config: { 'retention.ms': 60_000 } } };
-    const { code, output } = await deploy({ brokerProperties: PROPERTIES, topics });
+    const { code, output } = await deploy({ settings: PROPERTIES, topics });
     expect(code).toBe(1);
     expect(output).toContain('taking back log.retention.ms=-1, which was set by hand, would delete data');
   });
@@ -222,9 +222,9 @@ producer = Producer(login)
 producer.produce("history", "v", timestamp=int(time.time() - 9 * 86400) * 1000)
 assert producer.flush(120) == 0`);
     await must('docker', 'stop', BROKER);
-    deployment.change({ brokerProperties: { ...PROPERTIES, 'log.retention.hours': undefined } });
+    deployment.change({ settings: { ...PROPERTIES, 'log.retention.hours': undefined } });
     await deployment.deployUntil(/keeps its messages and waits: .* add \{ 'log.retention.hours': 240 \}/);
-    expect(await deploy({ brokerProperties: PROPERTIES })).toMatchObject({ code: 0 });
+    expect(await deploy({ settings: PROPERTIES })).toMatchObject({ code: 0 });
     expect(await contents()).toMatchObject({ history: [1, 1] });
   });
 });

@@ -20,7 +20,7 @@ const cluster = new GuardedCluster(
       hosts: 2,
       replication: 'sync',
       remotingPort: 18_080,
-      brokerProperties: {
+      settings: {
         timerFlushIntervalMs: 3000,
         registerNameServerPeriod: 10_000,
         transactionCheckInterval: 5000,

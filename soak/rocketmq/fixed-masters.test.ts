@@ -9,7 +9,7 @@ const props = {
   replication: 'sync',
   // RocketMQ itself then gives a master no offsets back.
   slaveActingMaster: false,
-  brokerProperties: { timerFlushIntervalMs: 3000, registerNameServerPeriod: 10_000 },
+  settings: { timerFlushIntervalMs: 3000, registerNameServerPeriod: 10_000 },
 } as const;
 const cluster = new GuardedCluster({
   prefix: 'e2e-rocket-fixed',

@@ -16,7 +16,7 @@ const SMALL = [
 const cluster = new GuardedCluster({
   prefix: PREFIX,
   subnet: '172.31.73.0/24',
-  props: { brokerProperties },
+  props: { settings: brokerProperties },
   smallVolumes: Object.fromEntries(SMALL.map(([name, size]) => [`${PREFIX}-mq-${name}-data`, size])),
 });
 const [MASTER, SLAVE] = cluster.brokers;
@@ -83,14 +83,14 @@ it('keeps a retention raised by hand, and refuses what would take it back or not
   expect(await retentionOf(MASTER)).toBe(720);
 
   const unrelated = await cluster.deploy({
-    props: { brokerProperties: { ...brokerProperties, traceOn: false } },
+    props: { settings: { ...brokerProperties, traceOn: false } },
   });
   expect(unrelated.output).toContain('add retentionHours: 720, or retentionHours: 48 to delete them');
   const dropped = await cluster.deploy({ props: { retentionHours: 720 } });
   expect(dropped.output).toContain(`add mappedFileSizeCommitLog: ${8 * MIB} to brokerProperties`);
   expect(unrelated.output + dropped.output).not.toContain('restarting');
 
-  const named = await cluster.deploy({ props: { retentionHours: 48, brokerProperties } });
+  const named = await cluster.deploy({ props: { retentionHours: 48, settings: brokerProperties } });
   expect(named.code, named.output).toBe(0);
   expect(await retentionOf(MASTER)).toBe(48);
 });
@@ -122,7 +122,7 @@ it('stops writes before the disk of a slave is full, says so, and heals by a sho
     await cluster.onDisk(cluster.container(host, 'name-server'), fill);
   }
   for (const broker of cluster.brokers) await cluster.onDisk(broker, "touch -d '-5 hours' store/commitlog/*");
-  const { code, output } = await cluster.deploy({ props: { retentionHours: 4, brokerProperties } });
+  const { code, output } = await cluster.deploy({ props: { retentionHours: 4, settings: brokerProperties } });
   expect(code, output).toBe(0);
   expect(await percentOf(SLAVE)).toBeLessThan(86);
   await cluster.expectKept(confirmed);

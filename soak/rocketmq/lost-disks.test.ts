@@ -11,7 +11,7 @@ const cluster = new GuardedCluster(
     prefix: 'e2e-rocket-lost',
     subnet: '172.31.71.0/24',
     waiting: true,
-    props: { brokerProperties: PROPERTIES },
+    props: { settings: PROPERTIES },
   },
   { firstProxy: true },
 );
@@ -95,7 +95,7 @@ it('erases messages that a master went on without only when told so', async () =
 it('keeps waiting messages while a master with minInSyncReplicas: 2 has no slave', async () => {
   const quick = { timerFlushIntervalMs: 3000, transactionCheckInterval: 5000 };
   const brokerProperties = { ...PROPERTIES, ...quick, minInSyncReplicas: 2 };
-  const { code, output } = await cluster.deploy({ props: { brokerProperties } });
+  const { code, output } = await cluster.deploy({ props: { settings: brokerProperties } });
   expect(code, output).toBe(0);
   const [master, slave] = await cluster.roles();
   await cluster.expectWaitingKept('killed slave', async () => {

@@ -39,7 +39,7 @@ const deployment = new Deployment<MovedRocketMqSettings>(
     authentication: false,
     topics: 'made-by-clients',
     extraLines: BROKER_CONF,
-    brokerProperties: { maxMessageSize: 1_048_576, enablePropertyFilter: true, regionId: String.raw`a\b` },
+    settings: { maxMessageSize: 1_048_576, enablePropertyFilter: true, regionId: String.raw`a\b` },
     proxyProperties: { maxMessageSize: 2048 },
   },
   'rocketmq-moved',

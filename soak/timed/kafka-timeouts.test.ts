@@ -18,7 +18,7 @@ const PREFIX = 'e2e-tolerant';
 const IMAGE = `${PREFIX}:brief`;
 
 const deployment = new Deployment<KafkaSettings>(
-  { prefix: PREFIX, subnet: '172.31.21.0/24', brokerProperties: FEW_PARTITIONS, readyTimeoutSeconds: 900 },
+  { prefix: PREFIX, subnet: '172.31.21.0/24', settings: FEW_PARTITIONS, readyTimeoutSeconds: 900 },
   'kafka',
 );
 let kafka: CheckedKafka;

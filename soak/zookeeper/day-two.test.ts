@@ -25,7 +25,7 @@ const ensemble = new DeployedEnsemble({
   subnet: '172.26.41.0/24',
   image: IMAGES[0],
   addresses: THREE,
-  properties: PATIENT,
+  settings: PATIENT,
 });
 const issue = (name: string) =>
   issueServerCertificate({ folder: join(ensemble.directory, 'certificates'), name, hosts: FIVE });
@@ -111,7 +111,7 @@ describe('a ZooKeeper ensemble on day two', () => {
     const leader = await ensemble.leaderOf(1, 2, 3);
     const guestPassword = "a'b;c{d}=/*&[e]#";
     const properties = { ...PATIENT, maxClientCnxns: 77, 'jute.maxbuffer': 2_000_000 };
-    const output = await underTraffic({ properties, users: ['late'], guestPassword });
+    const output = await underTraffic({ settings: properties, users: ['late'], guestPassword });
     expect(idsIn(output, 'restarting')).toEqual([...[1, 2, 3].filter((id) => id !== leader), leader]);
     const shown = 'exec 3<>/dev/tcp/127.0.0.1/2181; echo conf >&3; cat - /proc/[0-9]*/cmdline <&3';
     for (const name of ensemble.names(1, 2, 3))

@@ -14,7 +14,7 @@ const ensemble = new DeployedEnsemble({
   prefix: PREFIX,
   subnet: '172.31.35.0/24',
   image: IMAGE,
-  properties: KEEPING,
+  settings: KEEPING,
   diskMiB: 192,
 });
 const docker = (action: string, ...ids: number[]) => must('docker', action, ...ensemble.names(...ids));
@@ -43,12 +43,12 @@ afterAll(async () => {
 describe('a ZooKeeper ensemble', () => {
   it('refuses an omission that deletes data, and a class that the image lacks, before any stop', async () => {
     const before = await containers(ensemble.names(...IDS));
-    expect(await ensemble.refused({ properties: PATIENT })).toContain(
+    expect(await ensemble.refused({ settings: PATIENT })).toContain(
       "add 'extendedTypesEnabled': true, 'autopurge.snapRetainCount': 50 to properties",
     );
     const provider = 'com.example.OwnMetricsProvider';
     const properties = { ...KEEPING, 'metricsProvider.className': provider };
-    expect(await ensemble.refused({ properties })).toContain(`the image has no class ${provider}`);
+    expect(await ensemble.refused({ settings: properties })).toContain(`the image has no class ${provider}`);
     expect(await containers(ensemble.names(...IDS))).toEqual(before);
   });
 
@@ -68,7 +68,7 @@ describe('a ZooKeeper ensemble', () => {
     await disks.fill(ensemble.names(...IDS), 256);
     expect(await kazoo(IDS, 'rewrite', 50, 100_000)).toContain('Traceback');
     for (const id of IDS) await ensemble.reasonOf(id, 'its disk is full');
-    await ensemble.deployed({ properties: { ...KEEPING, 'autopurge.snapRetainCount': 3 } });
+    await ensemble.deployed({ settings: { ...KEEPING, 'autopurge.snapRetainCount': 3 } });
     const kept = await versions();
     expect(new Set(kept).size).toBe(1);
     expect(kept[0]).toBeGreaterThanOrEqual(acknowledged);

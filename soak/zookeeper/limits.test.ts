@@ -13,7 +13,7 @@ const ensemble = new DeployedEnsemble({
   prefix: PREFIX,
   subnet: '172.31.34.0/24',
   image: IMAGE,
-  properties: PATIENT,
+  settings: PATIENT,
   defaultMemory: true,
 });
 const members = () => containers(ensemble.names(...IDS));
@@ -53,7 +53,7 @@ describe('a ZooKeeper ensemble with the default limits', () => {
   });
 
   it('tells when a lower limit stops all, and is repaired without a wait for the first member', async () => {
-    await ensemble.deployed({ properties: { ...PATIENT, 'jute.maxbuffer.extrasize': 1024 } });
+    await ensemble.deployed({ settings: { ...PATIENT, 'jute.maxbuffer.extrasize': 1024 } });
     await kazoo(IDS, 'register', 1500);
     await eventually('the cause', 60, async () => {
       const reasons = await Promise.all(IDS.map((id) => ensemble.ask(id, 'ready')));
@@ -62,7 +62,7 @@ describe('a ZooKeeper ensemble with the default limits', () => {
       return true;
     });
     const began = Date.now();
-    await ensemble.deployed({ properties: PATIENT });
+    await ensemble.deployed({ settings: PATIENT });
     const seconds = (Date.now() - began) / 1000;
     console.log(`repaired in ${seconds} s`);
     expect(seconds).toBeLessThan(READY_SECONDS);

@@ -170,7 +170,7 @@ describe('a secret', () => {
           platform: platformIn(stack, { ramRole: 'brokers' }),
           hosts: 3,
           version: RabbitMqVersion.V4_3,
-          erlangCookie: Secret.fromKms('prod/cookie'),
+          innerPassword: Secret.fromKms('prod/cookie'),
         });
       }),
       'rabbitmq-1',
@@ -207,7 +207,7 @@ describe('a secret', () => {
           platform: platformIn(stack),
           hosts: 3,
           version: RabbitMqVersion.V4_3,
-          erlangCookie: Secret.fromOosParameter('cookie'),
+          innerPassword: Secret.fromOosParameter('cookie'),
         });
       });
     expect(build).toThrow(/is fetched by the machine with its RAM role, and it has none: set ramRole/);

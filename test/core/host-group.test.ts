@@ -1,13 +1,6 @@
 import { App, Lazy, TerraformLocal, TerraformStack, Testing } from 'cdktf';
-import {
-  Connections,
-  GroupSpec,
-  HostAlias,
-  HostGroup,
-  HostGroupProps,
-  IPlatform,
-  ValidationError,
-} from '../../lib';
+import { Connections, HostAlias, HostGroupProps, IPlatform, ValidationError } from '../../lib';
+import { GroupSpec, HostGroup } from '../../lib/extend';
 
 /** Keeps the function by which a group is asked, and has three addresses. */
 class Platform implements IPlatform {

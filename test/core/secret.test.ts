@@ -156,7 +156,7 @@ describe('a secret that a node fetches', () => {
       'endpoint must be a host name with or without a port, got "https://kms',
     ],
     [{ endpoint: 'kms.example/path' }, 'leave out https:// and any path'],
-    [{ certificateAuthority: '/etc/ca.pem' }, 'certificateAuthority must be PEM text'],
+    [{ authority: '/etc/ca.pem' }, 'authority must be PEM text'],
     [{ field: '' }, 'field of "x" must have a name'],
     [{ versionId: '' }, 'versionId of "x" must not be empty'],
     [{ versionStage: '' }, 'versionStage of "x" must not be empty'],

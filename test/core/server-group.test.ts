@@ -12,11 +12,11 @@ import {
   RabbitMqCluster,
   RocketMqCluster,
   Secret,
-  ServerGroup,
   ValkeyReplication,
   ValkeyVersion,
   ZooKeeperEnsemble,
 } from '../../lib';
+import { ServerGroup } from '../../lib/extend';
 import { LoadBalancer, LoadBalancerListener, Network, NetworkLoadBalancer } from '../../lib/alicloud';
 import { platformIn } from '../alicloud/ecs-fixture';
 import { resourcesOf } from '../alicloud/synthesis';

@@ -7,7 +7,8 @@ which your editor shows the description and limits of each key.
 
 Choices may be written in any letter case, and numbers and booleans in quotes. Always quote \`version\`. Where no default
 is shown, the key is unset or the construct's default applies. With \`machines\`, only \`clients\` is required at the top
-level, and clusters have no \`slot\`. NAME is a name of your choice.`;
+level, and clusters have no \`slot\`. A key below another is required only where its parent, or its
+\`kind\`, needs it. NAME is a name of your choice.`;
 
 type Members = readonly (readonly [string, JsonSchema])[];
 

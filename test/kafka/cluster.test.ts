@@ -83,7 +83,7 @@ describe('a KafkaCluster', () => {
 
   it('lets properties replace its defaults, and keeps their text', () => {
     const { lines } = made({
-      brokerProperties: { 'broker.heartbeat.interval.ms': 1500, 'metrics.context.site': 'a\\b 杭' },
+      settings: { 'broker.heartbeat.interval.ms': 1500, 'metrics.context.site': 'a\\b 杭' },
       extraLines: ['# from the article', 'log.retention.hours = 72', 'unclean.leader.election.enable=FALSE'],
       controllerProperties: { 'broker.session.timeout.ms': 6000 },
     });

@@ -36,15 +36,17 @@ describe('a property of Kafka', () => {
 
   it('stays with its option if each server reads it for itself, or only brokers do', () => {
     const brokerProperties = { 'num.io.threads': 16, 'log.retention.ms': 1, 'num.replica.fetchers': 2 };
-    expect(filesOf({ brokerProperties }).controller).toEqual(filesOf({}).controller);
+    expect(filesOf({ settings: brokerProperties }).controller).toEqual(filesOf({}).controller);
   });
 
   it('must not have two values for the one role that reads it', () => {
     const brokerProperties = { 'delete.topic.enable': false };
-    expect(refused({ brokerProperties, controllerProperties: { 'delete.topic.enable': true } })).toContain(
-      'must have one value for the cluster',
+    expect(
+      refused({ settings: brokerProperties, controllerProperties: { 'delete.topic.enable': true } }),
+    ).toContain('must have one value for the cluster');
+    expect(made({ settings: brokerProperties, controllerProperties: brokerProperties }).warnings()).toEqual(
+      [],
     );
-    expect(made({ brokerProperties, controllerProperties: brokerProperties }).warnings()).toEqual([]);
   });
 
   it('is reported when Kafka does not know it', () => {
@@ -61,8 +63,8 @@ describe('a property of Kafka', () => {
 
   it('is known by the declared series', () => {
     const brokerProperties = { 'group.streams.assignors': 'sticky' };
-    expect(made({ brokerProperties }).warnings()).toEqual([]);
-    expect(made({ brokerProperties, version: KafkaVersion.V4_3 }).warnings()).toHaveLength(1);
+    expect(made({ settings: brokerProperties }).warnings()).toEqual([]);
+    expect(made({ settings: brokerProperties, version: KafkaVersion.V4_3 }).warnings()).toHaveLength(1);
   });
 
   it('may be for one login of one listener, or for a plugin', () => {
@@ -141,10 +143,14 @@ describe("Kafka's timeouts", () => {
 
   it('must leave room for two heartbeats in a session', () => {
     const brokerProperties = { 'broker.heartbeat.interval.ms': 3000 };
-    expect(refused({ brokerProperties, timeouts: 'fast' })).toContain('use 1250 or less');
+    expect(refused({ settings: brokerProperties, timeouts: 'fast' })).toContain('use 1250 or less');
     const controllerProperties = { 'broker.session.timeout.ms': 5000 };
-    expect(refused({ brokerProperties, controllerProperties, hosts: 1 })).toContain('use 2500 or less');
-    expect(filesOf({ brokerProperties }).broker).toMatchObject({ 'broker.heartbeat.interval.ms': '3000' });
+    expect(refused({ settings: brokerProperties, controllerProperties, hosts: 1 })).toContain(
+      'use 2500 or less',
+    );
+    expect(filesOf({ settings: brokerProperties }).broker).toMatchObject({
+      'broker.heartbeat.interval.ms': '3000',
+    });
   });
 
   it.each<[string, number, string, string]>([
@@ -152,7 +158,7 @@ describe("Kafka's timeouts", () => {
     ['socket.connection.setup.timeout.ms', 10_000, 'socket.connection.setup.timeout.max.ms', '10000'],
     ['replica.fetch.wait.max.ms', 10_000, 'request.timeout.ms', '20000'],
   ])("give way to the user's %s", (name, value, dependent, expected) => {
-    expect(filesOf({ brokerProperties: { [name]: value } }).broker[dependent]).toBe(expected);
+    expect(filesOf({ settings: { [name]: value } }).broker[dependent]).toBe(expected);
   });
 
   it("must let a follower's fetch end", () => {
@@ -188,13 +194,9 @@ describe("a broker's heap", () => {
 
   it("has limits that Kafka takes beside the user's", () => {
     const memoryMiB = { broker: 512 };
-    expect(limitsOf({ memoryMiB, brokerProperties: { 'message.max.bytes': 60 * MIB } })).toEqual([
-      64, 61, 61,
-    ]);
-    expect(limitsOf({ brokerProperties: { 'queued.max.request.bytes': 10 * MIB } })).toEqual([128, 10, 10]);
-    expect(limitsOf({ brokerProperties: { 'socket.request.max.bytes': 120 * MIB } })).toEqual([
-      128, 120, 120,
-    ]);
+    expect(limitsOf({ memoryMiB, settings: { 'message.max.bytes': 60 * MIB } })).toEqual([64, 61, 61]);
+    expect(limitsOf({ settings: { 'queued.max.request.bytes': 10 * MIB } })).toEqual([128, 10, 10]);
+    expect(limitsOf({ settings: { 'socket.request.max.bytes': 120 * MIB } })).toEqual([128, 120, 120]);
   });
 
   it('gets one warning for too many partitions', () => {
@@ -206,7 +208,7 @@ describe("a broker's heap", () => {
   });
 
   it('gets a warning for limits that do not fit, and for messages that no request holds', () => {
-    const { cluster, warnings } = made({ brokerProperties: { 'log.cleaner.dedupe.buffer.size': 500 * MIB } });
+    const { cluster, warnings } = made({ settings: { 'log.cleaner.dedupe.buffer.size': 500 * MIB } });
     cluster.addTopic('films', { config: { 'max.message.bytes': 200 * MIB } });
     expect(warnings()).toEqual([
       expect.stringContaining(

@@ -6,10 +6,10 @@ import {
   Monitoring,
   MonitoringProps,
   Peer,
-  ProductMetrics,
   RabbitMqCluster,
   ValkeyReplication,
 } from '../../lib';
+import { ProductMetrics } from '../../lib/extend';
 import { RenderedRule } from '../../lib/monitoring/config/rule-groups';
 import { agentServices } from '../docker/agent-view';
 import { addressOf, one, resourcesOf, stack } from '../docker/fixture';

@@ -50,7 +50,7 @@ describe('a receiver', () => {
     [{ password: 'word' }, 'password must be a Secret'],
     [{ username: 'me' }, 'username needs a password'],
     [{ tls: 'none', password: { value: '${var.word}' } }, "need TLS, got tls 'none'"],
-    [{ certificateAuthority: '/etc/ssl/own.pem' }, 'certificateAuthority must'],
+    [{ authority: '/etc/ssl/own.pem' }, 'authority must'],
   ])('of mail refuses %j', (changes, message) => {
     expect(() => Notify.email({ ...MAIL, ...changes })).toThrow(message);
   });

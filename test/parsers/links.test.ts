@@ -76,7 +76,7 @@ function declare({ authority, linkCertificate }: Certificates): Readonly<Record<
     user: USER,
     password,
     vhost: VHOST,
-    tls: { certificateAuthority: authority, serverName: 'mq.example.com' },
+    tls: { authority, serverName: 'mq.example.com' },
   });
   const known = RabbitMqCluster.fromAttributes(s, 'known', {
     nodes: ['127.0.0.1'],

@@ -47,13 +47,13 @@ describe('HaproxyPair', () => {
 
   it('is two hosts with the addresses of the platform', () => {
     const { pair, platform } = placePair();
-    expect(pair.hosts).toEqual([
+    expect(pair.nodes).toEqual([
       { name: 'proxy-1', address: '10.0.0.21' },
       { name: 'proxy-2', address: '10.0.0.22' },
     ]);
     expect(platform.requests).toMatchObject([{ group: 'proxy', count: 2, kinds: ['proxy'] }]);
     expect(platform.group.name).toBe('proxy');
-    expect(platform.group.hosts.map(({ name, address }) => ({ name, address }))).toEqual(pair.hosts);
+    expect(platform.group.hosts.map(({ name, address }) => ({ name, address }))).toEqual(pair.nodes);
     expect(pair.ready.fqn).toBe('terraform_data.members');
   });
 
@@ -65,7 +65,7 @@ describe('HaproxyPair', () => {
     });
     expect(platform.requests[0]?.addresses).toEqual(['10.0.0.31', '10.0.0.32']);
     expect(platform.floating).toEqual(['10.0.0.30']);
-    expect(pair.hosts.map(({ name }) => name)).toEqual(['front-1', 'front-2']);
+    expect(pair.nodes.map(({ name }) => name)).toEqual(['front-1', 'front-2']);
     expect(pair.endpoint('amqp')).toBe('10.0.0.30:5672');
   });
 
@@ -193,7 +193,7 @@ describe('HaproxyPair', () => {
     const stack = new TerraformStack(Testing.app(), 'stack');
     const listeners = [HaproxyListener.amqp(brokers(1))];
     const names = (id: string, name?: string) =>
-      new HaproxyPair(stack, id, { platform, listeners, ...defined({ name }) }).hosts.map(
+      new HaproxyPair(stack, id, { platform, listeners, ...defined({ name }) }).nodes.map(
         (host) => host.name,
       );
     expect(names('proxy')).toEqual(['proxy-1', 'proxy-2']);

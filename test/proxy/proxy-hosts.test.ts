@@ -16,7 +16,7 @@ const KEEPALIVED = '/etc/keepalived/keepalived.conf';
 describe('proxies with a floating address', () => {
   it('tell each of the others, and have priorities of their own', () => {
     const { pair, platform } = placePair({ hosts: 4 });
-    const texts = pair.hosts.map((_, host) => platform.file(host, KEEPALIVED));
+    const texts = pair.nodes.map((_, host) => platform.file(host, KEEPALIVED));
     expect(texts.map((text) => /priority (\d+)/.exec(text)?.[1])).toEqual(['250', '240', '230', '220']);
     expect(texts[2]).toContain('unicast_peer {\n    10.0.0.21\n    10.0.0.22\n    10.0.0.24\n  }');
     expect(pair.endpoints('amqp')).toEqual(['10.0.0.20:5672']);
@@ -24,7 +24,7 @@ describe('proxies with a floating address', () => {
 
   it('change nothing on the first host when a second joins', () => {
     const { pair, platform } = placePair({ hosts: 1 });
-    expect(pair.hosts).toEqual([{ name: 'proxy-1', address: '10.0.0.21' }]);
+    expect(pair.nodes).toEqual([{ name: 'proxy-1', address: '10.0.0.21' }]);
     expect(platform.group.hosts).toHaveLength(1);
     expect(platform.service(0).files).toEqual(placePair().platform.service(0).files);
   });
@@ -39,7 +39,7 @@ describe('proxies without a floating address', () => {
     expect(pair.statisticsUrl).toBe('http://10.0.0.21:1080/haproxy_stats');
     expect(() => pair.floatingAddress).toThrow('there is no floating address, got floatingAddress: false');
     expect(platform.floating).toEqual([]);
-    expect(pair.describeTopology()).toEqual({ links: [expect.objectContaining({ from: pair.hosts })] });
+    expect(pair.describeTopology()).toEqual({ links: [expect.objectContaining({ from: pair.nodes })] });
   });
 
   it('have nothing of Keepalived, and no rights on the network', () => {
@@ -81,7 +81,7 @@ describe('proxies on Alibaba Cloud', () => {
     ];
     const proxies = new HaproxyPair(stack, 'proxy', { platform, listeners, ...props });
     if (props.floatingAddress === false) {
-      const target = { nodes: proxies.hosts, connections: proxies.connections, ready: proxies.ready };
+      const target = { nodes: proxies.nodes, connections: proxies.connections, ready: proxies.ready };
       new LoadBalancer(stack, 'balancer', {
         network,
         servers: platform,

@@ -307,8 +307,8 @@ describe('RabbitMqCluster', () => {
     ],
     [
       'a cookie in plain text',
-      { erlangCookie: 'cookie' as never },
-      'erlangCookie must be a Secret, got plain text',
+      { innerPassword: 'cookie' as never },
+      'innerPassword must be a Secret, got plain text',
     ],
     ['guest as administrator', { administrator: { name: 'guest' } }, 'guest'],
     [

@@ -117,7 +117,7 @@ it.each<[Props, boolean]>([
 });
 
 it('refuses at synth the topics that a broker would refuse after the restarts', () => {
-  const cluster = clusterOf({ brokerProperties: { enableMixedMessageType: false } });
+  const cluster = clusterOf({ settings: { enableMixedMessageType: false } });
   expect(() => {
     cluster.addTopic('old', { type: 'MIXED' });
   }).toThrow('got MIXED beside "enableMixedMessageType=false"');

@@ -74,7 +74,7 @@ describe('the lines of a broker.conf', () => {
 describe('records of properties', () => {
   it('take numbers, flags and texts, which stay text', () => {
     const properties = { maxMessageSize: 16_777_216, traceOn: false, regionId: ' 杭\\', unset: undefined };
-    const cluster = clusterOf({ brokerProperties: properties, proxyProperties: properties });
+    const cluster = clusterOf({ settings: properties, proxyProperties: properties });
     expect(brokerLines(cluster)?.slice(-4)).toEqual([
       'maxMessageSize=16777216',
       'traceOn=false',

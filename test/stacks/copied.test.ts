@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import * as sources from '../../lib';
 import * as environments from '../../lib/environments';
+import * as extend from '../../lib/extend';
 import { ProdStack } from '../../stacks/prod';
 import { ShopStack } from '../../stacks/shop';
 import { ROOT } from '../docs/repository';
@@ -78,7 +79,7 @@ describe('the program of prod', () => {
 
 it('the shop has three products in one network, made of the classes that the tests load', () => {
   const stack = new ShopStack(new App(), 'shop', { subnet: '172.29.14.0/24' });
-  const groups = stack.node.children.filter((child) => child instanceof sources.ServerGroup);
+  const groups = stack.node.children.filter((child) => child instanceof extend.ServerGroup);
   expect(groups.map(({ node }) => node.id)).toEqual(['rabbitmq', 'kafka', 'valkey']);
   const json = synthesised(stack);
   expect(all(json, 'docker_network')).toHaveLength(1);

@@ -58,7 +58,7 @@ describe('a ZooKeeperEnsemble', () => {
 
   it('lets properties replace its defaults, and takes lines that say what it says', () => {
     const lines = made({
-      properties: { tickTime: 2000, snapCount: 50_000 },
+      settings: { tickTime: 2000, snapCount: 50_000 },
       extraLines: ['# ours', 'clientPort=2181', 'admin.enableServer = FALSE', '4lw.commands.whitelist=*'],
     })
       .file('zoo.cfg')

@@ -18,7 +18,7 @@ describe('the properties of a ZooKeeperEnsemble', () => {
       'tickTime=2s',
       'reconfigEnabled=false',
     ];
-    const told = refusalOf(() => made({ extraLines, properties: { '4lw.commands.whitelist': 'ruok' } }));
+    const told = refusalOf(() => made({ extraLines, settings: { '4lw.commands.whitelist': 'ruok' } }));
     expect(told.split('\n')).toEqual(
       ['6 refusals', 'no property', 'dataDir', 'server.1', 'tickTime', 'add srvr', 'reconfigEnabled'].map(
         (text): unknown => expect.stringContaining(text),
@@ -33,33 +33,33 @@ describe('the properties of a ZooKeeperEnsemble', () => {
   it.each<[Partial<ZooKeeperEnsembleProps>, string]>([
     [
       {
-        properties: { maxClientCnxn: 5, 'zookeeper.snapCount': 9, jaasLoginRenew: 1, 'admin.serverPort': 1 },
+        settings: { maxClientCnxn: 5, 'zookeeper.snapCount': 9, jaasLoginRenew: 1, 'admin.serverPort': 1 },
       },
       ': maxClientCnxn (did you mean maxClientCnxns?), zookeeper.snapCount (did you mean snapCount?), jaasLoginRenew',
     ],
-    [{ properties: { commitLogCount: 50 } }, 'ZooKeeper ignores less than 500'],
-    [{ properties: { syncLimit: 2 } }, 'syncLimit is 2, which means 500 ms'],
-    [{ properties: { initLimit: 10, syncLimit: 20 } }, 'initLimit is 10, which means 2500 ms'],
+    [{ settings: { commitLogCount: 50 } }, 'ZooKeeper ignores less than 500'],
+    [{ settings: { syncLimit: 2 } }, 'syncLimit is 2, which means 500 ms'],
+    [{ settings: { initLimit: 10, syncLimit: 20 } }, 'initLimit is 10, which means 2500 ms'],
     [
       { memoryMiB: 1024 },
       'exhaust the heap of 512 MiB on all members: set memoryMiB to 2012, or jute.maxbuffer to 357913',
     ],
-    [{ properties: { 'jute.maxbuffer': 4_194_304 } }, 'set memoryMiB to 8000'],
+    [{ settings: { 'jute.maxbuffer': 4_194_304 } }, 'set memoryMiB to 8000'],
   ])('draw a warning with %j', (props, text) => {
     expect(made(props).warnings()).toEqual([expect.stringContaining(text)]);
   });
 
   it.each<Partial<ZooKeeperEnsembleProps>>([
     { memoryMiB: 2012 },
-    { memoryMiB: 1024, properties: { 'jute.maxbuffer': 357_913 } },
-    { memoryMiB: 8000, properties: { 'jute.maxbuffer': 4_194_304 } },
-    { properties: { tickTime: 2000, initLimit: 10, syncLimit: 2 } },
+    { memoryMiB: 1024, settings: { 'jute.maxbuffer': 357_913 } },
+    { memoryMiB: 8000, settings: { 'jute.maxbuffer': 4_194_304 } },
+    { settings: { tickTime: 2000, initLimit: 10, syncLimit: 2 } },
   ])('draw no warning with %j', (props) => {
     expect(made(props).warnings()).toEqual([]);
   });
 
   it('tell a deploy which of those that keep data are left out', () => {
-    const { file } = made({ properties: { extendedTypesEnabled: false, 'autopurge.purgeInterval': 0 } });
+    const { file } = made({ settings: { extendedTypesEnabled: false, 'autopurge.purgeInterval': 0 } });
     expect(JSON.parse(file('ensemble.json'))).toHaveProperty('omitted', {
       'autopurge.snapRetainCount': '5',
       emulate353TTLNodes: 'false',

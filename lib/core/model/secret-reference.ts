@@ -52,7 +52,7 @@ export interface OosParameterOptions extends SecretFetchOptions {
 }
 
 /** A secret of Key Management Service. */
-export interface KmsSecretReference extends Omit<KmsSecretOptions, 'authority'> {
+export interface KmsSecretReference extends Omit<KmsSecretOptions, 'authority' | 'certificateAuthority'> {
   readonly store: 'kms';
   /** The option `authority`, under the name that hosts read. */
   readonly certificateAuthority?: string;
@@ -61,7 +61,10 @@ export interface KmsSecretReference extends Omit<KmsSecretOptions, 'authority'> 
 }
 
 /** An encrypted parameter of CloudOps Orchestration Service. */
-export interface OosParameterReference extends Omit<OosParameterOptions, 'authority'> {
+export interface OosParameterReference extends Omit<
+  OosParameterOptions,
+  'authority' | 'certificateAuthority'
+> {
   readonly store: 'oos';
   /** The option `authority`, under the name that hosts read. */
   readonly certificateAuthority?: string;

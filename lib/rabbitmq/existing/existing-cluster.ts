@@ -255,7 +255,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
     return new ManagementDeploy(this, 'management', {
       ...access,
       ...defined({
-        certificateAuthority: authorityIn(this, access) ?? this.tls?.authority,
+        authority: authorityIn(this, access) ?? this.tls?.authority,
         serverName: url === undefined ? this.tls?.serverName : undefined,
       }),
       name: this.clusterName,

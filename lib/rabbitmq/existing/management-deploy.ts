@@ -17,7 +17,7 @@ import { ManagementAccess } from './management-access';
 const TIMEOUT_SECONDS = 60;
 
 /** Settings of a `ManagementDeploy`. */
-export interface ManagementDeployProps extends Omit<ManagementAccess, 'url'> {
+export interface ManagementDeployProps extends Omit<ManagementAccess, 'url' | 'certificateAuthority'> {
   /** Name of the cluster in messages. */
   readonly name: string;
   /** Addresses of the management pages, to try in turn. */
@@ -35,7 +35,7 @@ export class ManagementDeploy extends Construct {
 
   public constructor(scope: Construct, id: string, props: ManagementDeployProps) {
     super(scope, id);
-    const { name, urls, user, password, certificateAuthority, serverName, declarations, after = [] } = props;
+    const { name, urls, user, password, authority, serverName, declarations, after = [] } = props;
     // Two states may have stacks of one name, so only an id from the state tells their declarations apart.
     const owner = new TerraformData(this, 'owner', {});
     const request: RequestFile<ManagedDeclarations> = new RequestFile(
@@ -48,7 +48,7 @@ export class ManagementDeploy extends Construct {
         urls,
         user,
         password: request.secret(password),
-        ...defined({ certificateAuthority, serverName }),
+        ...defined({ certificateAuthority: authority, serverName }),
         timeoutSeconds: props.timeoutSeconds ?? TIMEOUT_SECONDS,
         definitions: definitionsFile(document).text,
         secrets: secrets.map((each) => ({ name: each.name, value: request.secret(each.secret) })),

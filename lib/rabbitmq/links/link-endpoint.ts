@@ -244,6 +244,7 @@ export class LinkEndpoint {
   /** Encryption of the link. Undefined without TLS. */
   public get tls(): (LinkTlsOptions & LinkTls) | undefined {
     const { tls } = this.props;
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- released programs read it
     return tls && { ...tls, certificateAuthority: tls.authority };
   }
 

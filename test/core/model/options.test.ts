@@ -58,7 +58,7 @@ describe('an option that is given as undefined is left out', () => {
     const endpoint = LinkEndpoint.address('mq.example.com', {
       user: 'app',
       password: Secret.generate(new TerraformStack(Testing.app(), 'stack'), 'password'),
-      tls: { certificateAuthority, ...unset<{ serverName?: string }>('serverName') },
+      tls: { authority: certificateAuthority, ...unset<{ serverName?: string }>('serverName') },
     });
     expect(endpoint.uris('password', '/ca.pem').join()).toContain('server_name_indication=mq.example.com');
   });

@@ -1,4 +1,5 @@
-import { DockerPlatform, GroupSpec, ServiceSpec } from '../../../lib';
+import { DockerPlatform } from '../../../lib';
+import { GroupSpec, ServiceSpec } from '../../../lib/extend';
 
 /** Changes each service on its way to any Docker platform, in ways that no construct offers. */
 export function editServices(

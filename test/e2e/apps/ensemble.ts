@@ -6,7 +6,7 @@ import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 
 /** Settings of an ensemble that a test changes from deploy to deploy. */
 export interface EnsembleSettings
-  extends Place, Pick<ZooKeeperEnsembleProps, 'hosts' | 'addresses' | 'properties' | 'anonymousClients'> {
+  extends Place, Pick<ZooKeeperEnsembleProps, 'hosts' | 'addresses' | 'settings' | 'anonymousClients'> {
   readonly image: string;
   /** Users besides `app`. Each has the output `NAME_password`. */
   readonly users?: readonly string[];

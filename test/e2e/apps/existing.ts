@@ -26,7 +26,7 @@ export function declare(app: App, { nodes, authority, vhost, queue }: ExistingSe
   const orders = cluster.addQueue(queue, { vhost }).bindTo(events, 'order.*');
   const service = cluster.addUser('service', { password: Secret.fromVariable(stack, 'service_password') });
   orders.grantConsume(service);
-  events.grantPublish(service);
+  events.grantProduce(service);
   cluster.addQueue('jobs', { type: 'classic' });
   cluster.addDefinitions(Definitions.fromFile('definitions.json'));
   const { value } = cluster.addUser('generated', { tags: ['monitoring'] }).password;

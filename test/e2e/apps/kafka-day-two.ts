@@ -23,7 +23,7 @@ export interface KafkaDayTwoSettings
       | 'rebalance'
       | 'moveMiBPerSecond'
       | 'diskFreeLimitMiB'
-      | 'brokerProperties'
+      | 'settings'
       | 'controllerProperties'
       | 'defaultQuota'
     > {

@@ -22,7 +22,7 @@ export function declare(app: App, settings: KafkaPairSettings): void {
     dedicatedControllers: { hosts: 1 },
     memoryMiB: { broker: 512, controller: 256 },
     controllerProperties: { 'background.threads': settings.controllerThreads },
-    brokerProperties: FEW_PARTITIONS,
+    settings: FEW_PARTITIONS,
   });
   const user = kafka.addUser('app');
   const orders = kafka.addTopic('orders', {

@@ -5,7 +5,7 @@ import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 
 /** Holds what the tests of Kafka's settings change from deploy to deploy. */
 export interface KafkaSettingsApp
-  extends Place, Pick<KafkaClusterProps, 'addresses' | 'brokerProperties' | 'extraLines'> {
+  extends Place, Pick<KafkaClusterProps, 'addresses' | 'settings' | 'extraLines'> {
   readonly image: string;
   readonly topics: Readonly<Record<string, KafkaTopicOptions>>;
   /** Names the users who may use `orders`, and says of each whether it has `saslPlain`. */

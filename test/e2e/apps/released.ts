@@ -52,6 +52,7 @@ const PRODUCTS = {
   },
   kafka: (stack, common, password) => {
     const brokerProperties = { 'offsets.topic.num.partitions': 3, 'log.retention.hours': 240 };
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- earlier releases run this too
     const cluster = new KafkaCluster(stack, 'kafka', { ...common, brokerProperties });
     const orders = cluster.addTopic('orders');
     for (const name of USERS) {

@@ -8,8 +8,8 @@ import {
   RabbitMqVersion,
   RemovalPolicy,
   Secret,
-  ServerGroup,
 } from '../../../lib';
+import { ServerGroup } from '../../../lib/extend';
 import { FEW_PARTITIONS } from '../kafka/frugal-servers';
 import { addOutputs, dockerStack, Place } from './stack';
 

@@ -24,7 +24,7 @@ export interface GuardedRocketMqSettings extends Place {
     | 'memoryMiB'
     | 'retentionHours'
     | 'remotingPort'
-    | 'brokerProperties'
+    | 'settings'
   >;
   /** Topics beside `orders`. @default none */
   readonly topics?: Readonly<Record<string, RocketMqTopicOptions>>;

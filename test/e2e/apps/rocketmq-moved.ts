@@ -7,10 +7,7 @@ import { addOutputs, dockerStack, Place, unreadPair } from './stack';
 export interface MovedRocketMqSettings
   extends
     Place,
-    Pick<
-      RocketMqClusterProps,
-      'authentication' | 'topics' | 'extraLines' | 'brokerProperties' | 'proxyProperties'
-    > {
+    Pick<RocketMqClusterProps, 'authentication' | 'topics' | 'extraLines' | 'settings' | 'proxyProperties'> {
   readonly image: string;
   /** Paths of the proxy's certificate and key. Terraform reads both as secrets. */
   readonly pair: { readonly certificate: string; readonly key: string };

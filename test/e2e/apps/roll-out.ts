@@ -21,7 +21,7 @@ export function declare(app: App, settings: RollOutSettings): void {
     hosts: settings.nodes,
     memoryMiB: settings.memoryMiB,
     administrator: { password: administrator },
-    erlangCookie: password('cookie', settings.cookie),
+    innerPassword: password('cookie', settings.cookie),
     readyTimeoutSeconds: settings.readyTimeoutSeconds,
     ...(settings.diskFreeLimitMiB === undefined
       ? {}

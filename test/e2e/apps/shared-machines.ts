@@ -54,7 +54,7 @@ export function declare(app: App, settings: SharedMachinesSettings): void {
   const cache = new brokers.ValkeyReplication(stack, 'cache', { ...common, ...sizes });
   cache.addUser('app', { password });
   const pair = new brokers.HaproxyPair(stack, 'front', { ...common, listeners: cache.listeners() });
-  const proxies = { nodes: pair.hosts, connections: pair.connections };
+  const proxies = { nodes: pair.nodes, connections: pair.connections };
   const { address } = new alicloud.LoadBalancer(stack, 'balancer', {
     network,
     servers: platform,

@@ -1,5 +1,6 @@
 import { TerraformStack } from 'cdktf';
-import { HaproxyPair, IPlatform, ISecret, ServerGroup, ServerTlsOptions } from '../../../lib';
+import { HaproxyPair, IPlatform, ISecret, ServerTlsOptions } from '../../../lib';
+import { ServerGroup } from '../../../lib/extend';
 import { ITrafficClient } from '../traffic/traffic';
 
 /** Holds what the contract gives to a product. */

@@ -49,7 +49,7 @@ it('Valkey serves through a pair, and its sentinels name the primary', async () 
 it('Kafka has a port of the load balancer for each broker, whose rack is its zone', async () => {
   const image = 'e2e-first-boots/kafka:4.4';
   await kafka.buildFrugalImage(image);
-  const settings = { ...JAVA, brokerProperties: kafka.FEW_PARTITIONS };
+  const settings = { ...JAVA, settings: kafka.FEW_PARTITIONS };
   const access = await deployed<KafkaAccess>({ architecture: 'kafka', frontEnd: 'slb', image, settings });
   const said = await kafkaTool(administratorOf(access), 'BrokerApiVersionsCommand');
   const reached = [...said.matchAll(/^\S+:(\d+) \(id: \d+ rack: ([\w-]+).*\) -> \($/gm)];

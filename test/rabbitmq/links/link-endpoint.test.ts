@@ -34,14 +34,10 @@ describe('LinkEndpoint', () => {
     ['mq', { heartbeatSeconds: 61 }, 'heartbeatSeconds must be a whole number from 1 to 60, got 61'],
     ['mq', { connectTimeoutSeconds: 0 }, 'connectTimeoutSeconds must be a whole number from 1 to 60, got 0'],
     ['mq', { password: 'hunter2' as unknown as Secret }, 'password must be a Secret, got plain text'],
+    ['mq', { tls: { authority: '/etc/ca.pem' } }, 'tls.authority must be PEM certificates'],
     [
       'mq',
-      { tls: { certificateAuthority: '/etc/ca.pem' } },
-      'tls.certificateAuthority must be PEM certificates',
-    ],
-    [
-      'mq',
-      { tls: { certificateAuthority: CERTIFICATE, serverName: 'a b' } },
+      { tls: { authority: CERTIFICATE, serverName: 'a b' } },
       'tls.serverName must be a host name, got "a b"',
     ],
   ])('refuses the address %s with %j', (host, options, message) => {

@@ -41,7 +41,7 @@ describe('a link to a cluster with TLS', () => {
     const endpoint = LinkEndpoint.cluster(brokers({}, rules), { user: 'link' });
     endpoint.openTo(sites().south);
     expect(described(endpoint)).toEqual(['amqps://10.0.0.1:5671 10.0.0.1', 'amqps://10.0.0.2:5671 10.0.0.2']);
-    expect(endpoint.certificateAuthority).toBe(AUTHORITY);
+    expect(endpoint.tls?.authority).toBe(AUTHORITY);
     expect(rules).toEqual(['tcp-5671']);
   });
 
@@ -52,9 +52,9 @@ describe('a link to a cluster with TLS', () => {
     );
     const own = LinkEndpoint.cluster(far, {
       user: 'link',
-      tls: { serverName: 'b', certificateAuthority: OTHER },
+      tls: { serverName: 'b', authority: OTHER },
     });
-    expect([described(own)[1], own.certificateAuthority]).toEqual(['amqps://10.0.0.2:5671 b', OTHER]);
+    expect([described(own)[1], own.tls?.authority]).toEqual(['amqps://10.0.0.2:5671 b', OTHER]);
   });
 
   it('brings a client certificate to the nodes, and its key as a secret', () => {
@@ -103,7 +103,7 @@ describe('a link to a cluster with TLS', () => {
     [
       {},
       { certificateAuthority: `${OTHER}-----BEGIN PRIVATE KEY-----` },
-      'tls.certificateAuthority must hold certificates only',
+      'tls.authority must hold certificates only',
     ],
   ])('is refused, case %#', (served, tls, message) => {
     const options = { user: 'link', ...(tls && { tls: tls as ClusterLinkTls }) };

@@ -2,12 +2,13 @@ import { App, TerraformStack, Testing } from 'cdktf';
 import * as brokers from '../../../lib';
 import * as alicloud from '../../../lib/alicloud';
 import { KEEPER } from '../../../lib/core/model/backup';
+import { ServerGroup } from '../../../lib/extend';
 import { Effect, EFFECTS } from '../../../lib/rollout/delivery/effects';
 import { Announcement, announced, rollOutsAmong } from '../announced';
 
 type Resources = Readonly<Record<string, { readonly triggers_replace?: unknown }>>;
 type Platform = (stack: TerraformStack) => brokers.IPlatform;
-type Cluster = brokers.ServerGroup & {
+type Cluster = ServerGroup & {
   addUser(name: string, options: { password: brokers.ISecret }): unknown;
 };
 

@@ -77,7 +77,7 @@ describe('the secrets of a stack', () => {
       const platform = new DockerPlatform(stack, 'docker', { subnet: '172.29.0.0/24', images });
       const given = (id: string): Secret => Secret.fromVariable(stack, id);
       const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
-        ...{ platform, hosts: 3, version: RabbitMqVersion.V4_3, erlangCookie: given('cookie') },
+        ...{ platform, hosts: 3, version: RabbitMqVersion.V4_3, innerPassword: given('cookie') },
         administrator: { password: given('administrator') },
       });
       cluster.addUser('shop', { password: given('shop') });
@@ -105,7 +105,7 @@ describe('the secrets of a stack', () => {
       const platform = platformIn(stack, { rollOut });
       const erlangCookie = Secret.fromVariable(stack, 'cookie');
       const version = RabbitMqVersion.V4_3;
-      new RabbitMqCluster(stack, 'rabbitmq', { platform, hosts: 3, version, erlangCookie });
+      new RabbitMqCluster(stack, 'rabbitmq', { platform, hosts: 3, version, innerPassword: erlangCookie });
     });
     expect(checked).toEqual([
       `terraform_data.ecs/rabbitmq/${rollOut ? 'roll-out/hosts-serve' : 'members'}: Secret erlang-cookie ${COOKIE_FORM.rule}: give it another value.`,
