@@ -2,7 +2,6 @@ import { App, TerraformStack, Testing } from 'cdktf';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import * as sources from '../../lib';
 import * as environments from '../../lib/environments';
 import * as extend from '../../lib/extend';
 import { ProdStack } from '../../stacks/prod';
