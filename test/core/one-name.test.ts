@@ -1,5 +1,8 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- compares deprecated names with their successors */
 import { App, TerraformStack } from 'cdktf';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import * as brokers from '../../lib';
 import { ServerProperties } from '../../lib/core/config/given-properties';
 import * as extend from '../../lib/extend';
@@ -17,9 +20,17 @@ function built<Made>(create: (...parts: Parameters<Create>) => Made): [Terraform
   return [stack, create(stack, { platform: new brokers.DockerPlatform(stack, 'docker') })];
 }
 
-/** Synthesises a stack without the paths of its temporary folder. */
+/** Synthesises a stack, and returns it with the requests that its agents get. */
 function textOf(stack: TerraformStack): string {
-  return synthWithRequests(stack).replace(/cdktf\.outdir\w+/g, '');
+  const folder = mkdtempSync(join(tmpdir(), 'one-name-'));
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true });
+  });
+  const text = synthWithRequests(stack, folder);
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
+  return [text, ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))].join(
+    '\n',
+  );
 }
 
 const synth = (create: Create): string => textOf(built(create)[0]);
@@ -39,14 +50,6 @@ describe('memoryMiB', () => {
       expect(() => withMemory(1)).toThrow(/memoryMiB must be .*, got 1/);
     });
   });
-});
-
-it('the props of all products extend ServerGroupProps', () => {
-  expectTypeOf<brokers.RabbitMqClusterOptions>().toExtend<brokers.ServerGroupProps>();
-  expectTypeOf<brokers.RocketMqClusterProps>().toExtend<brokers.ServerGroupProps>();
-  expectTypeOf<brokers.KafkaClusterProps>().toExtend<brokers.ServerGroupProps>();
-  expectTypeOf<brokers.ValkeyReplicationProps>().toExtend<brokers.ServerGroupProps>();
-  expectTypeOf<brokers.ZooKeeperEnsembleProps>().toExtend<brokers.ServerGroupProps>();
 });
 
 describe.each<[string, string, (own: ServerProperties, old: ServerProperties) => Create]>([

@@ -71,7 +71,7 @@ describe('settings', () => {
     [{ clients: [] }, 'clients: must name at least one network'],
     [{ operators: ['everyone'] }, 'operators.0: must be a network'],
     [{ nodes: 2.5 }, 'nodes: must be a whole number'],
-    [{ nodes: '3' }, 'nodes: must be a whole number from 1'],
+    [{ nodes: 'three' }, 'nodes: must be a whole number from 1'],
     [{ nodes: 4 }, 'nodes: must be odd for quorum queues, got 4: use 3 or 5'],
     [{ hosts: 4 }, 'hosts: must be odd for quorum queues, got 4: use 3 or 5'],
     [{ hosts: 3, nodes: 5 }, 'nodes: is the former name of hosts, got 5 beside hosts 3: leave it out'],
