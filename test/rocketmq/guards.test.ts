@@ -26,7 +26,7 @@ slaveReadEnable=true`.split('\n');
 describe('a real broker.conf', () => {
   it('passes, and its names that RocketMQ no longer reads are told', () => {
     expect(warningsOf(clusterOf({ extraLines: OLD_FILE }))).toContain(
-      'RocketMQ 5.5 ignores these brokerProperties: mapedFileSizeCommitLog (mappedFileSizeCommitLog?), ' +
+      'RocketMQ 5.5 ignores these settings: mapedFileSizeCommitLog (mappedFileSizeCommitLog?), ' +
         'storePathIndex: correct or remove them',
     );
   });
@@ -49,8 +49,8 @@ describe('a real broker.conf', () => {
 it('tells of a property that only the other server reads', () => {
   const props = { brokerProperties: { maxDelayTimeMills: 1 }, proxyProperties: { timerMaxDelaySec: 1 } };
   expect(warningsOf(clusterOf(props))).toEqual([
-    expect.stringContaining('these brokerProperties: maxDelayTimeMills (one of proxyProperties)'),
-    expect.stringContaining('these proxyProperties: timerMaxDelaySec (one of brokerProperties)'),
+    expect.stringContaining('these settings: maxDelayTimeMills (one of proxyProperties)'),
+    expect.stringContaining('these proxyProperties: timerMaxDelaySec (one of settings)'),
   ]);
 });
 
