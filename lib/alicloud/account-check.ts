@@ -21,6 +21,8 @@ export interface AccountCheckProps {
   readonly platform: EcsSettings;
   readonly region: string;
   readonly agent: AgentProgram;
+  /** The tags of the platform's machines. */
+  readonly tags: Readonly<Record<string, string>>;
   /** Is asked at synth. */
   readonly bucket: () => ImageBucket | undefined;
 }
@@ -81,11 +83,12 @@ export class AccountCheck extends Construct {
   }
 
   private request(): AccountRequest {
-    const { platform, region } = this.props;
+    const { platform, region, tags } = this.props;
     const bucket = this.props.bucket();
     const provider = this.machines[0]?.instance.provider?.alias;
     return {
       stack: TerraformStack.of(this).node.id,
+      ...defined({ stackTag: tags['stack'] }),
       region,
       needsApi: platform.rollOut !== false,
       ...defined({ provider }),

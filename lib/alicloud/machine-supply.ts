@@ -80,6 +80,7 @@ export class MachineSupply {
       platform: this.props,
       region: this.region,
       agent: this.agent,
+      tags: this.tags(),
       bucket: () => this.images.madeBucket,
     });
     return this.check;

@@ -140,4 +140,8 @@ function printImports(stack: string, resources: readonly StackResource[]): void 
   process.stdout.write(blocks);
   console.error(`Save the blocks as cdktf.out/stacks/${stack}/imports.tf, and delete that after the deploy.`);
   if (open > 0) console.error(`Look up the ${open} ids that are marked ${FILL_IN} in the cloud's console.`);
+  console.error(
+    'If Terraform reports that an object does not exist, delete its import block. The deploy then creates it. ' +
+      'This happens with resources that the program or a newer release has added.',
+  );
 }

@@ -3,47 +3,57 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { usesProvider } from '../alicloud/agent/permissions/deploy-policy';
 import { StateResource } from '../core/terraform/state-file';
-import { groupAgents, tellAgent } from '../rollout/status/stack-agents';
+import { GroupStatus } from '../rollout/agent/drift';
+import { askAgent, groupAgents, tellAgent } from '../rollout/status/stack-agents';
 import { resourcesIn } from '../rollout/status/stack-resources';
 import { AccountAgent, requireAccountAgents } from './cloud-accounts';
 import { confirm } from './confirm';
 import { Project, Stack } from './project';
 import { Terraform } from './terraform';
 import { TerraformState } from './terraform-state';
-import { whyMayHaveServed } from './unserved-state';
+import { assertNoneUsable, whyMayHaveServed } from './unserved-state';
 import { command } from './usage';
 
-const MORE = `Turns off deletion protection and destroys the stack, without another deploy. Refuses a stack in which a cluster
-has ever served. Can be run again if it is interrupted.
+const MORE = `Turns off deletion protection and destroys the stack, without another deploy. Rejects a stack in which a deploy
+has ever completed a cluster. If enough brokers have started for clients to use a cluster, it needs --delete-data.
+You can run it again if it is interrupted.
 
 Exit code: 0 done, 1 failed or refused, 2 wrong usage.`;
 /** The arguments by which the cloud protects a resource. */
 const PROTECTIONS = ['deletion_protection', 'deletion_protection_enabled', 'delete_protection'];
 
+interface Options {
+  readonly yes?: boolean;
+  readonly deleteData?: boolean;
+}
+
 export function discardCommand(): Command {
   return command('discard', 'Destroy a stack on Alibaba Cloud whose first deploy has failed', MORE)
     .argument('[STACK]', 'may be left out where there is one')
     .option('-y, --yes', 'do not ask first')
-    .action(async (name: string | undefined, { yes = false }: { readonly yes?: boolean }) => {
+    .option('--delete-data', 'also destroy a cluster that clients can already use')
+    .action(async (name: string | undefined, { yes = false, deleteData = false }: Options) => {
       const stack = Project.synthesise().stack(name);
       const accounts = requireAccountAgents(stack);
       const terraform = await Terraform.withProvidersOfDeploy(stack);
-      const present = (await TerraformState.pull(terraform)).managed;
+      const state = await TerraformState.pull(terraform);
+      const present = state.managed;
       if (present.length === 0) {
         console.log(`${stack.name} has no resources.`);
         return;
       }
       assertNeverServed(stack, accounts, present);
       const count = (type: string): number => present.filter((each) => each.type === type).length;
+      if (!deleteData && count('alicloud_instance') > 0) assertNoneUsable(await statesOfGroups(stack));
+      const keys = state.backupKeys().size;
       const warning =
         `This destroys all of ${stack.name}. Machines: ${count('alicloud_instance')}. ` +
-        `Data disks: ${count('alicloud_ecs_disk')}.`;
+        `Data disks: ${count('alicloud_ecs_disk')}.${keys > 0 ? ` Backup keys: ${keys}.` : ''}`;
       if (yes) console.log(warning);
       else await confirm(warning, stack.name, 'nothing is destroyed');
       for (const agent of accounts) await unprotect(stack, agent, present);
-      allowDestroy(stack);
       console.log(`${stack.name}: is being destroyed, which can take some minutes`);
-      await terraform.run(['destroy', '-auto-approve']);
+      await withoutPreventDestroy(stack, () => terraform.run(['destroy', '-auto-approve']));
       console.log(`${stack.name}: is destroyed`);
     });
 }
@@ -81,11 +91,23 @@ async function unprotect(
     throw new Error('deletion protection cannot be turned off, so nothing is destroyed');
 }
 
-/** Changes only this command's own copy of the stack. */
-function allowDestroy({ directory }: Stack): void {
+/** Asks each group for its state. A group that cannot be asked is left out, since its deploy has failed. */
+async function statesOfGroups({ directory }: Stack): Promise<readonly GroupStatus[]> {
+  const asked = groupAgents(directory).map((agent) => askAgent(agent, { command: 'status' }).catch(() => []));
+  return (await Promise.all(asked)).flat() as GroupStatus[];
+}
+
+/** Restores the file afterwards, since an app with its own `outdir` shares it with `cdktf`. */
+async function withoutPreventDestroy({ directory }: Stack, step: () => Promise<unknown>): Promise<void> {
   const path = join(directory, 'cdk.tf.json');
-  const configuration: unknown = JSON.parse(readFileSync(path, 'utf8'), (name, value: unknown) =>
+  const original = readFileSync(path, 'utf8');
+  const configuration: unknown = JSON.parse(original, (name, value: unknown) =>
     name === 'prevent_destroy' ? false : value,
   );
   writeFileSync(path, JSON.stringify(configuration));
+  try {
+    await step();
+  } finally {
+    writeFileSync(path, original);
+  }
 }

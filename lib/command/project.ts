@@ -91,6 +91,11 @@ export class Project {
     return { name: name ?? only, directory: join(this.folder, name ?? only) };
   }
 
+  /** Returns `stack` as the last deploy from this folder had it. It has no groups if there was none. */
+  public lastDeployed({ name }: Stack): Stack {
+    return { name, directory: resolve(settings().output ?? OUTPUT, DEPLOYED_FOLDER, name) };
+  }
+
   /** Lists the groups of a stack. @throws Error when it has none */
   public groups({ name, directory }: Stack): readonly GroupAgent[] {
     const agents = groupAgents(directory);

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import { pause } from '../rollout/agent/engine';
 import { stackStatus } from '../rollout/status/stack-status';
 import { statusText } from '../rollout/status/status-text';
+import { undeclaredGroups } from '../rollout/status/undeclared-groups';
 import { verdictOf } from '../rollout/status/verdict';
 import { accountAgents } from './cloud-accounts';
 import { Project, Stack } from './project';
@@ -31,14 +32,17 @@ export function statusCommand(): Command {
     .option('--watch', 'ask again every 5 s until Ctrl-C; on ECS, once a minute for 20 minutes')
     .action(async (name: string | undefined, options: Options) => {
       const project = Project.forReading();
-      const stack = project.stack(name);
+      const declared = project.stack(name);
+      const deployed = project.lastDeployed(declared);
+      const undeclared = await undeclaredGroups(declared.directory, deployed.directory);
+      const stack = undeclared.length > 0 ? deployed : declared;
       project.groups(stack);
-      if (options.watch !== true) return show(stack, options);
+      if (options.watch !== true) return show(stack, undeclared, options);
       process.once('SIGINT', () => process.exit(130));
       const { seconds, rounds } =
         accountAgents(stack).length > 0 ? ON_ECS : { seconds: WATCH_SECONDS, rounds: Infinity };
       for (let round = 1; ; round++) {
-        await show(stack, options).catch((error: unknown) => {
+        await show(stack, undeclared, options).catch((error: unknown) => {
           console.error((error as Error).message);
         });
         if (round === rounds) break;
@@ -52,10 +56,11 @@ export function statusCommand(): Command {
 
 async function show(
   { name: stack, directory }: Stack,
+  undeclared: readonly string[],
   { json, watch, verbose = false }: Options,
 ): Promise<void> {
   const groups = await stackStatus(directory);
-  const { code, advice } = verdictOf(groups, stack);
+  const { code, advice } = verdictOf(groups, stack, undeclared);
   process.exitCode = code;
   if (json === true) {
     console.log(JSON.stringify({ stack, groups, advice }));

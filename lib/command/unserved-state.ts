@@ -1,6 +1,7 @@
 /** Decides from a state whether a stack on ECS has never served, so that nothing can be lost with it. */
 import { FOUND_MACHINES, HAS_SERVED } from '../alicloud/agent/account/first-deploy-markers';
 import { StateResource } from '../core/terraform/state-file';
+import { GroupStatus } from '../rollout/agent/drift';
 
 /** The types that can hold data. */
 const MACHINES = ['alicloud_instance', 'alicloud_ecs_disk'];
@@ -31,4 +32,14 @@ export function whyMayHaveServed(
   if (found.some((count) => count !== 0) || (hasMachines && found.length < declared.platforms))
     return 'its machines or disks are from an earlier release or another state';
   return undefined;
+}
+
+/** A cluster takes messages as soon as a majority runs, even if its deploy has failed. @throws Error then */
+export function assertNoneUsable(groups: readonly Pick<GroupStatus, 'name' | 'state'>[]): void {
+  const usable = groups.filter(({ state }) => state === 'healthy' || state === 'degraded');
+  if (usable.length === 0) return;
+  throw new Error(
+    `clients can already use ${usable.map(({ name }) => name).join(', ')}, so it may hold data. ` +
+      'Deploy again to complete it, or add --delete-data to destroy it.',
+  );
 }

@@ -1,6 +1,10 @@
+import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { eventually } from '../../scripts/command';
 import { check, CHECK_TIMEOUT_MILLISECONDS } from '../../test/e2e/checker/check';
+import { begin, end } from '../../test/e2e/checker/fault';
 import { kill, killAll, pause, stop } from '../../test/e2e/checker/host-faults';
+import { addressOf } from '../../test/e2e/checker/network-cut';
 import { broken } from '../../test/e2e/checker/report';
 import type { KafkaSettings } from '../../test/e2e/apps/products';
 import { CheckedKafka, holdDisk, loseDisk, PLAIN_WAITS, UNTIL_FAIL_OVER, whenCalm } from '../kafka/checked';
@@ -34,7 +38,33 @@ beforeAll(async () => {
 
 afterAll(() => takeAway(deployment));
 
+/** Does what the TCP health check of a front end does. */
+function accepts(host: string, port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: 1000 });
+    for (const event of ['connect', 'timeout', 'error'])
+      socket.once(event, () => {
+        socket.destroy();
+        resolve(event === 'connect');
+      });
+  });
+}
+
 describe('Kafka under the checker', () => {
+  it('fails the health checks of front ends while a broker is cut off from its peers', async () => {
+    const cut = await kafka.cutOff('cut', 'standby', { keepsClients: true }).aim(0);
+    const address = await addressOf(cut.isolated?.[0] ?? '');
+    const becomes = (wanted: boolean, seconds: number): Promise<boolean> =>
+      eventually(`a health check gives ${wanted}`, seconds, async () =>
+        (await accepts(address, 9092)) === wanted ? true : undefined,
+      );
+    expect(await accepts(address, 9092)).toBe(true);
+    await begin(cut);
+    await becomes(false, 20).finally(() => end(cut));
+    await becomes(true, 30);
+    await eventually('the cluster heals', 180, () => kafka.admin.whole());
+  });
+
   it(
     'loses nothing that it acknowledged, keeps transactions and offsets, and heals by itself, whatever fails',
     async ({ onTestFinished }) => {
@@ -68,9 +98,7 @@ describe('Kafka under the checker', () => {
           unhealed: { atMost: 0 },
           waits: {
             ...PLAIN_WAITS,
-
-            // A client may ask the silent broker for metadata too, and so wait twice for 3 s.
-            'cut leader off': { publishers: { atMost: 7 } },
+            'cut leader off': { publishers: { atMost: 5 } },
             'cut leader off from its peers': { consumers: { atMost: 30 }, [TRANSACTIONS]: { atMost: 30 } },
           },
         },

@@ -1,4 +1,4 @@
-import { whyMayHaveServed } from '../../lib/command/unserved-state';
+import { assertNoneUsable, whyMayHaveServed } from '../../lib/command/unserved-state';
 import { StateResource } from '../../lib/core/terraform/state-file';
 
 function resource(type: string, value?: object): StateResource {
@@ -20,4 +20,14 @@ it.each<[string, readonly StateResource[], Partial<typeof ONE>, boolean]>([
   ['has hosts on other platforms', [found(0)], { hasOtherGroups: true }, true],
 ])('a stack that %s', (_, resources, declared, mayHoldData) => {
   expect(whyMayHaveServed(resources, { ...ONE, ...declared }) !== undefined).toBe(mayHoldData);
+});
+
+it('keeps a cluster of which a majority runs, although its first deploy has failed', () => {
+  const down = { name: 'carts', state: 'out of service' } as const;
+  expect(() => {
+    assertNoneUsable([down, { name: 'orders', state: 'degraded' }]);
+  }).toThrow(/can already use orders, .* add --delete-data/);
+  expect(() => {
+    assertNoneUsable([down]);
+  }).not.toThrow();
 });

@@ -7,6 +7,7 @@ replicas, which are the only complete ones if the other hosts have lost power. A
 
 import contextlib
 import os
+import re
 import signal
 import socket
 import time
@@ -14,12 +15,15 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import kafka_cluster as cluster
-from kafka_cluster import BROKERS, DECLARED, PAUSED, Member
+from kafka_cluster import BROKERS, DECLARED, PAUSED, PROPERTIES, Member
+from kafka_last_start import properties_in
 from node_command import Trouble
 
 ROUND_SECONDS = 2
 # A cut of 5 s spoils three rounds at most.
 SILENT_ROUNDS = 4
+# The default of net.core.somaxconn, which limits every backlog. Kafka's own default is 50.
+MAX_BACKLOG = 4096
 REASON = "is paused, since it reaches neither an active controller nor most brokers: it resumes when it does"
 
 
@@ -52,6 +56,18 @@ def signal_broker(entry_point: int, number: signal.Signals) -> None:
                 os.kill(int(pid), number)
 
 
+def fill_client_backlogs() -> None:
+    """Makes the TCP health checks of front ends fail, so that they stop using the paused broker.
+
+    The kernel accepts connections for a paused process until its backlog is full. Kafka empties it on resume.
+    """
+    listeners = properties_in(PROPERTIES)["listeners"]
+    for address, port in re.findall(r"(?:CLIENTS|FORWARDED)://([^:]+):(\d+)", listeners):
+        with contextlib.suppress(OSError):
+            for _ in range(MAX_BACKLOG + 1):
+                socket.create_connection((address, int(port)), 0.1).close()
+
+
 def pause(entry_point: int) -> None:
     # Without the marker file, as on a full disk, nothing would resume the broker.
     with contextlib.suppress(OSError):
@@ -59,6 +75,7 @@ def pause(entry_point: int) -> None:
             PAUSED.write_text(REASON)
             print(f"the broker {REASON}", flush=True)
         signal_broker(entry_point, signal.SIGSTOP)
+        fill_client_backlogs()
 
 
 def resume(entry_point: int) -> None:

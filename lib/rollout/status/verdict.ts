@@ -9,10 +9,14 @@ const BACKUP_PROBLEMS = {
   list: 'A backup has a wrong date',
 };
 
-/** Returns the exit code of `status`, and the commands that help. The most urgent one comes last. */
+/**
+ * Returns the exit code of `status`, and the commands that help. The most urgent one comes last.
+ * @param undeclared the groups that run, but are no longer in the program
+ */
 export function verdictOf(
   groups: readonly GroupStatus[],
   stack: string,
+  undeclared: readonly string[] = [],
 ): { readonly code: number; readonly advice: readonly string[] } {
   const hosts = groups.flatMap((group) => group.hosts);
   const advice = hosts.some(({ differing }) => differing.length > 0)
@@ -32,6 +36,12 @@ export function verdictOf(
     ({ name }) => `To revert settings that were changed by hand: npx cdktf-brokers restart ${stack} ${name}`,
   );
   advice.push(...(recovery.length > 0 ? recovery : restarts));
+  // Commands that change hosts work from the program, so they need this first.
+  if (undeclared.length > 0)
+    advice.push(
+      `This is the last deploy. The program no longer has ${undeclared.join(', ')}. ` +
+        `Undo that change, or preview it: npx cdktf diff ${stack}`,
+    );
   const fails =
     outages.length > 0 ||
     hosts.some(({ problem }) => problem !== undefined) ||

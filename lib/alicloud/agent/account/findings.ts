@@ -33,11 +33,14 @@ export interface CheckOptions {
 }
 
 export async function checkAccount(given: Omit<Account, 'missing'>, options: CheckOptions): Promise<Outcome> {
-  const { stack, region, machines, needsApi } = given.request;
+  const { stack, stackTag, region, machines, needsApi } = given.request;
   const row = { topic: 'credentials', machine: region };
   let account: Account;
   try {
-    const present = await findInstances(given.api('ecs'), byTags([['stack', stack]]));
+    const present = await findInstances(
+      given.api('ecs'),
+      byTags(stackTag === undefined ? [] : [['stack', stackTag]]),
+    );
     account = { ...given, missing: machines.filter(({ name }) => !present.has(name)) };
   } catch (error) {
     if (!(error instanceof CloudError)) throw error;

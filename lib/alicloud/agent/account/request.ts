@@ -31,6 +31,8 @@ export interface WantedBucket {
 /** Contents of `BROKERS_ACCOUNT`, for one platform. */
 export interface AccountRequest {
   readonly stack: string;
+  /** The machines' tag `stack`, which users can replace. @default only Terraform knows it */
+  readonly stackTag?: string;
   readonly region: string;
   /** Alias of the platform's provider. @default the provider has none */
   readonly provider?: string;
