@@ -154,7 +154,7 @@ export class MachineRoles {
       if (groups.length < 2) continue;
       Annotations.of(this.platform).addWarning(
         `the machines of ${groups.join(', ')} share the RAM role ${describeValue(role)}, so each can delete the ` +
-          'backups of the others: give each cluster a role in machines.NAME.ramRole',
+          'backups of the others: give each cluster a role in machines.NAME.ramRole, or clusters.NAME.ramRole in YAML',
       );
     }
   }

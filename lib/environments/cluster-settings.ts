@@ -21,7 +21,7 @@ export function clustersOf({ clusters = {}, ...environment }: EnvironmentSetting
       ...environment,
       architecture: PRODUCTS[product].architecture,
       ...defined({ hosts, instanceType, dataDiskGiB, frontEnd, clients, logFormat, version }),
-      ...defined({ floatingAddress: own.floatingAddress }),
+      ...defined({ floatingAddress: own.floatingAddress, ramRole: own.ramRole }),
     };
     return { name, slot, own, settings };
   });

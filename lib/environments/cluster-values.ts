@@ -5,6 +5,7 @@ import {
   about,
   flag,
   FRONT_ENDS,
+  identifier,
   logFormat,
   networks,
   oneOf,
@@ -64,6 +65,7 @@ export const COMMON = {
   addresses,
   floatingAddress: SERVER_SETTINGS.floatingAddress,
   instanceType: v.optional(about("Instance type. Defaults to the environment's.", text)),
+  ramRole: v.optional(about("RAM role of its machines, in place of the environment's.", identifier)),
   dataDiskGiB: v.optional(
     about("Size of each data disk. Defaults to the environment's.", whole(20, 32_768, 'GiB')),
   ),

@@ -36,16 +36,17 @@ export function ecsPlatformProps(
   { name: network, idPrefix = '' }: NetworkNames,
 ): Omit<EcsPlatformProps, 'network'> {
   const { docker } = settings;
-  const key = settings.kmsKey === undefined ? {} : { kmsKeyId: settings.kmsKey };
-  const systemDisk = { sizeGiB: settings.systemDiskGiB, ...key };
+  const disk = defined({ kmsKeyId: settings.kmsKey, category: settings.diskCategory });
+  const systemDisk = { sizeGiB: settings.systemDiskGiB, ...disk };
   const { snapshots } = settings.backup ?? {};
   const brokers = brokersOf(settings, network).map(([name, own]): [string, MachineOptions] => [
     name,
     {
       instanceType: own.instanceType,
       systemDisk,
-      dataDisk: { sizeGiB: own.dataDiskGiB, ...key },
+      dataDisk: { sizeGiB: own.dataDiskGiB, ...disk },
       ...(snapshots && { snapshots: defined(snapshots) }),
+      ...(own.ramRole !== settings.ramRole && defined({ ramRole: own.ramRole })),
       zoneSpread: own.zoneSpread,
       deploymentSet: own.deploymentSet,
     },
@@ -65,7 +66,7 @@ export function ecsPlatformProps(
       monitoring: {
         instanceType: settings.monitoring?.instanceType ?? settings.instanceType,
         systemDisk,
-        dataDisk: { sizeGiB: settings.monitoring?.dataDiskGiB ?? METRICS_GIB, ...key },
+        dataDisk: { sizeGiB: settings.monitoring?.dataDiskGiB ?? METRICS_GIB, ...disk },
         // It has one machine.
         deploymentSet: false,
       },

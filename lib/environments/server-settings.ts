@@ -10,6 +10,7 @@ const OF_CLOUD = [
   ...['instanceType', 'proxyInstanceType', 'image', 'os', 'docker', 'cloudInit', 'httpTokens', 'keyPair'],
   ...['rollOut', 'deploymentSet', 'renewSystemDisks', 'mayStop', 'deletionProtection', 'deleteDisks'],
   ...['systemDiskGiB', 'dataDiskGiB', 'kmsKey', 'secrets', 'ramRole', 'registryUser', 'insecureRegistries'],
+  ...['diskCategory', 'clusters.*.ramRole'],
   ...['imageBucket', 'ramPolicies', 'providerVersion', 'assumeRole', 'backend', 'backup.snapshots'],
   ...['clusters.*.slot', 'clusters.*.instanceType', 'clusters.*.dataDiskGiB'],
   ...['monitoring.instanceType', 'monitoring.dataDiskGiB', 'monitoring.cloudMonitor'],

@@ -200,6 +200,12 @@ export const SETTINGS = section(
       about("Sizes the disk that holds a broker's messages and its log.", whole(20, 32_768, 'GiB')),
       100,
     ),
+    diskCategory: v.optional(
+      about(
+        'Category of all disks; cloud_essd when absent. Choose it before the first deploy.',
+        oneOf('cloud_essd', 'cloud_auto', 'cloud_essd_entry', 'cloud_efficiency', 'cloud_ssd'),
+      ),
+    ),
     kmsKey: v.optional(
       about("Id of the key of KMS that encrypts the disks; the service's own key when absent.", identifier),
     ),

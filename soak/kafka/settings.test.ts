@@ -178,7 +178,7 @@ assert producer.flush(120) == 0`).then(() => undefined),
       },
     });
     expect(code).toBe(1);
-    expect(output).toContain("add { 'log.retention.hours': 240 } to brokerProperties");
+    expect(output).toContain("add { 'log.retention.hours': 240 } to settings");
     expect(output).toContain("topic fresh: declare it with config: { 'retention.ms': -1 }");
     expect(output).toContain('topic orders has 3 partitions, which cannot go, got 2');
     expect(output).toMatch(/Invalid value soon for configuration segment\.ms.*change topic history/);

@@ -87,7 +87,7 @@ it('keeps a retention raised by hand, and refuses what would take it back or not
   });
   expect(unrelated.output).toContain('add retentionHours: 720, or retentionHours: 48 to delete them');
   const dropped = await cluster.deploy({ props: { retentionHours: 720 } });
-  expect(dropped.output).toContain(`add mappedFileSizeCommitLog: ${8 * MIB} to brokerProperties`);
+  expect(dropped.output).toContain(`add mappedFileSizeCommitLog: ${8 * MIB} to settings`);
   expect(unrelated.output + dropped.output).not.toContain('restarting');
 
   const named = await cluster.deploy({ props: { retentionHours: 48, settings: brokerProperties } });

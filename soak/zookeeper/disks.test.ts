@@ -44,7 +44,7 @@ describe('a ZooKeeper ensemble', () => {
   it('refuses an omission that deletes data, and a class that the image lacks, before any stop', async () => {
     const before = await containers(ensemble.names(...IDS));
     expect(await ensemble.refused({ settings: PATIENT })).toContain(
-      "add 'extendedTypesEnabled': true, 'autopurge.snapRetainCount': 50 to properties",
+      "add 'extendedTypesEnabled': true, 'autopurge.snapRetainCount': 50 to settings",
     );
     const provider = 'com.example.OwnMetricsProvider';
     const properties = { ...KEEPING, 'metricsProvider.className': provider };

@@ -132,6 +132,43 @@ describe('a new account', () => {
     expect(await succeeding(account.brokers('discard', '--yes'))).toContain('prod has no resources');
   });
 
+  it('deploys on the same state after the fixes that it names, and is destroyed as the manual says', async () => {
+    const { faults } = account.cloud.provider;
+    const faultsOf = (...names: readonly string[]): readonly Fault[] =>
+      names.flatMap((name) => REFUSALS[name]?.faults ?? []);
+    const ofShop = faultsOf(
+      'a type that one zone does not sell',
+      'a disk category that is not sold',
+      'a withdrawn machine image',
+    );
+    const ofConsole = faultsOf(
+      'a missing permission',
+      'OSS that is not activated',
+      'too few vCPUs',
+      'no real-name verification',
+      'no quota for a HaVip',
+    );
+    for (const fault of [...ofShop, ...ofConsole]) faults.add(fault);
+    const settings = { ...PAIR, tags: { stack: 'acme' } };
+    account.configure(settings);
+    expect([(await account.deploy()).code, account.billed]).toEqual([1, []]);
+
+    faults.clear();
+    for (const fault of ofShop) faults.add(fault);
+    const image = 'ubuntu_24_04_x64_20G_alibase_20261115.vhd';
+    const fixed = { ...settings, instanceType: 'ecs.g7.large', diskCategory: 'cloud_auto', image };
+    account.configure(fixed);
+    await succeeding(account.deploy());
+    // The check finds the machines by the user's own tag, so it does not ask for their stock again.
+    faults.add({ kind: 'no-stock' });
+    await succeeding(account.brokers('check'));
+
+    account.configure({ ...fixed, deletionProtection: false });
+    await succeeding(account.deploy());
+    await succeeding(account.terraform('destroy', '-auto-approve'));
+    expect(account.cloud.provider.size()).toBe(0);
+  });
+
   it('deploys after a fix, through a bucket in Hong Kong, with its own role and no right to create policies', async () => {
     const { provider } = account.cloud;
     provider.faults.add({ kind: 'no-public-oss' });

@@ -43,7 +43,7 @@ const REFUSED: readonly (readonly [string, Case])[] = [
   ['min.compaction.lag.ms=1', { own: { ...COMPACT, 'min.compaction.lag.ms': '1' }, config: COMPACT }],
   ['delete.retention.ms=86400001', { own: { 'delete.retention.ms': '86400001' }, config: COMPACT }],
   ['message.timestamp.type', { own: { 'message.timestamp.type': 'LogAppendTime' } }],
-  ["add { 'log.retention.hours': 720 } to brokerProperties", { running: HOURS(720) }],
+  ["add { 'log.retention.hours': 720 } to settings", { running: HOURS(720) }],
   ['dropping log.retention.hours=-1', { running: HOURS(-1) }],
   ['dropping log.cleanup.policy=compact', { running: { 'log.cleanup.policy': 'compact' } }],
   ['dropping offsets.retention.minutes=20160', { running: { 'offsets.retention.minutes': '20160' } }],

@@ -27,7 +27,7 @@ class Override(NamedTuple):
             create(connection, run_time_marks(int(self.broker), [(self.name, self.value)]))
         change = cluster.config_change(BROKER, self.broker, {self.name: self.value or None})
         connection.ask("IncrementalAlterConfigs", Resources=[change])
-        print(f"took back {self}, which was set by hand and beat brokerProperties")
+        print(f"took back {self}, which was set by hand and beat settings")
 
 
 class BrokerConfigs(NamedTuple):

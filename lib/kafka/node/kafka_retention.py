@@ -97,7 +97,7 @@ def broker_losses(defaults: Defaults, by_hand: set[str]) -> Iterator[str]:
             if name in by_hand
             else (f"dropping {name}={value}", "write a shorter value there")
         )
-        yield f"{deed} would delete data: add {written({name: value})} to brokerProperties, or {way}"
+        yield f"{deed} would delete data: add {written({name: value})} to settings, or {way}"
 
 
 def file_losses(before: Values, after: Values) -> Iterator[str]:

@@ -30,11 +30,11 @@ def refusals(new: dict[str, str]) -> Iterator[str]:
     # RocketMQ rounds a queue's file up to whole entries.
     if held and not 0 <= held - int(new[name]) < (20 if name.endswith('Queue') else 1):
       yield (f'{GROUP} has files of {held} bytes, and would not start with {new[name]}: '
-        f'add {name}: {held} to brokerProperties')
+        f'add {name}: {held} to settings')
   held = setting('timerPrecisionMs', 1000)
   if int(new['timerPrecisionMs']) != held:
     yield (f'{GROUP} would lose its delayed messages with another precision: '
-      f'add timerPrecisionMs: {held} to brokerProperties')
+      f'add timerPrecisionMs: {held} to settings')
   was_elected = 'enableControllerMode=true' in CONFIGURATION.read_text('latin-1').splitlines()
   if was_elected != (new['enableControllerMode'] == 'true'):
     kept = "'controllers'" if was_elected else "'sync' or 'async'"

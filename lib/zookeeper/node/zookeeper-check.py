@@ -32,7 +32,7 @@ def omissions() -> None:
         kept = ", ".join(f"'{name}': {had[name]}" for name in losses)
         meant = ", ".join(f"'{name}': {omitted[name]}" for name in losses)
         what = " and ".join(dict.fromkeys(losses.values()))
-        raise Trouble(f"{what} would be lost: add {kept} to properties, or {meant} if that is meant")
+        raise Trouble(f"{what} would be lost: add {kept} to settings, or {meant} if that is meant")
 
 
 def has_class(name: str) -> bool:

@@ -162,7 +162,10 @@ async function similarTypes(account: Account, type: string): Promise<readonly st
 
 function diskVerdict(what: string, category: string, sold: readonly string[]): Verdict {
   if (sold.includes(category)) return ok(`${category} is on sale as ${what}`);
-  const fix = sold.length === 0 ? 'choose another zone' : `set its category to one of ${sold.join(', ')}`;
+  const fix =
+    sold.length === 0
+      ? 'choose another zone'
+      : `set its category (diskCategory in YAML) to one of ${sold.join(', ')}`;
   return failure(`${category} is not on sale as ${what}`, `${fix}, or choose another instanceType`);
 }
 
