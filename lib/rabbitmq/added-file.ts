@@ -8,7 +8,7 @@ import { secretNameOf } from '../core/model/secret-name';
 import { FileSpec, ServiceSecret } from '../core/model/service';
 import { OPTIONS } from './options.generated';
 
-/** Files of a node, and the secrets that stand in them. */
+/** Files of a node, and the secrets that they contain. */
 export interface NodeFiles {
   readonly files: readonly FileSpec[];
   readonly secrets: readonly ServiceSecret[];
@@ -16,31 +16,31 @@ export interface NodeFiles {
 
 /** A text file on every node. Give either `text` or `secret`. The file ends with a line break. */
 export interface NodeFileOptions {
-  /** Content that may show in a diff. */
+  /** Content that may appear in `cdktf diff`. */
   readonly text?: string;
-  /** Content that must not show, such as a private key. */
+  /** Content that must not appear in a diff, such as a private key. */
   readonly secret?: ISecret;
-  /** User and group of the file. @default 'root' for a text, 'rabbitmq' for a secret */
+  /** User and group of the file. @default 'root' for `text`, 'rabbitmq' for `secret` */
   readonly owner?: 'root' | 'rabbitmq';
-  /** Octal permissions. @default '0644' for a text, '0400' for a secret */
+  /** Octal permissions. @default '0644' for `text`, '0400' for `secret` */
   readonly mode?: string;
   /**
-   * Chooses the effect of a change. `restart` restarts one node after the other. `none` suits a file that the
-   * broker reads at each use.
+   * What a change to the file does. `restart` restarts the nodes one at a time. Use `none` for a file that
+   * the broker reads each time it needs it.
    * @default 'restart'
    */
   readonly onChange?: 'none' | 'restart';
 }
 
 const PATH = /^(?:\/(?!\.\.?(?:\/|$))[\w.+-]+)+$/;
-/** Paths that the library or the engine manages, and the way to take instead. */
+/** Paths that the library or the engine manages, each with the option to use instead. */
 const RESERVED: readonly (readonly [RegExp, string])[] = [
   [/^\/etc\/rabbitmq\/(?:rabbitmq\.conf(?:ig)?$|conf\.d(?:\/|$))/, 'use settings or extraLines'],
   [/^\/etc\/rabbitmq\/advanced\.config$/, 'use advanced'],
   [/^\/etc\/rabbitmq\/enabled_plugins$/, 'use plugins'],
   [/^\/etc\/rabbitmq\/definitions\.json$/, 'use addDefinitions'],
   [/^\/etc\/rabbitmq\/tls(?:\/|$)/, 'use tls, or another folder'],
-  [/^\/var\/lib\/rabbitmq(?:\/|$)/, "the broker's data lie there; choose a path below /etc/rabbitmq"],
+  [/^\/var\/lib\/rabbitmq(?:\/|$)/, 'the broker keeps its data there; choose a path below /etc/rabbitmq'],
   [
     /^\/(?:(?:etc|opt|run)\/brokers|dev|proc|sys|etc\/(?:hosts|hostname|resolv\.conf))(?:\/|$)/,
     'choose a path below /etc/rabbitmq',
@@ -48,7 +48,7 @@ const RESERVED: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Describes a file of the user's.
+ * Describes a file that the user adds.
  * @throws ValidationError for a path that is malformed or reserved, a bad option, or a private key as text
  */
 export function addedFile(subject: ErrorSubject, path: string, options: NodeFileOptions): NodeFiles {
@@ -60,20 +60,20 @@ export function addedFile(subject: ErrorSubject, path: string, options: NodeFile
     owner = secret === undefined ? 'root' : 'rabbitmq',
     mode = secret === undefined ? '0644' : '0400',
   } = options;
-  const refuse = (problem: string): never => {
+  const reject = (problem: string): never => {
     throw new ValidationError(subject, `file ${path} ${problem}`);
   };
   if ((text === undefined) === (secret === undefined))
-    refuse(`must have text or secret, got ${text === undefined ? 'neither' : 'both'}`);
+    reject(`must have text or secret, got ${text === undefined ? 'neither' : 'both'}`);
   assertOneOf(subject, 'owner', owner, ['root', 'rabbitmq']);
   assertOneOf(subject, 'onChange', onChange, ['none', 'restart']);
-  if (!/^0?[0-7]{3}$/.test(mode)) refuse(`must have an octal mode, got "${mode}": write e.g. '0640'`);
+  if (!/^0?[0-7]{3}$/.test(mode)) reject(`must have an octal mode, got "${mode}": write e.g. '0640'`);
   const traits = { path, owner, mode: mode.padStart(4, '0'), onChange };
   if (text !== undefined) {
     assertNoPlaceholder(subject, text);
-    if (text.includes('\0')) refuse('must be text, got a zero byte: put binary files into the image');
+    if (text.includes('\0')) reject('must be text, got a zero byte: put binary files into the image');
     if (text.includes('PRIVATE KEY-----'))
-      refuse(
+      reject(
         'must not have a private key as text, which would show in every plan: use { secret: Secret.fromFile(…) }',
       );
     return { files: [{ ...traits, text }], secrets: [] };
@@ -87,7 +87,7 @@ export function addedFile(subject: ErrorSubject, path: string, options: NodeFile
 }
 
 /**
- * Checks that no two files of a node have one path, and that none is the folder of another.
+ * Checks that no two files of a node have the same path, and that no path is a parent folder of another.
  * @throws ValidationError otherwise
  */
 export function assertDistinctPaths(subject: ErrorSubject, paths: readonly string[]): void {
@@ -96,7 +96,7 @@ export function assertDistinctPaths(subject: ErrorSubject, paths: readonly strin
     if (other === undefined) continue;
     throw new ValidationError(
       subject,
-      `files of a node must have paths of their own, got ${path} and ${other}: choose another path`,
+      `the files of a node must have different paths, got ${path} and ${other}: choose another path`,
     );
   }
 }
@@ -111,5 +111,5 @@ function assertPath(subject: ErrorSubject, path: string): void {
   }
   const way = RESERVED.find(([paths]) => paths.test(path))?.[1];
   if (way !== undefined)
-    throw new ValidationError(subject, `the path of a file must be free, got ${path}: ${way}`);
+    throw new ValidationError(subject, `the path of a file must not be reserved, got ${path}: ${way}`);
 }

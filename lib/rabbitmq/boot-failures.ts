@@ -33,9 +33,9 @@ function failure(pattern: string): FailurePattern {
   return { pattern, fatal: true, keyword: 'BOOT FAILED' };
 }
 
-/** Tells from RabbitMQ's log why a broker did not start. */
+/** Patterns that find in RabbitMQ's log why a broker did not start. */
 export const BOOT_FAILURES: readonly FailurePattern[] = [...LOGGED, ON_CONSOLE].map(failure);
-/** Does the same for a log of JSON. A broker logs text until it has read its settings. */
+/** The same for JSON logs. A broker logs text until it has read its settings. */
 export const JSON_BOOT_FAILURES: readonly FailurePattern[] = [...LOGGED, BESIDE_JSON, ON_CONSOLE].map(
   failure,
 );

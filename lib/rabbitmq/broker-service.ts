@@ -11,13 +11,13 @@ import { RabbitMqVersion } from './version';
 
 const SCRIPTS = brokerScripts();
 
-/** Parts that the service of a broker is made from. */
+/** Inputs for building a broker's service. */
 export interface BrokerService {
   /** @default the newest known series */
   readonly version?: RabbitMqVersion;
-  /** Name of the setting for the version, if the user has left that setting out. */
+  /** Name of the setting for the version, if the user has not set it. */
   readonly versionSetting?: string;
-  /** Whether it gets certificates, which a script checks. @default false */
+  /** Whether the broker has certificates, which a script checks. @default false */
   readonly hasCertificates?: boolean;
   readonly files: readonly FileSpec[];
   readonly secrets: readonly ServiceSecret[];
@@ -46,7 +46,8 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
           ...(broker.hasCertificates === true ? ['openssl'] : []),
         ),
       },
-      // The version belongs to the container. During an upgrade, each container is held to its own version.
+      // The version belongs to the container. During an upgrade, each container is checked against its own
+      // version.
       environment: {
         RABBITMQ_NODENAME: `rabbit@${hostName}`,
         DECLARED_VERSION: version.toString(),
@@ -79,7 +80,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
         remember: nodeCommand('remember'),
         reload: nodeCommand('reload'),
         describe: nodeCommand('describe'),
-        // Somewhat more than the limits within the commands. An import of many queues takes long.
+        // Slightly above the commands' own timeouts. Importing many queues takes a long time.
         limitSeconds: { reload: 960, beforeStop: 600 },
         failures: broker.logFormat === 'json' ? JSON_BOOT_FAILURES : BOOT_FAILURES,
       },
@@ -87,7 +88,7 @@ export function brokerService(hostName: string, broker: BrokerService): ServiceS
   );
 }
 
-/** Refuses an upgrade to a series that is only a default, of a stack or of this library. */
+/** Rejects an upgrade if the target series is only a default, and was not set by the user. */
 function unchosenAnswers({ version, versionSetting }: BrokerService, to: string): readonly UpgradeAnswer[] {
   if (versionSetting !== undefined) return answersUnlessChosen(to, (from) => `${versionSetting}: '${from}'`);
   if (version !== undefined) return [];

@@ -12,9 +12,9 @@ import { RabbitMqPlugin } from './plugins';
 import { RabbitMqTls } from './tls-options';
 import { RabbitMqVersion } from './version';
 
-/** The one user that may do everything. */
+/** The user with full permissions. */
 export interface RabbitMqAdministrator {
-  /** Name of the user. `guest` is refused. @default 'administrator' */
+  /** Name of the user. `guest` is rejected. @default 'administrator' */
   readonly name?: string;
   /** Password of the user. @default a generated one */
   readonly password?: ISecret;
@@ -25,54 +25,77 @@ export type AdministratorProps = RabbitMqAdministrator;
 
 export const ADMINISTRATOR_PROPS: OptionNames<RabbitMqAdministrator> = OPTIONS.RabbitMqAdministrator;
 
-/** Settings that every group of brokers has. */
+/** Options that `RabbitMqCluster` and `Warren` share. */
 export interface RabbitMqBrokersOptions extends ServerGroupProps<RabbitMqVersion>, NodeSettings {
   /**
-   * Release series or release of RabbitMQ. Without it, a deploy refuses to upgrade brokers of another series.
+   * Release series or exact release of RabbitMQ. If unset, a deploy never upgrades brokers that run another
+   * series: it stops and prints the line to add.
    * @default the newest series that this library knows
    */
   readonly version?: RabbitMqVersion;
   /**
-   * Name of your own setting for `version`. Pass it when the user has left that setting out. A deploy then
-   * refuses to upgrade brokers of another series, and prints the line that keeps their series.
-   * @default brokers are upgraded to a given `version` where RabbitMQ supports it
+   * For wrappers of this construct: the name of your own option for `version`. Pass it when your user has not
+   * set that option. A deploy then does not upgrade brokers of another series, and prints the line that keeps
+   * their series.
+   * @default brokers are upgraded to the given `version` where RabbitMQ supports it
    */
   readonly versionSetting?: string;
-  /** Plugins to enable besides `defaultPlugins`. @default none */
+  /**
+   * Plugins to enable in addition to `defaultPlugins`. Their ports open with them. Add a plugin before the
+   * exchanges and policies that need it. Shovels and upstreams enable their own plugins.
+   * @default none
+   */
   readonly plugins?: readonly (RabbitMqPlugin | CommunityPlugin)[];
   /** Plugins that `plugins` adds to. @default `rabbitmq_management` and `rabbitmq_prometheus` */
   readonly defaultPlugins?: readonly RabbitMqPlugin[];
-  /** The user that may do everything. @default named `administrator`, with a generated password */
+  /** The user with full permissions. @default named `administrator`, with a generated password */
   readonly administrator?: RabbitMqAdministrator;
   /** The Erlang cookie, with which nodes and tools authenticate to each other. @default a generated one */
   readonly innerPassword?: ISecret;
   /** @deprecated Use `innerPassword`. */
   readonly erlangCookie?: ISecret;
   /**
-   * Type of a queue that is declared without one, in every vhost without a default of its own.
+   * Type of a queue that is declared without one, in every vhost that has no default of its own. If you set
+   * it, `addQueue` also uses the vhost's default, then this one.
    * @default quorum for `addQueue`, classic for clients
    */
   readonly defaultQueueType?: QueueType;
   /** Certificates for every protocol. Ports, firewalls, proxies and links follow. @default plain ports */
   readonly tls?: RabbitMqTls;
   /**
-   * Settings of `rabbitmq.conf` by their keys, with the checks of `extraLines`. A value may be a secret, or a
-   * function of the node. Ports follow settings such as `listeners.tcp.default`.
+   * Settings of `rabbitmq.conf` by key, checked like `extraLines`. A value may also be a secret, or a
+   * function that returns the value for a node.
+   *
+   * A secret must be a single line without `'` or `$(`. Before RabbitMQ 4.0, it must not contain whitespace,
+   * `#` or `$(`. Use `advanced` for other secrets. Give secrets only to settings that take a string: at its
+   * first start, RabbitMQ logs any value that it cannot convert.
+   *
+   * Firewalls, health checks, proxies, links and `endpoints` follow port settings. A listener that is named
+   * `default` or uses the standard port replaces the cluster's own listener; any other adds a port. All nodes
+   * need the same ports, and other hosts must be able to reach one AMQP port.
+   *
+   * On machines that several groups share, streams replicate over ports 14000 to 14500, because RabbitMQ's
+   * own range includes Valkey's port. Change that with `stream.replication.port_range.min` and `.max`.
    * @default none
    */
   readonly settings?: RabbitMqSettings;
-  /** Erlang terms of `advanced.config` by application. They override settings. @default none */
+  /**
+   * Entries of `advanced.config` by Erlang application, merged with the library's own. An entry overrides the
+   * equivalent setting. Entries for what the library computes, such as listeners, are rejected.
+   * @default none
+   */
   readonly advanced?: AdvancedTerms;
   /** Hard memory limit of each container, from 64. @default none */
   readonly memoryMiB?: number;
   /**
-   * Limit of open files, from 1024. RabbitMQ advises at least 50,000 in production.
+   * Limit of open files, at least 1024. Each connection uses one, and Erlang allows 65,536 connections per
+   * node. RabbitMQ recommends at least 50,000 in production.
    * @default the hard limit, up to 1,048,576
    */
   readonly openFiles?: number;
   /** How long a deploy waits for all brokers, 1 to 86,400. @default 180 */
   readonly readyTimeoutSeconds?: number;
-  /** How the brokers write their logs. @default 'text' */
+  /** Log format. `json` writes one object per line, after the startup banner. @default 'text' */
   readonly logFormat?: LogFormat;
 }
 

@@ -63,10 +63,10 @@ export interface RabbitMqNode {
   readonly address: string;
 }
 
-/** How many brokers a group has, and how they belong together. */
+/** How many brokers a group has, and whether they form a cluster. */
 export interface RabbitMqBrokersShape {
   readonly hosts: number;
-  /** Most copies that a queue can have. */
+  /** Maximum number of replicas of a queue. */
   readonly copies: number;
   readonly metadataStore?: MetadataStore;
 }
@@ -76,17 +76,17 @@ export interface RabbitMqBrokersShape {
  * users, policies, exchanges, queues and bindings. A subclass decides how the brokers work together.
  */
 export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedCluster {
-  /** Shared by all nodes and by the tools that talk to them. */
+  /** Shared by all nodes and by the CLI tools. */
   public readonly erlangCookie: ISecret;
-  /** Port of AMQP 0-9-1 and 1.0. It speaks TLS when the plain ports are closed. */
+  /** Port of AMQP 0-9-1 and 1.0. It uses TLS when the plain ports are closed. */
   public readonly amqpPort: number;
   /** Describes TLS for clients. Undefined without the option `tls`. */
   public readonly tls: ServedTls | undefined;
-  /** Ports that no proxy may balance. */
+  /** Inter-node ports, which a proxy must not load-balance. */
   public readonly nodePorts: readonly NodePorts[] = Object.values(NODE_PORTS);
   /** Heartbeat that the brokers propose to clients, in seconds; 0 for none. */
   public readonly heartbeatSeconds: number;
-  /** Path of the management pages, with a slash at both ends. */
+  /** Path of the management UI, with a slash at both ends. */
   public readonly managementPath: string;
   protected readonly name: string;
   protected readonly definitions: DefinitionsBuilder;
@@ -158,20 +158,20 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     return this.brokers.map(({ address }) => `${address}:${this.amqpPort}`);
   }
 
-  /** `address:port` of the first broker. A `HaproxyPair` gives an endpoint that outlives a broker. */
+  /** `address:port` of the first broker. A `HaproxyPair` gives an endpoint that survives a broker failure. */
   public get endpoint(): string {
     return this.endpoints[0] ?? '';
   }
 
   /**
-   * Port of the management pages and API. It speaks TLS when the plain ports are closed. Undefined without
+   * Port of the management UI and API. It uses TLS when the plain ports are closed. Undefined without
    * the plugin, or when a setting makes the port local to each host.
    */
   public get managementPort(): number | undefined {
     return portNamed(this.#ports(), this.tls?.only === true ? MANAGEMENT.tls.name : MANAGEMENT.name);
   }
 
-  /** Address of each broker's management page, over TLS where there is any; none without such a port. */
+  /** URL of each broker's management UI, with TLS if enabled. Empty if there is no management port. */
   public get managementUrls(): readonly string[] {
     const secure = this.tls === undefined ? undefined : portNamed(this.#ports(), MANAGEMENT.tls.name);
     const [scheme, port] = secure === undefined ? ['http', this.managementPort] : ['https', secure];
@@ -191,7 +191,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     return this.definitions;
   }
 
-  /** How messages come from other clusters and go to them. */
+  /** The shovels and federation links between this cluster and others. */
   public get linkGraph(): LinkGraph {
     return this.noLinks;
   }
@@ -212,7 +212,8 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
 
   /**
    * Enables one more plugin.
-   * @throws ValidationError for a plugin that the version lacks, or whose file is for another series
+   * @throws ValidationError for a plugin that the version does not support, or whose file is for another
+   *   series
    */
   public addPlugin(plugin: RabbitMqPlugin | CommunityPlugin): void {
     this.declare((definitions) => {
@@ -228,8 +229,8 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
   }
 
   /**
-   * Puts a text file on every node, e.g. a certificate that a setting names. A file that is no longer added
-   * is removed from the nodes.
+   * Puts a text file on every node, e.g. a certificate that a setting names. A file that is removed from the
+   * code is removed from the nodes.
    * @throws ValidationError for a path that is malformed, reserved or taken, and for a private key as text
    */
   public addFile(path: string, options: NodeFileOptions): void {
@@ -238,7 +239,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     });
   }
 
-  /** Enables `rabbitmq_prometheus` too, where `defaultPlugins` leaves it out. */
+  /** Enables `rabbitmq_prometheus` too, if `defaultPlugins` omits it. */
   public override exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
     this.#metrics.enable();
     return super.exposeMetrics(scraper);
@@ -252,7 +253,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     return this.#setup.ports(withRequired(this.plugins));
   }
 
-  /** Lists `amqp`, and `amqps` where TLS has a port beside it. */
+  /** Lists `amqp`, and `amqps` if TLS has a separate port. */
   protected override clientPorts(): readonly ClientPort[] {
     const ports = [...new Set([this.amqpPort, this.tls?.amqpPort ?? this.amqpPort])];
     return RABBITMQ.clients.flatMap((client, index) =>
@@ -280,12 +281,12 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     return { plugins: this.plugins, extraLines, ...defined({ memoryMiB, defaultQueueType }) };
   }
 
-  /** Tells whether `plugin` is enabled, directly or as a dependency. */
+  /** Returns whether `plugin` is enabled, directly or as a dependency. */
   protected hasPlugin(plugin: RabbitMqPlugin): boolean {
     return withRequired(this.plugins).includes(plugin);
   }
 
-  /** Extra lines and settings together. Secrets have a stand-in. */
+  /** Extra lines and settings together. Secrets are replaced by a placeholder. */
   protected get configuredLines(): readonly string[] {
     return this.#setup.lines;
   }
@@ -335,7 +336,7 @@ export abstract class RabbitMqBrokers extends DeclaringGroup implements ILinkedC
     ];
   }
 
-  /** Describes the host of `broker`. Subclasses of earlier releases pass files in the place of a service. */
+  /** Describes the host of `broker`. Subclasses of earlier releases pass files instead of a service. */
   protected host(
     broker: RabbitMqNode,
     service: ServiceSpec | readonly FileSpec[],

@@ -13,7 +13,7 @@ import { DEFINITIONS_PATH } from './config/rabbitmq-conf';
 
 /** Names under which the nodes know these secrets. */
 export const COOKIE_SECRET = 'erlang-cookie';
-/** The cookie's name while nodes speak TLS together. A cookie of a new name stops all nodes at once. */
+/** The cookie's name when inter-node TLS is on. Changing the name stops all nodes at once. */
 export const COOKIE_OVER_TLS_SECRET = 'erlang-cookie-over-tls';
 export const ADMINISTRATOR_SECRET = 'administrator-password';
 
@@ -50,7 +50,7 @@ export function membershipFile(
   };
 }
 
-/** A diff of a longer list of definitions takes seconds. With some thousand it takes minutes. */
+/** A diff of a longer list of definitions takes seconds. With several thousand items it takes minutes. */
 const MOST_SHOWN_AS_TEXT = 500;
 
 /** Describes the file with all declarations. The node fills in the passwords. */

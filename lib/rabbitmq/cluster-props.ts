@@ -10,14 +10,15 @@ export interface RabbitMqClusterOptions extends RabbitMqBrokersOptions {
   /** @deprecated Use `hosts`. */
   readonly nodes?: number;
   /**
-   * Numbers of the nodes that keep metadata in memory only, e.g. `[3]` for `<name>-3`. RAM nodes declare many
-   * queues faster, but publish and consume no faster. They need Mnesia. RabbitMQ has advised against them
-   * since 2021. A node keeps the type that it joined with.
+   * Numbers of the nodes that keep metadata in memory only, e.g. `[3]` for `<name>-3`. RAM nodes declare
+   * queues faster, but do not publish or consume faster. They need Mnesia, and RabbitMQ has advised against
+   * them since 2021. At least one disc node must remain, and a RAM node starts only once another node is
+   * running. A node keeps the type that it joined with, and a deploy that declares another type fails.
    * @default none: every node is a disc node
    */
   readonly ramNodes?: readonly number[];
   /**
-   * Where vhosts, users, queues and so on are kept. The move to Khepri cannot be undone.
+   * Where vhosts, users, queues and so on are kept. The migration to Khepri cannot be undone.
    * @default what the version itself chooses: Mnesia until 4.1, Khepri from 4.2
    */
   readonly metadataStore?: MetadataStore;

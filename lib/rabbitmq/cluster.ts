@@ -19,7 +19,9 @@ import { nodeCommand, scriptWithModule } from './node-scripts';
 import { RABBITMQ } from './product';
 import { assertRamNodes } from './ram-nodes';
 
-/** Odd sizes leave a majority in every split in two. More than seven copies only cost throughput. */
+/**
+ * With an odd size, every two-way partition has a majority. More than seven replicas only cost throughput.
+ */
 const SIZES: readonly number[] = [1, 3, 5, 7];
 
 /* eslint-disable @typescript-eslint/unified-signatures -- see Returned */
@@ -32,8 +34,9 @@ const SIZES: readonly number[] = [1, 3, 5, 7];
  */
 export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource {
   /**
-   * Describes a cluster that runs already, as the target of proxies, load balancers and links. With
-   * `management`, a deploy also declares vhosts, users, queues and so on there.
+   * Describes an existing cluster that this library does not run, as the target of proxies, load balancers
+   * and links. With `management`, a deploy also declares vhosts, users, queues and so on there. Synth cannot
+   * check which queues, users and vhosts such a cluster has.
    * @throws ValidationError for a bad attribute
    */
   public static fromAttributes(
@@ -67,11 +70,16 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
 
   /**
    * Adds a dynamic shovel and enables its plugins. A shovel moves messages from one queue or exchange to
-   * another, in this cluster or elsewhere. Removing the call ends it.
-   * @throws ValidationError for a bad option, or a shovel from and to the same place
+   * another, in this cluster or elsewhere. It runs on one node, and moves to another if that node fails.
+   * Changes apply without a restart, and removing the call stops the shovel.
+   *
+   * A shovel notices a broken connection after two missed heartbeats, 5 to 10 s by default. Messages flow
+   * again within 10 s after the network is back. A frozen broker that still accepts connections can delay an
+   * attempt by up to 60 s. Duplicates are not marked as redelivered.
+   * @throws ValidationError for a bad option, or if source and destination are the same
    * @throws ValidationError at synth for a queue, exchange or user that a cluster of this app does not
    *   declare
-   * @throws ValidationError at synth for shovels in a circle
+   * @throws ValidationError at synth for shovels that form a cycle
    */
   public addShovel<Wanted = Link>(name: string, options: ShovelOptions): Returned<Link, Wanted>;
   public addShovel<Wanted = Link>(name: string, options: ShovelOptions): Returned<Link, Wanted>;
@@ -82,7 +90,7 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 
   /**
-   * Adds a shovel to the configuration of the nodes. Changing it restarts the nodes.
+   * Adds a static shovel to `advanced.config`. Changing it restarts the nodes one at a time.
    * @throws ValidationError as `addShovel` does
    */
   public addStaticShovel<Wanted = Link>(name: string, options: StaticShovelOptions): Returned<Link, Wanted>;
@@ -94,11 +102,15 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 
   /**
-   * Adds an upstream from which exchanges and queues fetch messages. A policy with `federation-upstream` or
-   * `federation-upstream-set` chooses them. Enables the plugins here, and at an upstream of this app.
-   * Removing the call ends the link.
-   * @throws ValidationError for a bad option, or the cluster itself; at synth for an upstream that no policy
-   *   uses
+   * Adds a federation upstream, from which exchanges and queues fetch messages. A policy with
+   * `federation-upstream` or `federation-upstream-set` selects them. Enables the plugins here, and at the
+   * upstream if it is in this app. Removing the call stops the link.
+   *
+   * Each site may see messages in a different order. Federated clusters need different names, because links
+   * detect loops by cluster name and vhost.
+   * @throws ValidationError for a bad option, or if the upstream is the cluster itself
+   * @throws ValidationError at synth for an upstream that no policy uses, a name that the upstream does not
+   *   declare, a federated stream, or links over which a message would arrive twice
    */
   public addUpstream<Wanted = Link>(name: string, options: UpstreamOptions): Returned<Link, Wanted>;
   public addUpstream<Wanted = Link>(name: string, options: UpstreamOptions): Returned<Link, Wanted>;
@@ -109,7 +121,8 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
   }
 
   /**
-   * Groups upstreams under one name for policies. The set `all` always exists and has every upstream.
+   * Groups upstreams under one name for policies. The set `all` always exists and contains every upstream, so
+   * name your own set when upstreams have different purposes.
    * @param vhost default `/`
    * @throws ValidationError for a bad name or an empty list; at synth for an upstream that is not declared
    */
@@ -152,13 +165,13 @@ export class RabbitMqCluster extends RabbitMqBrokers implements ITopologySource 
       leaveCommand: nodeCommand('leave'),
       settleCommand: nodeCommand('settle'),
       commandService: RABBITMQ.kind,
-      // Somewhat more than the limits within the commands.
+      // Slightly above the commands' own timeouts.
       limitSeconds: { joined: 2400, settle: 1200, leave: 3600 },
     };
   }
 }
 
-/** Tells why a cluster cannot have this size, and the way out. The text follows the option's name. */
+/** Returns why this cluster size is invalid, and the fix. The text follows the option's name. */
 export function sizeProblem(nodes: number): string | undefined {
   if (SIZES.includes(nodes)) return undefined;
   const below = Math.max(...SIZES.filter((size) => size < nodes), 1);

@@ -8,7 +8,7 @@ const TOOLS = ['rabbitmqctl', 'rabbitmq-diagnostics', 'rabbitmq-queues', 'rabbit
 
 /** Reads the programs behind `cli`, `drill` and `switch-over`. */
 export function rabbitMqCommands(): ProductCommands {
-  // A limit of 0 seconds is none.
+  // A limit of 0 seconds means no limit.
   const tool = (name: string) =>
     [name, ['env', 'LIMIT=0', `${SCRIPTS_DIRECTORY}/rabbitmq-cli`, name]] as const;
   return {
@@ -19,7 +19,7 @@ export function rabbitMqCommands(): ProductCommands {
   };
 }
 
-/** Writes the URI of `connect`. It has room for one endpoint only. */
+/** Returns the URI template for `connect`. An AMQP URI holds only one endpoint. */
 export function amqpTexts(isTls: boolean, heartbeatSeconds: number): ClientAccess['texts'] {
   const uri = `amqp${isTls ? 's' : ''}://{user:uri}:{password:uri}@{endpoint}/{vhost:uri}?heartbeat=${heartbeatSeconds}`;
   return { uri, env: { AMQP_URL: uri } };

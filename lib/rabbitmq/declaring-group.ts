@@ -44,7 +44,7 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
 
   /**
    * Declares a vhost. The vhost `/` always exists: declare it to give it options.
-   * @throws ValidationError for a bad name or option, or a vhost that is declared already
+   * @throws ValidationError for a bad name or option, or a vhost that is already declared
    */
   public addVhost<Wanted = Vhost>(name: string, options?: VhostOptions): Returned<Vhost, Wanted>;
   public addVhost<Wanted = Vhost>(name: string, options?: VhostOptions): Returned<Vhost, Wanted>;
@@ -53,7 +53,8 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
   }
 
   /**
-   * Returns a declared vhost, by default `/`. It finds queues and exchanges by name, such as `amq.topic`.
+   * Returns a declared vhost, by default `/`. Use it to look up queues and exchanges by name, such as
+   * `amq.topic`.
    * @throws ValidationError for a vhost that is not declared
    */
   public vhost(name?: string): Vhost {
@@ -62,8 +63,8 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
 
   /**
    * Declares a user and its permissions. Generates a password unless the options say otherwise.
-   * @throws ValidationError for a bad name or option, an undeclared vhost, a plain password, or a repeated
-   *   name
+   * @throws ValidationError for a bad name or option, an undeclared vhost, a plain-text password, or a
+   *   repeated name
    */
   public addUser<Wanted = User>(name: string, options?: AddUserOptions): Returned<User, Wanted>;
   public addUser<Wanted = User>(name: string, options?: AddUserOptions): Returned<User, Wanted>;
@@ -73,7 +74,7 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
 
   /**
    * Declares a policy.
-   * @throws ValidationError for a bad pattern, a repeated name, or a key that the version lacks
+   * @throws ValidationError for a bad pattern, a repeated name, or a key that the version does not support
    * @throws ValidationError at synth when two policies of one priority match the same queue or exchange
    * @throws ValidationError at synth when a key would make the broker ignore the policy
    */
@@ -85,7 +86,7 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
 
   /**
    * Declares an exchange.
-   * @throws ValidationError for a bad name or option, a type whose plugin is off, or a repeated name
+   * @throws ValidationError for a bad name or option, a type whose plugin is not enabled, or a repeated name
    */
   public addExchange<Wanted = Exchange>(name: string, options?: ExchangeOptions): Returned<Exchange, Wanted>;
   public addExchange<Wanted = Exchange>(name: string, options?: ExchangeOptions): Returned<Exchange, Wanted>;
@@ -95,7 +96,7 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
 
   /**
    * Declares a queue, by default a quorum queue.
-   * @throws ValidationError for options that its type or version lacks
+   * @throws ValidationError for options that its type or the version does not support
    */
   public addQueue<Wanted = Queue>(name: string, options?: QueueOptions): Returned<Queue, Wanted>;
   public addQueue<Wanted = Queue>(name: string, options?: QueueOptions): Returned<Queue, Wanted>;
@@ -114,10 +115,24 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
   }
 
   /**
-   * Declares everything in an exported definitions file. Known settings are checked as the other add methods
-   * check them, and unknown ones pass unchanged. What the version lacks is left out, with a warning.
-   * Terraform reads passwords and hashes from the file itself, so they reach no synthesised file or diff.
-   * @throws ValidationError that lists every refused item, such as the user `guest`
+   * Declares everything in an exported definitions file. Known settings are validated as in the other `add…`
+   * methods, and unknown ones are passed on unchanged. Settings that brokers accept but that cannot work,
+   * such as a missing dead letter exchange, give a warning. Features that the version does not support are
+   * skipped with a warning; see `ImportedDefinitions.leftOut`.
+   *
+   * - Users keep their password or hash, and their limits. A hash without an algorithm follows
+   *   `password_hashing_module`.
+   * - A queue without a type gets the default of its vhost, and otherwise becomes a classic queue.
+   * - Queue arguments are checked like the corresponding `QueueOptions`. Other arguments are passed on.
+   * - Shovels and upstreams enable their plugins. A shovel whose URI has no host, or `localhost`, waits for
+   *   the queues that the cluster declares. Before RabbitMQ 4.0 it creates them instead, with only their
+   *   type.
+   * - An exchange type of a community plugin gives a warning unless the plugin is declared.
+   *
+   * Terraform reads secrets directly from the file, so they appear in no synthesised file or diff. Secrets
+   * are users' passwords and hashes, URIs with a password, and parameter settings whose name contains
+   * `password`, `passphrase`, `secret` or `token`.
+   * @throws ValidationError that lists every invalid item, such as the user `guest`
    */
   public addDefinitions(definitions: Definitions, options?: AddDefinitionsOptions): ImportedDefinitions {
     return this.#declarer.addDefinitions(definitions, options);
@@ -125,7 +140,7 @@ export abstract class DeclaringGroup extends ServerGroup<RabbitMqVersion> {
 
   /**
    * Sets a parameter of the whole cluster, e.g. `mqtt_default_vhosts`. The value shows in a diff.
-   * @throws ValidationError for a repeated name, one that the broker sets itself, or a value that is no JSON
+   * @throws ValidationError for a repeated name, one that the broker sets itself, or a value that is not JSON
    */
   public addGlobalParameter(name: string, value: JsonValue): GlobalParameter {
     return this.#declarer.addGlobalParameter(name, value);

@@ -4,7 +4,7 @@ import { ServedTls } from '../core/model/tls';
 import { AMQP } from './protocols';
 
 /**
- * The user that a standby makes on the active broker for one move. rabbitmq_hand_back.erl has the name too.
+ * The temporary user that a standby creates on the active broker. rabbitmq_hand_back.erl uses the same name.
  */
 export const HAND_BACK_USER = 'hand-back';
 /** Plugins that a standby needs to move messages. */
@@ -15,7 +15,7 @@ const CACHE = ['cache', 'rabbit_auth_backend_cache'];
 
 /**
  * Checks that the configuration lets a standby log in to the active broker.
- * Refuses lines that shut out internal users, passwords or plain AMQP connections
+ * Rejects lines that disable internal users, password authentication or plain AMQP connections.
  */
 export function assertHandBack(
   refusals: Refusals,
@@ -25,27 +25,27 @@ export function assertHandBack(
   const settings = settingsOf(lines);
   const values = (key: RegExp): string[] =>
     [...settings].filter(([name]) => key.test(name)).map(([, value]) => value);
-  const refuse = (got: string, way: string): void => {
+  const reject = (got: string, way: string): void => {
     refusals.add(
       `a standby must be able to log in to the active broker to hand messages back, got "${got}": ${way}, or use store 'moving'`,
     );
   };
-  if (tls?.only === true) refuse('tls.plain: false', 'keep the plain port');
-  else if (amqpPort !== AMQP.port) refuse(`AMQP on port ${amqpPort}`, `keep port ${AMQP.port}`);
+  if (tls?.only === true) reject('tls.plain: false', 'keep the plain port');
+  else if (amqpPort !== AMQP.port) reject(`AMQP on port ${amqpPort}`, `keep port ${AMQP.port}`);
   if (settings.get('proxy_protocol') === 'true') {
-    refuse('proxy_protocol = true', 'leave the line out');
+    reject('proxy_protocol = true', 'leave the line out');
   }
   const mechanisms = values(/^auth_mechanisms\.\d+$/);
   if (mechanisms.length > 0 && !mechanisms.some((name) => ['PLAIN', 'AMQPLAIN'].includes(name))) {
-    refuse(`auth_mechanisms ${mechanisms.join(', ')}`, 'add PLAIN');
+    reject(`auth_mechanisms ${mechanisms.join(', ')}`, 'add PLAIN');
   }
   const backends = values(/^auth_backends\.\d+(?:\.auth[nz])?$/);
   if (backends.length > 0 && !knowsInternalUsers(settings)) {
-    refuse(`auth_backends ${[...new Set(backends)].join(', ')}`, 'add one that is internal');
+    reject(`auth_backends ${[...new Set(backends)].join(', ')}`, 'add one that is internal');
   }
 }
 
-/** Tells whether one backend both authenticates and authorises RabbitMQ's internal users. */
+/** Returns whether one backend both authenticates and authorises RabbitMQ's internal users. */
 function knowsInternalUsers(settings: ReadonlyMap<string, string>): boolean {
   const cached = settings.get('auth_cache.cached_backend') ?? 'internal';
   const known = INTERNAL.includes(cached) ? [...INTERNAL, ...CACHE] : INTERNAL;

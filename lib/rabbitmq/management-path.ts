@@ -1,7 +1,7 @@
 import { settingsOf } from './config/extra-conf';
 import { Refusals } from '../core/model/refusals';
 
-/** Finds the path of the management pages, with a slash at both ends. Proxies and checks follow it. */
+/** Finds the path of the management UI, with a slash at both ends. Proxies and checks follow it. */
 export function managementPathOf(lines: readonly string[]): string {
   const names = prefixOf(lines)
     .split('/')
@@ -9,7 +9,7 @@ export function managementPathOf(lines: readonly string[]): string {
   return `/${names.map((name) => `${name}/`).join('')}`;
 }
 
-/** Refuses a path that no URL can have. */
+/** Rejects a path that is not valid in a URL. */
 export function assertManagementPath(refusals: Refusals, lines: readonly string[]): void {
   const prefix = prefixOf(lines);
   if (/^[\w.~/-]*$/.test(prefix)) return;

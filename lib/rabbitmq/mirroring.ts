@@ -10,27 +10,29 @@ export type Promotion = 'when-synced' | 'always';
 
 /** How classic queues are mirrored. The defaults lose no confirmed message, unlike some of RabbitMQ's. */
 export interface MirroringOptions {
-  /** Number of copies, the leader included. RabbitMQ advises a majority of the nodes. */
+  /** Number of replicas, including the leader. RabbitMQ advises a majority of the nodes. */
   readonly copies: 'all' | number;
   /**
-   * Whether a new mirror copies the existing messages. The queue answers nobody during the copy.
+   * Whether a new mirror copies the existing messages. The queue is unavailable while it does.
    * @default 'automatic', RabbitMQ's own is manual
    */
   readonly sync?: 'automatic' | 'manual';
   /** Messages that a new mirror gets at a time. @default RabbitMQ's own, 4096 */
   readonly syncBatchSize?: number;
-  /** Which mirror may take over when the leader's node stops in an orderly way. @default 'when-synced' */
+  /** Which mirror may take over when the leader's node shuts down cleanly. @default 'when-synced' */
   readonly promoteOnShutdown?: Promotion;
   /**
-   * Which mirror may take over when the leader's node fails. `always` goes on without the messages that the
-   * mirror lacks. `when-synced` waits for the leader's node instead.
+   * Which mirror may take over when the leader's node fails. `always` silently loses the messages that the
+   * mirror does not have. `when-synced` waits for the leader's node instead.
    * @default 'when-synced', RabbitMQ's own is always
    */
   readonly promoteOnFailure?: Promotion;
 }
 
 /**
- * Returns the definition of a policy that mirrors classic queues, for RabbitMQ before 4.0.
+ * Returns the definition of a policy that mirrors classic queues, for RabbitMQ before 4.0. Synth rejects such
+ * a policy if it also matches a quorum queue or stream, because the broker would silently ignore the whole
+ * policy for that queue.
  * @example
  * const definition = mirroredQueues({ copies: 2 });
  * cluster.addPolicy('mirrored', { pattern: '^orders', applyTo: 'queues', definition });

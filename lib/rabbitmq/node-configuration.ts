@@ -20,7 +20,7 @@ export interface NodeAdditions {
   readonly secrets: readonly NamedSecret[];
 }
 
-/** Settings from which the configuration files of a node are made. */
+/** Settings from which the configuration files of a node are rendered. */
 export interface NodeConfiguration extends RabbitMqConf, PeerDiscovery {
   /** @default none */
   readonly staticShovels?: readonly StaticShovelConfig[];
@@ -32,7 +32,10 @@ export interface NodeConfiguration extends RabbitMqConf, PeerDiscovery {
   readonly communityPlugins?: readonly string[];
   /** Name of the administrator. @default unknown */
   readonly administrator?: string;
-  /** Adds further refusals to the one error. Gets the texts of the configuration files. @default none */
+  /**
+   * Adds further problems to the combined error. Receives the contents of the configuration files.
+   * @default none
+   */
   readonly check?: (refusals: Refusals, files: readonly string[]) => void;
 }
 
@@ -46,7 +49,7 @@ const SECRET_FILE = { mode: '0400', owner: 'rabbitmq' };
 /**
  * Renders the configuration files, which are the same on every node of a type. The extra lines come last.
  * Only the list of peers depends on the number of nodes. A node that has joined ignores that list.
- * @throws ValidationError for a value out of range, or with all lines that are refused
+ * @throws ValidationError for a value out of range, or listing all rejected lines
  */
 export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfiguration): readonly FileSpec[] {
   const { extraLines = [], settingLines = [], staticShovels = [], advancedEntries = [] } = node;
@@ -54,7 +57,7 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
   const lines = [...extraLines, ...settingLines];
   const own = renderRabbitMqConf(subject, { ...node, extraLines: lines });
   const peers = renderPeerDiscovery(node);
-  // A broker with definitions makes no default user, so this line of the user's file says what they say.
+  // A broker with definitions creates no default user, so a line that names the administrator is harmless.
   const computed = [
     own,
     peers,
@@ -85,7 +88,7 @@ export function nodeConfigurationFiles(subject: ErrorSubject, node: NodeConfigur
 
 /**
  * Describes the file of the option `settings`, which the broker reads last.
- * @param render gets the texts of the configuration files among `files`
+ * @param render receives the contents of the configuration files among `files`
  */
 export function settingsFile(
   files: readonly FileSpec[],

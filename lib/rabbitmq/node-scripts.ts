@@ -65,12 +65,12 @@ export function brokerScripts(): readonly ScriptSpec[] {
   ];
 }
 
-/** Tells whether a script only changes the members of a cluster. */
+/** Returns whether a script only changes the members of a cluster. */
 export function changesMembers({ name }: ScriptSpec): boolean {
   return /^rabbitmq[-_](?:joined|leave|members|streams|recover|survivor)$/.test(name);
 }
 
-/** Returns a shell script and the Erlang module that it has the broker run. */
+/** Returns a shell script and the Erlang module that it runs in the broker. */
 export function scriptWithModule(script: string, module: string): readonly ScriptSpec[] {
   return [needing(nodeScript(script), [module]), erlangScript(module)];
 }

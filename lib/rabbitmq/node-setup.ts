@@ -26,7 +26,7 @@ import { REQUIRED_TEXT } from '../core/model/option-kinds';
 import { parseSettings, settingsOf, tidiedLines } from './config/extra-conf';
 
 const AUTHORITY_KEY = 'ssl_options.cacertfile';
-/** Is a term, so that it needs no key in the `rabbitmq.conf` of any series. */
+/** Written as an Erlang term, so that it does not depend on which `rabbitmq.conf` keys a series has. */
 const SHARED_STREAMS: AdvancedEntry = {
   application: 'osiris',
   key: 'port_range',
@@ -36,7 +36,7 @@ const SHARED_STREAMS: AdvancedEntry = {
 /** The user's configuration of a group's nodes: extra lines, settings, terms, certificates and files. */
 export class NodeSetup {
   public readonly extraLines: readonly string[];
-  /** Lines of the settings, as the first node has them. Secrets have a stand-in. */
+  /** Lines of the settings, as the first node has them. Secrets are replaced by a placeholder. */
   public readonly settingLines: readonly string[];
   public readonly advanced: readonly AdvancedEntry[];
   public readonly tlsConf: TlsConf | undefined;
@@ -89,7 +89,7 @@ export class NodeSetup {
     };
   }
 
-  /** Extra lines and settings together, for whatever follows them. */
+  /** Extra lines and settings together, for everything that is derived from them. */
   public get lines(): readonly string[] {
     return [...this.extraLines, ...this.settingLines];
   }
@@ -99,7 +99,7 @@ export class NodeSetup {
     return [...this.pairs([]).flatMap(pathsOfPair), ...pathsOf(this.parts.flatMap(({ files }) => files))];
   }
 
-  /** Describes the certificates. @param proxied whether a pair sends the PROXY protocol */
+  /** Describes the certificates. @param proxied whether a HAProxy pair sends the PROXY protocol */
   public pairs(plugins: readonly RabbitMqPlugin[], proxied = false): readonly ServedPair[] {
     if (this.tls === undefined) return [];
     const settings = parseSettings([...this.lines, ...(proxied ? ['proxy_protocol = true'] : [])]);
@@ -119,13 +119,13 @@ export class NodeSetup {
   }
 
   /**
-   * Adds what is wrong with the lines, besides what their renderer finds.
-   * @param before texts of the configuration files that the broker reads before the settings
+   * Adds the problems with the lines that their renderer does not check.
+   * @param before contents of the configuration files that the broker reads before the settings
    */
   public check(refusals: Refusals, before: readonly string[], plugins: readonly RabbitMqPlugin[]): void {
     if (this.tlsConf?.clientCertificates === 'none' && settingsOf(this.lines).has(AUTHORITY_KEY))
       refusals.add(
-        `${AUTHORITY_KEY} follows from tls, got a line for it: use tls.clientAuthority, or leave it out`,
+        `${AUTHORITY_KEY} is set by tls, but got a line for it: use tls.clientAuthority, or leave it out`,
       );
     assertManagementPath(refusals, this.lines);
     assertOwnAddresses(refusals, this.nodes, (node) => this.linesOf(node));
@@ -148,8 +148,8 @@ export class NodeSetup {
     if (!isDeepStrictEqual(rabbitMqPorts(plugins, lines, this.tlsConf, this.streams), this.ports(plugins))) {
       throw new ValidationError(
         this.subject,
-        `settings must give all nodes the same ports, got others on ${node.name} than on ${this.nodes[0]?.name}: ` +
-          'let only addresses and names differ',
+        `settings must give all nodes the same ports, but they differ between ${node.name} and ${this.nodes[0]?.name}: ` +
+          'only addresses and names may differ',
       );
     }
     const own = [
@@ -179,7 +179,7 @@ export class NodeSetup {
   }
 }
 
-/** Tells whether the user has chosen the ports for the replication of streams. */
+/** Returns whether the user has chosen the ports for the replication of streams. */
 function hasStreamPorts(lines: readonly string[], entries: readonly AdvancedEntry[]): boolean {
   return (
     parseSettings(lines).some(({ key }) => key.startsWith('stream.replication.port_range.')) ||

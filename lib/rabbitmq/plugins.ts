@@ -69,12 +69,13 @@ const PLUGINS = {
 /** Name of a plugin that comes with RabbitMQ. Enabling it enables its dependencies. */
 export type RabbitMqPlugin = keyof typeof PLUGINS;
 
-/** Enabled on every cluster: the management pages and API, and metrics for Prometheus. */
+/** Enabled on every cluster: the management UI and API, and metrics for Prometheus. */
 export const DEFAULT_PLUGINS: readonly RabbitMqPlugin[] = ['rabbitmq_management', 'rabbitmq_prometheus'];
 
 /**
  * Lists the plugins of a node, sorted: `extra` and the default plugins.
- * @throws ValidationError for a name that is no plugin of RabbitMQ, or one that `version` lacks
+ * @throws ValidationError for a name that is not a RabbitMQ plugin, or a plugin that `version` does not
+ *   include
  */
 export function resolvePlugins(
   subject: ErrorSubject,
@@ -107,7 +108,7 @@ export function pluginOfExchangeType(type: string): RabbitMqPlugin | undefined {
   return names.find((name) => factsOf(name).exchangeTypes?.includes(type));
 }
 
-/** Tells whether `name` is a plugin of RabbitMQ's own distribution, in any series. */
+/** Returns whether `name` is a plugin of RabbitMQ's own distribution, in any series. */
 export function comesWithRabbitMq(name: string): boolean {
   return Object.hasOwn(PLUGINS, name);
 }

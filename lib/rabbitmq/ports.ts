@@ -5,7 +5,7 @@ import { NodePorts, tcpPort } from '../core/model/ports';
 import { RabbitMqPlugin } from './plugins';
 import { AMQP, Listener, MANAGEMENT, Protocol, protocolsOf } from './protocols';
 
-/** Ports that belong to one node of RabbitMQ each; see "Port Access" in its networking guide. */
+/** Ports that are specific to each RabbitMQ node; see "Port Access" in its networking guide. */
 export const NODE_PORTS: Readonly<Record<'epmd' | 'clustering' | 'tools', NodePorts>> = {
   epmd: { from: 4369, to: 4369, use: 'the Erlang port mapper' },
   clustering: { from: 25_672, to: 25_672, use: 'traffic between RabbitMQ nodes' },

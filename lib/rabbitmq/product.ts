@@ -7,7 +7,7 @@ import { OPTIONS } from './options.generated';
 import { AMQP } from './protocols';
 import { RabbitMqVersion } from './version';
 
-/** Has the default ports. The settings of a group may move them. */
+/** The product, with its default ports. The settings of a group may change them. */
 export const RABBITMQ = {
   kind: 'rabbitmq',
   title: 'RabbitMQ',
@@ -22,8 +22,8 @@ export const RABBITMQ = {
   backup: () => ({
     file: 'definitions.json',
     overwrites:
-      'Users, rights, policies and links of the same names are replaced, unless the code declares them. ' +
-      'Its policies apply to present messages at once, and its links start. No message comes back.',
+      'Users, permissions, policies and links with the same names are replaced, unless the code declares them. ' +
+      'Restored policies apply to existing messages immediately, and restored links start. Messages are not restored.',
     program: [`${SCRIPTS_DIRECTORY}/rabbitmq-backup`],
     scripts: [
       nodeScript('rabbitmq-backup'),

@@ -36,7 +36,7 @@ export interface Protocol extends Listener {
   readonly tls?: TlsListener;
 }
 
-/** AMQP, which every broker speaks. */
+/** AMQP, which every broker supports. */
 export const AMQP = {
   name: 'amqp',
   audience: 'clients',
@@ -47,7 +47,7 @@ export const AMQP = {
   tls: { name: 'amqps', port: 5671, keys: /^listeners\.ssl\./, key: 'listeners.ssl.default' },
 } as const satisfies Protocol;
 
-/** The management pages and their API. */
+/** The management UI and API. */
 export const MANAGEMENT = {
   name: 'management',
   plugin: 'rabbitmq_management',
@@ -112,14 +112,14 @@ const PROTOCOLS: readonly Protocol[] = [
 ];
 
 /**
- * Lists the protocols that a node speaks.
+ * Lists the protocols that a node offers.
  * @param plugins the enabled plugins with their dependencies
  */
 export function protocolsOf(plugins: readonly RabbitMqPlugin[]): readonly Protocol[] {
   return PROTOCOLS.filter(({ plugin }) => plugin === undefined || plugins.includes(plugin));
 }
 
-/** Describes a protocol whose settings are those of AMQP behind its name. */
+/** Describes a protocol whose settings are those of AMQP, prefixed with its name. */
 function messaging(
   name: 'stream' | 'mqtt' | 'stomp',
   port: number,

@@ -21,14 +21,14 @@ export function assertRamNodes(
     throw new ValidationError(
       cluster,
       `ramNodes need the metadata store Mnesia, got ${got} with ${metadataStore} of version ${version.toString()}: ` +
-        'leave ramNodes out, every node is a disc node then',
+        'remove ramNodes to make every node a disc node',
     );
   }
-  const stranger = ramNodes.find((node) => !Number.isInteger(node) || node < 1 || node > nodes);
-  if (stranger !== undefined) {
+  const unknown = ramNodes.find((node) => !Number.isInteger(node) || node < 1 || node > nodes);
+  if (unknown !== undefined) {
     throw new ValidationError(
       cluster,
-      `ramNodes must be numbers of nodes, 1 to ${nodes}, got ${stranger}: name nodes that there are`,
+      `ramNodes must be node numbers from 1 to ${nodes}, got ${unknown}: list only nodes that exist`,
     );
   }
   if (new Set(ramNodes).size < ramNodes.length) {
@@ -38,11 +38,11 @@ export function assertRamNodes(
   if (discs === 0) {
     throw new ValidationError(
       cluster,
-      `ramNodes must leave a disc node, got ${got} of ${nodes} nodes: metadata would be lost with a stop of all nodes`,
+      `ramNodes must leave a disc node, got ${got} of ${nodes} nodes: metadata would be lost when all nodes stop`,
     );
   }
   Annotations.of(cluster).addWarning(
     `ramNodes ${got}: RabbitMQ advises against RAM nodes since 2021 and removes them in 4.3; messages are neither faster nor ` +
-      `safer there. ${discs === 1 ? 'Only one disc node is left: all metadata is lost with its disk.' : 'Leave them out.'}`,
+      `safer there. ${discs === 1 ? 'Only one disc node is left: losing its disk loses all metadata.' : 'Leave them out.'}`,
   );
 }

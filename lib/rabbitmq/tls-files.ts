@@ -9,14 +9,14 @@ import { AMQP, protocolsOf } from './protocols';
 import { RabbitMqTls } from './tls-options';
 import { serverNamesOf } from './tls-validation';
 
-/** Holds what decides the listeners of a node. */
+/** The inputs that determine the listeners of a node. */
 export interface Listening {
   readonly ports: readonly PortSpec[];
   readonly plugins: readonly RabbitMqPlugin[];
   readonly settings: readonly RabbitMqSetting[];
 }
 
-/** Describes the certificates of the nodes. A reload makes Erlang forget the authorities that it knows. */
+/** Describes the certificates of the nodes. A reload clears Erlang's cache of CA certificates. */
 export function pairsOf(
   tls: RabbitMqTls,
   nodes: readonly HostAlias[],
@@ -45,7 +45,7 @@ export function pairsOf(
   return [...pairs, { ...nodePair(betweenNodes, { ...common, ports }), ...own }];
 }
 
-/** Describes the files that make a broker and its tools speak TLS to nodes. */
+/** Describes the files that make a broker and its tools use TLS for inter-node connections. */
 export function distributionFiles(): readonly FileSpec[] {
   return [
     readableFile(TLS_PATHS.distribution, renderDistributionOptions(), 'restart'),

@@ -5,7 +5,8 @@ import { HostAlias } from '../core/model/host';
 import { RabbitMqTls } from './tls-options';
 
 /**
- * Checks what only RabbitMQ has of `tls`. Links and nodes verify names, so a missing one is an error here.
+ * Checks the RabbitMQ-specific parts of `tls`. Links and nodes verify names, so a missing one is an error
+ * here.
  * @throws ValidationError for a bad option for clients, or a missing name
  */
 export function assertTls(subject: ErrorSubject, tls: RabbitMqTls, nodes: readonly HostAlias[]): void {
@@ -16,7 +17,7 @@ export function assertTls(subject: ErrorSubject, tls: RabbitMqTls, nodes: readon
     if (clientAuthority === undefined) {
       throw new ValidationError(
         subject,
-        'tls.clientCertificates needs tls.clientAuthority, got none: give the certificate that signs those of clients',
+        'tls.clientCertificates needs tls.clientAuthority, got none: pass the CA certificate that signs the client certificates',
       );
     }
   }
@@ -29,7 +30,7 @@ export function assertTls(subject: ErrorSubject, tls: RabbitMqTls, nodes: readon
   );
   if (betweenNodes === undefined) return;
   const names = nodes.map(({ name }) => name);
-  const way = `make one with npx cdktf-brokers certificates server nodes ${names.join(' ')}`;
+  const way = `create one with npx cdktf-brokers certificates server nodes ${names.join(' ')}`;
   const certificate = knownCertificateOf(betweenNodes.certificate);
   assertCertificateNames(subject, 'tls.betweenNodes.certificate', certificate, names, way);
 }

@@ -1,14 +1,15 @@
 import { compareSeries } from '../core/model/series';
 
 /**
- * A condition that a cluster must meet before a hop. rabbitmq_upgrade.erl checks it in the running node.
+ * A condition that a cluster must meet before an upgrade step. rabbitmq_upgrade.erl checks it in the running
+ * node.
  * - `feature_flags`: all stable flags are enabled, apart from Khepri's
  * - `khepri`, `no_khepri`: the metadata is in Khepri, or is not
  * - `no_mirrors`: no policy has `ha-` keys
  * - `no_transients`: every queue is durable or exclusive
  * - `no_drops`: the default delivery limit of 4.0, which is 20, would drop no message of a quorum queue. Also
  *   warns of queues that may drop messages later
- * - `no_small_frames`: no client has a `frame_max` below 8192, which is refused from 4.1 on
+ * - `no_small_frames`: no client has a `frame_max` below 8192, which is rejected from 4.1 on
  * - `message_size`: always holds, and warns of a smaller `max_message_size`
  */
 export type UpgradeCondition =
@@ -22,7 +23,7 @@ export type UpgradeCondition =
   | 'message_size';
 
 const ALWAYS: readonly UpgradeCondition[] = ['feature_flags'];
-/** Mirrored queues ended with 3.13, in which Khepri was an experiment. */
+/** 3.13 is the last series with mirrored queues, and its Khepri was experimental. */
 const OUT_OF_3: readonly UpgradeCondition[] = [
   'no_mirrors',
   'no_khepri',
@@ -32,7 +33,8 @@ const OUT_OF_3: readonly UpgradeCondition[] = [
 ];
 
 /**
- * The conditions of each hop that RabbitMQ supports: by target series, then by source series, oldest first.
+ * The conditions of each upgrade step that RabbitMQ supports: by target series, then by source series, oldest
+ * first.
  * Sources: "RabbitMQ Version Upgradability" (rabbitmq.com/docs/upgrade, August 2026), and the release notes
  * of 4.0.1, 4.2.0 and 4.3.0.
  */
@@ -61,23 +63,25 @@ const FLAGS: Readonly<Record<string, string>> = {
 };
 const NEWEST = '4.3';
 
-/** Least patch release for leaving a series, where there is one. Source: rabbitmq.com/docs/upgrade. */
+/**
+ * Minimum patch release for upgrading from a series, where there is one. Source: rabbitmq.com/docs/upgrade.
+ */
 const LEAST_PATCH: Readonly<Record<string, number>> = { '3.11': 18 };
 
 const NEW_CLUSTER = 'move the messages to a new cluster instead';
-const NO_WAY_BACK = `RabbitMQ knows no way back: keep what runs or a later release, or ${NEW_CLUSTER}`;
+const NO_WAY_BACK = `RabbitMQ does not support downgrades: use the running release or a later one, or ${NEW_CLUSTER}`;
 
-/** Whether a running release may become another release in one hop. */
+/** Whether a running release may be upgraded to another release in one step. */
 export interface UpgradeAnswer {
   /** The running release: a series, its releases before a patch (`3.11<18`), or `else`. */
   readonly from: string;
-  /** The reason against the hop with the way out, or the conditions of the hop. */
+  /** Why the upgrade is not possible, with the fix; or else its conditions. */
   readonly answer: string | readonly UpgradeCondition[];
 }
 
 /**
- * Tells for each running release whether it may become `to`. The first matching answer counts. `else` matches
- * every series that is not named. A series later than all known ones may follow the newest.
+ * Returns for each running release whether it may be upgraded to `to`. The first match applies. `else`
+ * matches every series that is not named. A series later than all known ones may follow the newest.
  * @param to the wanted series or release, e.g. `4.3` or `4.3.6`
  */
 export function upgradeAnswers(to: string): readonly UpgradeAnswer[] {
@@ -87,12 +91,12 @@ export function upgradeAnswers(to: string): readonly UpgradeAnswer[] {
     ...SERIES.filter((from) => from !== series).flatMap((from) => answersFrom(from, series)),
     ...(patch === undefined ? [] : [{ from: `${series}<${patch + 1}`, answer: [] }]),
     { from: series, answer: patch === undefined ? [] : NO_WAY_BACK },
-    { from: 'else', answer: isLater ? ALWAYS : `no upgrade in place leads there: ${NEW_CLUSTER}` },
+    { from: 'else', answer: isLater ? ALWAYS : `there is no in-place upgrade path: ${NEW_CLUSTER}` },
   ];
 }
 
 /**
- * Refuses every series but the series of `to`, for a version that the user has not chosen.
+ * Rejects every series but the series of `to`, for a version that the user has not chosen.
  * @param lineFor writes the line that chooses a series, e.g. `version: '4.2'`
  */
 export function answersUnlessChosen(
@@ -102,18 +106,18 @@ export function answersUnlessChosen(
   const { series } = release(to);
   return SERIES.filter((from) => from !== series).map((from) => ({
     from,
-    answer: `nobody has chosen that: add the line ${lineFor(from)} to its settings, and it stays`,
+    answer: `no version is set: add the line ${lineFor(from)} to keep the running version`,
   }));
 }
 
-/** Lists the series that may become `series` in one hop, oldest first. */
+/** Lists the series that may be upgraded to `series` in one step, oldest first. */
 export function upgradeSources(series: string): readonly string[] {
   return Object.keys(UPGRADES[series] ?? { [NEWEST]: ALWAYS });
 }
 
 /**
  * Returns the feature flag that older data must have before a broker of `series` starts on them. Without the
- * flag, the broker would spoil the data for good. Returns undefined if no flag tells.
+ * flag, the broker would permanently damage the data. Returns undefined if there is no such flag.
  */
 export function requiredFlag(series: string): string | undefined {
   const [earliest = ''] = upgradeSources(series);
@@ -144,7 +148,7 @@ function answersFrom(from: string, to: string): readonly UpgradeAnswer[] {
   ];
 }
 
-/** Finds the latest series that `from` may become on its way to `to`. */
+/** Finds the latest series that `from` may be upgraded to on the way to `to`. */
 function nextStep(from: string, to: string): string {
   const possible = [...SERIES, to].filter((series) => compareSeries(series, to) <= 0);
   return possible.filter((series) => upgradeSources(series).includes(from)).at(-1) ?? to;

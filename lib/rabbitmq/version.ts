@@ -4,7 +4,7 @@ import { KnownSeries, SoftwareVersion } from '../core/model/software-version';
 /** Where a broker keeps vhosts, users, queues and so on. */
 export type MetadataStore = 'mnesia' | 'khepri';
 
-/** Number of priorities that a quorum queue tells apart. */
+/** Number of priorities that a quorum queue distinguishes. */
 export type QuorumPriorityLevels = 0 | 2 | 32;
 
 const SERIES = ['3.10', '3.11', '3.12', '3.13', '4.0', '4.1', '4.2', '4.3'] as const;
@@ -14,8 +14,8 @@ const KNOWN: KnownSeries<'rabbitmq'> = { kind: 'rabbitmq', oldest: '3.10', newes
  * A release series of RabbitMQ, optionally with a patch release, and its features.
  *
  * Every listed series has streams, `conf.d` and `definitions.skip_if_unchanged`. Its quorum queues have
- * message TTL and at-least-once dead lettering. The members tell the differences. Their source is the release
- * notes of the series that they name.
+ * message TTL and at-least-once dead lettering. The members describe the differences. Their source is the
+ * release notes of the series that they name.
  */
 export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
   public static readonly V3_10 = new RabbitMqVersion(3, 10);
@@ -58,12 +58,12 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
     super(KNOWN, [major, minor, ...(patch === undefined ? [] : [patch])].join('.'));
   }
 
-  /** Whether this library was made for the series. */
+  /** Whether this library knows the series. */
   public override get isKnown(): boolean {
     return SERIES.some((known) => known === this.line);
   }
 
-  /** Tells whether this is the series `major.minor` or a later one. */
+  /** Returns whether this is the series `major.minor` or a later one. */
   public isAtLeast(major: number, minor: number): boolean {
     return this.major > major || (this.major === major && this.minor >= minor);
   }
@@ -83,7 +83,10 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
     return !this.isAtLeast(4, 0);
   }
 
-  /** Stores fit for production. The experimental Khepri of 3.13 cannot be upgraded. 4.3 has no Mnesia. */
+  /**
+   * Metadata stores that are ready for production. The experimental Khepri of 3.13 cannot be upgraded. 4.3
+   * has no Mnesia.
+   */
   public get metadataStores(): readonly MetadataStore[] {
     if (!this.isAtLeast(4, 0)) return ['mnesia'];
     return this.isAtLeast(4, 3) ? ['khepri'] : ['mnesia', 'khepri'];
@@ -113,12 +116,12 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
     return this.isAtLeast(4, 3) ? 32 : 2;
   }
 
-  /** Whether the lazy mode matters. From 3.12 all classic queues are lazy. 4.3 refuses the mode. */
+  /** Whether the lazy mode matters. From 3.12 all classic queues are lazy. 4.3 rejects the mode. */
   public get lazyQueues(): boolean {
     return !this.isAtLeast(3, 12);
   }
 
-  /** Versions of the storage of classic queues. The first one ended with 4.2. */
+  /** Versions of the storage of classic queues. Version 1 was removed in 4.3. */
   public get classicQueueVersions(): readonly number[] {
     return this.isAtLeast(4, 3) ? [2] : [1, 2];
   }
@@ -133,12 +136,12 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
     return this.isAtLeast(4, 0) ? 20 : undefined;
   }
 
-  /** Least consumer timeout that brokers can keep. Until 4.2 they look once a minute. */
+  /** Shortest consumer timeout that brokers can enforce. Up to 4.2 they check once a minute. */
   public get consumerTimeoutFloorMilliseconds(): number {
     return this.isAtLeast(4, 3) ? 1 : 60_000;
   }
 
-  /** Whether a queue may be neither durable nor exclusive. 4.3 refuses that by default. */
+  /** Whether a queue may be neither durable nor exclusive. 4.3 rejects that by default. */
   public get transientQueues(): boolean {
     return !this.isAtLeast(4, 3);
   }
@@ -153,13 +156,13 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
     return this.isAtLeast(4, 1);
   }
 
-  /** Whether a dynamic shovel can be told to wait for its queues instead of making them. From 4.0. */
+  /** Whether a dynamic shovel can be told to wait for its queues instead of creating them. From 4.0. */
   public get predeclaredShovels(): boolean {
     return this.isAtLeast(4, 0);
   }
 
   /**
-   * Whether asking if a queue exists needs some permission on it. Shovels ask so. From 4.3.
+   * Whether a passive declare, which shovels use, needs a permission on the queue. From 4.3.
    * Source: pull requests 16085 and 16272 of rabbitmq-server.
    */
   public get permissionToAsk(): boolean {
@@ -167,7 +170,7 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
   }
 
   /**
-   * Whether a quorum queue holds a consumer's messages for a time while the consumer's node is away. From
+   * Whether a quorum queue holds a consumer's messages for a time while the consumer's node is down. From
    * 4.3. Earlier series redeliver them at once.
    */
   public get consumerDisconnectedTimeout(): boolean {
@@ -185,7 +188,7 @@ export class RabbitMqVersion extends SoftwareVersion<'rabbitmq'> {
   }
 
   /**
-   * Whether to permit the deprecated statistics of the management pages (`management_metrics_collection`). A
+   * Whether to permit the deprecated statistics of the management UI (`management_metrics_collection`). A
    * later series will drop them by default. Series before 4.3 always keep them.
    */
   public get permitsStatistics(): boolean {

@@ -20,7 +20,7 @@ import { OPTIONS } from './options.generated';
 /** Where the two brokers of a `Warren` keep their messages. */
 export type WarrenStore = 'independent' | 'moving';
 
-/** When clients of the standby return to an active broker that serves again. */
+/** When clients of the standby return to an active broker that is healthy again. */
 export type HandBack = 'at-once' | 'as-connections-end';
 
 /** Settings of a `Warren`. */
@@ -31,17 +31,21 @@ export interface WarrenOptions extends RabbitMqBrokersOptions {
   readonly nodes?: number;
   /**
    * Where the brokers keep their messages.
-   * - `independent`: each broker has its own store. The standby takes over as soon as the proxies miss the
-   *   active broker. It begins with empty queues. The messages of the dead broker return with that broker.
-   * - `moving`: both hosts mount one store, and one broker has it at a time. The standby boots with all
-   *   messages once the lock is free. A platform without shared volumes refuses this.
+   * - `independent`: each broker has its own store. The standby takes over with empty queues as soon as the
+   *   proxies detect that the active broker is down. The failed broker's messages are unavailable until it
+   *   returns, and clients that can still reach it stay there. Needs the plain AMQP port.
+   * - `moving`: both hosts mount one store, which one broker locks at a time. The standby starts with all
+   *   messages once the lock is free. Needs shared volumes, so it works only on Docker.
    * @default 'independent'
    */
   readonly store?: WarrenStore;
   /**
-   * When clients leave the standby; only for `independent` stores. `at-once` closes their connections, so
-   * that only one broker has clients. Either way, left messages move to the active broker after the last
-   * client has gone.
+   * When clients leave the standby after the active broker has returned; only for `independent` stores.
+   * `at-once` closes their connections. With `as-connections-end`, both brokers have clients for a while.
+   *
+   * After the last client has gone, the standby moves the messages of its durable queues to the active
+   * broker, including queues that clients declared. Streams stay behind. Duplicates are not marked as
+   * redelivered, so detect them by message id.
    * @default 'at-once'
    */
   readonly handBack?: HandBack;
@@ -53,23 +57,23 @@ const WARREN_PROPS: OptionNames<WarrenOptions> = { ...OPTIONS.WarrenOptions, ...
 const STORE_PATH = '/var/lib/rabbitmq/mnesia';
 /** Exists in the container whose broker has the moving store; see `warren-store`. */
 const HOLDS_STORE = '/run/brokers/holds-store';
-/** Tells monitoring that the broker rests on purpose, while the other one has the store. */
+/** Tells monitoring that the broker is stopped on purpose while the other one has the store. */
 const STANDBY_REPORT: Report = {
   command: ['bash', '-c', `! ${ifActive(['false']).join(' ')} || echo brokers_service_standby 1`],
   everySeconds: 10,
 };
 
 /**
- * An active RabbitMQ broker, and a standby that takes over when it is gone. A `HaproxyPair` in front sends
- * clients to one broker at a time. The brokers are no cluster and copy nothing while both work. Every
- * declaration goes to both.
+ * An active RabbitMQ broker, and a standby that takes over when it fails. A `HaproxyPair` in front sends
+ * clients to one broker at a time. The brokers do not form a cluster and replicate nothing. Every declaration
+ * goes to both.
  */
 export class Warren extends RabbitMqBrokers implements ITopologySource {
-  /** Names of the brokers that get clients only while the active one is gone. */
+  /** Names of the brokers that get clients only while the active one is down. */
   public readonly backup: readonly string[];
   /**
-   * Health checks twice as often as usual, since clients wait until the proxies miss the active broker. An
-   * answer may take as long as the interval.
+   * Health checks twice as often as usual, because clients wait until the proxies detect a failure. The
+   * timeout equals the interval.
    */
   public readonly check = { intervalSeconds: 1, changeIntervalSeconds: 0.5 } as const;
   /** Whether the proxies close connections to the standby when the active broker is back. */
@@ -98,12 +102,12 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     });
   }
 
-  /** The broker that gets the clients while it lives. With a moving store either may: see `backup`. */
+  /** The broker that gets the clients while it is up. With a moving store either may: see `backup`. */
   public get active(): RabbitMqNode {
     return this.pair[0];
   }
 
-  /** The broker that gets the clients while the active broker is gone. */
+  /** The broker that gets the clients while the active broker is down. */
   public get standby(): RabbitMqNode {
     return this.pair[1];
   }
@@ -119,8 +123,8 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
 
   /**
    * Declares a queue, by default a quorum queue of one member.
-   * @throws ValidationError for options that its type or version lacks, and for a stream in independent
-   *   stores
+   * @throws ValidationError for options that its type or the version does not support, and for a stream in
+   *   independent stores
    */
   public override addQueue(name: string, options: QueueOptions = {}): void {
     if (options.type === 'stream' && this.independentStores) {
@@ -140,7 +144,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
     if (this.independentStores) {
       throw new ValidationError(
         this,
-        "proxyProtocol would shut out the standby, which hands messages back without a proxy: use store 'moving' or a RabbitMqCluster",
+        "proxyProtocol would block the standby, which hands messages back without a proxy: use store 'moving' or a RabbitMqCluster",
       );
     }
     super.expectProxyProtocol();
@@ -148,15 +152,12 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
 
   /**
    * Declares a user in both brokers.
-   * @throws ValidationError for a bad name or option, an undeclared vhost, a plain password, or a name that
-   *   is taken
+   * @throws ValidationError for a bad name or option, an undeclared vhost, a plain-text password, or a name
+   *   that is taken
    */
   public override addUser(name: string, options: UserOptions): void {
     if (name === HAND_BACK_USER) {
-      throw new ValidationError(
-        this,
-        `user "${name}" is made for a hand-back and deleted after: choose another name`,
-      );
+      throw new ValidationError(this, `user "${name}" is reserved for the hand-back: choose another name`);
     }
     super.addUser(name, options);
   }
@@ -180,7 +181,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
       driftCommand: command('drift'),
       repairCommand: command('repair'),
       joinsEachHost: true,
-      // Somewhat more than the limit within the command.
+      // Slightly above the command's own timeout.
       limitSeconds: { joined: 960 },
     };
   }
@@ -216,7 +217,7 @@ export class Warren extends RabbitMqBrokers implements ITopologySource {
   }
 
   /**
-   * Describes one host of a moving broker. Its Erlang name is the warren's, which each host maps to itself.
+   * Describes one host with a moving store. Its Erlang name is the warren's, which each host maps to itself.
    */
   private sharing(node: RabbitMqNode): HostSpec {
     const service = this.#alone(node, this.name);
@@ -278,13 +279,13 @@ function shapeOf(subject: ErrorSubject, props: WarrenOptions): RabbitMqBrokersSh
   if (store === 'independent' && administrator?.name === HAND_BACK_USER) {
     throw new ValidationError(
       subject,
-      `administrator.name must not be "${HAND_BACK_USER}", which is made for a hand-back: choose another name`,
+      `administrator.name must not be "${HAND_BACK_USER}", which is reserved for the hand-back: choose another name`,
     );
   }
   if (props.tls?.betweenNodes !== undefined) {
     throw new ValidationError(
       subject,
-      'the brokers of a Warren are no cluster, got tls.betweenNodes: leave it out',
+      'the brokers of a Warren are not clustered, got tls.betweenNodes: leave it out',
     );
   }
   return { hosts: 2, copies: 1 };

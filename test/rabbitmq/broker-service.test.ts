@@ -33,10 +33,10 @@ describe('a broker as a service', () => {
     expect(shipped).toEqual(expect.arrayContaining([...used, ...called, ...beside]));
   });
 
-  it('is one of three of the newest series by default, and upgrades no other series unasked', () => {
+  it('defaults to three nodes of the newest series, and upgrades no other series implicitly', () => {
     expect([cluster.nodes.length, cluster.version]).toEqual([3, RabbitMqVersion.V4_3]);
     expect(operations.upgrade).toContain(
-      "4.2=nobody has chosen that: add the line version: RabbitMqVersion.of('4.2') to its settings, and it stays",
+      "4.2=no version is set: add the line version: RabbitMqVersion.of('4.2') to keep the running version",
     );
   });
 
@@ -54,13 +54,13 @@ describe('a broker as a service', () => {
     expect(modules(forFirstBoot(pair.group))).toBe('dismiss hand_back loader node');
   });
 
-  it('asks before it stops, drains, and spreads leaders over the nodes at the end', () => {
+  it('checks before it stops, drains, and spreads leaders over the nodes at the end', () => {
     expect(operations.mayStop).toEqual(['/opt/brokers/bin/rabbitmq-may-stop']);
     expect(operations.beforeStop).toEqual(['/opt/brokers/bin/rabbitmq-drain']);
     expect(settleCommand).toEqual(['/opt/brokers/bin/rabbitmq-settle']);
   });
 
-  it('restarts for a changed cookie, and leaves passwords to the files that they stand in', () => {
+  it('restarts for a changed cookie, and leaves passwords to the files that contain them', () => {
     const [host] = platform.group.hosts;
     if (host === undefined) throw new Error('no host');
     const [manifest] = deliveredFiles(host, platform.service(0));

@@ -8,7 +8,9 @@ import { Authority } from '../certificates/authority';
 
 let folder: string | undefined;
 
-/** Issues a certificate for `hosts` by the one authority of this process. Returns it as the option `tls` takes it. */
+/**
+ * Issues a certificate for `hosts` by the one CA of this process. Returns it as the option `tls` takes it.
+ */
 export function certificateFor(...hosts: readonly string[]): {
   readonly certificate: string;
   readonly key: Secret;

@@ -21,7 +21,7 @@ function cluster(s: TerraformStack, props: Partial<RabbitMqClusterOptions> = {})
 /** Passes options under names that are deprecated. */
 const formerly = (props: object): Partial<RabbitMqClusterOptions> => props;
 
-/** A file of a node as it stands in the diff. */
+/** A file of a node as it appears in the diff. */
 function file(resources: Resources, node: string, path: string): string {
   const { files } = shownService(resources['terraform_data'], node) as {
     files: Record<string, string>;
@@ -54,7 +54,7 @@ describe('RabbitMqCluster', () => {
     );
   });
 
-  it('expects the PROXY protocol once a listener of a pair asks for it, and keeps links out that do not send it', () => {
+  it('expects the PROXY protocol once a listener of a pair asks for it, and rejects links that do not send it', () => {
     const s = stack();
     const brokers = cluster(s);
     const platform = platformOf(s);
@@ -105,7 +105,7 @@ describe('RabbitMqCluster', () => {
     expect(JSON.parse(shown['queue q260 in /'] ?? '')).toMatchObject({ name: 'q260', durable: true });
   });
 
-  it('lets the init of its containers pass signals on to the broker, and asks for no more than that needs', () => {
+  it('lets the init of its containers pass signals on to the broker, with minimal capabilities', () => {
     const s = stack();
     cluster(s);
     expect(agentService(resourcesOf(s), 'orders-1').settings.capabilities).toEqual([
@@ -118,7 +118,7 @@ describe('RabbitMqCluster', () => {
     ]);
   });
 
-  it('enables management and Prometheus unless told otherwise', () => {
+  it('enables management and Prometheus by default', () => {
     const plugins = (props: Partial<RabbitMqClusterOptions>): string => {
       const s = stack();
       cluster(s, props);
@@ -134,7 +134,7 @@ describe('RabbitMqCluster', () => {
     ['management.path_prefix = /mq', '/mq', '/mq/'],
     ['management.path_prefix = ops/mq/', '/ops/mq', '/ops/mq/'],
     ['management.tcp.ip = 0.0.0.0', '', '/'],
-  ])('is asked where its pages are with %s', (line, path, probed) => {
+  ])('has its management UI probed at the right URL with %s', (line, path, probed) => {
     const brokers = cluster(stack(), { extraLines: [line] });
     expect(brokers.managementUrls[0]).toBe(`http://172.29.0.11:15672${path}`);
     expect(HaproxyListener.amqp(brokers).config().check).toEqual({
@@ -145,22 +145,22 @@ describe('RabbitMqCluster', () => {
     });
   });
 
-  it('is not asked for pages that only its hosts reach', () => {
+  it('has no probe of a management UI that is local to its hosts', () => {
     const brokers = cluster(stack(), { extraLines: ['management.tcp.ip = 127.0.0.1'] });
     expect(brokers.managementUrls).toEqual([]);
     expect(brokers.ports.map(({ name }) => name)).not.toContain('management');
     expect(HaproxyListener.amqp(brokers).config().check).toEqual({ probe: { kind: 'tcp' } });
   });
 
-  it('refuses pages at an address of one node, or at no path', () => {
+  it('rejects a management UI on the address of one node, or with an invalid path', () => {
     const make = (line: string) => () => cluster(stack(), { extraLines: [line] });
     expect(make('management.tcp.ip = 172.29.0.11')).toThrow(
-      /management\.tcp\.ip must suit all 3 brokers, got 172\.29\.0\.11/,
+      /management\.tcp\.ip must work on all 3 brokers, got 172\.29\.0\.11/,
     );
     expect(make('management.path_prefix = /a b')).toThrow(/management\.path_prefix must be letters/);
   });
 
-  it('opens AMQP, epmd, clustering, the tools and the copies of streams to its own nodes only', () => {
+  it('opens AMQP, epmd, clustering, the tools and stream replication to its own nodes only', () => {
     const group = cluster(stack()).ports.filter(({ audience }) => audience === 'group');
     expect(group.map(({ from, to }) => [from, to])).toEqual([
       [5672, 5672],
@@ -171,7 +171,7 @@ describe('RabbitMqCluster', () => {
     ]);
   });
 
-  it('has the pages of a plugin that comes with another one, or is added later', () => {
+  it('has a management UI if the plugin is a dependency, or is added later', () => {
     const bare = cluster(stack(), { defaultPlugins: [] });
     expect(bare.managementPort).toBeUndefined();
     bare.addPlugin('rabbitmq_stream_management');
@@ -204,7 +204,7 @@ describe('RabbitMqCluster', () => {
     ]);
   });
 
-  it('keeps the first nodes as they are when it grows, but for files that ask for nothing', () => {
+  it('keeps the first nodes as they are when it grows, except for files that need no reload', () => {
     const containers = (nodes: number): readonly AgentView[] => {
       const s = stack();
       cluster(s, { hosts: nodes });
@@ -222,7 +222,7 @@ describe('RabbitMqCluster', () => {
     expect(after.map(({ delivered }) => delivered)).not.toEqual(before.map(({ delivered }) => delivered));
   });
 
-  it('renders the same under the former names of its options', () => {
+  it('renders the same under the deprecated names of its options', () => {
     const lines = ['channel_max = 9'];
     const [former, present] = [stack(), stack()];
     cluster(former, formerly({ nodes: 5, extraConfiguration: lines }));
@@ -321,7 +321,7 @@ describe('RabbitMqCluster', () => {
       { version: RabbitMqVersion.V4_2, metadataStore: 'mnesia' },
       'metadataStore of a new 4.2 cluster must be khepri, got mnesia',
     ],
-  ])('refuses %s', (_, props, message) => {
+  ])('rejects %s', (_, props, message) => {
     expect(() => cluster(stack(), props)).toThrow(message);
   });
 
@@ -345,7 +345,7 @@ describe('RabbitMqCluster', () => {
     const s = stack();
     cluster(s).addQueue('orders', { deadLetterExchange: 'dead' });
     expect(() => Testing.synth(s, true)).toThrow(
-      /queue "orders".*deadLetterExchange "dead" is no declared exchange/s,
+      /queue "orders".*deadLetterExchange "dead" is not a declared exchange/s,
     );
   });
 
@@ -354,7 +354,7 @@ describe('RabbitMqCluster', () => {
     const peers = (resources: Resources, node: string): string =>
       file(resources, node, '/etc/rabbitmq/conf.d/zz-20-cluster.conf');
 
-    it('lets those join as such, and tells every node', () => {
+    it('lets them join as RAM nodes, and lists them on every node', () => {
       const s = stack();
       cluster(s, { version: V3_10, ramNodes: [2] });
       const resources = resourcesOf(s);
@@ -376,23 +376,23 @@ describe('RabbitMqCluster', () => {
       expect(metadata[0]?.data).toContain(warning);
     });
 
-    it('warns of nothing where there are none', () => {
+    it('does not warn if there are none', () => {
       expect(cluster(stack(), { version: V3_10, ramNodes: [] }).node.metadata).toEqual([]);
     });
 
     it.each<[Partial<RabbitMqClusterOptions>, string]>([
-      [{ ramNodes: [4] }, 'ramNodes must be numbers of nodes, 1 to 3, got 4: name nodes that there are'],
-      [{ ramNodes: [0] }, 'ramNodes must be numbers of nodes, 1 to 3, got 0'],
+      [{ ramNodes: [4] }, 'ramNodes must be node numbers from 1 to 3, got 4: list only nodes that exist'],
+      [{ ramNodes: [0] }, 'ramNodes must be node numbers from 1 to 3, got 0'],
       [{ ramNodes: [1.5] }, 'got 1.5'],
       [{ ramNodes: [2, 2] }, 'ramNodes must be different, got [2, 2]: name each node once'],
       [{ ramNodes: [1, 2, 3] }, 'ramNodes must leave a disc node, got [1, 2, 3] of 3 nodes'],
       [
         { ramNodes: [2], version: V4_2 },
-        'ramNodes need the metadata store Mnesia, got [2] with khepri of version 4.2: leave ramNodes out',
+        'ramNodes need the metadata store Mnesia, got [2] with khepri of version 4.2: remove ramNodes',
       ],
       [{ ramNodes: [2], version: V4_0, metadataStore: 'khepri' }, 'got [2] with khepri of version 4.0'],
       [{ ramNodes: [2], version: V4_3 }, 'got [2] with khepri of version 4.3'],
-    ])('refuses %j', (props, problem) => {
+    ])('rejects %j', (props, problem) => {
       expect(() => cluster(stack(), { version: V3_10, ...props })).toThrow(problem);
     });
   });

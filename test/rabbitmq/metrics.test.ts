@@ -25,7 +25,7 @@ function deadLetterLimits(declare: (cluster: RabbitMqCluster) => void): readonly
     .map(({ expression }) => expression.replace(/.*queue=~"(.*)"\}\)/, '$1'));
 }
 
-describe('the pages of watched brokers', () => {
+describe('the metrics endpoints of monitored brokers', () => {
   it('are the totals, and only the lengths and consumers of queues', () => {
     expect(pagesOf({})).toMatchObject([
       { port: 15_692, path: '/metrics', hasTls: false },
@@ -44,7 +44,7 @@ describe('the pages of watched brokers', () => {
     expect(pagesOf({ tls })[0]).toMatchObject({ port: 15_691, hasTls: true });
   });
 
-  it('get their plugin back, and a user without permissions where they ask for a login', () => {
+  it('get their plugin back, and a user without permissions if they need authentication', () => {
     const settings = { 'prometheus.authentication.enabled': true };
     const { cluster, platform } = placeCluster({ hosts: 1, defaultPlugins: [], settings });
     metricsOf(cluster);
@@ -81,18 +81,18 @@ describe('the alarm of a queue', () => {
     [{ alarm: { backlogs: 1 } }, 'backlogs'],
     [{ alarm: 5 }, 'alarm must be an object'],
     [{ type: 'stream', alarm: { backlog: 1 } }, 'alarm is for classic and quorum queues, got a stream'],
-  ])('refuses %j', (options, message) => {
+  ])('rejects %j', (options, message) => {
     const { cluster } = placeCluster({ hosts: 1 });
     expect(() => cluster.addQueue('jobs', options as never)).toThrow(message);
   });
 
-  it('refuses dead letters that reach no queue, also where nobody watches', () => {
+  it('rejects dead letters that reach no queue, also where nobody watches', () => {
     const { cluster } = placeCluster({ hosts: 1 });
     cluster.addQueue('jobs', { alarm: { deadLetters: 1 } }).deadLetterTo(cluster.addExchange('failed'));
     expect(cluster.node.validate().join()).toMatch(/queue "jobs": alarm.deadLetters .* call deadLetterTo/);
   });
 
-  it('gives a queue of dead letters the least threshold of its sources', () => {
+  it('gives a queue of dead letters the lowest threshold of its sources', () => {
     const limits = deadLetterLimits((cluster) => {
       for (const deadLetters of [7, 3, 9])
         cluster
@@ -128,7 +128,7 @@ describe('the alarm of a queue', () => {
   });
 });
 
-describe('a log of JSON', () => {
+describe('a JSON log', () => {
   it('is a line of the settings', () => {
     expect(placeCluster({ logFormat: 'json' }).platform.file(0, OWN_CONF)).toContain(
       'log.console.formatter = json',
@@ -136,7 +136,7 @@ describe('a log of JSON', () => {
     expect(placeCluster().platform.file(0, OWN_CONF)).not.toContain('formatter');
   });
 
-  it('still tells why the last boot has failed', () => {
+  it('still shows why the last boot has failed', () => {
     const line = '{"time":"2026-12-27 11:41:36.780644+00:00","level":"info","msg":"Recovering 0 queues"}';
     const boot = (reason: string): string =>
       [

@@ -59,24 +59,24 @@ describe('mirrored queues', () => {
     expect(declare({ definition: mirroredQueues(options) })()).toEqual(definition);
   });
 
-  it('have no more copies than there are nodes', () => {
+  it('have no more replicas than there are nodes', () => {
     expect(declare({ definition: mirroredQueues({ copies: 4 }) })).toThrow('from 1 to 3, got 4');
   });
 
-  it('are refused from 4.0 on, with the way out', () => {
+  it('are rejected from 4.0 on, with the fix', () => {
     expect(declare({}, {}, V4_0)).toThrow('was removed in RabbitMQ 4.0: use quorum queues');
   });
 });
 
 describe('a mirrored policy', () => {
-  it('that also matches a quorum queue is refused, naming both', () => {
+  it('that also matches a quorum queue is rejected, naming both', () => {
     expect(declare({}, { 'orders.2': {} })).toThrow(
       'definitions: policy "ha": ha-mode is for classic queues, got pattern "^orders" that also matches the quorum queue ' +
         '"orders.2": use a pattern without it, e.g. "^(?!orders\\\\.2$).*(?:^orders)"',
     );
   });
 
-  it('that also matches a stream is refused, naming both', () => {
+  it('that also matches a stream is rejected, naming both', () => {
     expect(declare({ pattern: '.*' }, { orders: { type: 'classic' }, log: { type: 'stream' } })).toThrow(
       /policy "ha": .* pattern "\.\*" that also matches the stream queue "log"/,
     );
@@ -88,7 +88,7 @@ describe('a mirrored policy', () => {
     ['a quorum queue that it leaves out', { pattern: '^(?!orders\\.2$)' }, { 'orders.2': {} }, V3_10],
     ['a quorum queue of another vhost', {}, { orders: { vhost: 'shop' } }, V3_10],
     ['a quorum queue that is not of its scope', { applyTo: 'classic_queues' }, { orders: {} }, V3_13],
-  ])('may stand beside %s', (_, policy, queues, version) => {
+  ])('may coexist with %s', (_, policy, queues, version) => {
     expect(declare(policy, queues, version)).not.toThrow();
   });
 
@@ -97,7 +97,7 @@ describe('a mirrored policy', () => {
   });
 
   it.each(['^orders', 'orders$|log', '(o)rders\\1?'])(
-    'is told the way out that keeps its pattern %s',
+    'is told the fix that keeps its pattern %s',
     (pattern) => {
       const names = ['orders', 'orders-1', 'my orders', 'a log', 'xorders+1', 'orders+1', 'other'];
       const before = names.filter((name) => patternMatches(pattern, name));

@@ -56,7 +56,7 @@ describe('nodeConfigurationFiles', () => {
     );
   });
 
-  it('leaves the time that a consumer may be away to a line of the user', () => {
+  it('lets a line override consumer_disconnected_timeout', () => {
     const line = 'consumer_disconnected_timeout = 30000';
     const found = files({ version: RabbitMqVersion.V4_3, extraLines: [line] });
     expect(found[own]).not.toContain('consumer_disconnected_timeout');
@@ -68,7 +68,7 @@ describe('nodeConfigurationFiles', () => {
     expect(files({ plugins: [] })[own]).not.toMatch(/management|prometheus/);
   });
 
-  it('switches the statistics of the management pages on, unless the user says what they are to be', () => {
+  it('switches the statistics of the management UI on, unless the user configures them', () => {
     expect(files()[own]).toContain('management_agent.disable_metrics_collector = false\n');
     for (const off of [
       'management_agent.disable_metrics_collector = true',

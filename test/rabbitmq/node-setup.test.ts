@@ -20,7 +20,7 @@ it('extra lines may be those of a file, whichever editor has saved it', () => {
 });
 
 describe('settings', () => {
-  it("are lines in a file that only the broker reads, with each node's values and a placeholder a secret", () => {
+  it("are lines in a file that only the broker reads, with each node's values and a placeholder per secret", () => {
     const { platform } = placeCluster({
       settings: {
         'stream.advertised_host': (node) => `${node.name}.example.com`,
@@ -49,7 +49,7 @@ describe('settings', () => {
     });
   });
 
-  it('reach the broker as they were given, or are refused', () => {
+  it('reach the broker as they were given, or are rejected', () => {
     const node = { name: 'mq-1', address: '10.0.0.1' };
     const text = fc.string({ unit: fc.constantFrom('a', ' ', '#', "'", '"', '=', '$', 'ü', '\\') });
     fc.assert(
@@ -86,21 +86,21 @@ describe('settings', () => {
     expect(moved.platform.file(2, '/etc/brokers/amqp-port')).toBe('5700\n');
   });
 
-  it('may choose the number of copies, which advanced.config would override', () => {
+  it('may choose the number of replicas, which advanced.config would override', () => {
     const { platform } = placeCluster({ settings: { 'quorum_queue.initial_cluster_size': 3 } });
     expect(platform.file(0, ADVANCED)).not.toContain('quorum_cluster_size');
   });
 
   it.each([
     [{ [PASSWORD]: 'hunter2' }, `setting must not hold a password in plain text, got one for ${PASSWORD}`],
-    [{ [PASSWORD]: SECRET.value }, 'must not hold a password as part of a text'],
+    [{ [PASSWORD]: SECRET.value }, 'must not hold a password as part of a string'],
     [{ [PASSWORD]: { value: 'hunter2' } }, `settings['${PASSWORD}'] must be a Secret, got plain text`],
     [{ default_pass: SECRET }, 'use administrator or addUser'],
     [{ 'a b': 1 }, 'a key of settings must be words with dots between them, got "a b"'],
     [{ auth_backends: ['ldap'] }, "got a list: number the values, as in 'auth_backends.1'"],
     [
       { channel_max: null },
-      'must be a text, a number, true, false, a Secret or a function of the node, got null',
+      'must be a string, a number, true, false, a Secret or a function of the node, got null',
     ],
     [{ 'product.name': 'a\nheartbeat = 1' }, 'must be one line without control characters'],
     [{ 'product.name': '$(HOME)' }, 'must not contain $(, which RabbitMQ replaces'],
@@ -114,20 +114,20 @@ describe('settings', () => {
     [{ 'listeners.tcp.local': '127.0.0.1:5672' }, 'other hosts must reach a plain AMQP port'],
     [
       { 'listeners.ssl.1': '10.0.0.21:5671' },
-      "which mq-2 lacks: it would not start; write settings: { 'listeners.ssl.1': (node) => `${node.address}:5671` }",
+      "which is not an address of mq-2: it would not start; write settings: { 'listeners.ssl.1': (node) => `${node.address}:5671` }",
     ],
-    [{ 'distribution.listener.interface': '10.0.0.21' }, 'must suit all 3 brokers'],
-    [{ 'prometheus.tcp.ip': '10.0.0.21' }, 'must suit all 3 brokers'],
+    [{ 'distribution.listener.interface': '10.0.0.21' }, 'must work on all 3 brokers'],
+    [{ 'prometheus.tcp.ip': '10.0.0.21' }, 'must work on all 3 brokers'],
     [
       { 'listeners.tcp.default': (node: RabbitMqNode) => `567${node.name.at(-1)}` },
-      'must give all nodes the same ports, got others on mq-2',
+      'must give all nodes the same ports, but they differ between mq-2',
     ],
-  ])('refuses %j', (settings, message) => {
+  ])('rejects %j', (settings, message) => {
     expect(placing({ settings })).toThrow(message);
     expect(refusalOf(placing({ settings }))).not.toContain('hunter2');
   });
 
-  it('refuses a key that an extra line has too', () => {
+  it('rejects a key that an extra line has too', () => {
     expect(placing({ settings: { channel_max: 1 }, extraLines: ['channel_max = 1'] })).toThrow(
       'channel_max must be set once, got it in settings and extraLines',
     );
@@ -155,28 +155,28 @@ describe('advanced', () => {
 
   it.each([
     [{ rabbit: '{a, [1}' }, 'advanced.rabbit has a } that closes nothing, in entry 1'],
-    [{ rabbit: '{a, 1}, {b, [1]' }, 'advanced.rabbit lacks a } in entry 2'],
+    [{ rabbit: '{a, 1}, {b, [1]' }, 'advanced.rabbit is missing a } in entry 2'],
     [{ rabbit: '{a, "hunter2}' }, 'has a quote that is not closed'],
     [{ rabbit: '{a, 1}]}, {kernel, [{b, 2}' }, 'must be entries such as {key, value}'],
     [{ rabbit: '[{a, 1}].' }, 'must be entries such as {key, value}'],
     [{ rabbit: '{a, 1} {b, 2}' }, 'with commas between them'],
     [{ rabbit: '{a, 1}, {a, 2}' }, 'must set a once'],
-    [{ rabbit: { a: 1 } }, "must be a text such as '{key, value}'"],
+    [{ rabbit: { a: 1 } }, "must be a string such as '{key, value}'"],
     [{ 'Rabbit MQ': '{a, 1}' }, 'a key of advanced must name an Erlang application'],
-    [{ rabbit: ['{a, ', SECRET, '}'] }, 'must have each secret between "'],
+    [{ rabbit: ['{a, ', SECRET, '}'] }, 'must have each secret between double quotes'],
     [{ rabbit: '{ssl_options, [{password, "hunter2"}]}' }, 'must not hold a password in plain text'],
     [{ rabbit: `{ssl_options, [{'password', "hunter2"}]}` }, 'must not hold a password in plain text'],
     [{ own: '{uris, ["amqp://link:hunter2@mq:5672"]}' }, 'got one in a URI of uris'],
-    [{ rabbit: '{tcp_listeners, [5673]}' }, 'got tcp_listeners: write it as settings'],
+    [{ rabbit: '{tcp_listeners, [5673]}' }, 'got tcp_listeners: use settings'],
     [{ kernel: '{net_ticktime, 120}' }, 'got net_ticktime: use netTickTimeSeconds'],
-  ])('refuses %j', (advanced, message) => {
+  ])('rejects %j', (advanced, message) => {
     expect(placing({ advanced })).toThrow(message);
     expect(refusalOf(placing({ advanced }))).not.toContain('hunter2');
   });
 });
 
 describe('addFile', () => {
-  it('puts texts and secrets on every node, in the same order whatever the order of the calls', () => {
+  it('puts strings and secrets on every node, in the same order whatever the order of the calls', () => {
     const added = [
       ['/etc/rabbitmq/ldap.key', { secret: SECRET }],
       ['/etc/rabbitmq/ldap-ca.pem', { text: 'a ${b}', mode: '640', onChange: 'none' }],
@@ -205,9 +205,9 @@ describe('addFile', () => {
     ['/etc/rabbitmq/my ca.pem', { text }, 'of letters, digits and . _ + -'],
     ['/etc/rabbitmq/conf.d/50-own.conf', { text }, 'use settings or extraLines'],
     ['/etc/rabbitmq/advanced.config', { text }, 'use advanced'],
-    ['/var/lib/rabbitmq/.erlang.cookie', { text }, "the broker's data lie there"],
+    ['/var/lib/rabbitmq/.erlang.cookie', { text }, 'the broker keeps its data there'],
     ['/etc/brokers/manifest', { text }, 'choose a path below /etc/rabbitmq'],
-    ['/etc/taken', { text }, 'files of a node must have paths of their own, got /etc/taken and /etc/taken'],
+    ['/etc/taken', { text }, 'the files of a node must have different paths, got /etc/taken and /etc/taken'],
     ['/etc/taken/below', { text }, 'got /etc/taken and /etc/taken/below'],
     ['/etc/x', {}, 'must have text or secret, got neither'],
     ['/etc/x', { text, secret: SECRET }, 'must have text or secret, got both'],
@@ -217,7 +217,7 @@ describe('addFile', () => {
     ['/etc/x', { text, mode: 0o644 }, 'mode must be a text, got 420'],
     ['/etc/x', { text, mode: 'rw-' }, 'must have an octal mode'],
     ['/etc/x', { text, owner: 'nobody' }, 'owner must be one of root, rabbitmq'],
-  ])('refuses %s with %j', (path, options, message) => {
+  ])('rejects %s with %j', (path, options, message) => {
     const { cluster } = placeCluster();
     cluster.addFile('/etc/taken', { text });
     expect(() => {

@@ -13,8 +13,8 @@ function warningsOf(cluster: RabbitMqCluster): string {
   return cluster.node.metadata.map(({ data }) => String(data)).join('\n');
 }
 
-describe('a rabbitmq.conf that one has', () => {
-  it('is refused in one error with all its lines, the settings and the terms', () => {
+describe('an existing rabbitmq.conf', () => {
+  it('is rejected in one error with all its lines, the settings and the terms', () => {
     const extraLines = [
       'default_user = admin',
       'default_pass = hunter2',
@@ -40,7 +40,7 @@ describe('a rabbitmq.conf that one has', () => {
     expect(refusal).not.toContain('hunter2');
   });
 
-  it('is refused in one error by a warren too', () => {
+  it('is rejected in one error by a warren too', () => {
     const scope = stack();
     const extraLines = ['proxy_protocol = true', 'auth_backends.1 = ldap', 'heartbeat = 30'];
     expect(() => new Warren(scope, 'mail', { platform: platformIn(scope), extraLines })).toThrow(
@@ -73,7 +73,7 @@ describe('a rabbitmq.conf that one has', () => {
     expect([vhosts.at(-1)?.name, permissions.at(-1)?.vhost]).toEqual(['main', 'main']);
   });
 
-  it('is told which lines have no effect', () => {
+  it('gets a warning for lines that have no effect', () => {
     const extraLines = [
       'mqtt.vhost = a',
       'raft.wal_max_entries = 9',

@@ -20,7 +20,7 @@ describe('plugins', () => {
     ]);
   });
 
-  it('refuses what does not come with RabbitMQ', () => {
+  it('rejects what does not come with RabbitMQ', () => {
     expect(() => resolve(RabbitMqVersion.V4_3, 'rabbitmq_delayed_message_exchange')).toThrow(
       'cluster: plugin must be one that comes with RabbitMQ, got "rabbitmq_delayed_message_exchange": see RabbitMqPlugin',
     );
@@ -29,7 +29,7 @@ describe('plugins', () => {
     expect(() => resolve(RabbitMqVersion.V4_3, 'toString')).toThrow('must be one that comes with RabbitMQ');
   });
 
-  it('refuses what the version lacks', () => {
+  it('rejects what the version does not support', () => {
     expect(() => resolve(RabbitMqVersion.V3_13, 'rabbitmq_shovel_prometheus')).toThrow(
       'plugin rabbitmq_shovel_prometheus comes with RabbitMQ 4.0 and later, got version 3.13: leave it out',
     );

@@ -91,7 +91,7 @@ describe('the ports of a broker', () => {
     );
   });
 
-  it('between nodes are those of the Erlang distribution, the tools and the copies of streams', () => {
+  it('between nodes are those of the Erlang distribution, the tools and the replicas of streams', () => {
     expect(inside()).toEqual([
       'amqp 5672-5672',
       'epmd 4369-4369',

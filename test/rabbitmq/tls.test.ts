@@ -56,7 +56,7 @@ describe('the option tls', () => {
     await expect(platform.file(0, OWN_CONF)).toMatchFileSnapshot('../golden/rabbitmq/tls-only.conf');
   });
 
-  it('lets settings move a port, choose the logins, and keep a plain port for the host itself', () => {
+  it('lets settings move a port, choose the authentication mechanisms, and keep a plain port for the host itself', () => {
     const settings = {
       'listeners.ssl.default': 443,
       'listeners.tcp.local': '127.0.0.1:5672',
@@ -89,7 +89,7 @@ describe('the option tls', () => {
     expect(windows).toBe(plain);
   });
 
-  it('restarts a node for another authority between nodes, and not for another pair', () => {
+  it('restarts a node for another CA between nodes, but not for another certificate', () => {
     const { files } = placeCluster({ tls: { ...tls, betweenNodes } }).platform.service(0);
     const effects = files
       .filter(({ path }) => /\/node[\w-]*\.pem$/.test(path))
@@ -97,7 +97,7 @@ describe('the option tls', () => {
     expect(effects).toEqual(['reload', 'restart']);
   });
 
-  it('stops all nodes to encrypt their traffic, and to take that back', () => {
+  it('stops all nodes to encrypt their traffic, and to revert that', () => {
     const [plain, encrypted] = [tls, { ...tls, betweenNodes }].map((each) =>
       placeCluster({ tls: each })
         .platform.service(0)
@@ -118,7 +118,7 @@ describe('the option tls', () => {
     expect(ports).not.toHaveProperty('prometheus');
   });
 
-  it('opens the same ports in the firewall of machines, which may fetch the pair', () => {
+  it('opens the same ports in the firewall of machines, which may fetch the certificate and key', () => {
     const stack = stackOf(() => undefined);
     const [certificate, key] = [Secret.fromKms('mq/certificate'), Secret.fromOosParameter('mq-key')];
     const platform = platformIn(stack, { ramRole: 'brokers' });
@@ -128,7 +128,7 @@ describe('the option tls', () => {
     expect(synthesised).not.toContain('"5672/5672"');
   });
 
-  it('has machines fetch a pair again whose version has changed', () => {
+  it('has machines fetch a certificate again when its version has changed', () => {
     const [first, again, second] = ['v1', 'v1', 'v2'].map((versionId) => {
       const [certificate = '', key = SECRET] = ['certificate', 'key'].map((field) =>
         Secret.fromKms('mq', { field, versionId }),
@@ -190,17 +190,17 @@ describe('the option tls', () => {
       { ...tls, betweenNodes: certificateFor('mq-1') },
       /must name mq-2, mq-3, .* certificates server nodes mq-1 mq-2 mq-3$/,
     ],
-  ])('refuses bad input %#', (bad, message) => {
+  ])('rejects bad input %#', (bad, message) => {
     expect(placing({ tls: bad })).toThrow(message);
   });
 
   it.each([
-    ['ssl_options.certfile = /certs/mq.pem', 'it follows from tls, change that'],
+    ['ssl_options.certfile = /certs/mq.pem', 'it is derived from tls, so change that'],
     ['ssl_options.cacertfile = /certs/ca.pem', 'use tls.clientAuthority, or leave it out'],
     ['listeners.tcp.default = 5672', 'tls.plain is false, got "listeners.tcp.default = 5672"'],
     ['management.tcp.port = 15672', 'tls.plain is false, got "management.tcp.port = 15672"'],
     ['listeners.ssl.default = 127.0.0.1:5671', 'other hosts must reach AMQP over TLS'],
-  ])('refuses the line %s', (line, message) => {
+  ])('rejects the line %s', (line, message) => {
     expect(placing({ tls: { ...tls, plain: false }, extraLines: [line] })).toThrow(message);
   });
 
@@ -209,10 +209,10 @@ describe('the option tls', () => {
       { tls: { ...tls, plain: false } },
       'got "tls.plain: false": keep the plain port, or use store \'moving\'',
     ],
-    [{ tls: { ...tls, betweenNodes } }, 'the brokers of a Warren are no cluster'],
+    [{ tls: { ...tls, betweenNodes } }, 'the brokers of a Warren are not clustered'],
     [{ settings: { 'listeners.tcp.default': 5673 } }, 'got "AMQP on port 5673": keep port 5672'],
     [{ settings: { 'auth_mechanisms.1': 'EXTERNAL' } }, 'add PLAIN'],
-  ])('refuses what a Warren cannot do: %#', (options, message) => {
+  ])('rejects what a Warren cannot do: %#', (options, message) => {
     const stack = new TerraformStack(Testing.app(), 'stack');
     expect(() => new Warren(stack, 'mq', { platform: new FakePlatform(), ...options })).toThrow(message);
   });

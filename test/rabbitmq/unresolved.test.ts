@@ -53,13 +53,13 @@ describe('values that are known only when the stack is applied', () => {
     expect(text.match(/var\.name/g)).toHaveLength(8);
   });
 
-  it('cannot name what the nodes keep a password of', () => {
+  it('cannot name an object that has a password', () => {
     const message = 'must be known at synth, got a Terraform expression';
     expect(() =>
       declared((cluster, s) => {
         cluster.addUser(variable(s, 'name').stringValue, { password: Secret.generate(s, 'password') });
       }),
-    ).toThrow(`name ${message}: the file of the password is named after it, so give it as text`);
+    ).toThrow(`name ${message}: the file of the password is named after it, so pass a literal string`);
     for (const options of [{ name: true }, { vhost: true }]) {
       expect(() =>
         declared((cluster, s) => {
@@ -74,7 +74,7 @@ describe('values that are known only when the stack is applied', () => {
     }
   });
 
-  it('cannot be what the hosts are made of', () => {
+  it('cannot define the hosts', () => {
     const s = stack();
     const number = new TerraformVariable(s, 'number', { type: 'number' }).numberValue;
     const platform = platformIn(s);

@@ -10,7 +10,7 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 const SERIES = ['3.10', '3.11', '3.12', '3.13', '4.0', '4.1', '4.2', '4.3'];
 const OUT_OF_3 = ['feature_flags', 'message_size', 'no_drops', 'no_khepri', 'no_mirrors'];
 const NO_WAY_BACK =
-  'RabbitMQ knows no way back: keep what runs or a later release, or move the messages to a new cluster instead';
+  'RabbitMQ does not support downgrades: use the running release or a later one, or move the messages to a new cluster instead';
 
 /** The series on the way, or what is said of none. A row is where a cluster is, a column where it shall go. */
 const WAYS: Readonly<Record<string, readonly string[]>> = {
@@ -37,7 +37,7 @@ const WAYS: Readonly<Record<string, readonly string[]>> = {
 const folder = mkdtempSync(join(tmpdir(), 'brokers-tests-'));
 const client = join(folder, 'rabbitmq-node');
 const asked = join(folder, 'asked');
-// Tells that nothing of the cluster is in the way; notes what it was asked for.
+// Reports that nothing blocks the upgrade, and records which conditions were checked.
 const CLIENT = `#!/bin/sh
 echo "$3" >'${asked}'
 `;
@@ -89,7 +89,7 @@ function expected(from: string, to: string, way: string): string | undefined {
     way === 'back'
       ? NO_WAY_BACK
       : `go to ${way} first, enable all stable feature flags ${each}, then to ${to}`;
-  return `RabbitMQ ${from} cannot become ${to}: ${reason}`;
+  return `RabbitMQ ${from} cannot be upgraded to ${to}: ${reason}`;
 }
 
 describe('an upgrade', () => {
@@ -115,22 +115,22 @@ describe('an upgrade', () => {
     ['4.3', '4.4', ['feature_flags']],
     ['4.4', '4.5', ['feature_flags']],
     ['4.3', '4.3', []],
-  ])('from %s to %s asks the cluster for %j', (from, to, wanted) => {
+  ])('from %s to %s checks the cluster for %j', (from, to, wanted) => {
     expect(refusal(`${from}.18`, to)).toBeUndefined();
     expect(conditions()).toEqual(wanted);
   });
 
-  it('says the way in one sentence', () => {
+  it('describes the upgrade path in one sentence', () => {
     expect(refusal('4.0.5', '4.3')).toBe(
-      'RabbitMQ 4.0.5 cannot become 4.3: go to 4.2 first, enable all stable feature flags there, then to 4.3',
+      'RabbitMQ 4.0.5 cannot be upgraded to 4.3: go to 4.2 first, enable all stable feature flags there, then to 4.3',
     );
   });
 
   it.each(['4.0', '4.2'])(
-    'that nobody has chosen is refused for %s, with the line that keeps it',
+    'without an explicit version is rejected for %s, with the line that keeps it',
     (series) => {
       expect(refusal(`${series}.5`, '4.3', 'version')).toBe(
-        `RabbitMQ ${series}.5 cannot become 4.3: nobody has chosen that: add the line version: '${series}' to its settings, and it stays`,
+        `RabbitMQ ${series}.5 cannot be upgraded to 4.3: no version is set: add the line version: '${series}' to keep the running version`,
       );
       expect(refusal('4.3.5', '4.3', 'version')).toBeUndefined();
     },
@@ -153,11 +153,11 @@ describe('an upgrade', () => {
   it.each([
     ['4.3.6', '4.3.5', NO_WAY_BACK],
     ['4.3.10', '4.3.9', NO_WAY_BACK],
-    ['5.0.1', '4.3', 'no upgrade in place leads there: move the messages to a new cluster instead'],
+    ['5.0.1', '4.3', 'there is no in-place upgrade path: move the messages to a new cluster instead'],
     ['3.11.17', '3.12', 'go to 3.11.18 or a later release of 3.11 first'],
-    ['3.9.29', '4.3', 'no upgrade in place leads there: move the messages to a new cluster instead'],
-  ])('from %s to %s is refused', (from, to, reason) => {
-    expect(refusal(from, to)).toBe(`RabbitMQ ${from} cannot become ${to}: ${reason}`);
+    ['3.9.29', '4.3', 'there is no in-place upgrade path: move the messages to a new cluster instead'],
+  ])('from %s to %s is rejected', (from, to, reason) => {
+    expect(refusal(from, to)).toBe(`RabbitMQ ${from} cannot be upgraded to ${to}: ${reason}`);
   });
 
   it.each([
@@ -168,7 +168,7 @@ describe('an upgrade', () => {
     ['4.0.5', '5.0', 'go to 4.2 and 4.3 first, enable all stable feature flags after each, then to 5.0'],
   ])('from %s to %s, which is not known here, follows the newest series: %s', (from, to, reason) => {
     expect(refusal(from, to)).toBe(
-      reason === undefined ? undefined : `RabbitMQ ${from} cannot become ${to}: ${reason}`,
+      reason === undefined ? undefined : `RabbitMQ ${from} cannot be upgraded to ${to}: ${reason}`,
     );
   });
 });

@@ -22,7 +22,7 @@ describe('RabbitMqVersion', () => {
   });
 
   it.each(['', '4', '3.9', '3.14', '4.0.x', 'v4.0', '4.0.5-rc.1', ' 4.0', 'latest', '04.0', '4.00'])(
-    'refuses %j',
+    'rejects %j',
     (version) => {
       expect(() => RabbitMqVersion.of(version)).toThrow(ValidationError);
       expect(() => RabbitMqVersion.of(version)).toThrow(
@@ -51,12 +51,12 @@ describe('RabbitMqVersion', () => {
     expect(V3_13.isAtLeast(4, 0)).toBe(false);
   });
 
-  it('knows what left with 4.0', () => {
+  it('knows what was removed in 4.0', () => {
     expect([V3_13, V4_0].map((version) => version.mirroredClassicQueues)).toEqual([true, false]);
     expect([V3_11, V3_12].map((version) => version.lazyQueues)).toEqual([true, false]);
   });
 
-  it('knows what came with 4.0', () => {
+  it('knows what was added in 4.0', () => {
     expect([V3_13, V4_0].map((version) => version.defaultDeliveryLimit)).toEqual([undefined, 20]);
     expect([V3_13, V4_0, V4_2, V4_3].map((version) => version.quorumPriorityLevels)).toEqual([0, 2, 2, 32]);
     expect([V3_13, V4_0].map((version) => version.anonymousLogin)).toEqual([false, true]);
@@ -74,7 +74,7 @@ describe('RabbitMqVersion', () => {
     expect([V4_1, V4_2].map((version) => version.defaultMetadataStore)).toEqual(['mnesia', 'khepri']);
   });
 
-  it('knows what left with 4.3 and what came in between', () => {
+  it('knows what was removed in 4.3 and what came in between', () => {
     expect([V4_2, V4_3].map((version) => version.partitionHandling)).toEqual([true, false]);
     expect([V4_2, V4_3].map((version) => version.ramNodes)).toEqual([true, false]);
     expect([V4_2, V4_3].map((version) => version.countsReturns)).toEqual([true, false]);

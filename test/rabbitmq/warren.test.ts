@@ -21,7 +21,7 @@ function resources(props: Partial<WarrenOptions> = {}): Resources {
   return resourcesOf(s);
 }
 
-/** A file of a host as it stands in the diff. */
+/** A file of a host as it appears in the diff. */
 function file(found: Resources, host: string, path: string): string {
   const { files } = shownService(found['terraform_data'], host) as {
     files: Record<string, string>;
@@ -51,7 +51,7 @@ describe('a Warren with independent stores', () => {
     const platform = platformOf(s);
     const listeners = [HaproxyListener.amqp(brokers, { proxyProtocol: true })];
     expect(() => new HaproxyPair(s, 'front', { platform, listeners })).toThrow(
-      /proxyProtocol would shut out the standby, .*: use store 'moving' or a RabbitMqCluster/,
+      /proxyProtocol would block the standby, .*: use store 'moving' or a RabbitMqCluster/,
     );
   });
 
@@ -71,7 +71,7 @@ describe('a Warren with independent stores', () => {
     expect(Object.keys(found['docker_volume'] ?? {})).toHaveLength(2);
   });
 
-  it('has no command for a membership that it has not', () => {
+  it('has no commands for cluster membership', () => {
     const commands = (found: Resources): (readonly string[])[] =>
       agentRequests(found).map(({ joinedCommand, leaveCommand, settleCommand, hosts }) =>
         [
@@ -132,7 +132,7 @@ describe('a Warren with independent stores', () => {
     );
   });
 
-  it('refuses a stream, of which each broker would have a part', () => {
+  it('rejects a stream, of which each broker would have a part', () => {
     expect(() => {
       warren(stack()).addQueue('log', { type: 'stream' });
     }).toThrow(
@@ -160,19 +160,19 @@ describe('a Warren with independent stores', () => {
     expect(make('moving')).not.toThrow();
   });
 
-  it('refuses the name of the user that a hand-back makes', () => {
+  it('rejects the name of the user that a hand-back makes', () => {
     const s = stack();
     const brokers = warren(s);
     const password = Secret.generate(s, 'password');
     expect(() => {
       brokers.addUser('hand-back', { password });
-    }).toThrow(/user "hand-back" is made for a hand-back and deleted after: choose another name/);
+    }).toThrow(/user "hand-back" is reserved for the hand-back: choose another name/);
     expect(() => warren(stack(), { administrator: { name: 'hand-back' } })).toThrow(
       /administrator\.name must not be "hand-back"/,
     );
   });
 
-  it('tells that messages go from the standby to the active broker', () => {
+  it('shows that messages go from the standby to the active broker', () => {
     const [link] = warren(stack()).describeTopology().links ?? [];
     expect(link).toMatchObject({
       kind: 'messages',
@@ -207,7 +207,7 @@ describe('a Warren whose store moves', () => {
     }
   });
 
-  it('asks the broker nothing on the host that stands by', () => {
+  it('does not query the broker on the standby host', () => {
     const { settings, operations } = agentService(found, 'orders-2');
     expect(settings.healthCheck.command).toEqual([
       '/opt/brokers/bin/warren-if-active',
@@ -253,7 +253,7 @@ describe('a Warren whose store moves', () => {
   });
 });
 
-describe('a Warren refuses', () => {
+describe('a Warren rejects', () => {
   it.each([
     [3, 3],
     [1, 1],
@@ -264,7 +264,7 @@ describe('a Warren refuses', () => {
     );
   });
 
-  it('words that it does not know', () => {
+  it('unknown option values', () => {
     expect(() => warren(stack(), { store: 'shared' as WarrenStore })).toThrow(
       /store must be independent or moving, got "shared"/,
     );
@@ -273,7 +273,7 @@ describe('a Warren refuses', () => {
     );
   });
 
-  it('more copies of a queue than there are', () => {
+  it('more replicas of a queue than it can have', () => {
     expect(() => {
       warren(stack()).addQueue('orders', { type: 'quorum', initialGroupSize: 3 });
     }).toThrow(/stack\/orders: queue "orders"/);
@@ -288,7 +288,7 @@ it('is reached by links through its pair only, unless the store moves', () => {
   const link = (props: Partial<WarrenOptions>) => () =>
     LinkEndpoint.cluster(warren(stack(), props), { user: 'administrator' });
   expect(link({})).toThrow(
-    'LinkEndpoint.cluster: nodes must have the same messages, got orders, of which a link would also reach the standby: ' +
+    'LinkEndpoint.cluster: orders is a Warren with independent stores, so a direct link would also reach the standby: ' +
       'put a HaproxyPair in front and use LinkEndpoint.pair',
   );
   expect(link({ store: 'moving' })).not.toThrow();

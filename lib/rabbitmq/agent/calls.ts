@@ -7,7 +7,7 @@ const NOT_FOUND = 404;
 /** The API hides a vhost from a user without permissions in it. */
 const HIDDEN_VHOST = 'check that the vhost exists, and that management.user has permissions in it';
 
-/** Asks whether the API takes the login. */
+/** Checks whether the API accepts the credentials. */
 export function loginCall(user: string): Call {
   return {
     what: `log in as "${user}"`,
@@ -65,7 +65,7 @@ function put(kind: string, collection: string, vhost: string, name: string, body
     body,
     ways: {
       [UNAUTHORISED]: 'give management.user permissions on it',
-      [INEQUIVALENT]: `if the ${kind} exists, declare it as it is or choose another name`,
+      [INEQUIVALENT]: `if the ${kind} exists, declare it with its current settings or choose another name`,
       [NOT_FOUND]: HIDDEN_VHOST,
     },
   };

@@ -3,12 +3,12 @@ import { secretPlaceholder } from '../../core/model/secret';
 import { AgentError } from '../../rollout/agent/engine';
 import { RollOutIo } from '../../rollout/rules/control';
 import { declaringCalls, loginCall } from './calls';
-import { Ledger } from './ledger';
+import { ManagedObjects } from './managed-objects';
 import { Ask, send, Unreachable } from './management-api';
 import { assertNoOmissions } from './omissions';
 import { ManagementRequest } from './request';
 
-/** A node that does not answer a login in this time leaves the turn to the next one. */
+/** The next node is tried if a login gets no response within this time. */
 const LOGIN_SECONDS = 10;
 /** Time for any other request. An import of thousands of users is one request. */
 const CALL_SECONDS = 300;
@@ -16,7 +16,8 @@ const RETRY_MILLISECONDS = 1000;
 
 /**
  * Declares everything at the first URL that answers. Begins again at the next URL when a node fails.
- * @throws AgentError for a refusal, or when no URL answers in time. The message has no secret.
+ * @throws AgentError if the broker rejects a request, or when no URL answers in time. The message has no
+ *   secret.
  */
 export async function declare(request: ManagementRequest, io: RollOutIo): Promise<void> {
   const document = JSON.parse(withSecrets(request)) as DefinitionsDocument;
@@ -53,8 +54,8 @@ async function sendSomewhere(
     for (const url of urls) {
       try {
         await send(request, url, loginCall(user), LOGIN_SECONDS);
-        const told = await sendAll(request, document, (call) => send(request, url, call, CALL_SECONDS));
-        for (const line of told) io.print(`${request.name}: ${line}`);
+        const lines = await sendAll(request, document, (call) => send(request, url, call, CALL_SECONDS));
+        for (const line of lines) io.print(`${request.name}: ${line}`);
         return url;
       } catch (error) {
         if (!(error instanceof Unreachable)) throw error;
@@ -63,24 +64,28 @@ async function sendSomewhere(
     }
     if (io.now() >= deadline) {
       throw new Unreachable(
-        `no management API answered in ${timeoutSeconds} s (${reasons.join('; ')}): let this machine reach one`,
+        `no management API answered in ${timeoutSeconds} s (${reasons.join('; ')}): check that this computer can reach one`,
       );
     }
     await io.pause(RETRY_MILLISECONDS);
   }
 }
 
-/** Declares, then removes what has left the code. Returns lines to print. */
+/** Declares, then removes what was removed from the code. Returns lines to print. */
 async function sendAll(
   { owner, user }: ManagementRequest,
   document: DefinitionsDocument,
   ask: Ask,
 ): Promise<readonly string[]> {
-  const ledger = owner === undefined ? undefined : await Ledger.of(ask, { owner, user }, document);
-  await assertNoOmissions(document, ask, ledger?.left);
-  await ledger?.open();
+  const managed = owner === undefined ? undefined : await ManagedObjects.of(ask, { owner, user }, document);
+  await assertNoOmissions(document, ask, managed?.removed);
+  await managed?.open();
   for (const call of declaringCalls(document)) await ask(call);
-  return ledger?.close() ?? ['what leaves the code stays: give management.user the tag policymaker'];
+  return (
+    managed?.close() ?? [
+      'objects that are removed from the code are not deleted: give management.user the tag policymaker',
+    ]
+  );
 }
 
 /** Fills in all placeholders in one pass, so that a value stays as it is even if it looks like one. */
@@ -94,7 +99,7 @@ function withSecrets({ definitions, secrets }: ManagementRequest): string {
   return definitions.replace(/@@secret-(?:json|uri):[a-z0-9-]+@@/g, (found) => values.get(found) ?? found);
 }
 
-/** Hides the secrets in a broker's reason, which may quote what it refuses. */
+/** Hides the secrets in a broker's reason, which may quote what it rejects. */
 function masked(message: string, { password, secrets }: ManagementRequest): string {
   return [password, ...secrets.map(({ value }) => value)]
     .flatMap((value) => [value, insideOfJson(value), encodeURIComponent(value)])

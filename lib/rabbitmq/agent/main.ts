@@ -1,4 +1,4 @@
-/** The program that Terraform runs to declare things on brokers that something else runs. */
+/** The program that Terraform runs to apply declarations to an existing cluster. */
 import { fail, IO } from '../../rollout/agent/console';
 import { AgentError } from '../../rollout/agent/engine';
 import { readRequest } from '../../rollout/agent/request';

@@ -8,7 +8,7 @@ import { ManagementRequest } from './request';
 
 /** Answers of a proxy that reaches no broker, and of a broker that is starting. */
 const UNAVAILABLE = [502, 503, 504];
-/** Failures of the network that may pass. A certificate that fails the check stays wrong. */
+/** Network errors that may be temporary. A failed certificate check is permanent. */
 const PASSING = /^(?:ECONN|EHOST|ENET|EPIPE|ETIMEDOUT|EAI_AGAIN|ENOTFOUND|ABORT_ERR)/;
 
 /** The API did not answer. Another node, or the same one later, may. */
@@ -24,9 +24,9 @@ export interface Call {
   /** Encoded query. @default none */
   readonly query?: string;
   readonly body?: object;
-  /** Statuses that are no failure, and have no answer. @default none */
+  /** Statuses that are not errors; the call then returns undefined. @default none */
   readonly passes?: readonly number[];
-  /** Gives the way out for each status that the broker may answer with. */
+  /** The suggested fix for each status that the broker may answer with. */
   readonly ways?: Readonly<Record<number, string>>;
 }
 
@@ -34,10 +34,10 @@ export interface Call {
 export type Ask = (call: Call) => Promise<unknown>;
 
 /**
- * Sends `call` to the API of the pages at `url`. Follows no redirection, which could leak the login.
+ * Sends `call` to the management API at `url`. Follows no redirects, which could leak the credentials.
  * @returns the answer, if it is JSON
  * @throws Unreachable without an answer within `limitSeconds`
- * @throws AgentError with the broker's reason for a refusal, which may repeat a secret
+ * @throws AgentError with the broker's error message, which may contain a secret
  */
 export async function send(
   access: ManagementRequest,
@@ -49,7 +49,9 @@ export async function send(
     const { code = '', message } = error as NodeJS.ErrnoException;
     const reason = code === 'ABORT_ERR' ? `no answer in ${limitSeconds} s` : message.trim() || code;
     if (PASSING.test(code)) throw new Unreachable(`${url}: ${reason}`);
-    throw new AgentError(`${url}: ${reason}: check the URL, and for https the authority and the server name`);
+    throw new AgentError(
+      `${url}: ${reason}: check the URL, and for https the CA certificate and the server name`,
+    );
   });
   if (UNAVAILABLE.includes(status)) throw new Unreachable(`${url}: HTTP ${status}`);
   if (call.passes?.includes(status) === true) return undefined;

@@ -1,4 +1,4 @@
-/** Refuses policies that would shorten the life of messages unasked, as rabbitmq_omissions.erl does. */
+/** Rejects policy changes that would implicitly drop messages sooner, as rabbitmq_omissions.erl does. */
 import { exactPattern } from '../../core/model/regular-expression';
 import { AgentError } from '../../rollout/agent/engine';
 import { DefinitionsDocument, DefinitionValues, PolicyDefinition } from '../config/definitions';
@@ -16,10 +16,10 @@ import {
 import { isReadable } from '../declarations/pattern';
 import { operatorPolicies, policiesIn } from '../declarations/policy-entries';
 import { RabbitMqVersion } from '../version';
-import { Entry } from './ledger';
+import { Entry } from './managed-objects';
 import { Ask } from './management-api';
 
-const MOST_TOLD = 5;
+const MAX_REPORTED = 5;
 const NOT_FOUND = 404;
 const QUEUE_COLUMNS = 'columns=name,vhost,type,arguments,policy,operator_policy';
 
@@ -48,10 +48,10 @@ export async function assertNoOmissions(
   const version = release.startsWith('3.') ? RabbitMqVersion.V3_13 : RabbitMqVersion.NEWEST;
   const found: (readonly [string, QueueFacts])[] = [];
   for (const vhost of vhosts) found.push(...(await omissionsIn(vhost, { declared, leaving }, version, ask)));
-  const told = [...queuesBy(found)].map(([text, queues]) => `${namedQueues(queues)} ${text}`);
-  if (told.length === 0) return;
+  const problems = [...queuesBy(found)].map(([text, queues]) => `${namedQueues(queues)} ${text}`);
+  if (problems.length === 0) return;
   throw new AgentError(
-    `the policies would shorten the life of messages by an omission: ${told.slice(0, MOST_TOLD).join('; ')}`,
+    `the policy change would drop messages sooner: ${problems.slice(0, MAX_REPORTED).join('; ')}`,
   );
 }
 
@@ -111,8 +111,8 @@ function omissionsOf(
   written: ReadonlySet<PolicyDefinition>,
   version: RabbitMqVersion,
 ): readonly string[] {
-  const [former, next] = [lifetimeOf(queue, before, version), lifetimeOf(queue, after, version)];
-  return shortenings(former, next).flatMap((key) => {
+  const [previous, next] = [lifetimeOf(queue, before, version), lifetimeOf(queue, after, version)];
+  return shortenings(previous, next).flatMap((key) => {
     const setting = after
       .filter((policy) => policy !== undefined)
       .filter((policy) => key in policy.definition);
@@ -129,7 +129,7 @@ function omissionsOf(
     const policy = winner !== undefined && written.has(winner) ? winner : old;
     return (
       `would lose a key: add '${key}': ${JSON.stringify(old.definition[key])} to policy ${policy.name}, ` +
-      'or take the key away with rabbitmqctl set_policy first'
+      'or remove the key with rabbitmqctl set_policy first'
     );
   });
 }
@@ -147,7 +147,7 @@ function readable(
   });
 }
 
-/** Keeps the order, which decides between policies of one priority. */
+/** Keeps the order, which decides between policies with the same priority. */
 function imported(
   live: readonly PolicyDefinition[],
   declared: readonly PolicyDefinition[],

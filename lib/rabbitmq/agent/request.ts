@@ -1,15 +1,15 @@
-/** Tells the agent to declare things on brokers that something else runs. */
+/** A request to the agent to apply declarations to an existing cluster. */
 export interface ManagementRequest {
   /** Name of the cluster in messages. */
   readonly name: string;
-  /** Tells this state's declarations from those of other states. @default nothing is ever removed */
+  /** Distinguishes this state's declarations from those of other states. @default nothing is ever removed */
   readonly owner?: string;
-  /** Addresses of the management pages, to try in turn. */
+  /** Management URLs, tried in order. */
   readonly urls: readonly string[];
   readonly user: string;
   /** Must never be printed. */
   readonly password: string;
-  /** PEM certificates that verify the pages. @default the authorities that Node.js trusts */
+  /** PEM certificates that verify the API. @default the CAs that Node.js trusts */
   readonly certificateAuthority?: string;
   /** Name that their certificate must have. @default the host of each URL */
   readonly serverName?: string;

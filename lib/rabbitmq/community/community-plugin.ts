@@ -9,18 +9,33 @@ import { PluginArchive, readPluginArchive } from './plugin-archive';
 /** An Erlang atom that needs no quotes. */
 const NAME = /^[a-z]\w{0,199}$/;
 
-/** Names a plugin's additions to the declarations. */
+/** Describes what a community plugin adds. */
 export interface CommunityPluginOptions {
   /** Types that `addExchange` then accepts, e.g. `x-delayed-message`. @default none */
   readonly exchangeTypes?: readonly string[];
 }
 
-/** A plugin that does not come with RabbitMQ. Pass it in `plugins`, or to `addPlugin`. */
+/**
+ * A plugin that does not come with RabbitMQ. Pass it in `plugins`, or to `addPlugin`, and do the same for
+ * each library that it needs. Its settings go into `settings` or `extraLines`, and a deploy checks them
+ * against the plugin's schema.
+ *
+ * Before it changes any node, a deploy rejects a plugin that is missing from the image or duplicated in it,
+ * is for another release, has a missing dependency, or was compiled for a newer Erlang. A new node, or one
+ * with a new image, runs this check before its broker starts. If it fails there, the deploy prints the
+ * reason, fails after `readyTimeoutSeconds` and leaves the other nodes alone. The node's data is untouched:
+ * fix the plugin or the image, and deploy again.
+ */
 export class CommunityPlugin {
   /**
-   * Reads a plugin from its `.ez` file, which a deploy brings to the nodes. A diff shows the file's SHA-256.
-   * @param path absolute, or from the folder in which the app runs
-   * @throws ValidationError for a file that is missing, above 2 MiB or no plugin, and for a bad option
+   * Reads a plugin from its `.ez` file, which a deploy copies to the nodes. A diff shows the file's SHA-256.
+   *
+   * Every later change to the cluster sends the file again to check it. On ECS that takes one Cloud Assistant
+   * command per 6 KiB, so put a large plugin into the image. With `rollOut: false`, the file must fit into
+   * the user data.
+   * @param path absolute, or relative to the working directory
+   * @throws ValidationError for a file that is missing, larger than 2 MiB or not a plugin, and for a bad
+   *   option
    */
   public static fromFile(path: string, options: CommunityPluginOptions = {}): CommunityPlugin {
     const subject = 'CommunityPlugin.fromFile';
@@ -67,7 +82,7 @@ function assertName(subject: string, name: string): void {
   if (!NAME.test(name)) {
     throw new ValidationError(
       subject,
-      `name must have letters, digits and underscores, a small letter first, got ${JSON.stringify(name)}: ` +
+      `name must have letters, digits and underscores, and begin with a lowercase letter, got ${JSON.stringify(name)}: ` +
         'write it as rabbitmq-plugins list prints it, without a version',
     );
   }

@@ -13,7 +13,7 @@ const SCRIPT = 'rabbitmq-community';
 const LIST_PATH = '/etc/rabbitmq/community_plugins';
 const ARCHIVES = '/etc/rabbitmq/community';
 /** Matches the line that `SCRIPT` prints when it keeps a broker from starting. */
-const REFUSAL: FailurePattern = {
+const PLUGIN_FAILURE: FailurePattern = {
   pattern: String.raw`^\[ALERT\] (?<reason>plugin .*)$(?![^]*startup complete)`,
   fatal: true,
   keyword: '[ALERT] plugin',
@@ -40,7 +40,7 @@ export class CommunityPlugins {
 
   /**
    * Keeps the community plugins among `plugins`, and returns the others.
-   * @throws ValidationError for a file that is for another series, and for two plugins of one name
+   * @throws ValidationError for a file that is for another series, and for two plugins with the same name
    */
   public take(plugins: readonly (RabbitMqPlugin | CommunityPlugin)[]): readonly RabbitMqPlugin[] {
     for (const plugin of plugins.filter(isCommunityPlugin)) this.add(plugin);
@@ -67,7 +67,7 @@ export class CommunityPlugins {
         ...service.operations,
         check: [script, 'check', ...check],
         reload: [script, 'reload', ...reload],
-        failures: [REFUSAL, ...failures],
+        failures: [PLUGIN_FAILURE, ...failures],
       },
     };
   }
@@ -96,7 +96,10 @@ function isCommunityPlugin(plugin: RabbitMqPlugin | CommunityPlugin): plugin is 
   return has(plugin, 'archive');
 }
 
-/** Writes the archive in Base64, since files are texts. A broker cannot swap the code of a running plugin. */
+/**
+ * Writes the archive in Base64, because only text files can be delivered. A broker cannot swap the code of a
+ * running plugin.
+ */
 function archiveFile({ name, base64, sha256 }: PluginArchive): FileSpec {
   const text = base64.replace(/.{1,76}/g, '$&\n');
   return { ...file(`${ARCHIVES}/${name}.ez.base64`, text), shownAs: { sha256 }, onReplace: 'restart' };

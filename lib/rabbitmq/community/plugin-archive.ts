@@ -22,7 +22,7 @@ export interface PluginArchive {
   readonly base64: string;
 }
 
-/** Reads the `.ez` file at `path`. @throws ValidationError when it is missing, too large or no plugin */
+/** Reads the `.ez` file at `path`. @throws ValidationError when it is missing, too large or not a plugin */
 export function readPluginArchive(subject: ErrorSubject, path: string): PluginArchive {
   const bytes = bytesOf(subject, path);
   try {

@@ -14,10 +14,10 @@ export interface ZipEntry {
   readonly read: () => Buffer;
 }
 
-/** Lists the entries of `archive`. @throws Error when it is no ZIP archive, or is cut off */
+/** Lists the entries of `archive`. @throws Error when it is not a ZIP archive, or is truncated */
 export function zipEntries(archive: Buffer): readonly ZipEntry[] {
   const end = archive.lastIndexOf(END_SIGNATURE);
-  if (end < 0) throw new Error('it is no ZIP archive, or is cut off');
+  if (end < 0) throw new Error('it is not a ZIP archive, or is truncated');
   let next = archive.readUInt32LE(end + 16);
   return Array.from({ length: archive.readUInt16LE(end + 10) }, () => {
     const entry = archive.subarray(next);

@@ -3,23 +3,23 @@ import { AdvancedEntry } from './advanced-terms';
 import { isOnVolume } from './extra-conf';
 import { renderStaticShovels, StaticShovelConfig } from './static-shovels';
 
-/** All nodes: the largest cluster has seven, and the broker makes no more copies than there are nodes. */
+/** All nodes: the largest cluster has seven, and the broker creates no more replicas than there are nodes. */
 const QUORUM_GROUP_SIZE = 7;
 /** The setting of `rabbitmq.conf` for the same number. `advanced.config` would override it. */
 const GROUP_SIZE_KEY = 'quorum_queue.initial_cluster_size';
 
-/** Entries that say where messages and metadata lie. */
+/** Entries that say where messages and metadata are stored. */
 const DATA_FOLDERS = /^(?:(?:rabbit|ra|osiris)\.data_dir|ra\.wal_data_dir|mnesia\.dir)$/;
 
-const AS_SETTINGS = 'write it as settings, which ports and proxies follow';
+const AS_SETTINGS = 'use settings, so that firewalls and proxies follow';
 const DECLARE = 'use addDefinitions';
-/** Entries that would override what the cluster computes, and the way to take instead. */
+/** Entries that would override what the cluster computes, each with the option to use instead. */
 const COMPUTED: readonly (readonly [RegExp, string])[] = [
   [/^\w+\.(?:tcp_listeners|ssl_listeners|tcp_config|ssl_config|listener|path_prefix)$/, AS_SETTINGS],
   [/^(?:rabbit\.proxy_protocol|kernel\.inet_dist_listen_m(?:in|ax))$/, AS_SETTINGS],
   [/^(?:rabbit\.(?:load_)?definitions|rabbitmq_management\.load_definitions)$/, DECLARE],
-  [/^rabbit\.cluster_(?:nodes|formation)$/, 'the nodes of a cluster are those that it declares'],
-  [/^rabbit\.cluster_partition_handling$/, 'the version and the metadata store decide'],
+  [/^rabbit\.cluster_(?:nodes|formation)$/, 'use hosts'],
+  [/^rabbit\.cluster_partition_handling$/, 'leave it out, it depends on the version and the metadata store'],
   [/^rabbit\.cluster_name$/, 'use name'],
   [/^rabbit\.default_(?:user|pass|user_tags|permissions)$/, 'use administrator or addUser'],
   [/^rabbit\.heartbeat$/, 'use heartbeatSeconds'],
@@ -58,7 +58,7 @@ export function renderAdvancedConfig(
 
 /**
  * Checks the user's entries against the computed configuration, which they would override.
- * Each refusal names the option to use instead.
+ * Each error names the option to use instead.
  */
 export function assertAdvancedEntries(
   refusals: Refusals,

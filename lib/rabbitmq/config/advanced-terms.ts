@@ -12,7 +12,8 @@ import { secretNameOf } from '../../core/model/secret-name';
 
 /**
  * Settings of one Erlang application as in `advanced.config`: `{key, value}, …`, with or without `[ ]`.
- * A list joins texts and secrets. A secret stands between `"`, e.g. `['{password, "', secret, '"}']`.
+ * A list concatenates strings and secrets. Put a secret between double quotes, e.g.
+ * `['{password, "', secret, '"}']`.
  */
 export type AdvancedTerm = string | readonly (string | ISecret)[];
 
@@ -38,7 +39,7 @@ const STRING_FORM: SecretForm = {
   pattern: String.raw`[^\x00-\x1f]+`,
   rule: 'must be one line without control characters',
 };
-/** A comment, a string, a quoted atom, a character, a word, or any other sign. */
+/** A comment, a string, a quoted atom, a character, a word, or any other character. */
 const TOKEN = /%.*|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|\$\\?[^]|\w+|\s+|[^]/gu;
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']', '(': ')' };
 const PLAIN_PASSWORD = /\{\s*'?(\w*(?:password|passphrase|secret|_pass))'?\s*,\s*(?:<<\s*)?"(?!@@secret)/;
@@ -62,11 +63,13 @@ export function parseAdvancedTerms(subject: ErrorSubject, terms: AdvancedTerms):
         );
       }
       const option = `advanced.${application}`;
-      const refuse = (problem: string): never => {
+      const reject = (problem: string): never => {
         throw new ValidationError(subject, `${option} ${problem}`);
       };
       if (typeof term !== 'string' && !Array.isArray(term))
-        refuse(`must be a text such as '{key, value}', or a list of texts and secrets, got ${kindOf(term)}`);
+        reject(
+          `must be a string such as '{key, value}', or a list of strings and secrets, got ${kindOf(term)}`,
+        );
       const parts = (typeof term === 'string' ? [term] : term).map((part, index) => {
         if (typeof part === 'string') {
           assertNoPlaceholder(subject, part);
@@ -77,36 +80,36 @@ export function parseAdvancedTerms(subject: ErrorSubject, terms: AdvancedTerms):
         secrets.push({ name, secret: part, form: STRING_FORM });
         return secretPlaceholder(name, 'json');
       });
-      return entriesOf(application, parts.join(''), refuse);
+      return entriesOf(application, parts.join(''), reject);
     });
   return { entries, secrets };
 }
 
 /** No message repeats a value, which may be a misplaced password. */
-function entriesOf(application: string, term: string, refuse: (problem: string) => never): AdvancedEntry[] {
+function entriesOf(application: string, term: string, reject: (problem: string) => never): AdvancedEntry[] {
   const tokens = (term.replaceAll('\r\n', '\n').match(TOKEN) ?? []).filter((token) => !token.startsWith('%'));
-  if (tokens.some((token) => token === '"' || token === "'")) refuse('has a quote that is not closed');
-  assertSecretsInStrings(tokens, refuse);
-  const entries = tuplesOf(withoutList(tokens), refuse).map((text) => {
+  if (tokens.some((token) => token === '"' || token === "'")) reject('has a quote that is not closed');
+  assertSecretsInStrings(tokens, reject);
+  const entries = tuplesOf(withoutList(tokens), reject).map((text) => {
     const key = /^\{\s*'?([a-z][\w.]*)'?\s*,/.exec(text)?.[1];
     return {
       application,
-      key: key ?? refuse('must be entries such as {key, value} with commas between them'),
+      key: key ?? reject('must be entries such as {key, value} with commas between them'),
       text,
     };
   });
   for (const [index, { key, text }] of entries.entries()) {
     if (entries.findIndex((other) => other.key === key) !== index)
-      refuse(`must set ${key} once, got it twice`);
+      reject(`must set ${key} once, got it twice`);
     if (URI_WITH_PASSWORD.test(text)) {
-      refuse(
+      reject(
         `must not hold a password in plain text, got one in a URI of ${key}: it would show in every plan; ` +
           `write ['{${key}, "amqp://user:', secret, '@host"}']`,
       );
     }
     const password = PLAIN_PASSWORD.exec(text)?.[1];
     if (password === undefined) continue;
-    refuse(
+    reject(
       `must not hold a password in plain text, got one for ${password}: it would show in every plan; ` +
         `write ['{${password}, "', secret, '"}']`,
     );
@@ -114,10 +117,10 @@ function entriesOf(application: string, term: string, refuse: (problem: string) 
   return entries;
 }
 
-function assertSecretsInStrings(tokens: readonly string[], refuse: (problem: string) => never): void {
+function assertSecretsInStrings(tokens: readonly string[], reject: (problem: string) => never): void {
   const outside = tokens.map((token) => (token.startsWith('"') ? '""' : token)).join('');
   if (outside.includes('@@secret'))
-    refuse(`must have each secret between ": write ['{key, "', secret, '"}']`);
+    reject(`must have each secret between double quotes: write ['{key, "', secret, '"}']`);
 }
 
 function withoutList(tokens: readonly string[]): readonly string[] {
@@ -128,7 +131,7 @@ function withoutList(tokens: readonly string[]): readonly string[] {
 }
 
 /** Splits at the commas outside all brackets. */
-function tuplesOf(tokens: readonly string[], refuse: (problem: string) => never): string[] {
+function tuplesOf(tokens: readonly string[], reject: (problem: string) => never): string[] {
   const expected: string[] = [];
   const tuples: string[] = [];
   let tuple = '';
@@ -140,13 +143,13 @@ function tuplesOf(tokens: readonly string[], refuse: (problem: string) => never)
       }
       if (token === ',' || token.trim() === '') continue;
       if (token !== '{' || tuple !== '')
-        refuse('must be entries such as {key, value} with commas between them');
+        reject('must be entries such as {key, value} with commas between them');
     }
     if (Object.hasOwn(CLOSING, token)) expected.push(CLOSING[token] ?? '');
     else if (Object.values(CLOSING).includes(token) && expected.pop() !== token)
-      refuse(`has a ${token} that closes nothing, in entry ${tuples.length + 1}`);
+      reject(`has a ${token} that closes nothing, in entry ${tuples.length + 1}`);
     tuple += token;
   }
-  if (expected.length > 0) refuse(`lacks a ${expected.at(-1)} in entry ${tuples.length + 1}`);
+  if (expected.length > 0) reject(`is missing a ${expected.at(-1)} in entry ${tuples.length + 1}`);
   return tuples;
 }

@@ -5,7 +5,7 @@ import { isUnresolved } from '../../core/model/unresolved';
 
 /** How a link checks who it talks to. */
 export interface AmqpUriTls {
-  /** File on the node with the PEM certificates of the trusted authorities. */
+  /** File on the node with the PEM certificates of the trusted CAs. */
   readonly certificateAuthorityPath: string;
   /** Name that the certificate must have. */
   readonly serverName: string;
@@ -22,7 +22,7 @@ export interface AmqpUri {
   readonly user: string;
   /** Name under which the node knows the password. */
   readonly passwordSecretName: string;
-  /** The connection counts as dead after two heartbeats without a byte. */
+  /** The connection counts as dead after two missed heartbeats. */
   readonly heartbeatSeconds: number;
   readonly connectTimeoutSeconds: number;
   readonly tls?: AmqpUriTls;
@@ -49,13 +49,13 @@ export function renderAmqpUri(uri: AmqpUri): string {
   return `${scheme}://${login}@${host}:${uri.port}/${percentEncoded(uri.vhost)}?${query.join('&')}`;
 }
 
-/** Tells whether a URI can have `host`: a name, an address, or a value that is known only at apply. */
+/** Returns whether a URI can have `host`: a name, an address, or a value that is known only at apply. */
 export function isHost(host: string): boolean {
   // `isIPv6` takes a zone as well, which no URI of RabbitMQ has.
   return isUnresolved(host) || hasDnsLabels(host) || (isIPv6(host) && !host.includes('%'));
 }
 
-/** Renders the URI of a vhost on the node itself, which needs no network and no login. */
+/** Renders the URI of a vhost on the node itself, which needs no network and no credentials. */
 export function renderLocalUri(vhost: string): string {
   return `amqp:///${percentEncoded(vhost)}`;
 }

@@ -16,7 +16,8 @@ export interface VhostDefinition extends RemovalOptions {
   readonly description: string;
   readonly tags: readonly string[];
   /**
-   * The broker reads the default queue type only from here. Given `metadata`, it reads the texts here too.
+   * The broker reads the default queue type only from here. Given `metadata`, it reads description and tags
+   * here too.
    */
   readonly metadata: {
     readonly description: string;
@@ -29,7 +30,7 @@ export interface UserDefinition {
   readonly name: string;
   /** A placeholder, never the password itself. */
   readonly password?: string;
-  /** Stands in the place of `password`: a placeholder, or empty for a user without a password. */
+  /** Used instead of `password`: a placeholder, or empty for a user without a password. */
   readonly password_hash?: string;
   readonly hashing_algorithm?: string;
   readonly tags: readonly string[];
@@ -138,8 +139,8 @@ export function countDefinitions(document: DefinitionsDocument): number {
 }
 
 /**
- * Renders each item as JSON under a telling name, e.g. `queue orders in /`. Terraform compares an object in
- * linear time, but a list in quadratic time.
+ * Renders each item as JSON under a descriptive name, e.g. `queue orders in /`. Terraform compares an object
+ * in linear time, but a list in quadratic time.
  */
 export function definitionsByName(document: DefinitionsDocument): Readonly<Record<string, string>> {
   const {
@@ -171,7 +172,7 @@ export function definitionsByName(document: DefinitionsDocument): Readonly<Recor
   ]);
 }
 
-/** Names a binding by everything that tells two bindings apart. */
+/** Names a binding by all fields that identify it. */
 function nameOfBinding(binding: BindingDefinition): string {
   const { vhost, source, destination, destination_type: type, routing_key: key, arguments: values } = binding;
   const headers = Object.keys(values).length === 0 ? '' : ` with ${JSON.stringify(values)}`;

@@ -27,14 +27,17 @@ const FAMILIES: readonly Family[] = [
   },
   {
     keys: /^cluster_formation\.(?:peer_discovery_backend|target_cluster_size_hint|node_type|(?:classic_config|dns|k8s|aws|consul|etcd)\..*)$/,
-    way: 'the nodes of a cluster are those that it declares',
+    way: 'use hosts',
   },
   {
     keys: /^(?:vm_memory_high_watermark(?:\..*)?|total_memory_available_override_value)$/,
     way: 'use memoryMiB or memoryWatermark',
   },
   { keys: /^disk_free_limit(?:\..*)?$/, way: 'use diskFreeLimit' },
-  { keys: /^cluster_partition_handling(?:\..*)?$/, way: 'the version and the metadata store decide' },
+  {
+    keys: /^cluster_partition_handling(?:\..*)?$/,
+    way: 'leave it out, it depends on the version and the metadata store',
+  },
   {
     keys: /^default_(?:user|pass|users|permissions|user_tags)(?:\..*)?$/,
     way: 'use administrator or addUser',
@@ -45,13 +48,13 @@ const FAMILIES: readonly Family[] = [
 
 /** The option behind each computed line that users can change. */
 const WAYS: Readonly<Record<string, string>> = {
-  cluster_name: 'use name, after which the hosts are called as well',
+  cluster_name: 'use name, which also names the hosts',
   net_ticktime: 'use netTickTimeSeconds',
   'log.console.level': 'use logLevel',
-  'raft.wal_max_size_bytes': 'it follows from memoryMiB, change that',
+  'raft.wal_max_size_bytes': 'it is derived from memoryMiB, so change that',
 };
 
-/** Lines that say what every cluster does without a line of its own. */
+/** Settings that every cluster already behaves as if it had. */
 const IMPLIED: ReadonlyMap<string, string> = new Map([
   ['cluster_formation.node_type', 'disc'],
   // Khepri stops a minority by itself.
@@ -62,8 +65,8 @@ const IMPLIED: ReadonlyMap<string, string> = new Map([
   ['default_user_tags.administrator', 'true'],
   ['management.listener.ssl', 'false'],
 ]);
-/** Former keys, and the computed ones that they stand for. */
-const FORMER_KEYS: ReadonlyMap<string, string> = new Map([
+/** Previous keys, and their current equivalents. */
+const LEGACY_KEYS: ReadonlyMap<string, string> = new Map([
   ['management.listener.port', 'management.tcp.port'],
 ]);
 const PEER_KEY = /^cluster_formation\.classic_config\.nodes\./;
@@ -92,7 +95,7 @@ const VALUE = /'([^']*)'[ \t]*(?:#.*)?|('[^'#]*)(?:#[^']*)?|([^\s'#][^#]*)(?:#.*
 const SETTING = new RegExp(`^[ \\t]*([\\w-]+(?:\\.[\\w-]+)*)[ \\t]*=[ \\t]*(?:${VALUE.source})$`);
 
 /**
- * Parses `key = value` as the broker does. The value ends with the line or at a `#`, unless it stands between
+ * Parses `key = value` as the broker does. The value ends with the line or at a `#`, unless it is between
  * two `'`.
  * @returns undefined for an empty line, a comment or a malformed line
  */
@@ -107,10 +110,10 @@ export function parseSetting(line: string): RabbitMqSetting | undefined {
 /**
  * Renders the file of extra lines, which the broker reads after the computed files. Drops a line that repeats
  * a computed one. Keeps comments.
- * @param own texts of the computed files
+ * @param own contents of the computed files
  * @param what names the lines in messages
  * @throws ValidationError that lists each line which is malformed, has a password in plain text, contradicts
- *   another, takes the port of a computed listener, or would cost the data
+ *   another, takes the port of a computed listener, or would lose the data
  */
 export function renderExtraConf(
   within: ErrorSubject | Refusals,
@@ -148,29 +151,29 @@ function malformed(line: string): string | undefined {
   return `extra line must read "key = value" or be a comment, got ${JSON.stringify(line)}`;
 }
 
-/** Tells whether a folder is on the volume of a broker. */
+/** Returns whether a folder is on the volume of a broker. */
 export function isOnVolume(path: string): boolean {
   return `${posix.normalize(path)}/`.startsWith(`${DATA_FOLDER}/`);
 }
 
-/** Refuses a value that deploys and volumes cannot work with. */
+/** Rejects a value that deploys and volumes cannot work with. */
 function assertWorkable(subject: ErrorSubject, { key, value }: RabbitMqSetting): void {
   if (DATA_KEY.test(key) && !isOnVolume(value)) {
     throw new ValidationError(
       subject,
-      `${key} must be below ${DATA_FOLDER}, got ${value}: messages there would end with the container; ` +
+      `${key} must be below ${DATA_FOLDER}, got ${value}: messages there would be lost with the container; ` +
         'leave it out',
     );
   }
   if (key !== 'distribution.listener.interface' || !LOOPBACK.test(value)) return;
   throw new ValidationError(
     subject,
-    `${key} must be an address that the host's name has, got ${value}: no deploy would reach the broker; ` +
+    `${key} must be an address that the host name resolves to, got ${value}: no deploy would reach the broker; ` +
       'leave it out',
   );
 }
 
-/** Drops blank lines, a byte order mark and carriage returns, which editors save. Makes tabs blanks. */
+/** Drops blank lines, a byte order mark and carriage returns, which editors save. Turns tabs into spaces. */
 export function tidiedLines(lines: readonly string[]): readonly string[] {
   return lines.map((line) => line.replaceAll('\t', ' ').trim()).filter((line) => line !== '');
 }
@@ -189,7 +192,7 @@ export function parseSettings(lines: readonly string[]): readonly RabbitMqSettin
   return lines.map(parseSetting).filter((setting) => setting !== undefined);
 }
 
-/** Tells whether a computed setting says the same. */
+/** Returns whether a computed setting says the same. */
 function repeats(
   subject: ErrorSubject,
   what: LineKind,
@@ -199,7 +202,7 @@ function repeats(
   const { key, value } = setting;
   const family = FAMILIES.find(({ keys }) => keys.test(key));
   const ours = computed.get(key);
-  const meant = ours ?? computed.get(FORMER_KEYS.get(key) ?? '') ?? IMPLIED.get(key);
+  const meant = ours ?? computed.get(LEGACY_KEYS.get(key) ?? '') ?? IMPLIED.get(key);
   if (meant !== undefined && isSameValue(meant, value)) return true;
   if (PEER_KEY.test(key) && [...computed].some(([name, node]) => PEER_KEY.test(name) && node === value))
     return true;
@@ -207,12 +210,14 @@ function repeats(
   if (ours === undefined && family === undefined) return false;
   const same = ours === undefined ? [...computed].find(([name]) => family?.keys.test(name)) : [key, ours];
   const other = same === undefined ? 'what the cluster computes' : `"${same.join(' = ')}"`;
-  const fixed = TLS_KEY.test(key) ? 'it follows from tls, change that' : 'leave the line out, it is fixed';
+  const fixed = TLS_KEY.test(key)
+    ? 'it is derived from tls, so change that'
+    : 'leave the line out, it is fixed';
   const way = family?.way ?? WAYS[key] ?? fixed;
   throw new ValidationError(subject, `${what} must not contradict ${other}, got "${key} = ${value}": ${way}`);
 }
 
-/** Refuses a port that is taken: a broker that cannot open a listener does not start. */
+/** Rejects a port that is taken: a broker that cannot open a listener does not start. */
 function assertFreePort(
   subject: ErrorSubject,
   what: LineKind,
@@ -243,7 +248,7 @@ function assertNoPassword(subject: ErrorSubject, what: LineKind, { key, value }:
   if (!SECRET_KEY.test(key) || value.startsWith(ENCRYPTED)) return;
   const family = FAMILIES.find(({ keys }) => keys.test(key));
   const way = family?.way ?? `write settings: { '${key}': secret } with the Secret itself`;
-  const form = isUnresolved(value) ? 'as part of a text' : 'in plain text';
+  const form = isUnresolved(value) ? 'as part of a string' : 'in plain text';
   throw new ValidationError(
     subject,
     `${what} must not hold a password ${form}, got one for ${key}: it would show in every plan; ${way}`,

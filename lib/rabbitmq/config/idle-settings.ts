@@ -1,4 +1,4 @@
-/** Finds the user's settings that a broker takes without a word, although they have no effect. */
+/** Finds the user's settings that a broker accepts silently, although they have no effect. */
 import { RabbitMqPlugin } from '../plugins';
 import { RabbitMqVersion } from '../version';
 import { parseSettings } from './extra-conf';
@@ -23,10 +23,10 @@ const PLUGINS: readonly (readonly [RegExp, RabbitMqPlugin])[] = [
 /** Keys that quorum queues have under their own prefix from 4.3; see `rabbit_ra_systems`. */
 const MOVED = /^raft\.(wal_max_(?:size_bytes|entries|batch_size))$/;
 const FILE_KEY = /\.(?:cacertfile|certfile|keyfile)$/;
-/** Folder of the authorities that images bring along. */
+/** Folder of the CA certificates that images include. */
 const OF_IMAGE = '/etc/ssl/';
 
-/** Holds the facts that decide whether a setting has an effect. */
+/** The facts that decide whether a setting has an effect. */
 export interface SettingsContext {
   readonly version: RabbitMqVersion;
   /** The enabled plugins with their dependencies. */
@@ -35,7 +35,7 @@ export interface SettingsContext {
   readonly paths: readonly string[];
 }
 
-/** Returns a sentence for each reason, with the way out. Quotes no value but a path. */
+/** Returns a sentence for each reason, with the fix. Quotes no value but a path. */
 export function idleSettings(lines: readonly string[], context: SettingsContext): readonly string[] {
   const settings = parseSettings(lines);
   const ofPlugins = PLUGINS.flatMap(([keys, plugin]) => {
@@ -53,7 +53,7 @@ export function idleSettings(lines: readonly string[], context: SettingsContext)
       value.startsWith('/') &&
       !value.startsWith(OF_IMAGE) &&
       !context.paths.includes(value);
-    return isMissing ? `${key} names ${value}, which the stack does not bring: use addFile, or tls` : [];
+    return isMissing ? `${key} names ${value}, which the stack does not install: use addFile, or tls` : [];
   });
   return [...ofPlugins, ...others];
 }

@@ -13,7 +13,7 @@ export interface TlsConf {
   readonly clientCertificates: ClientCertificates;
 }
 
-/** Addresses that stand for all interfaces of a host. */
+/** Addresses that mean all interfaces of a host. */
 const EVERYWHERE = /^(?:0\.0\.0\.0|\[?::\]?)$/;
 const LOOPBACK = /^(?:127\.|localhost$|\[?::1\]?$)/;
 /** Settings whose value is an address to listen on, alone or before a port. */
@@ -112,7 +112,7 @@ export function assertListeners(
 }
 
 /**
- * Checks that each of several brokers has the addresses that its lines listen on. Refuses another IPv4
+ * Checks that each of several brokers has the addresses that its lines listen on. Rejects another IPv4
  * address once for each key: the broker would not start.
  */
 export function assertOwnAddresses(
@@ -120,15 +120,15 @@ export function assertOwnAddresses(
   nodes: readonly HostAlias[],
   linesOf: (node: HostAlias) => readonly string[],
 ): void {
-  const refused = new Set<string>();
+  const rejected = new Set<string>();
   for (const node of nodes.length === 1 ? [] : nodes) {
     for (const { key, value } of parseSettings(linesOf(node))) {
       const [, host, port = ''] = /^(\d+(?:\.\d+){3})(:\d+)?$/.exec(value) ?? [];
-      if (host === undefined || !ADDRESS_KEY.test(key) || refused.has(key)) continue;
+      if (host === undefined || !ADDRESS_KEY.test(key) || rejected.has(key)) continue;
       if (host === node.address || LOOPBACK.test(host) || EVERYWHERE.test(host)) continue;
-      refused.add(key);
+      rejected.add(key);
       refusals.add(
-        `${key} must suit all ${nodes.length} brokers, got ${host}, which ${node.name} lacks: it would not start; ` +
+        `${key} must work on all ${nodes.length} brokers, got ${host}, which is not an address of ${node.name}: it would not start; ` +
           `write settings: { '${key}': (node) => \`\${node.address}${port}\` }, use 127.0.0.1, or leave the line out`,
       );
     }

@@ -16,7 +16,7 @@ export type ResourceLimit = { readonly relative: number } | { readonly absoluteM
 /** How much a node writes to its console. */
 export type LogLevel = 'debug' | 'info' | 'warning' | 'error' | 'critical' | 'none';
 
-/** Settings of a node that people may change. */
+/** Settings of a node that users may change. */
 export interface NodeSettings {
   /**
    * Memory use at which publishers are blocked. A share is from 0.1 to 0.9.
@@ -27,20 +27,40 @@ export interface NodeSettings {
   /**
    * Free disk space below which publishers are blocked. A share is from 0.1 to 10.
    * RabbitMQ's own limit is 50 MB.
-   * @default the size of the memory, the least that RabbitMQ's production checklist advises
+   * @default the size of the memory, the minimum in RabbitMQ's production checklist
    */
   readonly diskFreeLimit?: ResourceLimit;
-  /** Time without an answer after which a node counts as gone, 5 to 600. @default 8 */
+  /** Time without an answer after which a node counts as down, 5 to 600. @default 8 */
   readonly netTickTimeSeconds?: number;
   /**
    * Heartbeat that the broker proposes to clients; 0 for none. Clients may ask for less. A proxy or load
-   * balancer that would close idle connections sooner is refused.
+   * balancer that would close idle connections sooner is rejected.
    * @default 60, as RabbitMQ
    */
   readonly heartbeatSeconds?: number;
   /** @default 'info' */
   readonly logLevel?: LogLevel;
-  /** Lines in the format of `rabbitmq.conf`, for settings without an option here. @default none */
+  /**
+   * Lines of `rabbitmq.conf`. A line that repeats one of the library's own settings is dropped. Conflicting
+   * lines are listed in one error, each with the option to use instead:
+   * - `default_user`, `default_pass`, `default_user_tags`, `default_permissions`: `administrator`, `addUser`
+   * - `load_definitions`, `management.load_definitions`, `definitions.*`: `addDefinitions`
+   * - peer discovery in `cluster_formation.*`: `hosts`
+   * - `cluster_name`: `name`
+   * - `vm_memory_high_watermark.*`, `total_memory_available_override_value`: `memoryWatermark`, `memoryMiB`
+   * - `disk_free_limit.*`: `diskFreeLimit`
+   * - `heartbeat`, `net_ticktime`, `log.console.level`: `heartbeatSeconds`, `netTickTimeSeconds`, `logLevel`
+   * - `listeners.tcp = none`, and the certificate and verification keys of `ssl_options`: `tls`
+   * - a password, a token or the address of one node: `settings`
+   *
+   * You cannot change `cluster_partition_handling`, `log.file` or `log.console`, move a `data_dir` out of
+   * `/var/lib/rabbitmq`, or bind `distribution.listener.interface` to 127.0.0.1.
+   *
+   * Synth warns of lines that have no effect: settings of a plugin that is not enabled, `raft.wal_max_*` from
+   * RabbitMQ 4.3, and certificate files that the stack does not install. The vhost in `default_vhost` is
+   * declared automatically.
+   * @default none
+   */
   readonly extraLines?: readonly string[];
   /** @deprecated Use `extraLines`. */
   readonly extraConfiguration?: readonly string[];
@@ -50,7 +70,7 @@ export interface NodeSettings {
 export interface RabbitMqConf extends Omit<NodeSettings, 'extraConfiguration'> {
   readonly version: RabbitMqVersion;
   readonly plugins: readonly RabbitMqPlugin[];
-  /** Shown in management pages and logs, and the same on every node. */
+  /** Shown in the management UI and logs, and the same on every node. */
   readonly clusterName: string;
   /**
    * Memory of the container. Relative limits and the memory of quorum queues are shares of it.
@@ -94,11 +114,11 @@ const NET_TICK_TIME_SECONDS = 8;
  */
 const CONSUMER_DISCONNECTED_TIMEOUT_MILLISECONDS = 10_000;
 
-/** The setting by which a quorum queue gives up a consumer whose node is away. */
+/** The setting by which a quorum queue gives up a consumer whose node is down. */
 const CONSUMER_DISCONNECTED_TIMEOUT_KEY = 'consumer_disconnected_timeout';
 /** The setting that lets clients redeclare a quorum queue without its type, as most frameworks do. */
 const REDECLARATION_KEY = 'quorum_queue.property_equivalence.relaxed_checks_on_redeclaration';
-/** The setting that removes statistics of queues and connections from the management pages and API. */
+/** The setting that removes statistics of queues and connections from the management UI and API. */
 const STATISTICS_KEY = 'management_agent.disable_metrics_collector';
 /** The setting that keeps the statistics in a series that deprecates them. */
 const PERMIT_STATISTICS_KEY = 'deprecated_features.permit.management_metrics_collection';
@@ -179,7 +199,7 @@ export function renderRabbitMqConf(subject: ErrorSubject, conf: RabbitMqConf): s
 /**
  * Renders the settings by which a new node finds its cluster. A node reads them only at its first start, so a
  * change needs no restart. The size hint delays queues until the cluster is complete, so that each queue gets
- * all its copies.
+ * all its replicas.
  */
 export function renderPeerDiscovery({ nodes, nodeType }: PeerDiscovery): string {
   return lines([

@@ -1,4 +1,4 @@
-/** Compares values of `rabbitmq.conf` by what the broker makes of them. */
+/** Compares values of `rabbitmq.conf` as the broker interprets them. */
 
 const WORDS: Readonly<Record<string, string>> = {
   on: 'true',
@@ -12,7 +12,7 @@ const WORDS: Readonly<Record<string, string>> = {
 /** A number with a unit of information; see `rabbit_resource_monitor_misc` in rabbitmq-server. */
 const AMOUNT = /^(\d+(?:\.\d+)?)(?:([kmgt])(i?)(b?))?$/i;
 
-/** Tells whether two values are one in other spellings, such as `0.60` and `0.6`, or `1GiB` and `1024MiB`. */
+/** Returns whether two values are equivalent, such as `0.60` and `0.6`, or `1GiB` and `1024MiB`. */
 export function isSameValue(one: string, other: string): boolean {
   return meaningOf(one) === meaningOf(other);
 }

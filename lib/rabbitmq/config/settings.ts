@@ -8,7 +8,7 @@ import { secretNameOf } from '../../core/model/secret-name';
 import { RabbitMqVersion } from '../version';
 import { ENCRYPTED, renderExtraConf, settingsOf } from './extra-conf';
 
-/** A value in `rabbitmq.conf`. Write a text as the broker is to get it, without quotes. */
+/** A value in `rabbitmq.conf`. Write a string without the quotes of that format. */
 export type PlainSetting = string | number | boolean;
 
 /** A value, a secret, or a function that returns the value for a node. */
@@ -18,7 +18,7 @@ export type SettingValue = PlainSetting | ISecret | ((node: HostAlias) => PlainS
 export type RabbitMqSettings = Readonly<Record<string, SettingValue | undefined>>;
 
 const KEY = /^[\w-]+(?:\.[\w-]+)*$/;
-/** Stands for a secret while lines are checked. Like a secret, such a value may be shown. */
+/** Replaces a secret while lines are checked. The prefix keeps it from being rejected as a plain password. */
 const HIDDEN = `${ENCRYPTED}…`;
 /** The format has no escape for `'`, and replaces `$(NAME)` even between quotes. */
 const QUOTED_FORM: SecretForm = {
@@ -27,7 +27,7 @@ const QUOTED_FORM: SecretForm = {
 };
 const UNQUOTED_FORM: SecretForm = {
   pattern: String.raw`(?:[^#$\s]|\$+[^#$(\s])+\$*`,
-  rule: 'must have no blank, # or $( before RabbitMQ 4.0',
+  rule: 'must not contain whitespace, # or $( before RabbitMQ 4.0',
 };
 
 /** The option `settings`, checked and as lines of `rabbitmq.conf`. */
@@ -36,7 +36,7 @@ export class SettingLines {
   public readonly secrets: readonly NamedSecret[];
   private readonly entries: readonly (readonly [string, SettingValue])[];
 
-  /** @throws ValidationError for a malformed key, a key that an extra line has too, or a false secret */
+  /** @throws ValidationError for a malformed key, a key that an extra line has too, or an invalid secret */
   public constructor(
     private readonly subject: ErrorSubject,
     private readonly version: RabbitMqVersion,
@@ -64,7 +64,7 @@ export class SettingLines {
   }
 
   /**
-   * Returns the lines of `node` for checks, with a stand-in for each secret.
+   * Returns the lines of `node` for checks, with a dummy value for each secret.
    * @throws ValidationError for a value that the format cannot hold
    */
   public linesOf(node: HostAlias): readonly string[] {
@@ -78,7 +78,7 @@ export class SettingLines {
 
   /**
    * Renders the file of `node`, with a placeholder for each secret.
-   * @param before texts of the files that the broker reads earlier
+   * @param before contents of the files that the broker reads earlier
    * @throws ValidationError as for extra lines
    */
   public render(
@@ -101,28 +101,30 @@ export class SettingLines {
     if (typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value)))
       return `${value}`;
     if (typeof value !== 'string') {
-      return this.refuse(
-        `settings['${key}'] must be a text, a number, true, false, a Secret or a function of the node, ` +
+      return this.reject(
+        `settings['${key}'] must be a string, a number, true, false, a Secret or a function of the node, ` +
           `got ${kindOf(value)}${Array.isArray(value) ? `: number the values, as in '${key}.1'` : ''}`,
       );
     }
     // No message repeats the value: the key may be that of a password.
     if (/[\p{Cc}\u2028\u2029]/u.test(value))
-      this.refuse(
-        `settings['${key}'] must be one line without control characters: use addFile for longer texts`,
+      this.reject(
+        `settings['${key}'] must be one line without control characters: use addFile for longer values`,
       );
     if (value.includes('$('))
-      this.refuse(`settings['${key}'] must not contain $(, which RabbitMQ replaces: use extraLines for that`);
+      this.reject(`settings['${key}'] must not contain $(, which RabbitMQ replaces: use extraLines for that`);
     const needsQuotes = /^$|^[\s']|\s$|#/.test(value);
     if (!needsQuotes) return value;
     if (!this.version.quotedSettings)
-      this.refuse(`settings['${key}'] needs quotes, which RabbitMQ ${this.version.line} lacks: use advanced`);
+      this.reject(
+        `settings['${key}'] needs quotes, which RabbitMQ ${this.version.line} does not support: use advanced`,
+      );
     if (value.includes("'"))
-      this.refuse(`settings['${key}'] needs quotes, so it must not contain ': use advanced`);
+      this.reject(`settings['${key}'] needs quotes, so it must not contain ': use advanced`);
     return `'${value}'`;
   }
 
-  private refuse(problem: string): never {
+  private reject(problem: string): never {
     throw new ValidationError(this.subject, problem);
   }
 }

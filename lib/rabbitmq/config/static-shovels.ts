@@ -1,6 +1,6 @@
 import { erlangAtom, erlangBinary, erlangList, erlangString } from './erlang-term';
 
-/** When the source forgets a message. */
+/** When a message is acknowledged to the source. */
 export type ShovelAckMode = 'on-confirm' | 'on-publish' | 'no-ack';
 
 /** A queue, or an exchange with a routing key. */
@@ -15,7 +15,7 @@ export interface StaticShovelSide {
   readonly resource: StaticShovelResource;
 }
 
-/** A shovel that stands in `advanced.config`. */
+/** A shovel that is defined in `advanced.config`. */
 export interface StaticShovelConfig {
   readonly name: string;
   readonly source: StaticShovelSide;
@@ -28,8 +28,8 @@ export interface StaticShovelConfig {
 
 /**
  * Renders the static shovels as an Erlang list that is `indent` spaces in. A shovel looks for its queues and
- * exchanges and never makes them. It retries until they exist. Without any `declarations` it would not start
- * on 4.x (rabbitmq-server issue 14521).
+ * exchanges and never creates them. It retries until they exist. Without any `declarations` it would not
+ * start on 4.x (rabbitmq-server issue 14521).
  */
 export function renderStaticShovels(shovels: readonly StaticShovelConfig[], indent: number): string {
   return erlangList(

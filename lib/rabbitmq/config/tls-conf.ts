@@ -20,9 +20,9 @@ const VERSIONS = ['tlsv1.3', 'tlsv1.2'];
 const MECHANISMS = ['PLAIN', 'AMQPLAIN', 'EXTERNAL'];
 
 /**
- * Renders the lines of `rabbitmq.conf` for certificates and logins over TLS.
+ * Renders the lines of `rabbitmq.conf` for TLS and certificate authentication.
  * @param plugins the enabled plugins with their dependencies
- * @param given keys that the user sets. They replace our versions and logins
+ * @param given keys that the user sets. They replace our TLS versions and authentication mechanisms
  */
 export function tlsLines(
   { clientCertificates }: TlsConf,
@@ -60,7 +60,7 @@ export function tlsLines(
   ];
 }
 
-/** Renders `rabbitmq-env.conf`, which makes the broker and its tools speak TLS to nodes. */
+/** Renders `rabbitmq-env.conf`, which makes the broker and its tools use TLS for inter-node connections. */
 export function renderDistributionEnvironment(): string {
   const flags = `"-proto_dist inet_tls -ssl_dist_optfile ${TLS_PATHS.distribution}"`;
   return `SERVER_ADDITIONAL_ERL_ARGS=${flags}\nRABBITMQ_CTL_ERL_ARGS=${flags}\n`;

@@ -5,7 +5,7 @@ import { assertEntityName, assertText } from './entity-name';
 /**
  * Checks arguments that a user passes by their AMQP names.
  * @param options arguments that have an option of their own, and its name
- * @throws ValidationError for a name or value that cannot stand in the definitions, or one that has an option
+ * @throws ValidationError for a name or value that is not valid in definitions, or one that has an option
  */
 export function assertArguments(
   subject: ErrorSubject,
@@ -30,6 +30,6 @@ function assertValue(subject: ErrorSubject, name: string, value: unknown): void 
   if (typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value))) return;
   throw new ValidationError(
     subject,
-    `argument ${name} must be a text, a number or a boolean, got ${JSON.stringify(value)}`,
+    `argument ${name} must be a string, a number or a boolean, got ${JSON.stringify(value)}`,
   );
 }

@@ -85,7 +85,7 @@ export function assertBindable(
   }
 }
 
-/** Makes an id of everything that tells two bindings apart. */
+/** Creates an id from all fields that identify a binding. */
 export function bindingKey(binding: BindingDefinition): string {
   const { vhost, source, destination_type, destination, routing_key, arguments: values } = binding;
   const sorted = Object.entries(values).sort(([a], [b]) => (a < b ? -1 : 1));

@@ -18,7 +18,7 @@ const EVENTS = 'amq.rabbitmq.event';
 /** The broker's log, as messages. */
 const LOG = 'amq.rabbitmq.log';
 
-/** The exchanges that a broker makes itself, before it imports definitions. */
+/** The exchanges that a broker creates itself, before it imports definitions. */
 export class BrokerExchanges {
   private readonly eventVhost: string;
 
@@ -35,7 +35,7 @@ export class BrokerExchanges {
     this.eventVhost = settings.get('event_exchange.vhost') ?? settings.get('default_vhost') ?? DEFAULT_VHOST;
   }
 
-  /** Returns the type of an exchange, or undefined if the broker does not make it. */
+  /** Returns the type of an exchange, or undefined if the broker does not create it. */
   public typeOf(vhost: string, name: string): ExchangeType | undefined {
     if (name === EVENTS && this.hasEvents && (vhost === this.eventVhost || isUnresolved(this.eventVhost))) {
       return 'topic';
@@ -48,10 +48,13 @@ export class BrokerExchanges {
     return [...IN_EVERY_VHOST.keys(), EVENTS].filter((name) => this.typeOf(vhost, name) !== undefined);
   }
 
-  /** Tells how to get an optional exchange that this broker lacks. Returns undefined for other names. */
+  /**
+   * Explains how to get an optional exchange that is missing. Returns undefined for other
+   * names.
+   */
   public hint(name: string): string | undefined {
     if (name === LOG) {
-      return 'the broker makes it after the definitions were imported, without their bindings: let its consumer bind a queue';
+      return 'the broker creates it only after importing the definitions, so it cannot be bound there: let its consumer bind a queue';
     }
     if (name !== EVENTS) return undefined;
     return this.hasEvents

@@ -4,13 +4,13 @@ import { ErrorSubject, ValidationError } from '../../core/model/errors';
 import { defined } from '../../core/model/options';
 import { assertText } from './entity-name';
 
-/** How dead letters travel. */
+/** Options for dead-lettering. */
 export interface DeadLetterOptions {
   /** Routing key of dead letters; for an exchange only. @default the message's own */
   readonly routingKey?: string;
   /**
-   * Whether dead letters may get lost on the way; quorum queues only. `at-least-once` also makes a full queue
-   * reject publishers, as the broker demands. @default 'at-most-once'
+   * Whether dead letters may be lost in transit; quorum queues only. `at-least-once` also makes a full queue
+   * reject publishers, which RabbitMQ requires. @default 'at-most-once'
    */
   readonly strategy?: 'at-most-once' | 'at-least-once';
 }
@@ -29,17 +29,21 @@ export function withDeadLetters(
   queue: QueueDefinition,
   { exchange, routingKey, strategy }: DeadLetters,
 ): QueueDefinition {
-  const { 'x-queue-type': type, 'x-dead-letter-exchange': former, 'x-overflow': overflow } = queue.arguments;
+  const {
+    'x-queue-type': type,
+    'x-dead-letter-exchange': existing,
+    'x-overflow': overflow,
+  } = queue.arguments;
   if (type === 'stream') {
     throw new ValidationError(
       subject,
       'dead letters are for classic and quorum queues, got a stream: use type quorum',
     );
   }
-  if (former !== undefined) {
+  if (existing !== undefined) {
     throw new ValidationError(
       subject,
-      `dead letters go to one place, got a second besides exchange ${JSON.stringify(former)}: keep one of the two`,
+      `a queue can have only one dead letter target, and this one already has exchange ${JSON.stringify(existing)}: keep one of the two`,
     );
   }
   if (routingKey !== undefined) assertText(subject, 'routingKey', routingKey);

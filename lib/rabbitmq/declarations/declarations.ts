@@ -15,7 +15,7 @@ export interface DeclarationHost {
 /** Declarations of a cluster, which shovels and upstreams are checked against. */
 export interface Declarations {
   hasVhost(vhost: string): boolean;
-  /** Tells whether the exchange is declared or made by the broker. */
+  /** Returns whether the exchange is declared or built in. */
   hasExchange(vhost: string, name: string): boolean;
   /** Returns the queue, or undefined if it is not declared. */
   queue(vhost: string, name: string): QueueDefinition | undefined;
@@ -23,12 +23,14 @@ export interface Declarations {
   exchangeList(): readonly ExchangeDefinition[];
   queueList(): readonly QueueDefinition[];
   policyList(): readonly PolicyDefinition[];
-  /** Tells whether a policy names an upstream that came with a definitions file. */
+  /** Returns whether a policy names an upstream that came with a definitions file. */
   usesImportedUpstream?(policy: PolicyDefinition): boolean;
   /** Returns the password, or undefined if the user is not declared or only its hash is known. */
   userPassword(user: string): ISecret | undefined;
-  /** Tells whether the user has any permissions in the vhost. */
+  /** Returns whether the user has any permissions in the vhost. */
   hasPermissions(user: string, vhost: string): boolean;
-  /** Tells whether any permission matches `name`. A pattern that is known only at apply counts as a match. */
+  /**
+   * Returns whether any permission matches `name`. A pattern that is known only at apply counts as a match.
+   */
   hasPermissionOn(user: string, vhost: string, name: string): boolean;
 }

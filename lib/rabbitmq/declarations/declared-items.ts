@@ -8,18 +8,18 @@ const MOST_NAMES = 10;
 /** Adds `item` under `id`. @throws ValidationError for a repeated id, or too many items */
 export function add<T>(subject: string, declared: Map<string, T>, id: string, item: T): void {
   if (declared.has(id)) {
-    throw new ValidationError(subject, 'is declared already: remove one of the two or choose another name');
+    throw new ValidationError(subject, 'is already declared: remove one of the two or choose another name');
   }
   if (declared.size === MOST_OF_A_KIND) {
     throw new ValidationError(
       subject,
-      `a stack declares at most ${MOST_OF_A_KIND} of a kind, got one more: let clients declare the others`,
+      `a stack can declare at most ${MOST_OF_A_KIND} objects of one kind, got one more: let clients declare the others`,
     );
   }
   declared.set(id, item);
 }
 
-/** Makes an id of the names that tell an item apart, e.g. its vhost and its own name. */
+/** Creates an id from the names that identify an item, e.g. its vhost and its own name. */
 export function key(...names: readonly string[]): string {
   return JSON.stringify(names);
 }

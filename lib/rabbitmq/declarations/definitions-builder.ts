@@ -44,11 +44,11 @@ import { isUnresolved } from '../../core/model/unresolved';
 
 /** Facts about the cluster, besides its version, that the builder needs. */
 export interface DefinitionsBuilderOptions {
-  /** Number of nodes: no queue can have more copies. */
+  /** Number of nodes: no queue can have more replicas. */
   readonly nodes: number;
   /** Enabled plugins: some add types of exchanges and keys of policies. @default management and Prometheus */
   readonly plugins?: readonly RabbitMqPlugin[];
-  /** Lines of `rabbitmq.conf`: some move an exchange that a plugin makes. @default none */
+  /** Lines of `rabbitmq.conf`: some move an exchange that a plugin creates. @default none */
   readonly extraLines?: readonly string[];
   /** Default queue type of vhosts without their own. `addQueue` then follows the vhost. @default none */
   readonly defaultQueueType?: QueueType | undefined;
@@ -56,7 +56,7 @@ export interface DefinitionsBuilderOptions {
   readonly subject?: ErrorSubject;
 }
 
-/** The user that may do everything in every declared vhost. */
+/** The user that has full permissions in every declared vhost. */
 export interface AdministratorDefinition {
   readonly name: string;
   /** Name of the secret that holds the password on the nodes. */
@@ -64,7 +64,7 @@ export interface AdministratorDefinition {
 }
 
 /**
- * Collects vhosts, users, policies, exchanges, queues and bindings. Refuses declarations that a broker could
+ * Collects vhosts, users, policies, exchanges, queues and bindings. Rejects declarations that a broker could
  * not import or would silently ignore. The vhost `/` always exists.
  *
  * Add a vhost before its contents, and a binding after its exchange and queue. These references are checked
@@ -83,7 +83,7 @@ export class DefinitionsBuilder implements Declarations {
   public readonly parameters = new Parameters((kind, name) => this.subject(kind, name));
   /** The exchanges, queues and policies of files. */
   public readonly imported = new Set<object>();
-  /** The imported items that name an exchange which their brokers lacked too. */
+  /** The imported items that name an exchange that was also missing on the old brokers. */
   public readonly dangling = new Set<object>();
   /** The thresholds of queues. */
   public readonly alarms: DeclaredAlarm[] = [];
@@ -124,7 +124,7 @@ export class DefinitionsBuilder implements Declarations {
 
   /**
    * Adds a user.
-   * @param generate makes the password if the options have none
+   * @param generate generates the password if the options have none
    * @throws ValidationError as `addVhost` does, and for an undeclared vhost
    */
   public addUser(name: string, options: AddUserOptions, generate?: () => ISecret): void {
@@ -221,7 +221,7 @@ export class DefinitionsBuilder implements Declarations {
     return this.vhosts.get(vhost)?.metadata.default_queue_type as QueueType | undefined;
   }
 
-  /** Tells whether a vhost was added. `/` exists without that. */
+  /** Returns whether a vhost was added. `/` exists without that. */
   public hasVhostOptions(vhost: string): boolean {
     return vhost === DEFAULT_VHOST ? this.defaultVhostAdded : this.hasVhost(vhost);
   }
@@ -377,7 +377,7 @@ export class DefinitionsBuilder implements Declarations {
     const names = [...known.map((exchange) => exchange.name), ...this.brokerExchanges.namesIn(vhost)];
     throw new ValidationError(
       subject,
-      `${prop} "${name}" is no declared exchange of vhost "${vhost}": ` +
+      `${prop} "${name}" is not a declared exchange of vhost "${vhost}": ` +
         (this.brokerExchanges.hint(name) ?? `call addExchange, or use one of ${quoted(names)}`),
     );
   }
@@ -390,7 +390,7 @@ export class DefinitionsBuilder implements Declarations {
     const known = [...this.queues.values()].filter((candidate) => candidate.vhost === vhost);
     throw new ValidationError(
       subject,
-      `destination "${name}" is no declared queue of vhost "${vhost}": call addQueue first` +
+      `destination "${name}" is not a declared queue of vhost "${vhost}": call addQueue first` +
         (known.length === 0 ? '' : `, or use one of ${quoted(known.map((candidate) => candidate.name))}`),
     );
   }

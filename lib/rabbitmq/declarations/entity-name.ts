@@ -35,16 +35,13 @@ export function assertText(subject: ErrorSubject, what: string, text: string): v
  */
 export function assertEntityName(subject: ErrorSubject, what: string, name: string): void {
   if (typeof name !== 'string' || name === '') {
-    throw new ValidationError(
-      subject,
-      `${what} must be a text that is not empty, got ${JSON.stringify(name)}`,
-    );
+    throw new ValidationError(subject, `${what} must be a non-empty string, got ${JSON.stringify(name)}`);
   }
   assertText(subject, what, name);
 }
 
 /**
- * Checks a name as `assertEntityName` does, and refuses tokens. Nodes name the file of a password after it.
+ * Checks a name as `assertEntityName` does, and rejects tokens. Nodes name the file of a password after it.
  * The number of a token changes with the stack, which would rename that file.
  * @throws ValidationError
  */
@@ -53,17 +50,17 @@ export function assertKnownName(subject: ErrorSubject, what: string, name: strin
   assertKnownText(subject, what, name, 'the file of the password is named after it');
 }
 
-/** Refuses tokens. @throws ValidationError with `reason` when `text` is known only at apply */
+/** Rejects tokens. @throws ValidationError with `reason` when `text` is known only at apply */
 export function assertKnownText(subject: ErrorSubject, what: string, text: string, reason: string): void {
   if (!isUnresolved(text)) return;
   throw new ValidationError(
     subject,
-    `${what} must be known at synth, got a Terraform expression: ${reason}, so give it as text`,
+    `${what} must be known at synth, got a Terraform expression: ${reason}, so pass a literal string`,
   );
 }
 
 /**
- * Checks the name of an exchange or queue as `assertEntityName` does, and refuses reserved names.
+ * Checks the name of an exchange or queue as `assertEntityName` does, and rejects reserved names.
  * @throws ValidationError for a name that begins with `amq.`
  */
 export function assertDeclarableName(subject: ErrorSubject, what: string, name: string): void {
@@ -71,7 +68,7 @@ export function assertDeclarableName(subject: ErrorSubject, what: string, name: 
   if (name.startsWith('amq.')) {
     throw new ValidationError(
       subject,
-      `${what} must not begin with amq., which is the broker's own, got "${name}"`,
+      `${what} must not begin with amq., which is reserved for the broker, got "${name}"`,
     );
   }
 }
@@ -80,6 +77,9 @@ export function assertDeclarableName(subject: ErrorSubject, what: string, name: 
 export function assertTag(subject: ErrorSubject, tag: string): void {
   assertEntityName(subject, 'tag', tag);
   if (tag.includes(',')) {
-    throw new ValidationError(subject, `tag must not contain a comma, got "${tag}": pass an entry a tag`);
+    throw new ValidationError(
+      subject,
+      `tag must not contain a comma, got "${tag}": pass each tag as a separate entry`,
+    );
   }
 }

@@ -44,7 +44,7 @@ const CORE_TYPES: readonly string[] = ['direct', 'fanout', 'topic', 'headers'];
 
 /**
  * Checks an exchange and returns its definition.
- * @throws ValidationError for a bad name, or a type that this broker lacks
+ * @throws ValidationError for a bad name, or a type that this broker does not support
  */
 export function exchangeDefinition(
   subject: ErrorSubject,

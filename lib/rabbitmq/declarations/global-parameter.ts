@@ -7,16 +7,16 @@ import { assertEntityName } from './entity-name';
 /** Global parameters that a broker sets itself, each with the reason. */
 export const BROKER_PARAMETERS: ReadonlyMap<string, string> = new Map([
   ['cluster_name', 'the cluster has a name of its own'],
-  ['internal_cluster_id', 'each cluster makes its own id'],
-  ['imported_definition_hash_value', 'the broker notes its last import there'],
-  ['cdktf_brokers_imported', 'a deploy notes its last import there'],
+  ['internal_cluster_id', 'each cluster generates its own id'],
+  ['imported_definition_hash_value', 'the broker records its last import there'],
+  ['cdktf_brokers_imported', 'a deploy records its last import there'],
   ['cdktf_brokers_declared', 'a deploy lists there what it has declared'],
   ['cdktf_brokers_managed', 'other stacks list there what they have declared'],
 ]);
 
 /**
  * Checks a global parameter and returns its definition.
- * @throws ValidationError for a bad name, one that the broker sets itself, or a value that is no JSON
+ * @throws ValidationError for a bad name, one that the broker sets itself, or a value that is not JSON
  */
 export function globalParameterDefinition(
   subject: ErrorSubject,
@@ -41,7 +41,7 @@ function assertJson(subject: ErrorSubject, value: unknown): void {
   if (!isPlain && !Array.isArray(value)) {
     throw new ValidationError(
       subject,
-      `value must be JSON, got ${kindOf(value)}: use texts, numbers, booleans, lists and plain objects`,
+      `value must be JSON, got ${kindOf(value)}: use strings, numbers, booleans, lists and plain objects`,
     );
   }
   for (const member of Object.values(value)) assertJson(subject, member);

@@ -4,7 +4,7 @@ import { RabbitMqVersion } from '../version';
 import { declaredQueue, isUnsupported, Policies } from './policy-match';
 import { QueueType } from './vhost';
 
-/** The parts of a queue that decide on the life of its messages. */
+/** The parts of a queue that determine how long its messages are kept. */
 export interface QueueFacts {
   readonly vhost: string;
   readonly name: string;
@@ -12,7 +12,7 @@ export interface QueueFacts {
   readonly arguments: DefinitionValues;
 }
 
-/** One thing for each of the two levels: policies, and operator policies. */
+/** One value for each of the two levels: policies, and operator policies. */
 export type ByLevel<Each> = readonly [policy: Each, operator: Each];
 
 /** The policies that a queue follows. */
@@ -21,7 +21,7 @@ export type Followed = ByLevel<PolicyDefinition | undefined>;
 /** Effective settings by their keys in a policy. A setting without an effect is absent. */
 export type Lifetime = Readonly<Record<string, DefinitionValue | undefined>>;
 
-/** Keys whose lowest value counts, and beyond which messages go. */
+/** Keys whose lowest value counts, and beyond which messages are dropped. */
 export const LIMIT_KEYS = ['message-ttl', 'expires', 'max-length', 'max-length-bytes', 'max-age'];
 const DEAD_LETTER_KEYS = ['dead-letter-exchange', 'dead-letter-routing-key', 'dead-letter-strategy'];
 export const LIFETIME_KEYS = [...LIMIT_KEYS, 'overflow', ...DEAD_LETTER_KEYS, 'delivery-limit'];
@@ -51,7 +51,9 @@ export class PolicyLevels {
     this.levels = [new Policies(policies), new Policies(operators)];
   }
 
-  /** Finds the winner of each level. A broker passes over a policy with a key that the queue's type lacks. */
+  /**
+   * Finds the winner of each level. A broker skips a policy with a key that the queue type does not support.
+   */
   public followedBy(queue: QueueFacts): Followed {
     const applies = ({ definition }: PolicyDefinition): boolean =>
       !Object.keys(definition).some((key) => isUnsupported(key, typeOfQueue(queue), this.version));
@@ -98,7 +100,7 @@ export function lifetimeOf(
   };
 }
 
-/** Lists the keys by which messages go sooner `after` than `before`. */
+/** Lists the keys that drop messages sooner in `after` than in `before`. */
 export function shortenings(before: Lifetime, after: Lifetime): readonly string[] {
   return LIFETIME_KEYS.filter((key) => {
     if (key === 'overflow') return after[key] === 'drop-head' && (before[key] ?? 'drop-head') !== 'drop-head';
@@ -107,7 +109,7 @@ export function shortenings(before: Lifetime, after: Lifetime): readonly string[
   });
 }
 
-/** Reads a limit as a number. A missing or negative one is none. */
+/** Reads a limit as a number. A missing or negative limit means unlimited. */
 function amountOf(limit: DefinitionValue | undefined): number {
   if (typeof limit === 'string') return Number(limit.slice(0, -1)) * (SECONDS[limit.slice(-1)] ?? NaN);
   return typeof limit === 'number' && limit >= 0 ? limit : Infinity;
@@ -119,7 +121,7 @@ export function namedQueues([first, ...others]: readonly QueueFacts[]): string {
   return `queue ${JSON.stringify(first?.name)} in vhost ${JSON.stringify(first?.vhost)}${more}`;
 }
 
-/** Groups queues by a text, such as what is wrong with them. */
+/** Groups queues by a string, such as what is wrong with them. */
 export function queuesBy(
   pairs: Iterable<readonly [string, QueueFacts]>,
 ): ReadonlyMap<string, readonly QueueFacts[]> {

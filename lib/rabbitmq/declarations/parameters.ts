@@ -14,7 +14,7 @@ import { ShovelledQueue } from './shovel-wait';
 
 interface ImportedParameter {
   readonly parameter: ParameterDefinition;
-  /** Is empty for all but a shovel. */
+  /** Empty except for shovels. */
   readonly queues: readonly ShovelledQueue[];
 }
 
@@ -47,7 +47,7 @@ export class Parameters {
     this.named.push(...secrets);
   }
 
-  /** Tells whether an upstream or a set here answers the federation key of `policy`. */
+  /** Returns whether an upstream or a set here matches the federation key of `policy`. */
   public hasUpstreamOf({ vhost, definition }: PolicyDefinition): boolean {
     const { 'federation-upstream': upstream, 'federation-upstream-set': set } = definition;
     const pattern = definition['federation-upstream-pattern'];

@@ -12,13 +12,13 @@ import { isUnresolved } from '../../core/model/unresolved';
  */
 export const MAX_COMPILED_CHARACTERS = 7000;
 const MAX_LENGTH = 1000;
-/** RabbitMQ 4.3 refuses a longer pattern; see `rabbit_re` in rabbitmq-server. */
+/** RabbitMQ 4.3 rejects a longer pattern; see `rabbit_re` in rabbitmq-server. */
 export const MAX_PATTERN_BYTES = 1024;
 /** The one inline option that is read here: it makes PCRE ignore case. */
 const IGNORE_CASE = /^\(\?i\)/;
 /** Inline options, atomic groups, possessive quantifiers, POSIX classes and escapes that only PCRE has. */
 const OF_PCRE = /\(\?[a-zP>#-]|[*+?}]\+|\[\[:|\\[AzZQpPhx]/;
-/** PCRE refuses more than 250 groups within each other. */
+/** PCRE rejects more than 250 groups within each other. */
 const MAX_GROUPS = 100;
 /** Letters and digits that mean the same after a backslash in PCRE and in JavaScript. */
 const SHARED_ESCAPES = /^[dDwWsSbBnrtf1-9]$/;
@@ -52,7 +52,7 @@ export function patternText(subject: ErrorSubject, what: string, pattern: NamePa
   }
   for (const name of names) {
     assertEntityName(subject, `${what}.names`, name);
-    assertKnownText(subject, `${what}.names`, name, 'characters with a meaning are escaped in it');
+    assertKnownText(subject, `${what}.names`, name, 'its special characters must be escaped');
   }
   const text = exactPattern(names);
   if (text.length > MAX_LENGTH) {
@@ -67,7 +67,7 @@ export function patternText(subject: ErrorSubject, what: string, pattern: NamePa
 
 /**
  * Checks a regular expression of a policy or a permission. Accepts the syntax that PCRE and JavaScript read
- * alike, which covers nearly all patterns. Refuses:
+ * alike, which covers nearly all patterns. Rejects:
  * - inline options such as `(?i)`, atomic groups and possessive quantifiers
  * - POSIX classes, `\p`, `\u` and `\Q`
  * - lookbehind of variable length
@@ -87,7 +87,7 @@ export function assertPattern(subject: ErrorSubject, what: string, pattern: stri
   }
 }
 
-/** Tells why `pattern` is refused. Returns undefined for an accepted pattern. */
+/** Returns why `pattern` is rejected. Returns undefined for an accepted pattern. */
 export function patternProblem(pattern: string): string | undefined {
   if (pattern.length > MAX_LENGTH) return `it has more than ${MAX_LENGTH} characters`;
   if (/\p{Cc}|\p{Surrogate}/u.test(pattern))
@@ -105,12 +105,12 @@ function firstUnsharedEscape(pattern: string): string | undefined {
   return undefined;
 }
 
-/** Tells whether a broker's own pattern can be matched here. */
+/** Returns whether a broker's own pattern can be matched here. */
 export function isReadable(pattern: string): boolean {
   return patternProblem(caseSensitive(pattern)) === undefined;
 }
 
-/** Tells whether a pattern has syntax that only a broker can check. */
+/** Returns whether a pattern has syntax that only a broker can check. */
 export function needsPcre(pattern: string): boolean {
   return OF_PCRE.test(pattern);
 }
@@ -120,7 +120,7 @@ export function caseSensitive(pattern: string): string {
   return pattern.replace(IGNORE_CASE, '');
 }
 
-/** Tells whether an accepted pattern matches anywhere in `name`, as the broker would. */
+/** Returns whether an accepted pattern matches anywhere in `name`, as the broker would. */
 export function patternMatches(pattern: string, name: string): boolean {
   return matcherOf(pattern)(name);
 }
@@ -132,7 +132,7 @@ export function matcherOf(pattern: string): (name: string) => boolean {
 }
 
 function compile(pattern: string, flags = ''): RegExp {
-  // JavaScript's strict mode refuses needless escapes that PCRE allows: `\_`, `\:`, `\-` outside a class.
+  // JavaScript's strict mode rejects needless escapes that PCRE allows: `\_`, `\:`, `\-` outside a class.
   const strict = pattern.replace(/\\(.)/gs, (whole, letter: string) =>
     /[A-Za-z0-9]/.test(letter) ? whole : `\\x${letter.charCodeAt(0).toString(16)}`,
   );
@@ -150,7 +150,7 @@ function syntaxProblem(pattern: string): string | undefined {
   }
 }
 
-/** Finds syntax that JavaScript accepts, but PCRE refuses or reads differently. */
+/** Finds syntax that JavaScript accepts, but PCRE rejects or reads differently. */
 function differenceProblem(pattern: string): string | undefined {
   // PCRE looks for the end of `[.` with no regard to a backslash before the dot.
   const bare = pattern.replace(/\\(.)/gs, (_, letter: string) => (/[:.=]/.test(letter) ? `_${letter}` : '_'));

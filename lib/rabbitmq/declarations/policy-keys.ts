@@ -6,15 +6,15 @@ import { assertPattern } from './pattern';
 import { RabbitMqPlugin } from '../plugins';
 import { RabbitMqVersion } from '../version';
 
-/** Thing that a key of a policy works on: a type of queue, or exchanges. */
+/** What a policy key applies to: a type of queue, or exchanges. */
 export type PolicyTarget = 'classic' | 'quorum' | 'stream' | 'exchange';
 
 /** Facts about one key. */
 export interface PolicyKey {
   readonly targets: readonly PolicyTarget[];
-  /** Tells whether a version ignores the key for classic queues, although they are among `targets`. */
+  /** Returns whether a version ignores the key for classic queues, although they are among `targets`. */
   readonly notForClassic?: (version: RabbitMqVersion) => boolean;
-  /** Tells why a version lacks the key. Returns undefined if the version has it. */
+  /** Returns why a version does not support the key, or undefined if it does. */
   readonly unavailable?: (version: RabbitMqVersion) => string | undefined;
   /** Plugins that add the key. One of them is enough. */
   readonly plugins?: readonly RabbitMqPlugin[];
@@ -45,7 +45,7 @@ const wholeNumber =
   };
 
 const text: Check = (subject, key, value) => {
-  if (typeof value !== 'string') throw wrongType(subject, key, 'a text', value);
+  if (typeof value !== 'string') throw wrongType(subject, key, 'a string', value);
   assertText(subject, key, value);
 };
 
@@ -55,12 +55,12 @@ const oneOf =
     if (!allowed.includes(value)) throw wrongType(subject, key, `one of ${allowed.join(', ')}`, value);
   };
 
-/** -1 lifts the limit that 4.0 brought. */
+/** -1 removes the default limit that 4.0 introduced. */
 const deliveryLimit: Check = (subject, key, value, version) => {
   wholeNumber(version.defaultDeliveryLimit === undefined ? 0 : -1)(subject, key, value, version);
 };
 
-/** Version 1 of the storage of classic queues ended with 4.2. */
+/** Version 1 of the storage of classic queues was removed in 4.3. */
 const storageVersion: Check = (subject, key, value, version) => {
   oneOf(...version.classicQueueVersions)(subject, key, value, version);
 };

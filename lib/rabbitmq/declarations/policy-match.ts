@@ -86,7 +86,7 @@ export function declaredQueue({
  * Checks that the policies take effect on every exchange and queue that they match.
  * @param subjectOf names a policy in an error
  * @param imported the items of files. Brokers have run with them, so they are not checked against each other
- * @throws ValidationError when two policies of one priority match the same exchange or queue
+ * @throws ValidationError when two policies with the same priority match the same exchange or queue
  * @throws ValidationError when a key would make the broker ignore a policy for a queue, or its overflow
  */
 export function assertApplied(
@@ -103,7 +103,7 @@ export function assertApplied(
       throw new ValidationError(
         subjectOf(second),
         `priority must differ from that of policy "${first.name}", got ${first.priority} for both, which match ${item.kind} ` +
-          `"${item.name}": it follows one of them only, so give that a higher one or join the two`,
+          `"${item.name}": only one policy applies, so raise its priority or merge the two`,
       );
     }
     if (imported.has(first) && imported.has(declarations.queue(item.vhost, item.name) ?? {})) continue;
@@ -112,7 +112,7 @@ export function assertApplied(
   }
 }
 
-/** Refuses an overflow that a quorum queue replaces by dropping its oldest message. */
+/** Rejects an overflow that a quorum queue replaces by dropping its oldest message. */
 function assertRejects(
   subject: ErrorSubject,
   { definition }: PolicyDefinition,
@@ -169,13 +169,15 @@ export class Policies {
   }
 }
 
-/** Tells whether a policy concerns this type of queue. Nobody expects an effect from any other policy. */
+/**
+ * Returns whether a policy concerns this type of queue. Other policies are not expected to have an effect.
+ */
 function hasEffect({ definition }: PolicyDefinition, { type }: Declared, version: RabbitMqVersion): boolean {
   if (type === undefined) return true;
   return Object.keys(definition).some((key) => policyTargets(key, version).includes(type));
 }
 
-/** Tells whether `key` makes a broker leave out the whole policy. */
+/** Returns whether `key` makes a broker leave out the whole policy. */
 export function isUnsupported(key: string, type: QueueType, version: RabbitMqVersion): boolean {
   if (type === 'classic' && IN_MEMORY.includes(key)) return version.isAtLeast(3, 12);
   return UNSUPPORTED[type].includes(key) && !policyTargets(key, version).includes(type);
@@ -195,11 +197,13 @@ function assertNotLeftOut(
   throw new ValidationError(
     subject,
     `${wrong} is not for a ${type} queue, got pattern ${JSON.stringify(pattern)} that also matches "${name}", which would not ` +
-      `get ${lost} either: make two policies of it, or use a pattern without that queue`,
+      `get ${lost} either: split the policy in two, or use a pattern without that queue`,
   );
 }
 
-/** Refuses to mirror quorum queues and streams: a broker would silently ignore the whole policy for them. */
+/**
+ * Rejects mirroring of quorum queues and streams: a broker would silently ignore the whole policy for them.
+ */
 export function assertMirrorable(
   declarations: Declarations,
   version: RabbitMqVersion,

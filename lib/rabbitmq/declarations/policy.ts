@@ -27,7 +27,7 @@ export interface PolicyOptions {
   readonly applyTo?: PolicyScope;
   /** Keys and values as in `rabbitmqctl set_policy`, e.g. `{ 'message-ttl': 60000 }`. */
   readonly definition: DefinitionValues;
-  /** Priority among policies that match: the highest wins, and two of one priority are refused. @default 0 */
+  /** Priority among policies that match: the highest wins, and a tie is rejected. @default 0 */
   readonly priority?: number;
 }
 
@@ -43,7 +43,7 @@ const TARGETS: Readonly<Record<PolicyScope, readonly PolicyTarget[]>> = {
 /**
  * Checks a policy and returns its definition.
  * @param unchecked further keys, which pass as they are
- * @param doubt runs each check of something that a broker takes, but that misses its aim
+ * @param doubt runs each check of a setting that a broker accepts but that cannot work
  * @throws ValidationError for a bad pattern, or a key that this broker does not know
  */
 export function policyDefinition(
@@ -152,7 +152,7 @@ function assertMirroring(subject: ErrorSubject, definition: DefinitionValues): v
 }
 
 /**
- * Refuses an overflow that quorum queues replace by dropping the oldest message.
+ * Rejects an overflow that quorum queues replace by dropping the oldest message.
  * See rabbitmq-server pull request 16673.
  */
 function assertOverflow(subject: ErrorSubject, applyTo: PolicyScope, { overflow }: DefinitionValues): void {
@@ -163,7 +163,7 @@ function assertOverflow(subject: ErrorSubject, applyTo: PolicyScope, { overflow 
   );
 }
 
-/** Checks that the keys for dead letters stand together, since a queue follows only one policy. */
+/** Checks that the keys for dead-lettering are in the same policy, since a queue follows only one policy. */
 function assertDeadLettering(subject: ErrorSubject, definition: DefinitionValues): void {
   const { 'dead-letter-exchange': exchange, overflow = 'drop-head' } = definition;
   const routingKey = definition['dead-letter-routing-key'];

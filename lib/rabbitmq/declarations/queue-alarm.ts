@@ -8,11 +8,16 @@ import { OPTIONS } from '../options.generated';
 export interface QueueAlarm {
   /** Messages in this queue, the unacknowledged ones included; classic and quorum. @default no alert */
   readonly backlog?: number;
-  /** Messages in a declared queue that gets the dead letters of this one. @default no alert */
+  /**
+   * Messages in a declared queue that receives this queue's dead letters, by its arguments or its policy.
+   * RabbitMQ does not count dead letters per source, so queues that share a target use their lowest
+   * threshold.
+   * @default no alert
+   */
   readonly deadLetters?: number;
 }
 
-/** The thresholds of one queue. The brokers never learn them. */
+/** The thresholds of one queue. They are not sent to the brokers. */
 export interface DeclaredAlarm extends QueueAlarm {
   readonly vhost: string;
   readonly name: string;

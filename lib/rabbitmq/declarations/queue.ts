@@ -12,11 +12,11 @@ import { assertDeclarableName, assertText } from './entity-name';
 import { QueueAlarm } from './queue-alarm';
 import { DEFAULT_VHOST, QUEUE_TYPES, QueueType } from './vhost';
 
-/** Settings of a queue. Each names the types that have it. Other types and versions refuse it. */
+/** Options of a queue. Each one lists the queue types that support it; other types and versions reject it. */
 export interface QueueOptions extends RemovalOptions {
   /** @default '/' */
   readonly vhost?: string;
-  /** Quorum queues have a copy on every node, classic queues live on one node. @default 'quorum' */
+  /** Quorum queues have a replica on every node, classic queues live on one node. @default 'quorum' */
   readonly type?: QueueType;
   /** Survives a restart; classic only, others always do. @default true */
   readonly durable?: boolean;
@@ -42,7 +42,7 @@ export interface QueueOptions extends RemovalOptions {
   /** Routing key of dead letters. @default the message's own */
   readonly deadLetterRoutingKey?: string;
   /**
-   * Whether dead letters may get lost on the way; quorum only. `at-least-once` needs `deadLetterExchange` and
+   * Whether dead letters may be lost in transit; quorum only. `at-least-once` needs `deadLetterExchange` and
    * `overflow: 'reject-publish'`: without, the broker silently uses `at-most-once`. @default 'at-most-once'
    */
   readonly deadLetterStrategy?: 'at-most-once' | 'at-least-once';
@@ -60,17 +60,21 @@ export interface QueueOptions extends RemovalOptions {
   readonly deliveryLimit?: number;
   /**
    * How long a consumer may leave a message unacknowledged before the broker redelivers it. Before 4.3 the
-   * least is 60,000, since brokers look once a minute. Quorum from 3.12, classic from 3.12 to 4.2.
+   * minimum is 60,000, because brokers check once a minute. Quorum from 3.12, classic from 3.12 to 4.2.
    * @default the broker's own, 1,800,000
    */
   readonly consumerTimeoutMilliseconds?: number;
   /** One consumer at a time; classic and quorum. @default false */
   readonly singleActiveConsumer?: boolean;
-  /** Where a new queue's leader goes; classic from 4.0. @default 'client-local' */
+  /**
+   * Where a new queue's leader is placed; classic from 4.0. `client-local` uses the node on which it is
+   * declared. `balanced` spreads queues over the nodes, though only roughly within one deploy.
+   * @default 'client-local'
+   */
   readonly leaderLocator?: 'client-local' | 'balanced';
   /**
-   * Initial number of copies, at most the number of nodes; quorum and stream. A client that also declares the
-   * queue must pass the same number. A deploy then gives a quorum queue a copy on every node.
+   * Initial number of replicas, at most the number of nodes; quorum and stream. A client that also declares
+   * the queue must pass the same number. A deploy then gives a quorum queue a replica on every node.
    * @default all nodes
    */
   readonly initialGroupSize?: number;
@@ -82,7 +86,7 @@ export interface QueueOptions extends RemovalOptions {
   readonly filterSizeBytes?: number;
   /** Further arguments by their AMQP names. @default none */
   readonly arguments?: DefinitionValues;
-  /** Thresholds of alerts; classic and quorum. A change leaves the brokers alone. @default none */
+  /** Thresholds of alerts; classic and quorum. Changing them does not affect the brokers. @default none */
   readonly alarm?: QueueAlarm;
 }
 
@@ -126,7 +130,7 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
       if (version.lazyQueues) return;
       throw new ValidationError(
         subject,
-        `${name} ended with RabbitMQ 3.11, got version ${version.toString()}: leave it out, classic queues keep messages on disk`,
+        `${name} is supported only up to RabbitMQ 3.11, got version ${version.toString()}: leave it out, classic queues keep messages on disk`,
       );
     },
   },
@@ -171,7 +175,7 @@ const RULES: Readonly<Record<ArgumentOption, Rule>> = {
       if (type === 'quorum' || !version.isAtLeast(4, 3)) return;
       throw new ValidationError(
         subject,
-        `${name} of classic queues ended with RabbitMQ 4.2, got version ${version.toString()}: leave it out or use type quorum`,
+        `${name} of classic queues is supported only up to RabbitMQ 4.2, got version ${version.toString()}: leave it out or use type quorum`,
       );
     },
   },
@@ -222,7 +226,7 @@ export const OPTION_OF_ARGUMENT: Readonly<Record<string, string>> = {
 
 /**
  * Checks a queue and returns its definition.
- * @throws ValidationError for a bad name, or a setting that the type or the version lacks
+ * @throws ValidationError for a bad name, or a setting that the type or the version does not support
  */
 export function queueDefinition(
   subject: ErrorSubject,
@@ -297,7 +301,10 @@ function assertLifetime(
   }
 }
 
-/** Refuses storage that the version lacks. A broker does not start with a queue that it cannot make. */
+/**
+ * Rejects storage that the version does not support. A broker does not start with a queue that it cannot
+ * create.
+ */
 function assertStorage(
   subject: ErrorSubject,
   version: RabbitMqVersion,
@@ -333,7 +340,7 @@ function assertTypeHas(
       subject,
       levels === 0
         ? `quorum queues have no priorities before RabbitMQ 4.0, got maxPriority with version ${version.toString()}: use type classic or a later version`
-        : `quorum queues of RabbitMQ ${version.line} know ${levels} priorities without maxPriority: leave it out or use type classic`,
+        : `quorum queues of RabbitMQ ${version.line} have ${levels} priorities without maxPriority: leave it out or use type classic`,
     );
   }
   throw new ValidationError(

@@ -13,9 +13,9 @@ export interface ShovelledQueue {
 
 /**
  * Returns the settings that make a shovel wait for its queue, which a boot imports after it.
- * A shovel that cannot wait makes the queue itself, and gets at least the type.
+ * A shovel that cannot wait creates the queue itself, and gets at least the type.
  * 3.10.8 takes no other argument.
- * @param queue is absent for a queue of other brokers
+ * @param queue undefined for a queue of other brokers
  */
 export function shovelWait(
   version: RabbitMqVersion,

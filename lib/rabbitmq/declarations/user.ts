@@ -46,21 +46,21 @@ export interface TopicPermissionOptions {
 
 /** Settings of a user with a given password. */
 export interface UserOptions {
-  /** Password as a secret. Plain text is refused. */
+  /** Password as a secret. Plain text is rejected. */
   readonly password: ISecret;
-  /** Roles of the user. @default none: the user cannot log in to the management pages */
+  /** Roles of the user. @default none: the user cannot log in to the management UI */
   readonly tags?: readonly (UserTag | (string & {}))[];
-  /** At most one entry a vhost. @default none: the user can do nothing */
+  /** At most one entry per vhost. @default none: the user can do nothing */
   readonly permissions?: readonly PermissionOptions[];
 }
 
 /** Settings of a user. */
 export interface AddUserOptions extends Omit<UserOptions, 'password'> {
-  /** Password as a secret. Plain text is refused. @default a generated one */
+  /** Password as a secret. Plain text is rejected. @default a generated one */
   readonly password?: ISecret;
-  /** Gives the user no password. It logs in by a client certificate (EXTERNAL). @default false */
+  /** Gives the user no password. It logs in with a client certificate (EXTERNAL). @default false */
   readonly passwordless?: boolean;
-  /** At most one entry an exchange. @default none: every routing key is allowed */
+  /** At most one entry per exchange. @default none: every routing key is allowed */
   readonly topicPermissions?: readonly TopicPermissionOptions[];
 }
 
@@ -72,7 +72,7 @@ const TOPIC_VARIABLES = /\{(username|vhost|client_id)\}/g;
 
 /**
  * Checks a user and returns its definition.
- * @throws ValidationError for a bad name or tag, `guest`, or a password that is no secret
+ * @throws ValidationError for a bad name or tag, `guest`, or a password that is not a secret
  */
 export function userDefinition(subject: ErrorSubject, name: string, options: AddUserOptions): UserDefinition {
   assertOptions(subject, options, OPTIONS.AddUserOptions);
@@ -92,13 +92,13 @@ export function userDefinition(subject: ErrorSubject, name: string, options: Add
   }
   return {
     name,
-    // No password has an empty hash.
+    // No password matches an empty hash.
     ...(passwordless ? { password_hash: '' } : { password: secretPlaceholder(userSecretName(name), 'json') }),
     tags: [...(options.tags ?? [])],
   };
 }
 
-/** Checks the name of a user. @throws ValidationError for a name that the broker refuses, or `guest` */
+/** Checks the name of a user. @throws ValidationError for a name that the broker rejects, or `guest` */
 export function assertUserName(subject: ErrorSubject, name: string): void {
   assertEntityName(subject, 'name', name);
   if (name === 'guest') {
@@ -111,7 +111,7 @@ export function assertUserName(subject: ErrorSubject, name: string): void {
 
 /**
  * Checks the permissions of a user and returns their definitions.
- * @throws ValidationError for a pattern that is no regular expression, or two entries for one vhost
+ * @throws ValidationError for a pattern that is not a regular expression, or two entries for one vhost
  */
 export function permissionDefinitions(
   subject: ErrorSubject,

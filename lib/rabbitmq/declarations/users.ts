@@ -38,7 +38,7 @@ export class Users {
 
   /**
    * Adds a user.
-   * @param generate makes the password if the options have none
+   * @param generate generates the password if the options have none
    * @throws ValidationError for a bad option, a bad or repeated name, or an undeclared vhost
    */
   public add(name: string, options: AddUserOptions, generate?: () => ISecret): void {
@@ -72,32 +72,32 @@ export class Users {
   }
 
   /**
-   * Widens a permission of an added user by one name.
+   * Adds one name to a permission of a declared user.
    * @throws ValidationError for a name or pattern that is known only at apply, or for too many names
    */
-  public grant(user: string, vhost: string, right: Right, name: string): void {
+  public grant(user: string, vhost: string, kind: Right, name: string): void {
     const subject = this.subjectOf(user);
-    assertKnownText(subject, 'the name in a grant', name, 'characters with a meaning are escaped in it');
+    assertKnownText(subject, 'the name in a grant', name, 'its special characters must be escaped');
     const permission = this.permissions.get(key(vhost, user));
     if (permission === undefined) {
       this.addPermission({ user, vhost, configure: NOTHING, write: NOTHING, read: NOTHING });
-      this.grant(user, vhost, right, name);
+      this.grant(user, vhost, kind, name);
       return;
     }
-    const declared = permission.declared[right];
-    assertKnownText(subject, right, declared, 'a grant is joined to it');
-    const { length } = widened(declared, new Set([...permission[right], name]));
+    const declared = permission.declared[kind];
+    assertKnownText(subject, kind, declared, 'a grant is joined to it');
+    const { length } = widened(declared, new Set([...permission[kind], name]));
     if (length > MAX_COMPILED_CHARACTERS) {
       throw new ValidationError(
         subject,
         `grants must make a pattern of at most ${MAX_COMPILED_CHARACTERS} characters, got ${length}: ` +
-          `give permissions a regular expression for ${right}`,
+          `give permissions a regular expression for ${kind}`,
       );
     }
-    permission[right].add(name);
+    permission[kind].add(name);
   }
 
-  /** Tells whether the user was added without any password. */
+  /** Returns whether the user was added without any password. */
   public isPasswordless(user: string): boolean {
     return this.users.get(user)?.password_hash === '';
   }
@@ -140,11 +140,11 @@ export class Users {
     if (name.includes(':')) {
       throw new ValidationError(
         subject,
-        'name must not contain a colon: management pages could not tell it from the password',
+        'name must not contain a colon: HTTP authentication uses it to separate the password',
       );
     }
     if (this.users.has(name)) {
-      throw new ValidationError(subject, 'name is that of an added user as well: choose another one');
+      throw new ValidationError(subject, 'name is already used by a declared user: choose another one');
     }
   }
 

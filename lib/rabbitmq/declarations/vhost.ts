@@ -19,9 +19,12 @@ export const DEFAULT_VHOST = '/';
 export interface VhostOptions extends RemovalOptions {
   /** @default none */
   readonly description?: string;
-  /** Words that people search by. @default none */
+  /** Tags for searching. @default none */
   readonly tags?: readonly string[];
-  /** Type of a queue that a client declares without one. @default the broker's own default, classic */
+  /**
+   * Type of a queue that a client or `Vhost.addQueue` declares without one.
+   * @default the cluster's `defaultQueueType`
+   */
   readonly defaultQueueType?: QueueType;
 }
 
@@ -39,7 +42,7 @@ export function vhostDefinition(subject: ErrorSubject, name: string, options: Vh
   if (name === DEFAULT_VHOST && removal.removalPolicy !== undefined) {
     throw new ValidationError(
       subject,
-      "the vhost / never leaves the code, got removalPolicy 'delete': leave it out",
+      "the vhost / cannot be deleted, got removalPolicy 'delete': leave it out",
     );
   }
   return { name, ...texts, metadata: { ...texts, ...type }, ...removal };
@@ -50,7 +53,7 @@ export function brokerQueueType(extraLines: readonly string[] = []): string {
   return settingsOf(extraLines).get('default_queue_type') ?? 'classic';
 }
 
-/** Adds the vhost of the line `default_vhost`. A broker that has definitions does not make it. */
+/** Adds the vhost of the line `default_vhost`. A broker that has definitions does not create it. */
 export function withDefaultVhost(
   vhosts: readonly VhostDefinition[],
   extraLines: readonly string[] = [],

@@ -20,7 +20,7 @@ export function imageProblems(settings: EnvironmentSettings): readonly string[] 
   const series = seriesOf(settings);
   const image = settings.images.rabbitmq ?? pushedImages(series).rabbitmq;
   if (image === '') return [`images.rabbitmq: is missing: name your image of RabbitMQ ${series}`];
-  // Named like the official ones: tags of one's own may mean something else.
+  // Only checks images that are named like the official ones: custom tags may mean something else.
   const [, tagged = series] = /(?:^|\/)rabbitmq:([34]\.\d+)\.\d+[^/]*$/.exec(image) ?? [];
   return tagged === series
     ? []

@@ -17,7 +17,7 @@ import { fetchedSecret } from '../../environments/secrets';
 import { EnvironmentSettings } from '../../environments/settings-schema';
 import { SitesSettings } from '../../environments/site-settings';
 
-/** Topic exchange of a federation, whose messages come to all sites. */
+/** Topic exchange of a federation, whose messages reach all sites. */
 const EXCHANGE = 'events';
 
 interface Site {
@@ -64,7 +64,7 @@ function createSite(
   return { name, scope, provider, ecs, tags: settings.tags };
 }
 
-/** Every site with every other: links go from each to each. */
+/** Peers every site with every other one, because links run between all of them. */
 function connect(stack: TerraformStack, sites: readonly Site[]): void {
   const end = ({ ecs, provider }: Site): PeeredNetwork => ({ network: ecs.network, provider });
   sites.forEach((to, index) => {

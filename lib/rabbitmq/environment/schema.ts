@@ -26,9 +26,9 @@ import {
 /** Describes the settings of an environment that only RabbitMQ reads. */
 export const RABBITMQ_SETTINGS = {
   heartbeatSeconds: v.optional(about('AMQP heartbeat of brokers and clients.', whole(1)), 60),
-  queues: v.optional(about('Queues to declare, of the type that the architecture is about.', texts), []),
+  queues: v.optional(about('Queues to declare. The architecture determines their type.', texts), []),
   quorumQueues: v.optional(
-    about('Quorum queues to declare beside those, e.g. to move to them from mirrored ones.', texts),
+    about('Additional quorum queues to declare, e.g. to replace mirrored queues.', texts),
     [],
   ),
 };
@@ -58,10 +58,10 @@ export const RABBITMQ_CLUSTER = section(
       messageTtlMilliseconds: v.optional(whole(0)),
       overflow: v.optional(oneOf('drop-head', 'reject-publish', 'reject-publish-dlx')),
       singleActiveConsumer: v.optional(flag),
-      arguments: v.optional(about('Further x-arguments.', properties)),
+      arguments: v.optional(about('Additional x-arguments.', properties)),
       alarm: alarm({
         backlog: threshold('Messages in the queue.'),
-        deadLetters: threshold('Messages in the queue that gets its dead letters.'),
+        deadLetters: threshold('Messages in the queue that receives its dead letters.'),
       }),
       removalPolicy,
     }),
@@ -69,8 +69,8 @@ export const RABBITMQ_CLUSTER = section(
       USERS,
       {
         produce: list('Exchanges that it may publish to. `amq.default` reaches every queue.'),
-        consume: list('Queues that it may consume.'),
-        tags: list('Rights in the management pages, e.g. monitoring.'),
+        consume: list('Queues that it may consume from.'),
+        tags: list('User tags, which give access to the management UI, e.g. monitoring.'),
       },
       userName,
     ),

@@ -14,7 +14,7 @@ import { RabbitMqPlugin } from '../plugins';
 import { RabbitMqVersion } from '../version';
 import { ManagementAccess } from './management-access';
 
-/** A broker that runs already. */
+/** A broker of an existing cluster. */
 export interface ExistingNode {
   /** Name of a-z, 0-9 and hyphens. A load balancer with `servers` finds the node's ECS instance by it. */
   readonly name: string;
@@ -22,17 +22,17 @@ export interface ExistingNode {
   readonly address: string;
 }
 
-/** TLS that brokers speak on `amqpPort` and `managementPort`. */
+/** TLS that the brokers use on `amqpPort` and `managementPort`. */
 export interface ExistingTls {
-  /** PEM certificates that verify the brokers. @default public authorities, which no link trusts */
+  /** PEM certificates that verify the brokers. @default public CAs, which links do not trust */
   readonly authority?: string;
   /** A name in the certificate of every broker. @default each broker's own address */
   readonly serverName?: string;
-  /** Whether the brokers want a certificate of each AMQP client. @default 'none' */
+  /** Whether the brokers ask for a certificate from each AMQP client. @default 'none' */
   readonly clientCertificates?: ClientCertificates;
 }
 
-/** Facts about a cluster that something else runs. Nothing here changes the cluster's configuration. */
+/** Describes a cluster that this library does not run. Nothing here changes the cluster's configuration. */
 export interface RabbitMqClusterAttributes {
   /** Host names or addresses of the brokers. A managed service has one. */
   readonly nodes: readonly (string | ExistingNode)[];
@@ -41,27 +41,37 @@ export interface RabbitMqClusterAttributes {
   /** Port of AMQP. @default 5672, or 5671 with `tls` */
   readonly amqpPort?: number;
   /**
-   * Port of the management pages. Proxies check it too, which finds a frozen node.
+   * Port of the management UI. Proxies check it too, which detects a frozen node.
    * @default none; with `management` and no `url` in it 15672, or 15671 with `tls`
    */
   readonly managementPort?: number;
-  /** Path of the management pages, as `management.path_prefix` sets it. @default '/' */
+  /** Path of the management UI, as `management.path_prefix` sets it. @default '/' */
   readonly managementPath?: string;
-  /** Heartbeat that the brokers propose to clients; 0 for none. @default 60, RabbitMQ's own */
+  /**
+   * Heartbeat that the brokers propose to clients; 0 for none. Idle timeouts of proxies and load balancers
+   * are checked against it.
+   * @default 60, RabbitMQ's own
+   */
   readonly heartbeatSeconds?: number;
   /** Whether the brokers expect the PROXY protocol on every AMQP connection. @default false */
   readonly proxyProtocol?: boolean;
-  /** TLS on both ports; `{}` for the certificate of a public authority. @default none */
+  /** TLS on both ports; `{}` for the certificate of a public CA. @default none */
   readonly tls?: ExistingTls;
-  /** Firewalls of the brokers, which proxies and links open for themselves. @default none */
+  /**
+   * Security groups of the brokers. Proxies and links add the rules they need.
+   * @default none: open the ports yourself
+   */
   readonly securityGroups?: readonly ISecurityGroup[];
   /** Passwords of users that exist, by name. Links log in with them. @default none */
   readonly users?: Readonly<Record<string, ISecret>>;
   /** Vhosts that exist, for declarations to use. They keep their settings. @default only `/` */
   readonly vhosts?: readonly string[];
-  /** Enabled plugins that declarations or federated exchanges need. @default none */
+  /**
+   * Plugins that are enabled there. The upstream of a federated exchange needs `rabbitmq_federation`.
+   * @default none
+   */
   readonly plugins?: readonly RabbitMqPlugin[];
-  /** Login to the management API, through which a deploy applies declarations. @default none */
+  /** Credentials for the management API, through which a deploy applies declarations. @default none */
   readonly management?: ManagementAccess;
 }
 
@@ -98,7 +108,7 @@ export function assertAttributes(subject: ErrorSubject, attributes: RabbitMqClus
 }
 
 /**
- * Checks the nodes. A node without a name is named after its address, so that another node renames none.
+ * Checks the nodes. A node without a name is named after its address, so that adding a node renames no other.
  * @throws ValidationError for no node, a bad address, or a repeated name or address
  */
 export function existingNodes(
@@ -134,7 +144,7 @@ export function servedTls(subject: ErrorSubject, tls: ExistingTls, amqpPort: num
   return { amqpPort, only: true, clientCertificates, ...defined({ authority, serverName }) };
 }
 
-/** Makes a label: `mq-a-example-com` of `mq-a.example.com`, and `node-10-0-0-11` of `10.0.0.11`. */
+/** Creates a label: `mq-a-example-com` of `mq-a.example.com`, and `node-10-0-0-11` of `10.0.0.11`. */
 function nameAfter(address: string): string {
   const label = (/^[a-z]/i.test(address) ? address : `node-${address}`)
     .toLowerCase()
@@ -146,7 +156,7 @@ function existingNode(subject: ErrorSubject, given: string | ExistingNode): Exis
   if (typeof given !== 'string' && !has(given, 'address')) {
     throw new ValidationError(
       subject,
-      `each of nodes must be a text or { name, address }, got ${kindOf(given)}`,
+      `each of nodes must be a string or { name, address }, got ${kindOf(given)}`,
     );
   }
   const node = typeof given === 'string' ? { name: nameAfter(given), address: given } : given;
@@ -154,7 +164,7 @@ function existingNode(subject: ErrorSubject, given: string | ExistingNode): Exis
   const { name, address } = node;
   if (!isHost(address)) {
     // A URI may hold a password.
-    const got = address.includes('@') ? 'a URI with a login' : `"${address}"`;
+    const got = address.includes('@') ? 'a URI with credentials' : `"${address}"`;
     throw new ValidationError(
       subject,
       `nodes must be names or addresses, got ${got}: write e.g. mq.example.com and pass amqpPort on its own`,

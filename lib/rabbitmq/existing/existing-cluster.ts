@@ -41,23 +41,31 @@ import { managedDeclarations } from './managed-declarations';
 import { assertManagement, ManagementAccess } from './management-access';
 import { ManagementDeploy } from './management-deploy';
 
-/** One address may stand for any number of brokers, so a queue may ask for the copies of a large cluster. */
-const MOST_COPIES = 7;
+/**
+ * One address may have any number of brokers behind it, so a queue may ask for the maximum number of
+ * replicas.
+ */
+const MAX_REPLICAS = 7;
 
 /**
- * A cluster that something else runs; see `RabbitMqCluster.fromAttributes`.
+ * An existing cluster that this library does not run; see `RabbitMqCluster.fromAttributes`.
  *
- * The `add` methods take what those of `RabbitMqCluster` take, and need the attribute `management`. A deploy
- * applies the declarations when they change. It removes what has left the code. `destroy` removes nothing.
+ * The `add…` methods take the same arguments as those of `RabbitMqCluster`, and need the attribute
+ * `management`. A deploy sends all declarations again when one of them, a password or the URL changes. It
+ * does not notice changes that others make on the brokers.
+ *
+ * Declarations that are removed from the code are handled as on any cluster, if the management user has the
+ * tag `policymaker`. The global parameter `cdktf_brokers_managed` records what each Terraform state has
+ * declared. Nothing is removed by `destroy`, or by removing the whole cluster from the stack.
  */
 export class ExistingRabbitMqCluster extends Construct implements IExistingCluster {
   public readonly version: RabbitMqVersion;
   /** The brokers in the given order. */
   public readonly nodes: readonly ExistingNode[];
   public readonly amqpPort: number;
-  /** Port of the management pages on each node, if it is known. */
+  /** Port of the management UI on each node, if it is known. */
   public readonly managementPort: number | undefined;
-  /** Path of the management pages, with a slash at both ends. */
+  /** Path of the management UI, with a slash at both ends. */
   public readonly managementPath: string;
   /** Heartbeat that the brokers propose to clients, in seconds; 0 for none. */
   public readonly heartbeatSeconds: number;
@@ -67,7 +75,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
   public readonly tls: ServedTls | undefined;
   /** Who may reach the brokers. Changes nothing without the attribute `securityGroups`. */
   public readonly connections: Connections;
-  /** Ports that no proxy may balance. */
+  /** Inter-node ports, which a proxy must not load-balance. */
   public readonly nodePorts: readonly NodePorts[] = Object.values(NODE_PORTS);
   private readonly plugins: readonly RabbitMqPlugin[];
   private readonly passwords: ReadonlyMap<string, ISecret>;
@@ -98,7 +106,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
     this.existingVhosts = new Set([DEFAULT_VHOST, ...vhosts]);
     this.plugins = resolvePlugins(this, version, plugins);
     this.definitions = new DefinitionsBuilder(version, {
-      nodes: Math.max(MOST_COPIES, this.nodes.length),
+      nodes: Math.max(MAX_REPLICAS, this.nodes.length),
       plugins: this.plugins,
       subject: this,
     });
@@ -129,7 +137,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
     return this.endpoints[0] ?? '';
   }
 
-  /** Address of each broker's management page; none without `managementPort`. */
+  /** URL of each broker's management UI. Empty without `managementPort`. */
   public get managementUrls(): readonly string[] {
     const { managementPort: port, managementPath: path, tls } = this;
     const scheme = tls === undefined ? 'http' : 'https';
@@ -138,7 +146,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
       : this.sockets(port).map((socket) => `${scheme}://${socket}${path.slice(0, -1)}`);
   }
 
-  /** Depend on this to come after the declarations. @throws ValidationError without `management` */
+  /** Add this to `dependsOn` to wait for the declarations. @throws ValidationError without `management` */
   public get declared(): ITerraformDependable {
     return this.managed().declared;
   }
@@ -152,14 +160,14 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
   }
 
   /**
-   * Refuses a listener that sends the PROXY protocol to brokers that do not expect it.
+   * Rejects a listener that sends the PROXY protocol to brokers that do not expect it.
    * @throws ValidationError unless the attribute `proxyProtocol` is true
    */
   public expectProxyProtocol(): void {
     if (this.proxyProtocol) return;
     throw new ValidationError(
       this,
-      'proxyProtocol of a listener needs brokers that expect it, got brokers without: set proxy_protocol = true ' +
+      'a listener has proxyProtocol, but the brokers do not expect it: set proxy_protocol = true ' +
         'there, and pass proxyProtocol to fromAttributes',
     );
   }
@@ -209,7 +217,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
   }
 
   /**
-   * Binds a queue or an exchange to an exchange. Declare both ends, also if they exist.
+   * Binds a queue or an exchange to an exchange. Declare both ends, even if they exist.
    * @throws ValidationError for an undeclared exchange or queue, or a repeated binding
    */
   public addBinding(options: BindingOptions): Binding {
@@ -218,7 +226,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
 
   /**
    * Declares everything in an exported definitions file. Vhosts of the attributes keep their settings.
-   * @throws ValidationError that lists every refused item; at synth for the user of `management`
+   * @throws ValidationError that lists every rejected item; at synth for the user of `management`
    */
   public addDefinitions(definitions: Definitions, options?: AddDefinitionsOptions): ImportedDefinitions {
     return this.declarer.addDefinitions(definitions, options);
@@ -238,7 +246,7 @@ export class ExistingRabbitMqCluster extends Construct implements IExistingClust
     if (this.deploy !== undefined) return this.deploy;
     throw new ValidationError(
       this,
-      'declarations need the management API, got no login: pass management: { user, password } to fromAttributes',
+      'declarations need the management API, got no credentials: pass management: { user, password } to fromAttributes',
     );
   }
 

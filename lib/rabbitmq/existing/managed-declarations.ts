@@ -5,10 +5,10 @@ import { NamedSecret } from '../../core/model/secret';
 import { DefinitionsBuilder } from '../declarations/definitions-builder';
 import { assertKnownToTerraform } from './management-access';
 
-/** Stands in for the administrator that a builder adds. Brokers that exist have their own. */
+/** Placeholder for the administrator that the builder adds. Existing brokers have their own. */
 const STAND_IN = { name: '(the user of management)', passwordSecretName: 'management' };
 
-/** Holds the declarations that a deploy sends to a management API. */
+/** The declarations that a deploy sends to a management API. */
 export interface ManagedDeclarations {
   readonly document: DefinitionsDocument;
   /** The secrets whose placeholders `document` has. */
@@ -28,14 +28,14 @@ export function managedDeclarations(
   if (definitions.users.list().some(({ name }) => name === user)) {
     throw new ValidationError(
       definitions.subject('user', user),
-      'must not be management.user, whom another password or other tags would lock out: choose another name',
+      'must not be management.user, because changing its password or tags would lock the deploy out: choose another name',
     );
   }
   const [alarm] = definitions.alarms;
   if (alarm !== undefined) {
     throw new ValidationError(
       definitions.subject('queue', alarm.name),
-      'alarm needs brokers that a Monitoring can watch, got a cluster that something else runs: leave it out',
+      'alarm needs brokers that a Monitoring can watch, got a cluster from fromAttributes: leave it out',
     );
   }
   const secrets = definitions.secrets();

@@ -9,21 +9,23 @@ import { assertEntityName } from '../declarations/entity-name';
 import { assertCertificates } from '../links/link-tls';
 import { OPTIONS } from '../options.generated';
 
-/** How the machine that deploys reaches a management API. */
+/** How the computer that runs the deploy reaches a management API. */
 export interface ManagementAccess {
   /**
-   * User that declares. Vhosts and users need the tag `administrator`, and policies `policymaker`. Exchanges,
-   * queues and bindings need `management` and permissions in their vhost.
+   * User that makes the declarations. Vhosts and users need the tag `administrator`, and policies
+   * `policymaker`. Exchanges, queues and bindings need `management` and permissions in their vhost.
    */
   readonly user: string;
-  /** A secret that Terraform knows: no node is there to fetch one. */
+  /**
+   * A secret whose value Terraform knows, so not from KMS or OOS. It appears in no plan, log or command line.
+   */
   readonly password: ISecret;
   /**
-   * Address of the management pages, without `/api`. With `http`, passwords can be read on the way.
+   * URL of the management UI, without `/api`. With `http`, passwords can be read on the network.
    * @default `managementUrls`: the first node that answers
    */
   readonly url?: string;
-  /** PEM certificates that verify the pages. @default `tls.authority`, or what Node.js trusts */
+  /** PEM certificates that verify the API's certificate. @default `tls.authority`, or what Node.js trusts */
   readonly authority?: string;
   /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
@@ -33,7 +35,7 @@ export interface ManagementAccess {
   readonly after?: readonly ITerraformDependable[];
 }
 
-/** @throws ValidationError for a bad option, a URL with a login, or a password that only nodes know */
+/** @throws ValidationError for a bad option, a URL with credentials, or a password that only nodes know */
 export function assertManagement(subject: ErrorSubject, access: ManagementAccess): void {
   assertOptions(subject, access, OPTIONS.ManagementAccess, 'management');
   const { user, password, url, timeoutSeconds = 1 } = access;
@@ -42,7 +44,7 @@ export function assertManagement(subject: ErrorSubject, access: ManagementAccess
   if (user.includes(':')) {
     throw new ValidationError(
       subject,
-      'management.user must not contain a colon: the API could not tell it from the password',
+      'management.user must not contain a colon: HTTP authentication uses it to separate the password',
     );
   }
   assertSecret(subject, 'management.password', password);
@@ -66,13 +68,13 @@ function assertUrl(subject: ErrorSubject, url: string): void {
   if (url.includes('@')) {
     throw new ValidationError(
       subject,
-      'management.url must have no login, which a diff would show: pass user and password on their own',
+      'management.url must not contain credentials, which a diff would show: pass user and password on their own',
     );
   }
   if (isUnresolved(url) || (/^https?:\/\/[^?#]+$/.test(url) && !/\/api\/?$/.test(url) && URL.canParse(url)))
     return;
   throw new ValidationError(
     subject,
-    `management.url must be the address of the management pages, got "${url}": write e.g. https://mq.example.com:15671`,
+    `management.url must be the URL of the management UI, got "${url}": write e.g. https://mq.example.com:15671`,
   );
 }

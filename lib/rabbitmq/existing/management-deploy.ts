@@ -20,11 +20,11 @@ const TIMEOUT_SECONDS = 60;
 export interface ManagementDeployProps extends Omit<ManagementAccess, 'url' | 'certificateAuthority'> {
   /** Name of the cluster in messages. */
   readonly name: string;
-  /** Addresses of the management pages, to try in turn. */
+  /** Management URLs, tried in order. */
   readonly urls: readonly string[];
   /** Name that their certificate must have. @default the host of each URL */
   readonly serverName?: string;
-  /** Is asked at synth. Returns the same object until a declaration is added. */
+  /** Called at synth. Returns the same object until a declaration is added. */
   readonly declarations: () => ManagedDeclarations;
 }
 
@@ -36,7 +36,8 @@ export class ManagementDeploy extends Construct {
   public constructor(scope: Construct, id: string, props: ManagementDeployProps) {
     super(scope, id);
     const { name, urls, user, password, authority, serverName, declarations, after = [] } = props;
-    // Two states may have stacks of one name, so only an id from the state tells their declarations apart.
+    // Two states may have stacks with the same name, so only an id from the state identifies whose
+    // declarations these are.
     const owner = new TerraformData(this, 'owner', {});
     const request: RequestFile<ManagedDeclarations> = new RequestFile(
       this,
@@ -72,7 +73,7 @@ export class ManagementDeploy extends Construct {
   }
 }
 
-/** Returns the definitions as a plan shows them: one text, or many items by name. */
+/** Returns the definitions as a plan shows them: one string, or many items by name. */
 function shown(document: DefinitionsDocument): unknown {
   const { text, shownAs } = definitionsFile(document);
   if (shownAs === undefined) return terraformText(text);

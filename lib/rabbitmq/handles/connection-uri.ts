@@ -12,9 +12,9 @@ import { OfferedTls } from '../links/link-tls';
 import { assertCount } from '../numbers';
 import { DeclarationOwner } from './handle';
 
-/** Takes clients' connections in the place of a broker, e.g. a `HaproxyPair` or a load balancer. */
+/** Accepts client connections in front of the brokers, e.g. a `HaproxyPair` or a load balancer. */
 export interface IAmqpFrontEnd extends IFrontEnd {
-  /** Describes the TLS that clients of a listener must speak. Returns undefined for a plain listener. */
+  /** Describes the TLS that clients of a listener must use. Returns undefined for a plain listener. */
   listenerTls?(listenerName: string): (Partial<ServedTls> & Pick<OfferedTls, 'ended'>) | undefined;
 }
 
@@ -38,17 +38,17 @@ export interface Connection {
   readonly brokers: DeclarationOwner['brokers'];
   readonly front: IAmqpFrontEnd | string | undefined;
   readonly options: ConnectionUriOptions;
-  /** Undefined for a login by certificate. */
+  /** Undefined for certificate authentication. */
   readonly login: { readonly user: string; readonly password: ISecret } | undefined;
-  /** Is asked at synth, so that later grants count. */
+  /** Called at synth, so that later grants are included. */
   readonly vhost: () => string;
 }
 
 const AMQPS_PORT = 5671;
 
 /**
- * Makes a sensitive Terraform expression by RabbitMQ's "URI Specification".
- * @throws ValidationError for a bad front end or option, or a login by certificate that cannot succeed
+ * Creates a sensitive Terraform expression that follows RabbitMQ's "URI Specification".
+ * @throws ValidationError for a bad front end or option, or certificate authentication that cannot succeed
  */
 export function connectionUri(subject: ErrorSubject, connection: Connection): string {
   const { brokers, options, login, vhost } = connection;
@@ -56,11 +56,11 @@ export function connectionUri(subject: ErrorSubject, connection: Connection): st
   assertCount(subject, 'heartbeatSeconds', heartbeatSeconds, 0, 65_535);
   const endpoint = endpointOf(subject, connection);
   const tls = options.tls ?? usesTls(connection, endpoint);
-  // Only a front end may speak TLS in a way that is unknown here.
+  // Only a front end may use TLS without this library knowing.
   if (connection.front === undefined && tls !== usesTls(connection, endpoint)) {
     throw new ValidationError(
       subject,
-      `tls must suit the brokers, got ${tls} for ${endpoint}, which speaks ${tls ? 'no TLS' : 'TLS only'}: ` +
+      `tls must match the brokers, got ${tls} for ${endpoint}, which ${tls ? 'has no TLS' : 'accepts only TLS'}: ` +
         'leave it out, or change the option tls of the brokers',
     );
   }
@@ -79,20 +79,20 @@ export function connectionUri(subject: ErrorSubject, connection: Connection): st
 /** @throws ValidationError where no broker would see the certificate of a client */
 function assertCertificateLogin(subject: ErrorSubject, connection: Connection, tls: boolean): void {
   const { brokers, front, options } = connection;
-  const refuse = (problem: string): never => {
+  const reject = (problem: string): never => {
     throw new ValidationError(subject, `a passwordless user ${problem}`);
   };
-  if (!tls) refuse('logs in over TLS, got a plain port: name a listener with TLS');
+  if (!tls) reject('must log in over TLS, got a plain port: name a listener with TLS');
   const listener = options.listener ?? 'amqp';
   if (typeof front === 'object' && front.listenerTls?.(listener)?.ended === true) {
-    refuse(
-      `shows its certificate to the brokers, got listener ${listener}, which ends TLS: ` +
+    reject(
+      `must present its certificate to the brokers, got listener ${listener}, which terminates TLS: ` +
         'name a listener that passes TLS through',
     );
   }
   if (brokers.tls?.clientCertificates === 'none') {
-    refuse(
-      'logs in by its certificate, got brokers that ask for none: set tls.clientAuthority, ' +
+    reject(
+      'logs in with a certificate, but the brokers do not ask for one: set tls.clientAuthority, ' +
         'or tls.clientCertificates in fromAttributes',
     );
   }

@@ -44,12 +44,12 @@ export abstract class Destination extends Handle {
     return this;
   }
 
-  protected grant(user: User, right: Right): this {
+  protected grant(user: User, permission: Right): this {
     this.assertHandle('the user', user, ['user']);
-    // Permissions know the exchange without a name as amq.default.
+    // In permissions, the default exchange is called amq.default.
     const name = this.name === '' ? 'amq.default' : this.name;
     this.owner.declare(({ users }) => {
-      users.grant(user.name, this.vhost, right, name);
+      users.grant(user.name, this.vhost, permission, name);
     });
     return this;
   }

@@ -6,8 +6,13 @@ export class Exchange extends Destination {
   public readonly kind = 'exchange';
 
   /**
-   * Lets `user` publish here, by the permission `write` on this name alone.
-   * @throws ValidationError for a user of other brokers, or a name that is known only at apply
+   * Lets `user` publish to this exchange, by adding its name to the user's `write` permission. Permissions
+   * match by name, so this also covers a queue of the same name. Removing a grant closes the user's
+   * connections to the vhost.
+   *
+   * RabbitMQ has no permission to publish to a single queue: bind the queue to an exchange, and grant that. A
+   * grant on the default exchange `''` allows publishing to every queue of the vhost.
+   * @throws ValidationError for a user of another cluster, or a name that is known only at apply
    */
   public grantProduce(user: User): this {
     return this.grant(user, 'write');

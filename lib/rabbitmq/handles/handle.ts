@@ -26,9 +26,9 @@ export interface DeclarationOwner {
   readonly addPlugin?: (plugin: RabbitMqPlugin) => void;
 }
 
-/** Stands for a declaration. The `add…` methods return handles. */
+/** Refers to a declaration. The `add…` methods return handles. */
 export abstract class Handle {
-  /** Tells the kinds of handles apart. */
+  /** Distinguishes the kinds of handles. */
   public abstract readonly kind: 'vhost' | 'user' | 'exchange' | 'queue';
 
   public constructor(
@@ -51,7 +51,7 @@ export abstract class Handle {
     if (other.owner.brokers === this.owner.brokers) return;
     throw new ValidationError(
       this.subject,
-      `${what} must be of the same brokers, got ${other.kind} "${other.name}" of ${other.owner.brokers.node.path}: declare it here too`,
+      `${what} must belong to the same cluster, got ${other.kind} "${other.name}" of ${other.owner.brokers.node.path}: declare it here too`,
     );
   }
 }

@@ -16,8 +16,9 @@ export class Queue extends Destination {
   }
 
   /**
-   * Lets `user` consume here, by the permission `read` on this name alone. That also allows purging.
-   * @throws ValidationError for a user of other brokers, or a name that is known only at apply
+   * Lets `user` consume from this queue, by adding its name to the user's `read` permission. That also allows
+   * purging the queue. Removing a grant closes the user's connections to the vhost.
+   * @throws ValidationError for a user of another cluster, or a name that is known only at apply
    */
   public grantConsume(user: User): this {
     return this.grant(user, 'read');
@@ -25,7 +26,7 @@ export class Queue extends Destination {
 
   /**
    * Sends rejected, expired and overflowing messages to an exchange, or straight to a queue.
-   * This sets arguments, which a queue that exists already does not take on.
+   * This sets queue arguments, which cannot be changed on an existing queue: use a policy there.
    * @throws ValidationError for a stream, a second target, or a target in another vhost
    */
   public deadLetterTo(target: Exchange | Queue, options: DeadLetterOptions = {}): this {

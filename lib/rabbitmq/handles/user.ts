@@ -22,7 +22,7 @@ export class User extends Handle {
     throw new ValidationError(
       this.subject,
       users.isPasswordless(this.name)
-        ? 'has no password: it logs in by a certificate'
+        ? 'has no password: it logs in with a certificate'
         : 'only the hash of its password is known: its clients keep the password that they have',
     );
   }
@@ -30,10 +30,11 @@ export class User extends Handle {
   /**
    * Returns the URI that this user connects with, as a sensitive value for an output or another resource:
    * `amqp://user:password@host:5672/vhost?heartbeat=60`. A passwordless user gets `auth_mechanism=external`.
-   * @param front a pair of proxies, a load balancer or `host:port`. Default: the first broker
-   * @throws ValidationError when Terraform does not know the password, or `front` lacks the listener
+   * @param front a HAProxy pair, a load balancer or `host:port`. Default: the first broker
+   * @throws ValidationError when Terraform does not know the password, as with KMS, OOS or an imported hash,
+   *   or `front` does not have the listener
    * @throws ValidationError for a passwordless user whose certificate the brokers would not see
-   * @throws ValidationError at synth when the user has no permissions in the vhost, or the vhost is unclear
+   * @throws ValidationError at synth when the user has no permissions in the vhost, or the vhost is ambiguous
    */
   public connectionUri(front?: IAmqpFrontEnd | string, options: ConnectionUriOptions = {}): string {
     assertOptions(this.subject, options, OPTIONS.ConnectionUriOptions);
@@ -52,7 +53,7 @@ export class User extends Handle {
     if (wanted === undefined && vhosts.length > 1) {
       throw new ValidationError(
         this.subject,
-        `connectionUri needs one vhost, got permissions in ${quoted(vhosts)}: choose one by the option vhost`,
+        `connectionUri needs one vhost, got permissions in ${quoted(vhosts)}: choose one with the option vhost`,
       );
     }
     const vhost = wanted ?? vhosts[0] ?? DEFAULT_VHOST;

@@ -21,7 +21,7 @@ export class Vhost extends Handle {
 
   /**
    * Declares a queue here. Its type is by default the vhost's `defaultQueueType`, and without that `quorum`.
-   * @throws ValidationError for options that its type or version lacks
+   * @throws ValidationError for options that its type or the version does not support
    */
   public addQueue(name: string, options: Omit<QueueOptions, 'vhost'> = {}): Queue {
     const own = this.here(options);
@@ -34,7 +34,7 @@ export class Vhost extends Handle {
 
   /**
    * Declares an exchange here.
-   * @throws ValidationError for a bad name or option, a type whose plugin is off, or a repeated name
+   * @throws ValidationError for a bad name or option, a type whose plugin is not enabled, or a repeated name
    */
   public addExchange(name: string, options: Omit<ExchangeOptions, 'vhost'> = {}): Exchange {
     this.owner.declare((definitions) => {
@@ -45,7 +45,7 @@ export class Vhost extends Handle {
 
   /**
    * Declares a policy here.
-   * @throws ValidationError for a bad pattern, a repeated name, or a key that the version lacks
+   * @throws ValidationError for a bad pattern, a repeated name, or a key that the version does not support
    */
   public addPolicy(name: string, options: Omit<PolicyOptions, 'vhost'>): Policy {
     this.owner.declare((definitions) => {

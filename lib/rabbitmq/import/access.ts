@@ -15,7 +15,7 @@ import { Item } from './item';
 
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 /** Releases that exported no algorithm, and the one that they used. Source: "Credentials and Passwords". */
-const FORMER_HASHES = [
+const LEGACY_HASHES = [
   [/^3\.[0-5]\./, 'rabbit_password_hashing_md5'],
   [/^3\.6\.0$/, 'rabbit_password_hashing_sha256'],
 ] as const;
@@ -27,7 +27,7 @@ export function importVhost({ entry, label, name, builder, report }: Item): void
   }
   const metadata = tableOf(label, entry, 'metadata');
   const all = { ...entry, ...metadata };
-  // Some releases write a missing type as this word.
+  // Some releases write a missing type as the string "undefined".
   const type = [metadata, entry]
     .map((each) => each['default_queue_type'] ?? undefined)
     .find((each) => each !== undefined && each !== 'undefined');
@@ -57,7 +57,7 @@ export function importUser({ entry, label, name, builder, secrets }: Item, versi
   if (!BASE64.test(hash))
     throw new ValidationError(
       label,
-      'password_hash must be in Base64, got other text: make it with rabbitmqctl hash_password',
+      'password_hash must be in Base64, got something else: generate it with rabbitmqctl hash_password',
     );
   const limits = tableOf(label, entry, 'limits');
   const rest = { tags, ...(Object.keys(limits).length === 0 ? {} : { limits: unchanged(limits) }) };
@@ -68,7 +68,7 @@ export function importUser({ entry, label, name, builder, secrets }: Item, versi
     builder.users.keep({ name, password_hash: '', ...rest }, undefined);
   } else {
     // Without an algorithm, a broker takes that of its setting `password_hashing_module`.
-    const fallback = FORMER_HASHES.find(([releases]) => releases.test(version))?.[1] ?? '';
+    const fallback = LEGACY_HASHES.find(([releases]) => releases.test(version))?.[1] ?? '';
     const algorithm = textOf(label, entry, 'hashing_algorithm', fallback);
     builder.users.keep(
       {
@@ -99,15 +99,16 @@ export function importTopicPermission(item: Item): void {
   const [exchange = '', write = '', read = ''] = ['exchange', 'write', 'read'].map((field) =>
     textOf(label, entry, field),
   );
-  // The management pages offer the default exchange first, so many exports have it.
-  if (exchange === '') report.skip(label, 'the default exchange is no topic exchange, so it has no effect');
+  // The management UI offers the default exchange first, so many exports have it.
+  if (exchange === '')
+    report.skip(label, 'the default exchange is not a topic exchange, so it has no effect');
   else {
     const checked = { vhost, exchange, write: checkable(write), read: checkable(read) };
     builder.users.addTopicPermission({ ...topicPermissionDefinition(label, name, checked), write, read });
   }
 }
 
-/** Leaves the check of a pattern to the broker where only that reads it. */
+/** Skips the check for a pattern that only the broker's PCRE can parse. */
 function checkable(pattern: string): string {
   return needsPcre(pattern) ? '' : pattern;
 }

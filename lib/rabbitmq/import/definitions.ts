@@ -27,20 +27,20 @@ export type Section = (typeof SECTIONS)[number];
 
 type Encoding = 'UTF-8' | 'UTF-16LE' | 'UTF-16BE';
 
-/** A definitions file, as `rabbitmqctl export_definitions` or the management pages write it. */
+/** A definitions file, as `rabbitmqctl export_definitions` or the management UI writes it. */
 export class Definitions {
   /**
    * Reads a file in UTF-8 or UTF-16, with or without a byte order mark. A file with passwords or hashes must
    * stay at its path, since Terraform reads those at every plan, apply and destroy.
    * @param path absolute, or relative to the working directory
-   * @throws ValidationError for a file that cannot be read, is no JSON or has no definitions
+   * @throws ValidationError for a file that cannot be read, is not JSON or has no definitions
    */
   public static fromFile(path: string): Definitions {
     assertKind('Definitions.fromFile', 'path', REQUIRED_TEXT, path);
     if (isUnresolved(path)) {
       throw new ValidationError(
         'Definitions.fromFile',
-        'path must be known at synth, got a Terraform expression: give it as text',
+        'path must be known at synth, got a Terraform expression: pass a literal string',
       );
     }
     const bytes = read(path);
@@ -109,7 +109,7 @@ function read(path: string): Buffer {
   }
 }
 
-/** JSON begins with an ASCII character, so a zero byte tells UTF-16 even without a byte order mark. */
+/** JSON begins with an ASCII character, so a zero byte indicates UTF-16 even without a byte order mark. */
 function encodingOf([first, second]: Buffer): Encoding {
   if (first === 0xff || second === 0) return 'UTF-16LE';
   return first === 0xfe || first === 0 ? 'UTF-16BE' : 'UTF-8';

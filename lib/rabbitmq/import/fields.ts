@@ -8,7 +8,7 @@ import { Entry } from './definitions';
 /** Arguments or settings, which may be nested. */
 export type Table = Readonly<Record<string, JsonValue>>;
 
-/** @throws ValidationError for a field that is no text, or is missing without a `fallback` */
+/** @throws ValidationError for a field that is not a string, or is missing without a `fallback` */
 export function textOf(subject: ErrorSubject, entry: Entry, field: string, fallback?: string): string {
   const value = entry[field] ?? fallback;
   assertKind(subject, field, REQUIRED_TEXT, value);
@@ -24,7 +24,7 @@ export function tableOf(subject: ErrorSubject, entry: Entry, field: string): Tab
   throw new ValidationError(subject, `${field} must be an object, got ${kindOf(value)}`);
 }
 
-/** Reads tags, which releases before 3.9 write as one text with commas. */
+/** Reads tags, which releases before 3.9 write as one comma-separated string. */
 export function tagsOf(tags: JsonValue | undefined): readonly string[] {
   if (typeof tags !== 'string') return (tags ?? []) as readonly string[];
   return tags
@@ -38,7 +38,7 @@ export function filtered(table: Table, keeps: (name: string, value: JsonValue) =
   return Object.fromEntries(Object.entries(table).filter(([name, value]) => keeps(name, value)));
 }
 
-/** Hands values on as they are. The checks read only the names that they know, whose values are flat. */
+/** Passes values on unchanged. The checks read only the names that they know, whose values are flat. */
 export function unchanged(table: Table): DefinitionValues {
   return table as DefinitionValues;
 }

@@ -10,7 +10,7 @@ import { importPermission, importTopicPermission, importUser, importVhost } from
 import { Definitions, Entry, Section, SECTIONS } from './definitions';
 import { tableOf, textOf } from './fields';
 import { FileSecrets } from './file-secrets';
-import { FormerPolicies } from './former-policies';
+import { PreviousPolicies } from './previous-policies';
 import { Item } from './item';
 import { KeptLifetimes } from './kept-lifetimes';
 import { AddDefinitionsOptions } from './options';
@@ -50,8 +50,8 @@ export class FileImport {
   ) {
     this.without = new Without(owner.brokers, options.without);
     this.secrets = new FileSecrets(owner.brokers, definitions);
-    const former = FormerPolicies.of(definitions, options.vhost ?? DEFAULT_VHOST, builder.host().version);
-    this.lifetimes = new KeptLifetimes(builder, former, this.report, options.classicToQuorum ?? false);
+    const previous = PreviousPolicies.of(definitions, options.vhost ?? DEFAULT_VHOST, builder.host().version);
+    this.lifetimes = new KeptLifetimes(builder, previous, this.report, options.classicToQuorum ?? false);
   }
 
   /** Declares the items. `report` then has the problems, the warnings and what was left out. */
@@ -88,7 +88,7 @@ export class FileImport {
       );
   }
 
-  /** Lets the items of this file name an exchange that their brokers lacked too, and warns. */
+  /** Lets the items of this file refer to an exchange that was also missing on the old brokers, and warns. */
   private noteDangling(isOwn: (item: object) => boolean): void {
     const { builder } = this;
     for (const { kind, name, vhost, item, exchange } of exchangeReferences(builder)) {
@@ -96,7 +96,7 @@ export class FileImport {
       if (this.inFile.has(key('exchanges', vhost, exchange))) continue;
       builder.dangling.add(item);
       this.report.warnings.push(
-        `${kind} "${name}" in vhost "${vhost}" names the exchange "${exchange}", which the file lacks: ` +
+        `${kind} "${name}" in vhost "${vhost}" names the exchange "${exchange}", which is not in the file: ` +
           'messages for it are dropped until it exists',
       );
     }
@@ -160,7 +160,7 @@ export class FileImport {
     report.problems.push(...problems);
   }
 
-  /** Tells which item that was left out this one belongs to. */
+  /** Returns the reason to skip an item that depends on a skipped one. */
   private missingFor({ field, isGlobal = false }: Rule, { entry, name, vhost }: Item): string | undefined {
     const { builder } = this;
     const isGone = (kind: Kind, within: string, other: string, isDeclared: boolean): boolean =>
@@ -178,17 +178,19 @@ export class FileImport {
     const exchanges = [textOf('binding', entry, 'source'), ...(toExchange ? [name] : [])];
     if (exchanges.some((each) => isGone('exchanges', vhost, each, builder.hasExchange(vhost, each))))
       return 'its exchange is left out';
-    // Exports lack the exchanges of federation links, which are internal.
+    // Exports do not have the exchanges of federation links, which are internal.
     if (exchanges.some((each) => each.startsWith('federation: ') && !builder.hasExchange(vhost, each)))
-      return 'a federation link makes it';
+      return 'a federation link creates it';
     if (toExchange || builder.queue(vhost, name) !== undefined) return undefined;
     if (isGone('queues', vhost, name, false)) return 'its queue is left out';
     // Exports have the bindings of exclusive queues, but not the queues.
     const isExclusive = name.startsWith('amq.') || this.definitions.version !== undefined;
-    return isExclusive ? 'its queue is not in the file, as an exclusive one is not' : undefined;
+    return isExclusive
+      ? 'its queue is not in the file, because exclusive queues are not exported'
+      : undefined;
   }
 
-  /** Makes parameters of the limits that stand only beside a vhost, where a broker would ignore them. */
+  /** Creates parameters for limits that appear only in a vhost's entry, where a broker would ignore them. */
   private vhostLimits(): readonly Entry[] {
     const parameters = this.definitions
       .entries('parameters')

@@ -20,8 +20,8 @@ interface Locals {
 }
 
 /**
- * Lets Terraform read the secrets of a definitions file. Synth writes only where each secret stands.
- * Secrets are found by names, so a file that is reordered after synth gives nobody another's password.
+ * Lets Terraform read the secrets of a definitions file. Synth writes only the location of each secret.
+ * Secrets are found by names, so a file that is reordered after synth cannot mix up passwords.
  */
 export class FileSecrets {
   private readonly expressions: Record<string, string> = {};
@@ -37,14 +37,14 @@ export class FileSecrets {
     return this.secret(userSecretName(name), `${this.locals().users}[${terraformLiteral(name)}][0].${field}`);
   }
 
-  /** Returns the value of a parameter with placeholders for its secret texts, and those secrets. */
+  /** Returns the value of a parameter with placeholders for its secret strings, and those secrets. */
   public ofParameter(
     section: 'parameters' | 'global_parameters',
     entry: Entry,
     vhost = '',
   ): { readonly value: JsonValue; readonly secrets: readonly NamedSecret[] } {
     const secrets: NamedSecret[] = [];
-    // `setting` is the name that `value` stands under. Some releases write an object as a list of pairs.
+    // `setting` is the key of `value`. Some releases write an object as a list of pairs.
     const hidden = (value: JsonValue, path: readonly (string | number)[], setting: unknown): JsonValue => {
       if (Array.isArray(value)) {
         const list = value as readonly JsonValue[];

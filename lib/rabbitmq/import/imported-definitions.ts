@@ -17,9 +17,21 @@ import { LeftOut, listed } from './report';
 
 /** The outcome of `addDefinitions`. Each method throws a `ValidationError` for an undeclared name. */
 export interface ImportedDefinitions {
-  /** Everything of the file that the brokers do not get. */
+  /**
+   * Everything in the file that is not imported. Synth also warns of items that change the brokers'
+   * behaviour.
+   * - Always: bindings of exclusive queues; queues and exchanges named `amq.…` or created by federation
+   *   links; bindings and topic permissions of the default exchange; the global parameters `cluster_name` and
+   *   `internal_cluster_id`, and those that record the last import.
+   * - Policy keys that the version does not support, and a policy that has no key left and shields no queue.
+   * - `x-max-priority` and `x-queue-version` of non-classic queues, and an initial number of replicas that
+   *   exceeds the number of nodes.
+   * - From RabbitMQ 4.0: the `ha-` keys of policies, and `ha-policy` of upstreams.
+   * - From 4.3: transient queues, `x-queue-mode`, `x-queue-master-locator`, storage version 1, and
+   *   `x-consumer-timeout` of classic queues.
+   */
   readonly leftOut: readonly LeftOut[];
-  /** The vhosts that the file has or fills. */
+  /** The vhosts that the file declares or has queues in. */
   readonly vhosts: readonly Vhost[];
   /** The imported queues and streams, in the order of the file. */
   readonly queues: readonly Queue[];
@@ -32,7 +44,7 @@ export interface ImportedDefinitions {
 
 const DEFINITIONS = having('unknownSections', 'what Definitions.fromFile(path) returns', true);
 
-/** Declares the content of a file on `owner`. @throws ValidationError that lists every refused item */
+/** Declares the content of a file on `owner`. @throws ValidationError that lists every rejected item */
 export function importDefinitions(
   owner: DeclarationOwner,
   definitions: Definitions,
@@ -56,7 +68,7 @@ export function importDefinitions(
         `e.g. { without: { users: ['guest'] } }${listed(problems)}`,
     );
   }
-  // The stack may still declare a policy in the place of one that it leaves out.
+  // The stack may still declare a policy to replace one that it excludes.
   brokers.node.addValidation({
     validate: () => {
       const shortened = work.lifetimes.problems();

@@ -16,14 +16,14 @@ import {
 import { MAX_PATTERN_BYTES } from '../declarations/pattern';
 import { OPERATOR_POLICY, operatorPolicies } from '../declarations/policy-entries';
 import { isUnsupported } from '../declarations/policy-match';
-import { FormerPolicies } from './former-policies';
-import { lackingKey } from './policy';
+import { PreviousPolicies } from './previous-policies';
+import { whyUnavailable } from './policy';
 import { Report } from './report';
 
 /** A policy needs a key. Both levels and all types of queues take this one, and no queue reaches it. */
 const NO_LIMIT: DefinitionValues = { 'max-length-bytes': Number.MAX_SAFE_INTEGER };
 const NO_DELIVERY_LIMIT: DefinitionValues = { 'delivery-limit': -1 };
-/** A broker tries each policy on each queue. Beyond this many queues, one policy serves their whole vhost. */
+/** A broker tries each policy on each queue. Beyond this many queues, one policy covers the whole vhost. */
 const MOST_NAMED_QUEUES = 500;
 const LOWEST_PRIORITY = -2_147_483_648;
 
@@ -33,7 +33,7 @@ const NOUNS: ByLevel<string> = ['policy', 'operator policy'];
 
 /** A queue as the file has it, and as it is declared. */
 interface Move {
-  readonly former: QueueFacts;
+  readonly previous: QueueFacts;
   readonly queue: QueueFacts;
 }
 
@@ -48,40 +48,40 @@ export class KeptLifetimes {
   private readonly moves: Move[] = [];
   /** The policies of this import. */
   private readonly taken: ByLevel<PolicyDefinition[]> = [[], []];
-  /** Ids of the policies that the import has taken or emptied. The user has left the others out. */
+  /** Ids of the policies that the import has kept or emptied. The user has excluded the others. */
   private readonly wanted = new Set<string>();
   private readonly emptied: (readonly [Level, string])[] = [];
 
   public constructor(
     private readonly builder: DefinitionsBuilder,
-    private readonly former: FormerPolicies,
+    private readonly previous: PreviousPolicies,
     private readonly report: Report,
     private readonly classicToQuorum: boolean,
   ) {}
 
-  /** Notes an imported policy. */
+  /** Records an imported policy. */
   public addPolicy(level: Level, policy: PolicyDefinition): void {
     this.taken[level].push(policy);
     this.wanted.add(idOf(level, policy));
   }
 
-  /** Notes a policy of which no key is left. */
+  /** Records a policy of which no key is left. */
   public addEmptied(level: Level, vhost: string, name: string): void {
     const id = idOf(level, { vhost, name });
     this.emptied.push([level, id]);
     this.wanted.add(id);
   }
 
-  public addQueue(former: QueueFacts, queue: QueueFacts): void {
-    this.moves.push({ former, queue });
+  public addQueue(previous: QueueFacts, queue: QueueFacts): void {
+    this.moves.push({ previous, queue });
   }
 
   /** Names the overflow of a classic queue that would drop messages as a quorum queue. */
-  public overflowsOtherwise(former: QueueFacts): string | undefined {
-    const followed = this.former.followedBy(former);
-    const before = this.former.lifetimeOf(former);
-    const quorum = { ...former, arguments: { ...former.arguments, 'x-queue-type': 'quorum' } };
-    const after = lifetimeOf(quorum, followed, this.former.version);
+  public overflowsOtherwise(previous: QueueFacts): string | undefined {
+    const followed = this.previous.followedBy(previous);
+    const before = this.previous.lifetimeOf(previous);
+    const quorum = { ...previous, arguments: { ...previous.arguments, 'x-queue-type': 'quorum' } };
+    const after = lifetimeOf(quorum, followed, this.previous.version);
     return shortenings(before, after).includes('overflow') ? String(before['overflow']) : undefined;
   }
 
@@ -94,39 +94,43 @@ export class KeptLifetimes {
     );
     for (const [need, queues] of queuesBy(needs)) this.keepFor(JSON.parse(need) as Need, queues);
     const kept = this.levels(this.taken);
-    const limited = this.moves.filter(({ former, queue }) => {
+    const limited = this.moves.filter(({ previous, queue }) => {
       const after = kept.lifetimeOf(queue);
-      return shortenings(this.former.lifetimeOf(former), after).includes('delivery-limit');
+      return shortenings(this.previous.lifetimeOf(previous), after).includes('delivery-limit');
     });
     if (limited.length === 0) return;
     this.report.warnings.push(
-      `${namedQueues(limited.map(({ queue }) => queue))}: a message goes to the dead letter exchange at the ` +
-        'delivery limit, which is new: set delivery-limit in a policy to choose it',
+      `${namedQueues(limited.map(({ queue }) => queue))}: messages will be dead-lettered at the new default ` +
+        'delivery limit: set delivery-limit in a policy to change it',
     );
   }
 
-  /** Lists the queues whose messages would go sooner since `without` names a policy. Asks at synth. */
+  /**
+   * Lists the queues whose messages would be dropped sooner because `without` excludes a policy. Called at
+   * synth.
+   */
   public problems(): readonly string[] {
     const all = [this.builder.policyList(), operatorPolicies(this.builder.parameters.list())] as const;
-    const leftOut = LEVELS.some((level) => this.former.all[level].some((each) => !this.wants(level, each)));
+    const leftOut = LEVELS.some((level) => this.previous.all[level].some((each) => !this.wants(level, each)));
     if (!leftOut) return [];
     const now = this.levels(all);
-    const found = this.moves.flatMap(({ former, queue }) => {
-      const followed = this.former.followedBy(former);
+    const found = this.moves.flatMap(({ previous, queue }) => {
+      const followed = this.previous.followedBy(previous);
       const gone = LEVELS.map((level) => (this.wants(level, followed[level]) ? undefined : followed[level]));
       const [winner] = now.followedBy(queue);
       const policy = gone.find((each) => each !== undefined);
-      // A policy of the stack says in the code what the queue gets.
+      // A policy in the code is an explicit choice, so it is accepted.
       if (policy === undefined || (winner !== undefined && !this.builder.imported.has(winner))) return [];
       const after = now.lifetimeOf(queue);
-      const lines = shortenings(this.former.lifetimeOf(former), after)
+      const lines = shortenings(this.previous.lifetimeOf(previous), after)
         .filter((key) => key === 'overflow' || LIMIT_KEYS.includes(key))
         .map((key) => `${key} ${JSON.stringify(after[key])}`);
       const text = `would get ${lines.join(', ')} without policy "${policy.name}"`;
       return lines.length === 0 ? [] : [[text, queue] as const];
     });
     return [...queuesBy(found)].map(
-      ([text, queues]) => `${namedQueues(queues)} ${text}: take that policy, or declare another by addPolicy`,
+      ([text, queues]) =>
+        `${namedQueues(queues)} ${text}: import that policy, or declare another with addPolicy`,
     );
   }
 
@@ -140,7 +144,7 @@ export class KeptLifetimes {
 
   /** Keeps an emptied policy that may shield queues from limits. Clients may declare such queues later. */
   private keepShield(level: Level, id: string): void {
-    const policy = this.former.all[level].find((each) => idOf(level, each) === id);
+    const policy = this.previous.all[level].find((each) => idOf(level, each) === id);
     if (policy === undefined || policy['apply-to'] === 'exchanges') return;
     const lower = this.taken[level].find(
       (other) =>
@@ -152,31 +156,32 @@ export class KeptLifetimes {
     const isForClassic =
       !this.classicToQuorum &&
       this.builder.host().version.policiesByQueueType &&
-      Object.keys(policy.definition).some((key) => isUnsupported(key, 'quorum', this.former.version));
+      Object.keys(policy.definition).some((key) => isUnsupported(key, 'quorum', this.previous.version));
     const scope = isForClassic ? 'classic_queues' : 'queues';
     this.declare(level, { ...policy, 'apply-to': scope, definition: NO_LIMIT });
     this.report.warnings.push(
-      `${NOUNS[level]} "${policy.name}" in vhost "${policy.vhost}" stays without an effect of its own: ` +
+      `${NOUNS[level]} "${policy.name}" in vhost "${policy.vhost}" is kept although it sets no limit: ` +
         `it shields its queues from the limits of "${lower.name}"`,
     );
   }
 
-  /** Lists the policies by which a queue gets back what it had. */
-  private needsOf({ former, queue }: Move, now: PolicyLevels): readonly Need[] {
+  /** Lists the policies that restore the previous settings of a queue. */
+  private needsOf({ previous, queue }: Move, now: PolicyLevels): readonly Need[] {
     const { version } = now;
-    const [before, after] = [this.former.followedBy(former), now.followedBy(queue)];
+    const [before, after] = [this.previous.followedBy(previous), now.followedBy(queue)];
     const usable = (level: Level): DefinitionValues => {
       const policy = this.wants(level, before[level]) ? before[level] : after[level];
       const entries = Object.entries({ ...policy?.definition }).filter(
         ([key, value]) =>
-          lackingKey(version, key, value) === undefined && !isUnsupported(key, typeOfQueue(queue), version),
+          whyUnavailable(version, key, value) === undefined &&
+          !isUnsupported(key, typeOfQueue(queue), version),
       );
       return Object.fromEntries(entries);
     };
     const [policy, operator] = [usable(0), usable(1)];
     const kept = lifetimeOf(queue, [{ definition: policy }, { definition: operator }], version);
     const drops =
-      shortenings(this.former.lifetimeOf(former), kept).includes('delivery-limit') &&
+      shortenings(this.previous.lifetimeOf(previous), kept).includes('delivery-limit') &&
       kept['dead-letter-exchange'] === undefined;
     const wanted = [policy, drops ? { ...NO_DELIVERY_LIMIT, ...operator } : operator] as const;
     return LEVELS.flatMap((level) => {
@@ -202,7 +207,7 @@ export class KeptLifetimes {
     for (const policy of policies) this.declare(level, { ...need, definition, ...policy });
     const what = definition === NO_LIMIT ? 'no limit' : JSON.stringify(definition);
     this.report.warnings.push(
-      `${namedQueues(queues)} would get other settings than before: ` +
+      `${namedQueues(queues)} would get different settings than before: ` +
         `the added ${NOUNS[level]} "${policies[0]?.name}" keeps ${what}`,
     );
   }

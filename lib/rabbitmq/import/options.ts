@@ -1,12 +1,12 @@
-/** An item of one vhost. A plain name stands for the items of that name in all vhosts. */
+/** An item of one vhost. A plain name matches the items of that name in all vhosts. */
 export interface NameInVhost {
   readonly name: string;
   readonly vhost: string;
 }
 
 /**
- * Items of a file that are left out, by their names. Their permissions, bindings and contents go with them,
- * unless the stack has already declared an item of that name.
+ * Items to exclude from the import, by name. Their permissions, bindings and contents are excluded too. To
+ * replace an item and keep those, declare it before the import and list it here.
  */
 export interface WithoutOptions {
   /** @default none */
@@ -25,15 +25,16 @@ export interface WithoutOptions {
   readonly globalParameters?: readonly string[];
 }
 
-/** How a definitions file is taken over. */
+/** Options for importing a definitions file. */
 export interface AddDefinitionsOptions {
-  /** Items to leave out, e.g. `{ users: ['guest'] }`. @default none */
+  /** Items to exclude, e.g. `{ users: ['guest'] }`. @default none */
   readonly without?: WithoutOptions;
   /** Declared vhost of the items that name none, as in the export of a single vhost. @default '/' */
   readonly vhost?: string;
   /**
-   * Makes quorum queues of the classic ones, which replaces mirroring. A queue stays classic if it is
-   * transient, deletes itself, has priorities, or would drop messages that it now refuses. @default false
+   * Converts classic queues to quorum queues, which replace mirroring. A queue stays classic if it is
+   * transient or auto-delete, has priorities, or would drop messages that it now rejects.
+   * @default false
    */
   readonly classicToQuorum?: boolean;
 }

@@ -2,12 +2,12 @@
 import { unescape } from 'node:querystring';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 
-/** Captures user, host and vhost. WHATWG's `URL` refuses a user without a host, which RabbitMQ takes. */
+/** Captures user, host and vhost. WHATWG's `URL` rejects a user without a host, which RabbitMQ takes. */
 const OWN_URI =
   /^amqps?:\/\/(?:([^:@/]*)(?::[^@]*)?@)?(localhost|127\.0\.0\.1)?(?::\d+)?(?:\/([^?]*))?(?:\?|$)/;
 
 export interface OwnUri {
-  /** Is absent for a URI without a host, which connects inside the node. */
+  /** Undefined for a URI without a host, which connects inside the node. */
   readonly user: string | undefined;
   readonly vhost: string;
 }

@@ -58,7 +58,7 @@ export function importParameter(item: Item): void {
     if (isReadable(policy.pattern)) lifetimes.addPolicy(1, policy);
     else
       item.report.warnings.push(
-        `${label} has a pattern that only brokers read: check which queues follow it`,
+        `${label} has a pattern that synth cannot parse: check which queues follow it`,
       );
   }
   const [plugin, pages] = PLUGINS.get(component) ?? [];
@@ -66,7 +66,7 @@ export function importParameter(item: Item): void {
   if (pages !== undefined && builder.host().plugins.includes('rabbitmq_management')) enable(pages);
 }
 
-/** Lists the queues that a shovel uses on its own brokers. Skips one that it makes with arguments. */
+/** Lists the queues that a shovel uses on its own brokers. Skips one that it creates with arguments. */
 function ownQueuesOf({ entry, builder }: Item): readonly ShovelledQueue[] {
   if (!OBJECT.matches(entry['value'])) return [];
   const value = entry['value'] as Table;
@@ -79,7 +79,7 @@ function ownQueuesOf({ entry, builder }: Item): readonly ShovelledQueue[] {
   });
 }
 
-/** Leaves out the field of an upstream, or of the members of a set, that RabbitMQ 4 refuses. */
+/** Leaves out the field of an upstream, or of the members of a set, that RabbitMQ 4 rejects. */
 function withoutMirroring(item: Item, value: JsonValue): JsonValue {
   if (Array.isArray(value))
     return (value as readonly JsonValue[]).map((each) => withoutMirroring(item, each));
@@ -91,7 +91,7 @@ function withoutMirroring(item: Item, value: JsonValue): JsonValue {
   });
 }
 
-/** Warns of logins and files that a link had on its former brokers. Quotes no URI, which has a password. */
+/** Warns of users and files that a link had on its previous brokers. Quotes no URI, which has a password. */
 function warnOfUris({ entry, label, builder, report }: Item): void {
   const text = JSON.stringify(entry['value']);
   const users = [...text.matchAll(URI)].flatMap(([uri]) => ownUri(uri)?.user ?? []);

@@ -7,7 +7,7 @@ import { POLICY_KEYS } from '../declarations/policy-keys';
 import { RabbitMqVersion } from '../version';
 import { filtered, Table, tableOf, textOf, unchanged } from './fields';
 import { Item } from './item';
-import { FORMER_LOCATORS } from './queue';
+import { LEGACY_LOCATORS } from './queue';
 
 export function importPolicy(item: Item): void {
   const { entry, label, name, vhost, builder, report, lifetimes, enable } = item;
@@ -21,7 +21,7 @@ export function importPolicy(item: Item): void {
   if (Object.keys(definition).some((key) => key.startsWith('federation-upstream')))
     enable('rabbitmq_federation');
   const isChecked = (key: string, value: JsonValue): boolean =>
-    POLICY_KEYS.has(key) && !(key === 'queue-leader-locator' && FORMER_LOCATORS.includes(value));
+    POLICY_KEYS.has(key) && !(key === 'queue-leader-locator' && LEGACY_LOCATORS.includes(value));
   const options = defined({
     vhost,
     pattern: caseSensitive(pattern),
@@ -51,11 +51,14 @@ function withoutNodeNames({ label, builder, report }: Item, definition: Table): 
   return { ...definition, 'ha-mode': 'exactly', 'ha-params': copies };
 }
 
-/** Leaves out the keys that the version lacks. Returns undefined when that leaves nothing of a policy. */
+/**
+ * Leaves out the keys that the version does not support. Returns undefined when that leaves nothing of a
+ * policy.
+ */
 export function availableKeys({ label, builder, report }: Item, definition: Table): Table | undefined {
   const { version } = builder.host();
   const kept = filtered(definition, (key, value) => {
-    const reason = lackingKey(version, key, value);
+    const reason = whyUnavailable(version, key, value);
     if (reason !== undefined) report.lose(`${key} of ${label}`, `it ${reason}`);
     return reason === undefined;
   });
@@ -64,8 +67,8 @@ export function availableKeys({ label, builder, report }: Item, definition: Tabl
   return undefined;
 }
 
-/** Tells why a version cannot have a key of a policy. Returns undefined if it can. */
-export function lackingKey(version: RabbitMqVersion, key: string, value: JsonValue): string | undefined {
+/** Returns why a version does not support a policy key, or undefined if it does. */
+export function whyUnavailable(version: RabbitMqVersion, key: string, value: JsonValue): string | undefined {
   if (key === 'queue-version' && value === 1 && !version.classicQueueVersions.includes(1))
     return `can only be 2 in RabbitMQ ${version.line}`;
   return POLICY_KEYS.get(key)?.unavailable?.(version);

@@ -7,10 +7,10 @@ import { OPTION_OF_ARGUMENT, queueDefinition, QueueOptions } from '../declaratio
 import { filtered, Table, tableOf, unchanged } from './fields';
 import { Item } from './item';
 
-/** Arguments for classic queues, which quorum queues refuse or ignore. */
+/** Arguments for classic queues, which quorum queues reject or ignore. */
 const CLASSIC_ONLY = ['x-queue-mode', 'x-queue-version', 'x-queue-master-locator', 'x-ha-policy'];
-/** Former names of the locator `balanced`, which brokers still take and clients of streams still send. */
-export const FORMER_LOCATORS: readonly JsonValue[] = ['random', 'least-leaders'];
+/** Previous names of the locator `balanced`, which brokers still take and clients of streams still send. */
+export const LEGACY_LOCATORS: readonly JsonValue[] = ['random', 'least-leaders'];
 
 /** Imports a queue with its arguments as they are spelt, since clients that declare it must match them. */
 export function importQueue(item: Item, classicToQuorum: boolean): void {
@@ -23,22 +23,22 @@ export function importQueue(item: Item, classicToQuorum: boolean): void {
   if (entry['durable'] === false && !host.version.transientQueues) {
     report.lose(
       label,
-      'RabbitMQ 4.3 and later refuse transient queues: let its clients declare a durable one',
+      'RabbitMQ 4.3 and later do not support transient queues: let its clients declare a durable one',
     );
     return;
   }
   const given = tableOf(label, entry, 'arguments');
   if (given['x-internal-purpose'] === 'federation') {
-    report.skip(label, 'a federation link makes it');
+    report.skip(label, 'a federation link creates it');
     return;
   }
-  const former = typeOf(item, given);
-  const before = { vhost, name, arguments: unchanged({ ...given, 'x-queue-type': former }) };
-  const converts = classicToQuorum && former === 'classic' && canBeQuorum(item, before);
-  const type = converts ? 'quorum' : former;
+  const previous = typeOf(item, given);
+  const before = { vhost, name, arguments: unchanged({ ...given, 'x-queue-type': previous }) };
+  const converts = classicToQuorum && previous === 'classic' && canBeQuorum(item, before);
+  const type = converts ? 'quorum' : previous;
   const values = filtered({ ...given, 'x-queue-type': type }, (argument, value) => {
     const isClassic = converts && CLASSIC_ONLY.includes(argument);
-    const reason = isClassic ? 'quorum queues do not have it' : lacking(host, type, argument, value);
+    const reason = isClassic ? 'quorum queues do not have it' : whyUnsupported(host, type, argument, value);
     if (reason !== undefined) report.lose(`${argument} of ${label}`, reason);
     return reason === undefined;
   });
@@ -70,21 +70,21 @@ function canBeQuorum({ entry, label, report, lifetimes }: Item, queue: QueueFact
   const overflow = lifetimes.overflowsOtherwise(queue);
   const obstacles = {
     'is transient': entry['durable'] === false,
-    'deletes itself': entry['auto_delete'] === true,
+    'is auto-delete': entry['auto_delete'] === true,
     'has x-max-priority': values['x-max-priority'] !== undefined,
-    'overflows by reject-publish-dlx': values['x-overflow'] === 'reject-publish-dlx',
-    [`overflows by ${overflow}, and its policy would make a quorum queue drop messages`]:
+    'has overflow reject-publish-dlx': values['x-overflow'] === 'reject-publish-dlx',
+    [`has overflow ${overflow}, and its policy would make a quorum queue drop messages`]:
       overflow !== undefined,
   };
   const obstacle = Object.entries(obstacles).find(([, holds]) => holds)?.[0];
   if (obstacle === undefined) return true;
   report.skip(`the type quorum of ${label}`, `it ${obstacle}`);
-  report.warnings.push(`${label} stays classic, with one copy: it ${obstacle}`);
+  report.warnings.push(`${label} stays classic, with one replica: it ${obstacle}`);
   return false;
 }
 
-/** Tells why the brokers cannot have an argument. Returns undefined if they can. */
-function lacking(
+/** Returns why the brokers do not support an argument, or undefined if they do. */
+function whyUnsupported(
   { version, nodes }: DeclarationHost,
   type: JsonValue,
   argument: string,
@@ -107,7 +107,7 @@ function lacking(
     case 'x-quorum-initial-group-size':
     case 'x-initial-cluster-size':
       return typeof value === 'number' && value > nodes
-        ? `it asks for ${value} copies, and there can be ${nodes}`
+        ? `it asks for ${value} replicas, but the maximum is ${nodes}`
         : undefined;
     default:
       return undefined;
@@ -124,7 +124,7 @@ function optionsOf(values: Table): Table {
       !(argument === 'x-max-priority' && value === 0) &&
       // A broker takes this strategy without the settings that it needs.
       !(argument === 'x-dead-letter-strategy' && value === 'at-least-once') &&
-      !(argument === 'x-queue-leader-locator' && FORMER_LOCATORS.includes(value)),
+      !(argument === 'x-queue-leader-locator' && LEGACY_LOCATORS.includes(value)),
   );
   return {
     ...Object.fromEntries(

@@ -1,4 +1,4 @@
-/** A part of a definitions file that the brokers do not get. */
+/** A part of a definitions file that is not imported. */
 export interface LeftOut {
   /** e.g. `ha-mode of policy "ha-all" in vhost "/"`. */
   readonly item: string;
@@ -6,30 +6,30 @@ export interface LeftOut {
   readonly reason: string;
 }
 
-/** Most lines of an error or a warning. */
+/** Maximum number of lines in an error or a warning. */
 const MOST_LINES = 30;
 /** Matches the names and numbers by which lines of one kind differ. */
 const PARTICULARS = /"(?:[^"\\]|\\.)*"|\d+/g;
 
-/** Collects what an import has to tell. */
+/** Collects the results of an import. */
 export class Report {
   public readonly leftOut: LeftOut[] = [];
   public readonly warnings: string[] = [];
   public readonly problems: string[] = [];
 
-  /** Notes an item that nobody expects on the brokers. */
+  /** Records a skipped item that needs no warning. */
   public skip(item: string, reason: string): void {
     this.leftOut.push({ item, reason });
   }
 
-  /** Notes an item that the brokers cannot have, and warns. */
+  /** Records an unsupported item, and warns. */
   public lose(item: string, reason: string): void {
     this.skip(item, reason);
     this.warnings.push(`${item} is left out: ${reason}`);
   }
 }
 
-/** Formats lines as a list. Of too many, keeps the first ones of each kind, so that no kind hides another. */
+/** Formats lines as a list. If there are too many, keeps the first of each kind. */
 export function listed(lines: readonly string[]): string {
   const counts = new Map<string, number>();
   const ranked = lines.map((line, place) => {

@@ -9,21 +9,21 @@ import { Item } from './item';
 
 export function importExchange({ entry, label, name, vhost, builder, report }: Item): void {
   if (name === '' || name.startsWith('amq.')) {
-    report.skip(label, 'the broker makes it');
+    report.skip(label, 'the broker creates it');
     return;
   }
   const host = builder.host();
   const type = textOf(label, entry, 'type');
   const values = tableOf(label, entry, 'arguments');
   if (type === 'x-federation-upstream') {
-    report.skip(label, 'a federation link makes it');
+    report.skip(label, 'a federation link creates it');
     return;
   }
   const isForeign =
     type.startsWith('x-') && type !== 'x-local-random' && pluginOfExchangeType(type) === undefined;
   if (isForeign && host.exchangeTypes?.includes(type) !== true)
     report.warnings.push(
-      `${label} has the type ${type}: brokers without its community plugin refuse all definitions`,
+      `${label} has the type ${type}: brokers without its community plugin reject all definitions`,
     );
   const options = defined({
     vhost,
@@ -68,7 +68,7 @@ export function importBinding({ entry, label, vhost, builder, report }: Item, se
     throw new ValidationError(
       label,
       `argument ${rounded[0]} must be below 2^53, got a number that would be rounded and match no message: ` +
-        'take the binding out of the file, and let a client make it',
+        'take the binding out of the file, and let a client create it',
     );
   }
   if (!seen.has(bindingKey(binding))) builder.keepBinding(binding);

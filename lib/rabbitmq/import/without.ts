@@ -31,7 +31,7 @@ export class Without {
     return ids.some((id) => this.named.has(id));
   }
 
-  /** Lists a warning for each name that nobody has asked about. */
+  /** Lists a warning for each name that matched no item. */
   public warnings(): readonly string[] {
     return [...this.unmatched.values()];
   }

@@ -60,7 +60,7 @@ export function assertFetched(
   }
 }
 
-/** Refuses to federate a stream: a broker would silently ignore the policy for it. */
+/** Rejects a federated stream: a broker would silently ignore the policy for it. */
 function assertNoStream(
   subject: ErrorSubject,
   { pattern }: PolicyDefinition,
@@ -74,17 +74,17 @@ function assertNoStream(
   );
 }
 
-/** Refuses an upstream without the plugin's exchange type. The link would retry for ever. */
+/** Rejects an upstream without the plugin's exchange type. The link would retry forever. */
 function assertPluginThere({ subject, endpoint: { existingCluster } }: Upstream, { name }: Declared): void {
   if (existingCluster === undefined || existingCluster.hasPlugin('rabbitmq_federation')) return;
   throw new ValidationError(
     subject,
     `exchange "${name}" needs the plugin rabbitmq_federation at its upstream, got cluster ` +
-      `${existingCluster.clusterName} without: enable it there, and name it in plugins of fromAttributes`,
+      `${existingCluster.clusterName} without it: enable it there, and name it in plugins of fromAttributes`,
   );
 }
 
-/** Refuses a name that the upstream lacks. The link may not declare it, and would retry for ever. */
+/** Rejects a name that the upstream does not have. The link may not declare it, and would retry forever. */
 function assertThere(
   own: ILinkedCluster,
   { subject, endpoint, names }: Upstream,
@@ -98,7 +98,7 @@ function assertThere(
   const isQueue = declarations.queue(endpoint.vhost, name) !== undefined;
   if (kind === 'exchange' ? isExchange : isQueue) return;
   const [call, other] = kind === 'exchange' ? ['addExchange', 'queue'] : ['addQueue', 'exchange'];
-  const mixedUp = isExchange || isQueue ? `, where ${other} "${name}" is` : '';
+  const mixedUp = isExchange || isQueue ? `, which has only the ${other} "${name}"` : '';
   throw new ValidationError(
     subject,
     `${kind} "${name}", from which ${kind} "${here}" fetches, is not declared in vhost "${endpoint.vhost}" of cluster ` +
@@ -106,7 +106,7 @@ function assertThere(
   );
 }
 
-/** Refuses a name without effect: federated queues ignore `exchange`, and exchanges ignore `queue`. */
+/** Rejects an option that has no effect: federated queues ignore `exchange`, and exchanges ignore `queue`. */
 function assertNamesUsed(upstream: Upstream, { cluster, upstreams, sets }: Federation): void {
   const { subject, names } = upstream;
   const scopes = cluster.declarations

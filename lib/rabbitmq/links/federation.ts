@@ -29,30 +29,35 @@ export interface UpstreamOptions {
   /** Name of the queue at the upstream. @default the same name as here */
   readonly queue?: string;
   /**
-   * Most links that a message of an exchange may cross, from 1. Sites that all fetch from each other need 1.
+   * Maximum number of links that a message of an exchange may cross, at least 1. Sites that all fetch from
+   * each other need 1.
    * A ring of n sites needs n - 1. A message never returns to a cluster that it has passed.
    * @default 1
    */
   readonly maxHops?: number;
-  /** Messages under way at once, 1 to 65535. @default 1000, RabbitMQ's own */
+  /** Maximum number of messages in flight, 1 to 65535. @default 1000, RabbitMQ's own */
   readonly prefetchCount?: number;
-  /** Pause before the next attempt to connect, from 1. @default 5, RabbitMQ's own */
+  /** Delay before reconnecting, at least 1. @default 5, RabbitMQ's own */
   readonly reconnectDelaySeconds?: number;
   /**
-   * When the upstream forgets a message. Only `on-confirm` loses nothing when a link fails.
+   * When a message is acknowledged to the upstream. Only `on-confirm` loses nothing when a link fails.
    * @default 'on-confirm'
    */
   readonly ackMode?: ShovelAckMode;
   /**
    * Downtime of the link after which the upstream deletes its queue for a federated exchange, messages
    * included.
-   * @default never: the upstream keeps everything as long as its disk lasts
+   * @default never: the upstream keeps everything until its disk is full
    */
   readonly expiresMilliseconds?: number;
-  /** Time after which messages are dropped that a federated exchange has not fetched. @default never */
+  /**
+   * Time after which the upstream drops messages that a federated exchange has not fetched.
+   * @default never
+   */
   readonly messageTtlMilliseconds?: number;
   /**
-   * Type of the upstream's queue for a federated exchange. A classic queue is unreachable while its node is.
+   * Type of the upstream's queue for a federated exchange. A classic queue is unavailable while its node is
+   * down.
    * To change the type later, delete the queue first.
    * @default 'quorum', before RabbitMQ 3.13 'classic'
    */
@@ -159,7 +164,7 @@ export function resolveUpstreamSet(
     );
   }
   if (upstreams.length === 0)
-    throw new ValidationError(subject, 'upstreams must name one at least, got none');
+    throw new ValidationError(subject, 'upstreams must name at least one upstream, got none');
   const twice = upstreams.find((upstream, index) => upstreams.indexOf(upstream) !== index);
   if (twice !== undefined) throw new ValidationError(subject, `upstream "${twice}" is named twice`);
   return { name, subject, vhost, upstreams: [...upstreams] };
@@ -296,8 +301,8 @@ function assertElsewhere(
   if (!same && endpoint.cluster?.clusterName === own.clusterName) {
     throw new ValidationError(
       subject,
-      `federated clusters must have different names, got ${own.clusterName} for both: they know by it where a message ` +
-        'was, and would drop it',
+      `federated clusters must have different names, got ${own.clusterName} for both: federation detects loops by ` +
+        'cluster name, and would drop the messages',
     );
   }
 }

@@ -28,17 +28,17 @@ import { OPTIONS } from '../options.generated';
 export type { IExistingCluster, ILinkedCluster, ILinkGateway, IReachableCluster } from './linked-cluster';
 export type { ClusterLinkTls, LinkTls, LinkTlsOptions, OfferedTls } from './link-tls';
 
-/** RabbitMQ closes a connection after two silent heartbeats, so a dead link is noticed in 5 to 10 s. */
+/** RabbitMQ closes a connection after two missed heartbeats, so a dead link is noticed in 5 to 10 s. */
 const LINK_HEARTBEAT_SECONDS = 5;
 const CONNECT_TIMEOUT_SECONDS = 5;
 
 /** How a link logs in, and when it gives up a connection. */
 export interface LinkOptions {
-  /** User that the link logs in as. Give the link its own user with the least permissions. */
+  /** User that the link logs in as. Give the link its own user with minimal permissions. */
   readonly user: string;
   /** @default '/' */
   readonly vhost?: string;
-  /** Heartbeat, 1 to 60. The connection counts as dead after two heartbeats without a byte. @default 5 */
+  /** Heartbeat, 1 to 60. The connection counts as dead after two missed heartbeats. @default 5 */
   readonly heartbeatSeconds?: number;
   /** Time for a connection to be opened, 1 to 60. @default 5 */
   readonly connectTimeoutSeconds?: number;
@@ -57,7 +57,7 @@ export interface AddressLinkOptions extends LinkOptions {
   readonly password: ISecret;
   /** Port of AMQP. @default 5672, or 5671 with `tls` */
   readonly port?: number;
-  /** Encryption of the link. @default none: messages and the password can be read on the way */
+  /** Encryption of the link. @default none: messages and the password can be read on the network */
   readonly tls?: LinkTlsOptions | LinkTls;
 }
 
@@ -78,9 +78,9 @@ interface EndpointProps {
   readonly tls?: LinkTlsOptions;
 }
 
-/** One end of a shovel, or the upstream of a federation: brokers, a vhost, and a login. */
+/** One end of a shovel, or the upstream of a federation: brokers, a vhost, and credentials. */
 export class LinkEndpoint {
-  /** Points at the cluster that has the link. This needs no network and no login. */
+  /** Points at the cluster that has the link. This needs no network and no credentials. */
   public static local(vhost: string = DEFAULT_VHOST): LinkEndpoint {
     assertEncodable('LinkEndpoint.local', 'vhost', vhost);
     return new LinkEndpoint({ subject: 'LinkEndpoint.local', vhost, targets: [] });
@@ -91,7 +91,7 @@ export class LinkEndpoint {
    * cluster's port to its own nodes by address, since rules cannot name another region's security group.
    * The link uses TLS if the cluster has `tls`.
    * @throws ValidationError for a bad option, or a `Warren` with independent stores
-   * @throws ValidationError when TLS needs an authority or a client certificate that `options.tls` lacks
+   * @throws ValidationError when TLS needs a CA or a client certificate that `options.tls` does not have
    * @throws ValidationError at synth for a user or vhost that the cluster does not declare
    */
   public static cluster(
@@ -104,7 +104,7 @@ export class LinkEndpoint {
     if (isDeclared(cluster) && cluster.independentStores === true) {
       throw new ValidationError(
         subject,
-        `nodes must have the same messages, got ${cluster.clusterName}, of which a link would also reach the standby: put a ` +
+        `${cluster.clusterName} is a Warren with independent stores, so a direct link would also reach the standby: put a ` +
           'HaproxyPair in front and use LinkEndpoint.pair',
       );
     }
@@ -118,7 +118,7 @@ export class LinkEndpoint {
   }
 
   /**
-   * Points at another cluster behind a pair of proxies:
+   * Points at another cluster behind a HAProxy pair:
    * `LinkEndpoint.pair(pair, 'amqp', cluster, { user: 'link' })`. The link uses TLS if the listener does.
    * @throws ValidationError for a bad option or listener, and for TLS as `cluster` does
    * @throws ValidationError at synth for a user or vhost that the cluster does not declare
@@ -149,7 +149,7 @@ export class LinkEndpoint {
   /**
    * Points at a broker by its name or address, e.g. in another region, network, app or company. Its operator
    * must let the nodes of this cluster in.
-   * @throws ValidationError for a bad option, or a password that is no secret
+   * @throws ValidationError for a bad option, or a password that is not a secret
    */
   public static address(host: string, options: AddressLinkOptions): LinkEndpoint {
     const subject = `LinkEndpoint.address ${host}`;
@@ -229,7 +229,7 @@ export class LinkEndpoint {
     };
   }
 
-  /** Hosts or addresses that a picture shows at this end. */
+  /** Hosts or addresses that a diagram shows at this end. */
   public get ends(): readonly TopologyEnd[] {
     const { cluster, gate, targets } = this.props;
     if (cluster !== undefined && gate === cluster) return [...cluster.nodes];
@@ -248,7 +248,7 @@ export class LinkEndpoint {
     return tls && { ...tls, certificateAuthority: tls.authority };
   }
 
-  /** Name of the user. Undefined without a login. */
+  /** Name of the user. Undefined without credentials. */
   public get user(): string | undefined {
     return this.props.login?.user;
   }
@@ -274,8 +274,9 @@ export class LinkEndpoint {
   }
 
   /**
-   * Returns the password, or undefined without a login.
-   * @throws ValidationError when the cluster declares no such user or vhost, or the user may do nothing there
+   * Returns the password, or undefined without credentials.
+   * @throws ValidationError when the cluster declares no such user or vhost, or the user has no permissions
+   *   there
    */
   public password(): ISecret | undefined {
     const { subject, cluster, login, vhost } = this.props;
@@ -300,7 +301,7 @@ export class LinkEndpoint {
       throw new ValidationError(
         subject,
         hasPermissions
-          ? `a link logs in by a password, got none for user "${user}" of ${owner}: pass the password of an ` +
+          ? `a link needs a password, got none for user "${user}" of ${owner}: pass the password of an ` +
               'imported hash, or declare a user with a password'
           : `user "${user}" is not declared in ${owner}: call addUser there, or pass the password`,
       );
@@ -308,7 +309,7 @@ export class LinkEndpoint {
     if (declared !== undefined && !hasPermissions) {
       throw new ValidationError(
         subject,
-        `user "${user}" may do nothing in vhost "${vhost}" of ${owner}: pass permissions to addUser`,
+        `user "${user}" has no permissions in vhost "${vhost}" of ${owner}: pass permissions to addUser`,
       );
     }
     return login.password ?? declared;
@@ -361,12 +362,15 @@ function assertCluster(subject: ErrorSubject, cluster: unknown): void {
   if (has(cluster, 'connections') && (has(cluster, 'linkGraph') || has(cluster, 'passwordOf'))) return;
   throw new ValidationError(
     subject,
-    `cluster must be a RabbitMqCluster or a Warren, got ${kindOf(cluster)}: for brokers that run already, pass ` +
+    `cluster must be a RabbitMqCluster or a Warren, got ${kindOf(cluster)}: for an existing cluster, pass ` +
       'RabbitMqCluster.fromAttributes(scope, id, { nodes, version })',
   );
 }
 
-/** Tells which TLS a listener speaks. A gateway that cannot tell passes the brokers' `amqpPort` through. */
+/**
+ * Returns the TLS settings of a listener. A gateway without `listenerTls` passes the brokers' `amqpPort`
+ * through.
+ */
 function tlsBehind(
   pair: ILinkGateway,
   listenerName: string,

@@ -31,7 +31,9 @@ export interface Source {
   readonly maxHops: number;
 }
 
-/** The ways on which messages enter and leave a cluster. The identity of this object tells clusters apart. */
+/**
+ * The routes by which messages enter and leave a cluster. Clusters are compared by this object's identity.
+ */
 export interface LinkGraph {
   readonly clusterName: string;
   readonly routes: readonly Route[];
@@ -39,25 +41,25 @@ export interface LinkGraph {
   sourcesOf(vhost: string, exchange: string): readonly Source[];
 }
 
-/** Makes the graph of brokers without links. */
+/** Creates the graph of brokers without links. */
 export function withoutLinks(clusterName: string): LinkGraph {
   return { clusterName, routes: [], sourcesOf: () => [] };
 }
 
-/** Tells whether both are known to be the same cluster. */
+/** Returns whether both are known to be the same cluster. */
 export function sameBrokers(one: LinkedBrokers, other: LinkedBrokers): boolean {
   if (one.graph !== undefined && other.graph !== undefined) return one.graph === other.graph;
   return one.sockets.some((socket) => other.sockets.includes(socket));
 }
 
-/** Tells whether both are known to be the same queue or exchange. */
+/** Returns whether both are known to be the same queue or exchange. */
 export function samePlace(one: Place, other: Place): boolean {
   if (one.kind !== other.kind || one.name !== other.name || one.vhost !== other.vhost) return false;
   return sameBrokers(one, other);
 }
 
-/** Refuses a circle. @throws ValidationError when shovels of this app lead back to the start of `route` */
-export function assertNoRound(subject: ErrorSubject, route: Route, graph: LinkGraph): void {
+/** Rejects a cycle. @throws ValidationError when shovels of this app lead back to the start of `route` */
+export function assertNoCycle(subject: ErrorSubject, route: Route, graph: LinkGraph): void {
   const left = new Set(routesAround(graph));
   const ways: (readonly Place[])[] = [[route.from, route.to]];
   for (const way of ways) {
@@ -72,15 +74,15 @@ export function assertNoRound(subject: ErrorSubject, route: Route, graph: LinkGr
       }
       throw new ValidationError(
         subject,
-        `messages would go round for ever, got shovels ${longer.map(nameOf).join(' -> ')}: remove one of them`,
+        `messages would loop forever, got shovels ${longer.map(nameOf).join(' -> ')}: remove one of them`,
       );
     }
   }
 }
 
 /**
- * Refuses duplicates, since no cluster drops a message that it already got from another side.
- * @throws ValidationError when messages of one cluster reach an exchange on two ways
+ * Rejects duplicates, since no cluster drops a message that it already got from another side.
+ * @throws ValidationError when messages of one cluster reach an exchange by two routes
  */
 export function assertComesOnce(graph: LinkGraph, vhost: string, exchange: string): void {
   const found: (readonly Source[])[] = [];
@@ -93,7 +95,7 @@ export function assertComesOnce(graph: LinkGraph, vhost: string, exchange: strin
     if (other !== undefined) {
       throw new ValidationError(
         last.subject,
-        `messages of ${origin.graph.clusterName} would come to exchange ${JSON.stringify(exchange)} twice, got the ways ` +
+        `messages of ${origin.graph.clusterName} would reach exchange ${JSON.stringify(exchange)} twice, by the routes ` +
           `${[other, way].map((each) => wayName(each, graph)).join(' and ')}: lower maxHops, or remove an upstream`,
       );
     }

@@ -12,14 +12,15 @@ import { OPTIONS } from '../options.generated';
 
 /** How a link verifies the broker and encrypts its connection. */
 export interface LinkTlsOptions {
-  /** PEM certificates of the authorities that may sign the broker's certificate. */
+  /** PEM certificates of the CAs that may sign the broker's certificate. */
   readonly authority: string;
   /**
-   * Subject alternative name that the broker's certificate must have. Write a wildcard as it stands there.
+   * Subject alternative name that the broker's certificate must have. Write a wildcard as it appears there,
+   * e.g. `*.example.com`.
    * @default the host of the address
    */
   readonly serverName?: string;
-  /** Certificate that the link shows to the broker. It still logs in with its password. @default none */
+  /** Certificate that the link presents to the broker. It still logs in with its password. @default none */
   readonly clientCertificate?: TlsOptions;
 }
 
@@ -32,32 +33,32 @@ export interface LinkTls extends Omit<LinkTlsOptions, 'authority'> {
 /** Adds to the `tls` of the cluster at a link's other end. */
 export interface ClusterLinkTls {
   /**
-   * PEM certificates of the authorities that may sign the brokers' certificate. A link trusts no public
-   * authority by itself.
-   * @default the authority that the cluster names
+   * PEM certificates of the CAs that may sign the brokers' certificate. A link trusts no public
+   * CA by itself.
+   * @default the CA that the cluster names
    */
   readonly authority?: string;
   /** @deprecated Use `authority`. */
   readonly certificateAuthority?: string;
   /** Name that the certificate must have. @default the name that the cluster gives, or a node's address */
   readonly serverName?: string;
-  /** Certificate that the link shows. Needed where the brokers require one. @default none */
+  /** Certificate that the link presents. Needed where the brokers require one. @default none */
   readonly clientCertificate?: TlsOptions;
 }
 
-/** Describes a port that speaks TLS, for a link. */
+/** Describes a port that uses TLS, for a link. */
 export interface OfferedTls extends Pick<
   ServedTls,
   'authority' | 'serverName' | 'wildcard' | 'clientCertificates'
 > {
-  /** Whether a gateway ends TLS, with a certificate of its own. @default false: TLS passes through */
+  /** Whether a gateway terminates TLS, with a certificate of its own. @default false: TLS passes through */
   readonly ended?: boolean;
 }
 
 /**
- * Joins what the other end offers with the link's own settings. Returns undefined for a plain port.
+ * Merges the TLS settings of the other end with the link's own settings. Returns undefined for a plain port.
  * @param owner names the other end in an error
- * @throws ValidationError for settings without TLS, and when an authority or a client certificate is missing
+ * @throws ValidationError for settings without TLS, and when a CA or a client certificate is missing
  */
 export function followTls(
   subject: ErrorSubject,
@@ -70,11 +71,11 @@ export function followTls(
     if (own === undefined) return undefined;
     throw new ValidationError(
       subject,
-      `tls needs TLS at the other end, got ${owner} without: turn it on there, or leave tls out`,
+      `tls needs TLS at the other end, but ${owner} has none: turn it on there, or leave tls out`,
     );
   }
   const {
-    // Erlang finds a wildcard only when it is asked for that very text.
+    // Erlang finds a wildcard only when it is asked for exactly that string.
     serverName = offered.wildcard ?? offered.serverName,
     clientCertificate,
   } = own ?? {};
@@ -82,14 +83,14 @@ export function followTls(
   if (authority === undefined) {
     throw new ValidationError(
       subject,
-      `a link trusts only the authorities that it is given, got none from ${owner}: pass the root certificate as ` +
+      `a link needs a CA certificate to verify the broker, got none from ${owner}: pass the root certificate as ` +
         'tls.authority',
     );
   }
   if (offered.clientCertificates === 'required' && clientCertificate === undefined) {
     throw new ValidationError(
       subject,
-      `${owner} requires a certificate of each client, got none: pass tls.clientCertificate`,
+      `${owner} requires a client certificate, got none: pass tls.clientCertificate`,
     );
   }
   const tls = { authority, ...defined({ serverName, clientCertificate }) };
@@ -108,7 +109,7 @@ export function addressTls(subject: ErrorSubject, given: LinkTlsOptions | LinkTl
   return tls;
 }
 
-/** @throws ValidationError for a text that is no PEM certificate, a bad name, or a key that is no secret */
+/** @throws ValidationError for an invalid PEM certificate, a bad name, or a key that is not a secret */
 function assertLinkTls(subject: ErrorSubject, tls: LinkTlsOptions): void {
   const { authority, serverName, clientCertificate } = tls;
   assertCertificates(subject, 'tls.authority', authority);
@@ -122,7 +123,7 @@ function assertLinkTls(subject: ErrorSubject, tls: LinkTlsOptions): void {
   assertSecret(subject, 'tls.clientCertificate.key', key);
 }
 
-/** @throws ValidationError for a text without a PEM certificate, or with a private key */
+/** @throws ValidationError for a string without a PEM certificate, or with a private key */
 export function assertCertificates(subject: ErrorSubject, option: string, text: string): void {
   assertNoPlaceholder(subject, text);
   if (!isUnresolved(text) && !text.includes('-----BEGIN CERTIFICATE-----')) {
@@ -139,7 +140,7 @@ export function assertCertificates(subject: ErrorSubject, option: string, text: 
   }
 }
 
-/** @throws ValidationError for a text that no certificate can have as a name */
+/** @throws ValidationError for a string that is not a valid name in a certificate */
 export function assertServerName(subject: ErrorSubject, serverName: string): void {
   if (isUnresolved(serverName) || /^[A-Za-z0-9*_.-]+$/.test(serverName)) return;
   throw new ValidationError(subject, `tls.serverName must be a host name, got "${serverName}"`);

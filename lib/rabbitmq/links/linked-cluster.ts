@@ -33,22 +33,22 @@ export interface ILinkedCluster extends IReachableCluster {
   addPlugin(plugin: RabbitMqPlugin): void;
 }
 
-/** A cluster that something else runs, as the other end of a link. Synth cannot check what it has. */
+/** A cluster that this library does not run, as the other end of a link. Synth cannot check what it has. */
 export interface IExistingCluster extends IReachableCluster {
   /** Returns the password of `user`, or undefined if this app does not know it. */
   passwordOf(user: string): ISecret | undefined;
-  /** Tells whether the brokers are known to have `plugin` enabled. */
+  /** Returns whether the brokers are known to have `plugin` enabled. */
   hasPlugin(plugin: RabbitMqPlugin): boolean;
 }
 
-/** A pair of proxies, or whatever else has an address for a named listener. */
+/** A HAProxy pair, or anything else that has an address for a named listener. */
 export interface ILinkGateway extends IConnectable {
   /** `address:port` of a listener. */
   endpoint(listenerName: string): string;
   /** All such endpoints, where there are several. A link picks one at each attempt. */
   endpoints?(listenerName: string): readonly string[];
   /**
-   * Returns the TLS that clients meet at a listener, or undefined for a plain listener. Without this method,
+   * Returns the TLS settings of a listener, or undefined for a plain listener. Without this method,
    * the listener passes the brokers' `amqpPort` through.
    */
   listenerTls?(listenerName: string): OfferedTls | undefined;

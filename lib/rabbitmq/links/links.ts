@@ -57,10 +57,10 @@ export class ClusterLinks implements LinkGraph {
   private readonly upstreams = new Map<string, Upstream>();
   private readonly sets = new Map<string, UpstreamSet>();
 
-  /** @param hasPages tells whether `cluster` has the management plugin by now */
+  /** @param hasManagement tells whether `cluster` has the management plugin by now */
   public constructor(
     private readonly cluster: ILinkedCluster,
-    private readonly hasPages: () => boolean,
+    private readonly hasManagement: () => boolean,
   ) {}
 
   public get clusterName(): string {
@@ -122,7 +122,7 @@ export class ClusterLinks implements LinkGraph {
   /**
    * Renders the parameters, files and secrets of all links.
    * @throws ValidationError for an undeclared part of a link, or an upstream that no policy uses
-   * @throws ValidationError when messages would go round or come twice
+   * @throws ValidationError when messages would loop or arrive twice
    */
   public render(): NodeAdditions {
     const { cluster } = this;
@@ -168,7 +168,7 @@ export class ClusterLinks implements LinkGraph {
     };
   }
 
-  /** Describes the links for a picture. */
+  /** Describes the links for a diagram. */
   public topology(): readonly TopologyLink[] {
     const { nodes, amqpPort } = this.cluster;
     const ends = (end: LinkEndpoint): readonly TopologyEnd[] => (end.remote ? end.ends : nodes);
@@ -214,10 +214,13 @@ export class ClusterLinks implements LinkGraph {
     return `${this.cluster.node.path}: ${kind} ${JSON.stringify(name)}`;
   }
 
-  /** Enables a plugin of links. Its pages are a separate plugin, which would enable the management plugin. */
+  /**
+   * Enables a plugin of links. Its management UI extension is a separate plugin, which would enable the
+   * management plugin.
+   */
   private enable(plugin: RabbitMqPlugin, pages: RabbitMqPlugin): void {
     this.cluster.addPlugin(plugin);
-    if (this.hasPages()) this.cluster.addPlugin(pages);
+    if (this.hasManagement()) this.cluster.addPlugin(pages);
   }
 
   private open(...endpoints: readonly LinkEndpoint[]): void {
@@ -225,7 +228,7 @@ export class ClusterLinks implements LinkGraph {
   }
 }
 
-/** Makes a name that no link in another vhost has. */
+/** Creates a name that no link in another vhost has. */
 function linkName(vhost: string, name: string): string {
   return vhost === DEFAULT_VHOST ? name : JSON.stringify([vhost, name]);
 }
@@ -256,7 +259,7 @@ function urisAt({ secretName, endpoint }: Connection): readonly string[] {
 
 function add<T>(subject: ErrorSubject, links: Map<string, T>, id: string, link: T): void {
   if (links.has(id)) {
-    throw new ValidationError(subject, 'is declared already: remove one of the two or choose another name');
+    throw new ValidationError(subject, 'is already declared: remove one of the two or choose another name');
   }
   links.set(id, link);
 }

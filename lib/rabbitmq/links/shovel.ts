@@ -5,7 +5,7 @@ import { assertOptions, defined } from '../../core/model/options';
 import { assertEntityName, assertKnownName, assertText } from '../declarations/entity-name';
 import { ShovelSide, shovelWait } from '../declarations/shovel-wait';
 import { ILinkedCluster, LinkEndpoint } from './link-endpoint';
-import { assertNoRound, Place, Route, samePlace } from './link-graph';
+import { assertNoCycle, Place, Route, samePlace } from './link-graph';
 import { assertCount } from '../numbers';
 import { DEFAULT_VHOST } from '../declarations/vhost';
 import { OPTIONS } from '../options.generated';
@@ -15,7 +15,10 @@ import { assertOneOf } from '../../core/config/values';
 export interface ShovelQueue {
   /** Where the queue is. @default the cluster that has the shovel, in the shovel's vhost */
   readonly endpoint?: LinkEndpoint;
-  /** Name of a queue that exists. Only before RabbitMQ 4.0 does a shovel make a missing queue. */
+  /**
+   * Name of a queue that exists. From RabbitMQ 4.0 a shovel waits for a missing queue; earlier versions
+   * create it.
+   */
   readonly queue: string;
 }
 
@@ -24,8 +27,9 @@ export interface ShovelExchange {
   /** Where the exchange is. @default the cluster that has the shovel, in the shovel's vhost */
   readonly endpoint?: LinkEndpoint;
   /**
-   * Name of the exchange. At a source, the shovel binds a queue that ends with its connection. Messages
-   * published while the link is down are lost. To keep them, bind your own queue and make it the source.
+   * Name of the exchange. At a source, the shovel binds a queue that is deleted when its connection closes.
+   * Messages published while the link is down are lost. To keep them, bind your own queue and make it the
+   * source.
    */
   readonly exchange: string;
   /**
@@ -42,16 +46,16 @@ export interface StaticShovelOptions {
   readonly source: ShovelEnd;
   readonly destination: ShovelEnd;
   /**
-   * When the source forgets a message: after the destination's confirm, after sending, or at once. Only
-   * `on-confirm` loses nothing when a link or a broker fails. It may deliver a message twice.
+   * When a message is acknowledged to the source: after the destination's confirm, after sending, or at once.
+   * Only `on-confirm` loses nothing when a link or a broker fails. It may deliver a message twice.
    * @default 'on-confirm'
    */
   readonly ackMode?: ShovelAckMode;
-  /** Pause before the next attempt to connect, from 1. @default 5, RabbitMQ's own */
+  /** Delay before reconnecting, at least 1. @default 5, RabbitMQ's own */
   readonly reconnectDelaySeconds?: number;
-  /** Messages under way at once, 1 to 65535. @default 1000, RabbitMQ's own */
+  /** Maximum number of messages in flight, 1 to 65535. @default 1000, RabbitMQ's own */
   readonly prefetchCount?: number;
-  /** Adds the header `x-shovelled` with the way a message took. @default false */
+  /** Adds the header `x-shovelled` with the route that a message took. @default false */
   readonly addForwardHeaders?: boolean;
 }
 
@@ -97,7 +101,7 @@ export const MAX_PREFETCH = 65_535;
 
 /**
  * Checks a shovel and fills in its defaults.
- * @throws ValidationError for a bad option, or a shovel from and to the same place
+ * @throws ValidationError for a bad option, or identical source and destination
  */
 export function resolveShovel(
   subject: ErrorSubject,
@@ -153,7 +157,7 @@ export function shovelRoute(own: ILinkedCluster, { source, destination }: Shovel
 /**
  * Checks a shovel once everything is declared.
  * @throws ValidationError for a queue or exchange that a cluster of this app does not declare
- * @throws ValidationError for queues between which messages get lost, or shovels in a circle
+ * @throws ValidationError for queues between which messages get lost, or shovels that form a cycle
  */
 export function assertShovelDeclared(own: ILinkedCluster, shovel: Shovel): void {
   const { subject, source, destination } = shovel;
@@ -166,11 +170,11 @@ export function assertShovelDeclared(own: ILinkedCluster, shovel: Shovel): void 
   if (from?.arguments['x-queue-type'] === 'stream') {
     throw new ValidationError(
       subject,
-      `source must not be a stream, got "${from.name}": after each reconnection a shovel goes on at its end; use a queue`,
+      `source must not be a stream, got "${from.name}": after each reconnection a shovel skips to its end; use a queue`,
     );
   }
   assertNothingDropped(shovel, own, from, queueOf(own, destination));
-  assertNoRound(subject, shovelRoute(own, shovel), own.linkGraph);
+  assertNoCycle(subject, shovelRoute(own, shovel), own.linkGraph);
 }
 
 /** Returns the runtime parameter. Source of the keys: the validators of a running 3.10.8 and 4.0.5. */
@@ -205,7 +209,7 @@ function assertElsewhere(subject: ErrorSubject, { from, to }: Route): void {
   throw new ValidationError(
     subject,
     `source and destination must differ, got ${from.kind} "${from.name}" of vhost "${from.vhost}" of one cluster for both: ` +
-      'messages would go round for ever',
+      'messages would loop forever',
   );
 }
 
@@ -277,7 +281,7 @@ function assertDeclared(
   );
 }
 
-/** Checks that a shovel may ask whether its queue exists. It asks at both ends, and stops if refused. */
+/** Checks that a shovel may declare its queue passively. It does so at both ends, and stops if that fails. */
 function assertPermissionToAsk(
   subject: ErrorSubject,
   what: string,
@@ -290,13 +294,13 @@ function assertPermissionToAsk(
   if (!declarations.hasPermissions(user, vhost) || declarations.hasPermissionOn(user, vhost, queue)) return;
   throw new ValidationError(
     subject,
-    `${what} is not for user "${user}" of cluster ${clusterName}: from RabbitMQ 4.3 on give it a permission that names the ` +
-      'queue, such as write, since a shovel asks for it',
+    `${what} is not accessible to user "${user}" of cluster ${clusterName}: from RabbitMQ 4.3, a shovel needs a ` +
+      'permission on its queue, so give the user one, such as write',
   );
 }
 
 /**
- * Refuses queues between which messages get lost. A full destination that rejects gives every message back to
+ * Rejects queues between which messages get lost. A full destination that rejects gives every message back to
  * the source. Until 4.2 a quorum queue counts that as a delivery, and drops the message at its limit.
  * Measured: 4.0.5 lost 500 of 500 messages, 4.3.6 lost none.
  */
@@ -313,7 +317,7 @@ function assertNothingDropped(
   if (limit === undefined || limit === -1 || from.arguments['x-dead-letter-exchange'] !== undefined) return;
   throw new ValidationError(
     shovel.subject,
-    `source.queue "${from.name}" drops a message after ${String(limit)} deliveries, and a destination that rejects when ` +
-      'it is full uses them up: give the source queue deliveryLimit -1 or a deadLetterExchange',
+    `source.queue "${from.name}" drops a message after ${String(limit)} deliveries, and each rejection by the full destination ` +
+      'counts as a delivery: give the source queue deliveryLimit -1 or a deadLetterExchange',
   );
 }

@@ -9,7 +9,7 @@ const NAME = /^[A-Za-z0-9][A-Za-z0-9._ -]{0,99}$/;
 
 /**
  * Checks a static shovel and fills in its defaults.
- * @throws ValidationError for a bad name or option, or a shovel from and to the same place
+ * @throws ValidationError for a bad name or option, or identical source and destination
  */
 export function resolveStaticShovel(
   subject: ErrorSubject,

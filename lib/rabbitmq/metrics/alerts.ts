@@ -6,7 +6,7 @@ import { RABBITMQ } from '../product';
 
 /**
  * Declares the alerts for the brokers of a group, and for the replication between them.
- * @param isCluster false where each broker serves by itself
+ * @param isCluster false where the brokers are independent
  */
 export function brokerAlerts(series: Series, isCluster: boolean): readonly AlertRule[] {
   const majority = majorityOf(series, RABBITMQ.kind);
@@ -31,7 +31,7 @@ function resourceAlerts(series: Series, isCluster: boolean): readonly AlertRule[
       ...alarm('memory_used'),
       name: 'MemoryAlarm',
       summary: {
-        en: 'RabbitMQ on {host} is above its memory watermark, and blocks publishers',
+        en: 'RabbitMQ on {host} is above its memory watermark and is blocking publishers',
         zh: '{host} 上的 RabbitMQ 内存超过水位线，发布者已被阻塞',
       },
       next: 'cli {cluster} --host {host} -- rabbitmq-diagnostics memory_breakdown',
@@ -41,7 +41,7 @@ function resourceAlerts(series: Series, isCluster: boolean): readonly AlertRule[
       ...alarm('free_disk_space'),
       name: 'DiskAlarm',
       summary: {
-        en: 'RabbitMQ on {host} is below its limit of free disk space, and blocks publishers',
+        en: 'RabbitMQ on {host} is below its free disk space limit and is blocking publishers',
         zh: '{host} 上的 RabbitMQ 磁盘剩余空间低于下限，发布者已被阻塞',
       },
       next: 'cli {cluster} --host {host} -- rabbitmq-diagnostics status',
@@ -75,7 +75,7 @@ function partitionAlerts(series: Series, majority: string): readonly AlertRule[]
       severity: 'critical',
       role: 'cause',
       summary: {
-        en: 'All brokers run, but some do not reach each other',
+        en: 'All brokers are running, but some cannot reach each other',
         zh: '所有节点都在运行，但部分节点之间无法互通',
       },
       next: 'status',
@@ -90,13 +90,14 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
     {
       ...common,
       name: 'QueueWithoutLeader',
-      // A broker that is cut off misses every leader, so the broker that misses the fewest is believed.
+      // A broker that is cut off sees no leader at all, so trust the broker that reports the fewest missing
+      // leaders.
       expression:
         `max by (vhost, queue) (${series('brokers_rabbitmq_queue_without_leader')} ` +
         `and on (host) (${leaderless} == scalar(min(${leaderless}))))`,
       measuredBy: measured(leaderless),
       summary: {
-        en: 'Queue {queue} in vhost {vhost} has no leader, and takes no messages',
+        en: 'Queue {queue} in vhost {vhost} has no leader and accepts no messages',
         zh: '虚拟主机 {vhost} 的队列 {queue} 没有 leader，无法接收消息',
       },
       next: 'status',

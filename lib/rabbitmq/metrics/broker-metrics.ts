@@ -23,7 +23,12 @@ interface Brokers extends Construct {
   addPlugin(plugin: RabbitMqPlugin): void;
 }
 
-/** Tells monitoring of one group of brokers. */
+/**
+ * Describes the metrics of one group of brokers.
+ *
+ * The endpoints follow `prometheus.tcp.port`, `prometheus.ssl.port` and `prometheus.path`, and use TLS if it
+ * is enabled. For each queue, only its length and its number of consumers are stored.
+ */
 export class BrokerMetrics {
   private login: Login | undefined;
 
@@ -38,7 +43,7 @@ export class BrokerMetrics {
     brokers.node.addValidation({ validate: () => problemsIn(() => thresholdsOf(definitions)) });
   }
 
-  /** Declares what the pages of metrics need. May be repeated. */
+  /** Declares the plugin and the user that the metrics endpoints need. Idempotent. */
   public enable(): void {
     if (this.login === undefined && asksForLogin(this.lines)) {
       this.login = { name: METRICS_USER, password: Secret.generate(this.brokers, 'metrics-password') };
@@ -47,7 +52,7 @@ export class BrokerMetrics {
     this.brokers.addPlugin('rabbitmq_prometheus');
   }
 
-  /** @throws ValidationError when settings close the pages to other hosts */
+  /** @throws ValidationError when settings close the metrics endpoints to other hosts */
   public declaration(): ProductMetrics {
     const { brokers, lines, login, shape } = this;
     // The brokers of a warren share no queue.
@@ -65,9 +70,9 @@ export class BrokerMetrics {
   }
 }
 
-/** Has a broker report what its own pages lack. */
+/** Adds a script that reports the metrics which RabbitMQ does not export. */
 export function reporting(service: ServiceSpec, tls: RabbitMqTls | undefined): ServiceSpec {
-  // With TLS between nodes each question starts an Erlang machine, which costs a second of processor time.
+  // With TLS between nodes each query starts an Erlang VM, which costs a second of CPU time.
   const everySeconds = tls?.betweenNodes === undefined ? 10 : 30;
   return {
     ...service,

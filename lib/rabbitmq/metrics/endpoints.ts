@@ -8,7 +8,10 @@ import { settingsOf } from '../config/extra-conf';
 import { portNamed } from '../ports';
 import { RABBITMQ } from '../product';
 
-/** Logs in to pages that ask for it. Has the tag `monitoring`, and no permission in any vhost. */
+/**
+ * The user for metrics endpoints that need authentication. It has the tag `monitoring`, and no permission in
+ * any vhost.
+ */
 export const METRICS_USER = 'cdktf-brokers-metrics';
 
 /** Leaves out the series of Raft and Erlang, which are most of the page. */
@@ -19,7 +22,7 @@ const TOTALS = [
   'rabbitmq_queue_messages(_ready|_unacked|_bytes)?',
 ];
 
-/** The parts of a group that its pages depend on. */
+/** The parts of a group that its metrics endpoints depend on. */
 export interface MetricsPages {
   readonly nodes: readonly HostAlias[];
   readonly ports: readonly PortSpec[];
@@ -28,14 +31,14 @@ export interface MetricsPages {
   readonly login: Login | undefined;
 }
 
-/** Tells whether `lines` put the pages of metrics behind a login. */
+/** Returns whether `lines` enable authentication for the metrics endpoints. */
 export function asksForLogin(lines: readonly string[]): boolean {
   return settingsOf(lines).get('prometheus.authentication.enabled') === 'true';
 }
 
 /**
- * Lists two pages of each broker: its totals, and the lengths of its queues. The family `ra_metrics` is left
- * out. From 4.2 it has over 50 series for each quorum queue, and does not escape their names.
+ * Lists two endpoints of each broker: its totals, and the lengths of its queues. The family `ra_metrics` is
+ * left out. From 4.2 it has over 50 series for each quorum queue, and does not escape their names.
  * @throws ValidationError when settings keep every port of the plugin from the monitoring host
  */
 export function brokerEndpoints(subject: ErrorSubject, pages: MetricsPages): readonly MetricsEndpoint[] {

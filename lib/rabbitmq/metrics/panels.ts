@@ -41,7 +41,7 @@ export function brokerPanels(series: Series): readonly Panel[] {
       ],
     },
     {
-      title: 'Messages in trouble',
+      title: 'Redelivered, unroutable and dead-lettered messages',
       unit: 'per second',
       queries: [
         { expression: rate('redelivered'), legend: 'redelivered' },
@@ -65,7 +65,7 @@ export function brokerPanels(series: Series): readonly Panel[] {
       queries: [byHost(`100 * ${used} / ${series('rabbitmq_resident_memory_limit_bytes')}`)],
     },
     {
-      title: 'Queues in trouble',
+      title: 'Unavailable queues',
       unit: 'count',
       queries: [
         {

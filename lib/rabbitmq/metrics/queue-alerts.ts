@@ -61,7 +61,7 @@ export function queueAlerts(
 /**
  * Selects the queues that have messages and no consumer. A stream keeps the messages that were read.
  * @param exempt queues that have no consumer by design
- * @param limits take the place of the default for their queues
+ * @param limits replace the default for their queues
  */
 function withoutConsumer(series: Series, exempt: readonly Selection[], limits: readonly Selection[]): string {
   const others = [
@@ -90,7 +90,7 @@ function unroutableAlert(series: Series): AlertRule {
   };
 }
 
-/** Joins all queues of a vhost that share a threshold, so that one comparison serves them. */
+/** Joins all queues of a vhost that share a threshold, so that one comparison covers them. */
 function selectionsOf(thresholds: readonly Threshold[]): readonly Selection[] {
   const groups = new Map<string, Omit<Threshold, 'queue'> & { readonly queues: string[] }>();
   for (const { vhost, queue, messages } of thresholds) {

@@ -16,7 +16,7 @@ export interface Threshold {
 /** The thresholds of a group, by their option. */
 export interface Thresholds {
   readonly backlog: readonly Threshold[];
-  /** Names the queues that get dead letters. One that gets them from several has the least threshold. */
+  /** Names the queues that get dead letters. One that gets them from several has the lowest threshold. */
   readonly deadLetters: readonly Threshold[];
 }
 
@@ -35,8 +35,8 @@ export function thresholdsOf(definitions: DefinitionsBuilder): Thresholds {
     if (queues.length === 0) {
       throw new ValidationError(
         definitions.subject('queue', name),
-        'alarm.deadLetters counts messages in the queues that get its dead letters, got no such queue that is ' +
-          'declared and no stream: call deadLetterTo, or bind a queue to its dead letter exchange',
+        'alarm.deadLetters needs a declared classic or quorum queue that receives the dead letters, ' +
+          'got none: call deadLetterTo, or bind a queue to its dead letter exchange',
       );
     }
     for (const queue of queues) {
@@ -115,7 +115,7 @@ class DeadLetterRoutes {
   }
 }
 
-/** Tells whether a binding may take `routingKey`. Other types of exchanges look at more than the key. */
+/** Returns whether a binding may take `routingKey`. Other types of exchanges look at more than the key. */
 function mayRoute(type: string, bindingKey: string, routingKey: string): boolean {
   if (type === 'direct') return bindingKey === routingKey;
   if (type !== 'topic') return true;

@@ -1,10 +1,10 @@
 #!/bin/bash
-# Holds back a node of a cluster that lacks its data, until it can do no harm. Runs in the data folder.
+# Delays the start of a cluster node that has lost its data, until starting is safe. Runs in the data folder.
 #
-# Such a node would vote in Raft as the member that it was. With a stale member it would outvote the full one.
-# Alone it would found a second cluster. So it starts only
-# - when all nodes are empty and the cluster has never served, or
-# - when the others have taken its members away, which takes their own majority.
+# Such a node would vote in Raft under its old identity, and could help a stale member outvote the up-to-date
+# one. On its own, it would bootstrap a second cluster. So it starts only
+# - when all nodes are empty and the cluster has never existed, or
+# - when the other nodes have removed its Raft memberships, which needs a majority without it.
 set -euo pipefail
 # shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
 . "${0%/*}/rabbitmq-declared"
@@ -12,10 +12,10 @@ set -euo pipefail
 . "${0%/*}/rabbitmq-peers"
 
 bin=/opt/brokers/bin waiting=/run/brokers/waiting
-# A path to this script would bring it into the user data, which is limited. A roll-out brings it.
+# A path to this script would add it to the size-limited user data. A roll-out installs it.
 command=rabbitmq-node
-# Seconds after a holder has come or gone. Advice during its boot would only worry.
-patience=20
+# Seconds to wait before giving advice, after a node with data has come or gone. It may just be booting.
+grace=20
 
 has() {
   [[ $(find . -maxdepth 5 "$@" -print -quit) ]]
@@ -26,30 +26,31 @@ has_metadata() {
   has \( -name schema.DAT -o -path '*/coordination/*/names.dets' \)
 }
 
-# Has a holder take this node's members away. Sets `why` otherwise.
+# Asks a node with data to remove this node's memberships. Sets `why` on failure.
 is_dismissed() {
   local answer
-  # Takes itself for a former member unless it hears otherwise at once: `recover` makes it a stranger.
+  # Assumes that it was a member unless the first answer says otherwise: after `recover`, it looks new.
   $bin/rabbitmq-health "${1#*@}" || { touch rejoining && return 1; }
   answer=$($bin/rabbitmq-eval "$(<$bin/rabbitmq_dismiss)('$RABBITMQ_NODENAME')." "$1" 2>&1) || true
   [[ $answer != new ]] || return 0
   touch rejoining
   why=" (${answer%%$'\n'*})"
   [[ $answer == member ]] || return
-  # To be forgotten would delete the classic queues that are still here.
+  # forget_cluster_node would delete the classic queues that are still here.
   has_metadata || has -name msg_stores && return
-  why=' (the cluster does not forget this node yet)'
+  why=' (the cluster has not removed this node yet)'
   $bin/rabbitmq-cli rabbitmqctl --node "$1" forget_cluster_node "$RABBITMQ_NODENAME" &>/dev/null
 }
 
-# Notes for `rabbitmq-node ready` why this node waits, and logs each new reason.
+# Records for `rabbitmq-node ready` why this node waits, and logs each new reason.
 tell() {
   local text="has no data, and waits $1"
-  ((SECONDS < patience)) || text+=$2
+  ((SECONDS < grace)) || text+=$2
   [[ $(cat $waiting 2>/dev/null) == "$text" ]] || tee $waiting <<<"$text"
 }
 
-# Succeeds, and tells why, while this node must not bootstrap. A deploy writes the reason once the cluster serves.
+# Succeeds and reports why while this node must not bootstrap. A deploy writes the reason once the cluster is
+# healthy.
 is_known() {
   [[ ! -e /run/brokers/begin ]] && answer=$(cat /etc/brokers/no-bootstrap 2>/dev/null) && tell "because $answer" ''
 }
@@ -72,7 +73,7 @@ await_admission() {
     if ((${#holders[@]} == 0)) && ((${#silent[@]} == 0)) && is_known; then
       :
     elif ((${#holders[@]} == 0)) && [[ ${#silent[@]} == 0 || -e /run/brokers/begin ]]; then
-      # Keeps the name during the boot, so that the other founders see it too.
+      # Keeps the name during the boot, so that the other bootstrapping nodes see it too.
       (until $bin/rabbitmq-health; do sleep 1; done) &
       return
     elif ((${#holders[@]} == 0)); then
@@ -81,10 +82,10 @@ await_admission() {
     elif ((${#silent[@]} > 0)); then
       tell "for a majority without it$why" ": start ${silent[*]#*@}"
     else
-      tell "for ${holders[*]#*@} to serve without it$why" \
-        ": to go on with their data, and give up what only the empty disks had, run $bin/$command recover"
+      tell "for ${holders[*]#*@} to become healthy without it$why" \
+        ": to continue with their data, and lose what only the empty disks had, run $bin/$command recover"
     fi
-    sleep "$((SECONDS < patience ? 0 : 2)).3"
+    sleep "$((SECONDS < grace ? 0 : 2)).3"
   done
 }
 

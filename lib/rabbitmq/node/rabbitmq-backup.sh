@@ -6,7 +6,7 @@ bin=/opt/brokers/bin
 
 case $1 in
   take | count)
-    $bin/rabbitmq-health || { echo 'the broker does not serve' >&2 && exit 75; }
+    $bin/rabbitmq-health || { echo 'the broker is not healthy' >&2 && exit 75; }
     [[ $1 == take ]] || exec $bin/rabbitmq-node import count
     file=$(mktemp)
     trap 'rm -f "$file"' EXIT
@@ -16,7 +16,7 @@ case $1 in
     ;;
   check | preview | restore)
     chown rabbitmq "$2"
-    # A refusal may quote the URI of a link.
+    # An error may quote the URI of a link.
     { $bin/rabbitmq-node import "$@" 2>&1 >&3 | $bin/rabbitmq-redact >&2; } 3>&1
     ;;
 esac

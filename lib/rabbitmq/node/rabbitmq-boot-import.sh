@@ -1,6 +1,7 @@
 #!/bin/bash
-# Keeps a boot from importing: a host that was away would bring removed users back, and replace policies unchecked.
-# Leaves the import to a node that founds a cluster. The roll-out imports for all others.
+# Disables the import at boot: a host that was down would bring removed users back, and replace policies
+# unchecked.
+# Only a node that bootstraps a cluster imports at boot. The roll-out imports for all others.
 set -euo pipefail
 
 override=/etc/rabbitmq/conf.d/zzz-boot-import.conf nothing=/etc/rabbitmq/no-definitions.json

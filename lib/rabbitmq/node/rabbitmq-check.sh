@@ -1,7 +1,7 @@
 #!/bin/bash
 # Exits 0 when this image has version $1 and would start with the configuration below folder $2.
 # Files there have their final paths. A failure prints one sentence on standard error.
-# A separate Erlang reads the files as a boot does, so the broker notices nothing.
+# A separate Erlang VM reads the files as a boot does, so the broker notices nothing.
 set -euo pipefail
 # shellcheck source=lib/rabbitmq/node/rabbitmq-release.sh
 . "${0%/*}/rabbitmq-release"
@@ -33,11 +33,11 @@ report=$(ERL_LIBS=${PLUGINS_FOLDER:-$home/plugins} ERL_CRASH_DUMP_SECONDS=0 time
   escript "${0%/*}/rabbitmq_check" "$new" 2>&1) || status=$?
 # Any other exit code says nothing about the files.
 ((status == 3)) || exit 0
-# RabbitMQ repeats a value that it cannot read. The staged secrets lie beside this script's folder.
+# RabbitMQ repeats a value that it cannot read. The staged secrets are next to this script's folder.
 for path in "${0%/opt/*}"/etc/brokers/secrets/setting-*; do
   [[ ! -f $path ]] || report=${report//"$(<"$path")"/***}
 done
 reasons=$(sed -E 's/^[ -]+//; /^(Error preparing|Are these files|$)/d' <<<"${report//"$1"/}" |
   awk '!seen[$0]++' | paste -sd ' ')
-/opt/brokers/bin/rabbitmq-redact <<<"rabbitmq refuses its configuration: $reasons" >&2
+/opt/brokers/bin/rabbitmq-redact <<<"rabbitmq rejects its configuration: $reasons" >&2
 exit 1

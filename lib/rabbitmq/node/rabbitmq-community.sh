@@ -2,7 +2,7 @@
 # Checks the community plugins, and unpacks their files among the plugins of the image.
 #
 #   check COMMAND... FOLDER   checks the plugins below FOLDER, then has COMMAND check the settings with them
-#   start                     installs them before the broker starts, and removes former ones
+#   start                     installs them before the broker starts, and removes previous ones
 #   reload COMMAND...         installs new ones beside a running broker, then runs COMMAND
 #
 # A failure prints one sentence on standard error.
@@ -11,14 +11,14 @@ shopt -s nullglob
 # shellcheck source=lib/rabbitmq/node/rabbitmq-release.sh
 . "${0%/*}/rabbitmq-release"
 
-# A file of this name tells an unpacked plugin from a plugin of the image.
+# This marker file distinguishes an unpacked plugin from a plugin of the image.
 mark=.delivered
-# Lies beside the broker's plugins, so that a plugin gets there by one rename.
+# Located next to the broker's plugins, so that a plugin gets there by one rename.
 trial=$(mktemp -d "$home/trial.XXXXXX")
 trap 'rm -rf "$trial"' EXIT
 
 # Fills `trial` with the plugins that a broker with the files below $1 would have.
-# Prints the sentence of a refusal after $2.
+# On failure, prints the error with the prefix $2.
 assemble() {
   local plugin refusal links=()
   for plugin in "$home"/plugins/*; do [[ -e $plugin/$mark ]] || links+=("$plugin"); done

@@ -1,6 +1,7 @@
 #!/bin/bash
-# Exits 1 when the definitions below folder $1 change what cannot change, or would shorten the life of messages unasked.
-# A broker that does not answer is no objection: the deploy may be there to heal it.
+# Exits 1 when the definitions below folder $1 change what cannot change, or would implicitly drop messages
+# sooner.
+# An unresponsive broker does not fail the check: the deploy may be meant to fix it.
 set -euo pipefail
 
 path=/etc/rabbitmq/definitions.json status=0

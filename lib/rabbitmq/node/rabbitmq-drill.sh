@@ -80,7 +80,7 @@ case $1 in
       {ok, Queue} = rabbit_amqqueue:lookup({resource, $NAME, queue, $NAME}),
       [{members, Members}] = rabbit_amqqueue:info(Queue, [members]),
       length(Members) > 2 andalso element(2, amqqueue:get_pid(Queue))")
-    [[ $leader == *@* ]] || { echo 'its queues have fewer than three copies' >&2 && exit 1; }
+    [[ $leader == *@* ]] || { echo 'its queues have fewer than three replicas' >&2 && exit 1; }
     leader=${leader//\'/}
     echo "${leader#*@} rabbitmq dead-lettered unacknowledged"
     ;;

@@ -18,17 +18,18 @@ touch /run/brokers/started
 
 [[ ! -e /etc/rabbitmq/community_plugins ]] || "${0%/*}/rabbitmq-community" start
 
-# Refuses an unsupported upgrade of data whose broker was down or gone, and so could not be asked.
-# An interrupted first boot may have left no flags. The version that began with the data may therefore go on.
+# Rejects an unsupported upgrade of data whose broker was down or gone, and so could not be checked.
+# An interrupted first boot may have left no flags. The version that created the data may therefore always
+# start.
 flags=/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME-feature_flags begun=/var/lib/rabbitmq/begun-by
 if [[ -e $flags && $(<"$flags") != *"${REQUIRED_FLAG:-}"* &&
   $(cat "$begun" 2>/dev/null) != "$DECLARED_VERSION" ]]; then
-  echo "[ALERT] the data of this node lack feature flag $REQUIRED_FLAG," \
-    "without which RabbitMQ $DECLARED_VERSION would spoil them:" \
+  echo "[ALERT] the data of this node is missing feature flag $REQUIRED_FLAG," \
+    "without which RabbitMQ $DECLARED_VERSION would damage it:" \
     'declare the version that it had and upgrade from there' >&2
   exit 1
 fi
-# A power cut soon after a boot leaves this file empty, which would end every later boot.
+# A power cut soon after a boot leaves this file empty, which would fail every later boot.
 [[ -s $flags ]] || rm -f "$flags"
 # Writes only a change, so that neither a full disk nor a power cut empties the file.
 if [[ $(cat "$begun" 2>/dev/null) != "${DECLARED_VERSION:-}" ]]; then
@@ -44,25 +45,25 @@ cd "$HOME"
 # Waits in the background, since a shell handles no signal during a foreground command.
 /opt/brokers/bin/rabbitmq-admission &
 wait $!
-# A server that has joined after the loss of its disk takes the id of its cluster again.
+# A node that has rejoined after losing its disk gets the cluster id back.
 [[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 [[ ! -e /opt/brokers/bin/rabbitmq-boot-import ]] || /opt/brokers/bin/rabbitmq-boot-import
 
 # A RAM node needs another node for its metadata. Alone, it would start its own cluster as a disc node.
 # shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
 . "${0%/*}/rabbitmq-declared"
-# Finds another node that serves.
-another_serves() {
+# Succeeds if another node is healthy.
+another_is_up() {
   for node in "${nodes[@]}"; do
     [[ $node == "$RABBITMQ_NODENAME" ]] || ! /opt/brokers/bin/rabbitmq-health "${node#*@}" || return 0
   done
   return 1
 }
 if [[ " $ram_nodes " == *" $RABBITMQ_NODENAME "* ]]; then
-  until another_serves; do sleep 0.25; done
+  until another_is_up; do sleep 0.25; done
 fi
 
-# A new machine lacks this script. Its roll-out starts the process instead.
+# A new machine does not have this script. Its roll-out starts the process instead.
 "${0%/*}/rabbitmq-minority" &>/dev/null &
 
 # Skips Debian's wrapper on the path, which loses SIGTERM and hides the log.

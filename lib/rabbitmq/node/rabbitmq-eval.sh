@@ -1,14 +1,14 @@
 #!/bin/bash
 # Evaluates the Erlang expressions $1 in the broker, or in node $2. The expressions end with a dot.
 # Prints their output and their value, as `rabbitmqctl eval` does.
-# Uses erl_call, which takes a hundredth of the processor second that rabbitmqctl takes.
-# Falls back on rabbitmqctl when erl_call is missing or reaches nobody, since its errors tell why.
+# Uses erl_call, which takes a hundredth of the second of CPU time that rabbitmqctl takes.
+# Falls back on rabbitmqctl when erl_call is missing or cannot connect, because rabbitmqctl explains why.
 # Each byte of the expressions is one character, so pass names as numbers, as ~w prints them.
 set -euo pipefail
 
 node=${2:-$RABBITMQ_NODENAME} status=0
 by_tool=(/opt/brokers/bin/rabbitmq-cli rabbitmqctl --quiet --node "$node" eval "$1")
-# erl_call speaks no TLS.
+# erl_call does not support TLS.
 [[ ! -e /etc/rabbitmq/tls/node.pem ]] || exec "${by_tool[@]}"
 erl=$(readlink -f "$(command -v erl)" || true)
 answer=$(/opt/brokers/bin/rabbitmq-cli "${erl%/bin/erl}"/lib/erl_interface-*/bin/erl_call \

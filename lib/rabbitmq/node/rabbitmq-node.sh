@@ -1,27 +1,27 @@
 #!/bin/bash
-# Asks or changes the broker of this container: `rabbitmq-node ACTION [ARGUMENT...]`.
+# Queries or changes the broker of this container: `rabbitmq-node ACTION [ARGUMENT...]`.
 #
-#   ready [OPTION...]         exits 0 when this node serves in the whole cluster
+#   ready [OPTION...]         exits 0 when this node is healthy and sees the whole cluster
 #     --wait SECONDS          gives the nodes time to accept AMQP connections and to see each other
-#     --explain               asks each missing node why it is missing, which takes a second a node
-#     --without HOST          ignores that host and its troubles; may be repeated
+#     --explain               asks each missing node why it is missing, which takes a second per node
+#     --without HOST          ignores that host and its errors; may be repeated
 #   may-stop                  exits 0 for yes, 75 for not yet, 69 when the broker does not answer
 #   drain                     sends clients and leaders of queues to other nodes
 #   settle                    spreads the leaders of queues over all nodes
 #   describe                  prints the release and how many queues this node leads
 #   reload                    applies a changed list of plugins, and imports the definitions again
-#   declare                   makes what is declared and removes what has left, or says why the broker refuses
+#   declare                   creates declared objects and deletes removed ones, or prints the error
 #   drift                     prints how the broker differs from its definitions
-#   repair                    declares, and takes from declared users the rights that they were given by hand
-#   vet FILE                  exits 3 when these definitions are impossible, or would lose messages unasked
-#   ledger                    starts the list of what was declared; see `rabbitmq-remember`
+#   repair                    declares, and revokes permissions that declared users were given by hand
+#   vet FILE                  exits 3 when these definitions are impossible, or would implicitly lose messages
+#   ledger                    starts the record of managed objects; see `rabbitmq-remember`
 #   joined                    declares, then completes a change of members or an upgrade
-#   rejoin                    gives a node that had lost its data its copies of queues again
-#   recover                   on an empty node: lets the nodes with data serve without the empty ones
-#   begin --without-their-data   on an empty node: founds a new cluster although some nodes do not answer
+#   rejoin                    restores the queue replicas of a node that had lost its data
+#   recover                   on an empty node: lets the nodes with data continue without the empty ones
+#   begin --without-their-data   on an empty node: bootstraps a new cluster although some nodes are down
 #   leave HOST [OTHER...]     takes HOST out of the cluster; exits 3 when HOST stays as it was
 #   members grow|shrink NODE...   adds or removes members of all quorum queues
-#   streams NODE...           adds the replicas that streams lack
+#   streams NODE...           adds missing stream replicas
 #   check, upgrade-check      see the scripts of these names, which work without a running broker
 #
 # A failure prints one sentence on standard error. Every action may be repeated.
@@ -61,10 +61,11 @@ forget() {
   $bin/rabbitmq-cli rabbitmqctl --quiet forget_cluster_node "rabbit@$1" >/dev/null
 }
 
-# Knows in milliseconds what takes the tool seconds. A node with another cookie hangs up instead of its last answer.
-refuses_cookie() {
+# Detects in milliseconds what takes the tool seconds. A node with another cookie hangs up instead of its last
+# answer.
+rejects_cookie() {
   local erl
-  # erl_call speaks no TLS.
+  # erl_call does not support TLS.
   [[ ! -e /etc/rabbitmq/tls/node.pem ]] && erl=$(readlink -f "$(command -v erl)") &&
     [[ $(EI_TRACELEVEL=1 LIMIT=3 $bin/rabbitmq-cli "${erl%/bin/erl}"/lib/erl_interface-*/bin/erl_call \
       -R -sname "rabbit@$1" -a 'erlang node' 2>&1) == *'RECV_CHALLENGE_ACK socket read failed'* ]]
@@ -72,10 +73,10 @@ refuses_cookie() {
 
 # Asks from outside: the broker must not connect to a node of another cluster.
 why_missing() {
-  local told foreign='refuses this node: its Erlang cookie differs'
+  local told foreign='rejects this node: its Erlang cookie differs'
   if ! $bin/rabbitmq-health "$1" 4369; then
     echo 'does not answer on port 4369'
-  elif refuses_cookie "$1"; then
+  elif rejects_cookie "$1"; then
     echo "$foreign"
   elif told=$(LIMIT=9 $bin/rabbitmq-cli rabbitmq-diagnostics --node "rabbit@$1" check_running 2>&1); then
     echo 'runs, but not in the cluster of this node'
@@ -94,11 +95,11 @@ import() {
     [[ -z $answer ]] || echo "$answer"
     return
   fi
-  ((code == 2 || code == 3)) || answer="the definitions are refused: $answer"
+  ((code == 2 || code == 3)) || answer="the definitions were rejected: $answer"
   fail "$($bin/rabbitmq-redact <<<"${answer//$'\n'/ }")"
 }
 
-# Fails with the reason why this node does not start, if it has noted one; see `rabbitmq-admission`.
+# Fails with the reason why this node does not start, if it has recorded one; see `rabbitmq-admission`.
 fail_if_waiting() {
   ! answer=$(grep . /run/brokers/waiting 2>/dev/null) || fail "$answer"
 }
@@ -128,10 +129,10 @@ ready() {
     for node in $(tr -d , <<<"${answer#*, not }"); do answer+="; ${node#*@} $(why_missing "${node#*@}")"; done
   fi
   ((code == 0)) || fail "$answer"
-  # A deploy mends these two by `joined`, so only people are told.
+  # A deploy fixes these in `joined`, so they are reported only with --explain.
   [[ $explain ]] || return 0
   [[ ! -e $minority ]] || fail 'is in a minority, so it accepts no clients'
-  [[ ! -e /var/lib/rabbitmq/rejoining ]] || fail 'had lost its data, and still lacks copies of queues'
+  [[ ! -e /var/lib/rabbitmq/rejoining ]] || fail 'had lost its data, and is still missing queue replicas'
   ask 30 declared || ((code != 1)) || fail "$answer"
 }
 
@@ -140,13 +141,13 @@ case $action in
   may-stop)
     ask "${LIMIT:-60}" may_stop && exit
     case $code:$output in
-      # A broker that does not run takes nothing from anybody. A broker that hangs may be part of a majority.
+      # Stopping a broker that is not running is always safe. A broker that hangs may be part of a majority.
       69:*'not running at all'* | 69:*'unable to connect to epmd'*'cannot connect to host/port'*) exit 0 ;;
-      69:*) answer="the broker does not tell: $answer" ;;
+      69:*) answer="the broker does not answer: $answer" ;;
     esac
     echo "$answer" >&2 && exit "$code"
     ;;
-  # A broker that is not up has nobody to send away.
+  # A broker that is not up has nothing to drain.
   drain)
     module=rabbitmq_leaders ask 300 "$@" || ! $bin/rabbitmq-health || fail "cannot be drained: $answer"
     ;;
@@ -161,7 +162,7 @@ case $action in
     hosts=$(tell 300 release_undeclared)
     for host in $hosts; do
       forget "$host"
-      echo "$host was still a member without being declared: forgotten"
+      echo "$host was still a member without being declared: removed"
     done
     tell 1100 "$@"
     # A broker that an earlier release has started has no such process yet.
@@ -172,14 +173,15 @@ case $action in
     serving=()
     for node in "${nodes[@]}"; do ! $bin/rabbitmq-health "${node#*@}" || serving+=("$node"); done
     module=rabbitmq_streams tell 1100 streams "${serving[@]}"
-    # The classic queues of this node were forgotten with it. Machines without a roll-out lack the module.
+    # The classic queues of this node were forgotten with it. Machines without a roll-out do not have the
+    # module.
     module=rabbitmq_declare
     [[ ! -f $bin/$module ]] || (import restore) || true
     rm -f /var/lib/rabbitmq/rejoining
     ;;
   begin)
     [[ ${2:-} == --without-their-data ]] ||
-      fail 'a new cluster gives up all messages on the nodes that do not answer: add --without-their-data'
+      fail 'a new cluster loses all messages on the nodes that do not answer: add --without-their-data'
     touch /run/brokers/begin
     ;;
   leave)

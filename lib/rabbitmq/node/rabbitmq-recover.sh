@@ -1,6 +1,6 @@
 #!/bin/bash
-# Lets the nodes with data serve although they wait for empty ones. Runs on an empty node.
-# Changes nothing unless every node answers, so that no copy is passed over.
+# Lets the nodes with data continue without the empty nodes. Runs on an empty node.
+# Changes nothing unless every node answers, so that no replica is overlooked.
 set -euo pipefail
 # shellcheck source=lib/rabbitmq/node/rabbitmq-declared.sh
 . "${0%/*}/rabbitmq-declared"
@@ -13,20 +13,20 @@ step() {
 }
 
 if [[ ! -e /run/brokers/waiting ]]; then
-  echo 'this node waits for nobody: nothing is to be recovered here'
+  echo 'this node is not waiting: there is nothing to recover here'
   exit
 fi
 survey
-((${#silent[@]} == 0)) || fail "${silent[*]#*@} may have messages that the others lack: start it first"
-((${#holders[@]} > 0)) || fail 'no node has data: the nodes begin a new cluster by themselves'
+((${#silent[@]} == 0)) || fail "${silent[*]#*@} may have messages that the others are missing: start it first"
+((${#holders[@]} > 0)) || fail 'no node has data: the nodes bootstrap a new cluster by themselves'
 
 # The node that saw the fewest others at its end has outlived them, and so has the latest metadata.
 latest=$(for node in "${holders[@]}"; do echo "$(step "$node" company) $node"; done |
   sort -n | sed -n '1s/.* //p')
 step "$latest" metadata "$RABBITMQ_NODENAME" "${empty[@]}"
 until /opt/brokers/bin/rabbitmq-health "${latest#*@}"; do
-  ((SECONDS < 300)) || fail "${latest#*@} does not serve after 300 s: see its log, and try again"
+  ((SECONDS < 300)) || fail "${latest#*@} is not healthy after 300 s: see its log, and try again"
   sleep 1
 done
 step "$latest" queues "$RABBITMQ_NODENAME" "${empty[@]}"
-echo "${latest#*@} serves: the empty nodes join by themselves"
+echo "${latest#*@} is healthy: the empty nodes join by themselves"

@@ -1,7 +1,8 @@
 #!/bin/bash
-# Starts the ledger of a cluster that an earlier release has deployed, from the definitions that this host has.
+# Starts the record of managed objects of a cluster that an earlier release has deployed, from the definitions
+# that this host has.
 # Keeps a copy on the disk until the cluster has taken it, and then leaves an empty file.
-# Never fails: the deploy may be there to heal a broker or a full disk.
+# Never fails: the deploy may be meant to fix a broker or a full disk.
 set -uo pipefail
 
 former=/var/lib/rabbitmq/former-definitions.json

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Prints the metrics of `rabbitmq_report`. Fails while the broker does not serve.
+# Prints the metrics of `rabbitmq_report`. Fails while the broker is not healthy.
 set -euo pipefail
 
 # Asking Erlang earlier only slows the boot down.

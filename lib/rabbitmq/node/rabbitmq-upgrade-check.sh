@@ -1,8 +1,8 @@
 #!/bin/bash
 # Exits 0 when the broker in this container may be upgraded to the release or series $1.
-# Prints what $1 does differently. A refusal is one sentence on standard error.
+# Prints what $1 does differently. A failure prints one sentence on standard error.
 # The other arguments are rules, and the first rule that matches the running release counts:
-# - FROM=REASON refuses the upgrade
+# - FROM=REASON rejects the upgrade
 # - FROM:CONDITION,CONDITION names the conditions that must hold
 # FROM is a series, SERIES<PATCH for the releases before that patch, or `else`.
 set -euo pipefail
@@ -14,8 +14,8 @@ to=$1
 shift
 [[ ! ${STAGED_FILES:-} ]] || "${0%/*}/rabbitmq-definitions-check" "$STAGED_FILES"
 
-refuse() {
-  echo "RabbitMQ $release cannot become $to: $*" >&2
+reject() {
+  echo "RabbitMQ $release cannot be upgraded to $to: $*" >&2
   exit 1
 }
 # Accepts an image without a usual release number, e.g. a custom build.
@@ -31,12 +31,12 @@ for answer in "$@"; do
   esac
 done
 answer=${answer#"$key"}
-[[ $answer != =* ]] || refuse "${answer#=}"
+[[ $answer != =* ]] || reject "${answer#=}"
 conditions=${answer#:}
 [[ $conditions ]] || exit 0
 
 status=0
 answer=$(LIMIT=90 /opt/brokers/bin/rabbitmq-node upgrade "$to" "$conditions" 2>&1) || status=$?
-((status != 1)) || refuse "$answer"
-((status == 0)) || refuse "it does not tell what it has, so heal it first: $answer"
+((status != 1)) || reject "$answer"
+((status == 0)) || reject "the broker cannot be checked, so fix it first: $answer"
 [[ -z $answer ]] || echo "$answer"

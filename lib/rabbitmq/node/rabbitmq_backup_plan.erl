@@ -1,4 +1,4 @@
-%% Decides what a restore changes, and describes that. Compares items, and asks no broker.
+%% Decides what a restore changes, and describes that. Compares items, without querying the broker.
 -module(rabbitmq_backup_plan).
 -export([plan/4, preview/1, summary/1, counts/1, lasting/1]).
 -import(rabbitmq_items, [differing/2, is_fixed/1, may_vanish/2, label/1]).
@@ -8,7 +8,7 @@
 %% The order of the sections: access comes first.
 -define(KINDS, [<<"users">>, <<"permissions">>, <<"topic_permissions">>, <<"limits">>, <<"policies">>,
   <<"parameters">>, <<"global_parameters">>, <<"vhosts">>, <<"exchanges">>, <<"queues">>, <<"bindings">>]).
-%% A cloud passes on only a short answer. Each section has its own limit, so that none hides another.
+%% Cloud Assistant truncates long output. Each section has its own limit, so that none hides another.
 -define(MOST_ITEMS, 25).
 -define(MOST_CHARACTERS, 200).
 
@@ -47,7 +47,7 @@ with_limits(Items) ->
     || {{<<"users">>, _} = Id, User} <- maps:to_list(Items)],
   maps:merge(Items, maps:from_list(Limits ++ Users)).
 
-%% Exports of old series have one text.
+%% Exports of old series have a single string.
 -spec tags(binary() | [binary()]) -> [binary()].
 tags(Text) when is_binary(Text) -> string:lexemes(Text, ", ");
 tags(List) -> List.
@@ -88,7 +88,7 @@ change({Kind, _} = Id, How, Item) ->
 keys(How) -> lists:join(", ", [case Key of <<"password_hash">> -> "password"; _ -> Key end || {Key, _, _} <- How]).
 
 -spec name(rabbitmq_items:id()) -> unicode:chardata().
-name(Id) -> re:replace(label(Id), "^right of ", "", [unicode]).
+name(Id) -> re:replace(label(Id), "^permission of ", "", [unicode]).
 
 %% Shows only members that hold no secret. The value of a parameter may have a password.
 -spec values(rabbitmq_items:id(), map()) -> unicode:chardata().
@@ -141,7 +141,7 @@ printable(Text) ->
     false -> Shown
   end.
 
-%% Counts what each restore brings back. A trial starts no link, so links do not count.
+%% Counts what each restore brings back. A test restore starts no link, so links do not count.
 -spec counts(rabbitmq_items:items()) -> [{non_neg_integer(), binary()}].
 counts(Live) ->
   Kinds = [Kind || {Kind, _} = Id <- maps:keys(lasting(with_limits(Live))), not is_link(Id)],
@@ -165,13 +165,13 @@ has_ends({<<"bindings">>, #{<<"vhost">> := Vhost, <<"destination_type">> := Type
     [{<<"exchanges">>, <<"source">>}, {<<Type/binary, "s">>, <<"destination">>}]);
 has_ends(_, _) -> true.
 
-%% A shovel or an upstream in a trial would take the messages of real brokers.
+%% A shovel or an upstream in a test restore would take the messages of real brokers.
 -spec is_link(rabbitmq_items:id()) -> boolean().
 is_link({<<"parameters">>, #{<<"component">> := Component}}) ->
   not lists:member(Component, [<<"operator_policy">>, <<"vhost-limits">>]);
 is_link(_) -> false.
 
-%% Tells whether an item belongs to the cluster that has made the backup. `BROKER_PARAMETERS` lists them too.
+%% Returns whether an item belongs to the cluster that was backed up. `BROKER_PARAMETERS` lists them too.
 -spec is_of_cluster(rabbitmq_items:id()) -> boolean().
 is_of_cluster({<<"global_parameters">>, #{<<"name">> := <<"cdktf_brokers_", _/binary>>}}) -> true;
 is_of_cluster({<<"global_parameters">>, #{<<"name">> := Name}}) ->

@@ -4,7 +4,7 @@
 %% Loading the compiler would take longer than the check.
 -mode(interpret).
 
-%% Exits 3 when RabbitMQ refuses the files in `Folder`. RabbitMQ logs its reasons, one a line.
+%% Exits 3 when RabbitMQ rejects the files in `Folder`. RabbitMQ logs its reasons, one a line.
 -spec main([string()]) -> no_return().
 main([Folder]) ->
   ok = logger:set_primary_config(level, error),

@@ -1,4 +1,4 @@
-%% Unpacks community plugins and tells whether this RabbitMQ can run them, without running their code.
+%% Unpacks community plugins and checks whether this RabbitMQ can run them, without running their code.
 %% `rabbitmq-community` runs this as an escript, outside the broker.
 %% A broker only warns of most of these faults, and then fails on the definitions that need the plugin.
 -module(rabbitmq_community).
@@ -16,9 +16,9 @@ main([Settings, Plugins]) ->
   [unpack(Name, File, Plugins)
     || Name <- Names, File <- filelib:wildcard(lists:concat([Settings, "/community/", Name, ".ez.base64"]))],
   Known = known(Plugins),
-  [refuse(Name, "is not among the plugins of the image: change the image, or use CommunityPlugin.fromFile", [])
+  [reject(Name, "is not among the plugins of the image: change the image, or use CommunityPlugin.fromFile", [])
     || Name <- Names, entries(Name, "", Plugins) =:= [], not lists:keymember(Name, 2, Known)],
-  [refuse(Name, "is no plugin of RabbitMQ, and no plugin needs it: leave it out", [])
+  [reject(Name, "is not a RabbitMQ plugin, and no plugin needs it: leave it out", [])
     || Name <- Names, not lists:keymember(Name, 2, Known)],
   Needed = [lists:keyfind(Name, 2, Known) || Name <- rabbit_plugins:dependencies(false, Names, Known)],
   {_, Problems} = rabbit_plugins:validate_plugins(Needed),
@@ -29,10 +29,10 @@ main([Settings, Plugins]) ->
 -spec unpack(atom(), string(), string()) -> term().
 unpack(Name, File, Plugins) ->
   entries(Name, "", Plugins) =:= [] orelse
-    refuse(Name, "is in the image already: use CommunityPlugin.inImage", []),
+    reject(Name, "is in the image already: use CommunityPlugin.inImage", []),
   {ok, Text} = file:read_file(File),
   try {ok, _} = zip:unzip(base64:decode(Text), [{cwd, Plugins}])
-  catch _:Why -> refuse(Name, "cannot be unpacked (~0tP): download its file again", [Why, 7]) end.
+  catch _:Why -> reject(Name, "cannot be unpacked (~0tP): download its file again", [Why, 7]) end.
 
 %% Finds the folder or archive of a plugin, or the files that match `Within` in its folder.
 -spec entries(atom(), string(), string()) -> [string()].
@@ -43,15 +43,15 @@ entries(Name, Within, Plugins) -> filelib:wildcard(lists:concat([Plugins, "/{", 
 known(Plugins) ->
   try rabbit_plugins:list(Plugins)
   catch {error, {missing_dependencies, [Missing | _], Blamed}} ->
-    refuse(lists:join(" or ", [atom_to_list(Name) || Name <- lists:usort(Blamed)]),
-      "needs ~s, which the image lacks: add that as a CommunityPlugin too", [Missing])
+    reject(lists:join(" or ", [atom_to_list(Name) || Name <- lists:usort(Blamed)]),
+      "needs ~s, which is not in the image: add that as a CommunityPlugin too", [Missing])
   end.
 
 -spec explain(atom(), term()) -> no_return().
 explain(Name, {broker_version_mismatch, Release, Releases}) ->
-  refuse(Name, "is for RabbitMQ ~s and later patches, the image has ~s: use a build for that release",
+  reject(Name, "is for RabbitMQ ~s and later patches, the image has ~s: use a build for that release",
     [lists:join(", ", Releases), Release]);
-explain(Name, Problem) -> refuse(Name, "does not fit what it depends on: ~0tp", [Problem]).
+explain(Name, Problem) -> reject(Name, "is incompatible with its dependencies: ~0tp", [Problem]).
 
 %% A module with an `on_load` function cannot be tried without running it.
 -spec check_code(atom(), string()) -> term().
@@ -59,12 +59,12 @@ check_code(Name, File) ->
   {ok, Code} = file:read_file(File),
   case code:prepare_loading([{list_to_atom(filename:basename(File, ".beam")), File, Code}]) of
     {error, [{_, badfile}]} ->
-      refuse(Name, "has code that the image's Erlang ~s cannot load: use a build for that Erlang",
+      reject(Name, "has code that the image's Erlang ~s cannot load: use a build for that Erlang",
         [erlang:system_info(otp_release)]);
     _ -> ok
   end.
 
--spec refuse(atom() | iolist(), string(), [term()]) -> no_return().
-refuse(Name, Format, Arguments) ->
+-spec reject(atom() | iolist(), string(), [term()]) -> no_return().
+reject(Name, Format, Arguments) ->
   io:format("plugin ~s " ++ Format ++ "~n", [Name | Arguments]),
   halt(1).

@@ -1,4 +1,5 @@
-%% Makes the broker as it is declared. The import of a boot cannot be trusted with that: it hides its errors.
+%% Applies the declarations to the broker. The import of a boot cannot be trusted with that: it hides its
+%% errors.
 %%
 %% An import adds and updates, and never deletes. A queue or exchange that exists keeps its arguments.
 %% The management API is not used: extra lines may move, close or encrypt it, or change who may log in.
@@ -8,51 +9,51 @@
 -import(rabbitmq_items, [declared/1, live/0, differing/2, is_fixed/1, label/1, tell/1]).
 -import(rabbitmq_ledger, [entries/1, left/2]).
 -import(rabbitmq_vet, [assert_possible/4]).
--import(rabbitmq_removal, [remove/1, holds_messages/1, farewell/1, narrowed/2, disconnect/1]).
+-import(rabbitmq_removal, [remove/1, holds_messages/1, removal_message/1, narrowed/2, disconnect/1]).
 -import(rabbitmq_drift, [surplus/2, told/1]).
 
 -define(DEFINITIONS, "/etc/rabbitmq/definitions.json").
 %% The global parameter with the digest of the last whole import. `BROKER_PARAMETERS` reserves the name.
 -define(IMPORTED, cdktf_brokers_imported).
 
-%% Ends a deploy: all hosts serve with this file. Leaves the rights that were given by hand, and says so.
+%% Ends a deploy: all hosts are healthy with this file. Reports and keeps permissions that were given by hand.
 -spec declare([], rabbitmq_node:context()) -> term().
 declare([], Context) ->
-  tell([[label(Id), " is not declared, and stays: cdktf-brokers repair removes it"]
+  tell([[label(Id), " is not declared, but is kept: cdktf-brokers repair removes it"]
     || {Id, _} <- conclude(Context)]).
 
 -spec repair([], rabbitmq_node:context()) -> term().
 repair([], Context) ->
   Surplus = conclude(Context),
   lists:foreach(fun rabbitmq_removal:remove/1, Surplus),
-  tell([farewell({Id, delete}) || {Id, _} <- Surplus]).
+  tell([removal_message({Id, delete}) || {Id, _} <- Surplus]).
 
-%% Makes what a node has lost with its disk. Its file may be older than the cluster's, and then counts for nothing.
+%% Recreates what a node lost with its disk. Its file is ignored if it is older than the cluster's.
 -spec restore([], rabbitmq_node:context()) -> term().
 restore([], #{nodes := Nodes}) ->
   {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
   Declared = declared(Definitions),
   is_taken(Text) andalso import(definitions_of(missing(Declared), Declared), Nodes).
 
-%% Imports items that are not declared, and fails unless the broker has made them.
+%% Imports items that are not declared, and fails unless the broker has created them.
 -spec import_items(rabbitmq_items:items(), [node()]) -> ok.
 import_items(Items, Nodes) ->
   import(definitions_of(maps:keys(Items), Items), Nodes),
   assert_made(missing(Items)).
 
-%% Deletes what holds messages only now, and strikes all that has left from the ledger.
-%% Returns the rights that were given by hand.
+%% Only now deletes objects that hold messages, and drops all removed objects from the record.
+%% Returns the permissions that were given by hand.
 -spec conclude(rabbitmq_node:context()) -> [{rabbitmq_items:id(), rabbitmq_items:items()}].
 conclude(Context) ->
   {Declared, Live, Left} = apply_file(differing, Context),
   [remove({Id, Live}) || {Id, delete} <- Left, holds_messages(Id)],
-  tell([farewell(Each) || {Id, Policy} = Each <- Left, Policy =:= delete orelse maps:is_key(Id, Live)]),
+  tell([removal_message(Each) || {Id, Policy} = Each <- Left, Policy =:= delete orelse maps:is_key(Id, Live)]),
   rabbitmq_ledger:write(entries(Declared)),
   [{Id, Live} || Id <- surplus(Declared, Live) -- [Id || {Id, _} <- Left]].
 
-%% Imports a file that the cluster has not taken yet. Otherwise imports only what differs, and prints that.
-%% Then removes what has left the code and holds no messages.
-%% Returns the declared items, those that the broker had before, and what has left.
+%% Imports a file that the cluster has not applied yet. Otherwise imports only what differs, and prints that.
+%% Then removes what was removed from the code and holds no messages.
+%% Returns the declared items, those that the broker had before, and those that were removed from the code.
 -spec apply_file(all | differing, rabbitmq_node:context()) -> tuple().
 apply_file(Scope, #{nodes := Nodes} = Context) ->
   {Text, Definitions} = rabbitmq_items:read(?DEFINITIONS),
@@ -90,7 +91,7 @@ missing(Declared) -> [Id || {Id, missing} <- differing(Declared, live())].
 -spec assert_made([rabbitmq_items:id()]) -> ok.
 assert_made([]) -> ok;
 assert_made([First | Others]) ->
-  fail(1, "the broker has not made ~ts~ts: see its log, and limits such as max-queues",
+  fail(1, "the broker has not created ~ts~ts: see its log, and limits such as max-queues",
     [label(First), [[" and ", integer_to_list(length(Others)), " more"] || Others =/= []]]).
 
 -spec definitions_of([rabbitmq_items:id()], rabbitmq_items:items()) -> rabbitmq_items:definitions().
@@ -117,7 +118,7 @@ import(Definitions, Nodes) ->
     _ -> fail(1, "~ts", [reason(Imported)])
   end.
 
-%% A broker imports parameters before queues. A shovel would make its queues first, with the default type.
+%% A broker imports parameters before queues. A shovel would create its queues first, with the default type.
 -spec import_shovels_last(rabbitmq_items:definitions()) -> term().
 import_shovels_last(Definitions) ->
   {Shovels, Others} = lists:partition(fun(#{<<"component">> := Component}) -> Component =:= <<"shovel">> end,

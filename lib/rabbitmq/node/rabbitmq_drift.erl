@@ -1,4 +1,4 @@
-%% Tells how the broker differs from its definitions.
+%% Reports how the broker differs from its definitions.
 -module(rabbitmq_drift).
 -export([drift/2, surplus/2, told/1]).
 -import(rabbitmq_items, [declared/1, differing/2, is_fixed/1, may_vanish/2, label/1, tell/1]).
@@ -14,7 +14,7 @@ drift([], _) ->
       How =/= missing orelse not may_vanish(Id, Declared)] ++
     [[label(Id), " is not declared"] || Id <- lists:usort(Left ++ surplus(Declared, Live))]).
 
-%% Lists the rights that a declared user was given by hand in a declared vhost.
+%% Lists the permissions that a declared user was given by hand in a declared vhost.
 -spec surplus(rabbitmq_items:items(), rabbitmq_items:items()) -> [rabbitmq_items:id()].
 surplus(Declared, Live) ->
   Has = fun(Kind, Name) -> maps:is_key({Kind, #{<<"name">> => Name}}, Declared) end,

@@ -1,6 +1,6 @@
 %% Restarts federation links that RabbitMQ leaves down.
 %% A link ends with its connection if it passes a binding on while its upstream is out of reach.
-%% Its supervisor takes the reason, {shutdown, {gen_server, call, ...}}, for a wanted end.
+%% Its supervisor takes the reason, {shutdown, {gen_server, call, ...}}, for a normal shutdown.
 %% The link would stay down until somebody runs `rabbitmqctl restart_federation_link`.
 %% This was seen with 4.3.6, and is in the source of 3.10 to 4.3.
 -module(rabbitmq_federation).

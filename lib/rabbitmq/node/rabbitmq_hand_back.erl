@@ -1,5 +1,5 @@
 %% The steps of `warren-hand-back`, in the standby broker.
-%% The two brokers are no cluster, so their Erlang nodes must not connect.
+%% The two brokers are not clustered, so their Erlang nodes must not connect.
 %% A step therefore prints its calls for the active broker, and the script takes them there.
 -module(rabbitmq_hand_back).
 -export([hand_back/2, watch/1]).
@@ -37,7 +37,7 @@ hand_back(["stop"], _) ->
 for_active(Calls) ->
   say("[apply(rabbit_auth_backend_internal, Function, Arguments) || {Function, Arguments} <- ~w].", [Calls]).
 
-%% Notes every 2 s how many messages could be moved: none while a client is connected.
+%% Records every 2 s how many messages could be moved: none while a client is connected.
 %% Calls itself by its module, so that it outlives a change of this code.
 -spec watch(file:filename()) -> no_return().
 watch(Path) ->

@@ -9,7 +9,7 @@
 
 -spec import([string()], rabbitmq_node:context()) -> term().
 import(["count"], _) -> [say("~b ~s", [Count, Things]) || {Count, Things} <- counts(present())];
-%% `rabbitmqctl export_definitions` writes a list of small numbers as a text.
+%% `rabbitmqctl export_definitions` writes a list of small numbers as a string.
 import(["export", File], _) ->
   #{exchanges := Exchanges} = Definitions = maps:map(
     fun(_, [#{} | _] = Items) -> lists:filter(fun is_json/1, Items); (_, Other) -> Other end,

@@ -11,7 +11,7 @@
 
 %% Items by the name of their list, as in the file.
 -type definitions() :: #{binary() => [map()]}.
-%% The name of a list, and the members that tell its items apart.
+%% The name of a list, and the members that identify its items.
 -type id() :: {binary(), map()}.
 -type items() :: #{id() => map()}.
 
@@ -29,7 +29,7 @@ declared(Definitions) ->
 
 -spec live() -> items().
 live() ->
-  %% An export lacks internal exchanges.
+  %% An export does not have internal exchanges.
   Exchanges = [
     (maps:from_list(Info))#{name => Name, vhost => Vhost, arguments => rabbit_misc:amqp_table(Arguments)}
     || Exchange <- rabbit_exchange:list(),
@@ -42,7 +42,7 @@ id(<<"bindings">> = Kind, Item) ->
   {Kind, maps:merge(#{<<"arguments">> => []}, maps:with([<<"arguments">> | ?IDENTITY], Item))};
 id(Kind, Item) -> {Kind, maps:with(?IDENTITY, Item)}.
 
-%% An export has maps and lists of pairs, with atoms and texts. An empty one becomes a list.
+%% An export has maps and lists of pairs, with atoms and strings. An empty one becomes a list.
 -spec plain(term()) -> term().
 plain(Map) when is_map(Map) -> plain(maps:to_list(Map));
 plain([{_, _} | _] = Pairs) -> maps:from_list([{plain(Key), plain(Value)} || {Key, Value} <- Pairs]);
@@ -50,7 +50,7 @@ plain(List) when is_list(List) -> [plain(Each) || Each <- List];
 plain(Atom) when is_atom(Atom), not is_boolean(Atom) -> atom_to_binary(Atom);
 plain(Other) -> Other.
 
-%% Lists the declared items that the broker lacks, and those that it has with other values.
+%% Lists the declared items that the broker does not have, and those that it has with other values.
 %% A shovel that deletes itself after its work is never missing.
 -spec differing(items(), items()) -> [{id(), missing | [{binary(), term(), term()}]}].
 differing(Declared, Live) ->
@@ -87,7 +87,7 @@ compared(_, Item) -> Item.
 -spec part(binary(), map()) -> map().
 part(Key, Item) -> case Item of #{Key := #{} = Part} -> Part; _ -> #{} end.
 
-%% Tells whether items of a kind keep the values that they were made with.
+%% Returns whether items of a kind keep the values that they were created with.
 -spec is_fixed(binary()) -> boolean().
 is_fixed(Kind) -> Kind =:= <<"queues">> orelse Kind =:= <<"exchanges">>.
 
@@ -96,7 +96,7 @@ ends_itself(#{<<"component">> := <<"shovel">>, <<"value">> := #{} = Value}) ->
   maps:values(maps:with([<<"src-delete-after">>, <<"delete-after">>], Value)) -- [<<"never">>] =/= [];
 ends_itself(_) -> false.
 
-%% Tells whether the declaration itself lets the broker delete an item.
+%% Returns whether the declaration itself lets the broker delete an item.
 -spec may_vanish(id(), items()) -> boolean().
 may_vanish({<<"bindings">>, #{<<"vhost">> := Vhost, <<"destination_type">> := Type} = Binding}, Declared) ->
   Ends = [{<<"exchanges">>, <<"source">>}, {<<Type/binary, "s">>, <<"destination">>}],
@@ -110,22 +110,22 @@ may_vanish(Id, Declared) ->
     _ -> false
   end.
 
-%% Names an item for people.
+%% Names an item in messages.
 -spec label(id()) -> unicode:chardata().
 label({Kind, #{<<"vhost">> := Vhost} = Names}) ->
   [label({Kind, maps:remove(<<"vhost">>, Names)}), " in vhost ", Vhost];
 label({<<"bindings">>, #{<<"source">> := Source, <<"destination">> := To, <<"routing_key">> := Key}}) ->
   ["binding of ", To, " to ", Source, " by ", rabbit_json:encode(Key)];
-label({<<"permissions">>, #{<<"user">> := User}}) -> ["right of user ", User];
+label({<<"permissions">>, #{<<"user">> := User}}) -> ["permission of user ", User];
 label({<<"topic_permissions">>, #{<<"user">> := User, <<"exchange">> := Exchange}}) ->
-  ["right of user ", User, " on exchange ", Exchange];
+  ["permission of user ", User, " on exchange ", Exchange];
 label({<<"limits">>, #{<<"user">> := User, <<"name">> := Name}}) -> [Name, " of user ", User];
 label({_, #{<<"component">> := Component, <<"name">> := Name}}) -> [Component, " ", Name];
 label({<<"policies">>, #{<<"name">> := Name}}) -> ["policy ", Name];
 label({<<"global_parameters">>, #{<<"name">> := Name}}) -> ["global parameter ", Name];
 label({Kind, #{<<"name">> := Name}}) -> [binary:part(Kind, 0, byte_size(Kind) - 1), " ", Name].
 
-%% Prints the first lines, since a cloud passes on only a short answer.
+%% Prints the first lines, because Cloud Assistant truncates long output.
 -spec tell([unicode:chardata()]) -> term().
 tell(Lines) ->
   [say("~ts", [Line]) || Line <- lists:sublist(Lines, ?MOST_LINES)],

@@ -29,7 +29,7 @@ joined([], #{store := Store, nodes := Nodes}) ->
 enable_flags([]) -> ok;
 enable_flags(Flags) ->
   [ok = rabbit_feature_flags:enable(Flag) || Flag <- Flags],
-  say("feature flags enabled, which the next upgrade asks for: ~s",
+  say("feature flags enabled, which the next upgrade needs: ~s",
     [lists:join(" ", [atom_to_list(Flag) || Flag <- Flags])]).
 
 -spec is_on_mnesia() -> boolean().

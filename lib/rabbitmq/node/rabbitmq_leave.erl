@@ -1,7 +1,8 @@
 %% Takes a node out of the cluster without the loss of a message. Runs on a node that stays.
 %%
-%% 1. Refuse while a classic queue on any leaving node holds messages: the queue would go with its node.
-%% 2. Give the staying nodes their members of streams and quorum queues, then take those of the node away.
+%% 1. Fail while a classic queue on any leaving node holds messages: the queue would go with its node.
+%% 2. Give the staying nodes their members of streams and quorum queues, then remove those of the leaving
+%%    node.
 %% 3. Drain the node, and stop it if its classic queues are still empty. Otherwise give it everything back.
 %%
 %% `rabbitmq-node` then has the cluster forget the node. A node that is down skips steps 2 and 3.
@@ -43,7 +44,7 @@ check_empty(Queue) ->
       fail(3, "~s still holds ~b messages of classic queue ~ts: consume or move them first",
         [Host, Count, name_of(Queue)]);
     _ ->
-      fail(3, "~s does not tell what its classic queue ~ts holds: start it, or delete the queue",
+      fail(3, "~s does not report the length of its classic queue ~ts: start it, or delete the queue",
         [Host, name_of(Queue)])
   end.
 
@@ -68,7 +69,7 @@ take_out(Node, Staying) ->
 -spec stays(node(), term()) -> no_return().
 stays(Node, {failed, _, Why}) -> fail(3, "~s stays a member: ~ts", [host_of(Node), Why]);
 stays(Node, Why) ->
-  fail(3, "~s stays a member: it does not tell what its queues hold: ~0tp", [host_of(Node), Why]).
+  fail(3, "~s stays a member: its queue lengths are unknown: ~0tp", [host_of(Node), Why]).
 
 %% Runs on the leaving node, whose classic queues clients of other nodes still reach.
 %% A suspended queue takes, confirms and delivers nothing, so its count is final.
@@ -79,7 +80,7 @@ stop_if_empty() ->
     || Queue <- classic_queues([node()]),
        amqqueue:get_exclusive_owner(Queue) =:= none, not has_mirror(Queue)],
   try
-    [fail(3, "it got ~b messages of classic queue ~ts meanwhile: stop those who publish there, "
+    [fail(3, "it got ~b messages of classic queue ~ts meanwhile: stop its publishers, "
              "consume or move the messages and try again", [Count, name_of(Queue)])
       || Counter <- [fun count_ready/1, fun suspend_and_count/1], Queue <- Queues,
          Count <- [Counter(amqqueue:get_pid(Queue))], Count > 0],
@@ -108,7 +109,7 @@ suspend_and_count(Pid) ->
   (element(5, State)):depth(element(6, State)).
 
 %% Marks the data of a forgotten node as worthless. After another start, the node joins as a new one.
-%% Hides the node until then. On Mnesia it would tell nodes that look for a cluster of its former one.
+%% Hides the node until then. On Mnesia it would tell nodes that look for a cluster of its previous one.
 -spec mark_forgotten([string()], rabbitmq_node:context()) -> term().
 mark_forgotten([Host], _) ->
   erpc:call(node_of(Host), file, write_file, ["/var/lib/rabbitmq/forgotten", ""], 9000),

@@ -1,7 +1,8 @@
-%% Keeps a list in the cluster of what the stack has declared, so that a deploy finds what has left the code.
+%% Records in the cluster which objects the stack manages, so that a deploy finds those that were removed from
+%% the code.
 %%
-%% A deploy writes new entries before it makes their items, and strikes entries only once all hosts serve.
-%% A deploy that is killed, or that misses a host, thus forgets nothing.
+%% An object is recorded before it is created. Its record is removed only once all hosts are healthy. A deploy
+%% that is interrupted, or that misses a host, therefore loses track of nothing.
 -module(rabbitmq_ledger).
 -export([ledger/2, read/0, write/1, entries/1, left/2]).
 -export_type([ledger/0]).
@@ -9,13 +10,13 @@
 
 %% `BROKER_PARAMETERS` reserves the name.
 -define(PARAMETER, cdktf_brokers_declared).
-%% Has the definitions of a release without a ledger; see `rabbitmq-remember`.
+%% Holds the definitions of a release that kept no record; see `rabbitmq-remember`.
 -define(FORMER, "/var/lib/rabbitmq/former-definitions.json").
 
-%% Has for each item what becomes of it when it leaves the code, and a digest of what cannot change.
+%% Holds for each item its removal policy, and a digest of what cannot change.
 -type ledger() :: #{rabbitmq_items:id() => {retain | delete, non_neg_integer()}}.
 
-%% Starts the ledger of a cluster that has none.
+%% Starts the record of a cluster that has none.
 -spec ledger([], rabbitmq_node:context()) -> term().
 ledger([], _) -> stored() =:= none andalso write(read()).
 
@@ -29,7 +30,7 @@ read() ->
     {Ledger, _} -> Ledger
   end.
 
-%% Ignores the ledger of another cluster, which an import of its export brings along.
+%% Ignores the record of another cluster, which an import of its export brings along.
 -spec stored() -> ledger() | none.
 stored() ->
   Own = rabbit_nodes:persistent_cluster_id(),
@@ -59,7 +60,8 @@ policy(Kind, _) -> case Kind =:= <<"vhosts">> orelse is_fixed(Kind) of true -> r
 digest(Kind, Item) ->
   case is_fixed(Kind) of true -> erlang:phash2(maps:remove(<<"removalPolicy">>, Item)); false -> 0 end.
 
-%% Lists what has left the code, each with its policy. The administrator keeps the way into a kept vhost.
+%% Lists what was removed from the code, each with its policy. The administrator keeps access to a retained
+%% vhost.
 -spec left(ledger(), rabbitmq_items:definitions()) -> [{rabbitmq_items:id(), retain | delete}].
 left(Ledger, Definitions) ->
   Administrator = [Name || #{<<"users">> := [#{<<"name">> := Name} | _]} <- [Definitions]],

@@ -1,8 +1,8 @@
-%% Decides whether a stop of this node takes nothing from clients but their connections to it:
+%% Decides whether this node can stop without costing clients more than their connections to it:
 %%
 %% 1. Every mirrored queue that this node leads has a mirror with all of its messages.
 %% 2. Quorum queues, streams and the metadata keep a majority of running members.
-%% 3. That majority has all that was committed when the question came, within two seconds.
+%% 3. That majority has all that was committed when the check began, within two seconds.
 %%
 %% A queue that can never spare a member does not count: it has one or two members, or no mirrors.
 -module(rabbitmq_may_stop).
@@ -11,7 +11,7 @@
 
 -type replicated() :: {rabbitmq_node:queue(), Members :: [node()]}.
 -type by_name() :: #{{Vhost :: binary(), Name :: binary()} => replicated()}.
-%% The positions are integers where the member tells them.
+%% The positions are integers where the member reports them.
 -type progress() :: {node(), Written :: term(), Committed :: term()}.
 
 -spec may_stop([], rabbitmq_node:context()) -> term().
@@ -121,7 +121,7 @@ progress(Queue) ->
        lists:member(column([role, <<"Raft State">>], Row), [writer, replica, leader, follower]),
        lists:member(column([<<"Membership">>], Row), [none, voter])].
 
-%% A member that has started from a snapshot tells an older position until the next entry comes (4.3).
+%% A member that has started from a snapshot reports an older position until the next entry comes (4.3).
 -spec written(proplists:proplist()) -> term().
 written(Row) ->
   Written = column([offset, <<"Last Written">>, <<"Log Index">>], Row),

@@ -9,7 +9,7 @@
 members([Action | Nodes], _) -> change(list_to_atom(Action), [list_to_atom(Node) || Node <- Nodes]).
 
 %% Gives every quorum queue a member on each of `Nodes`, or takes these members away.
-%% A queue changes one member at a time and refuses more meanwhile, so it is asked again for a minute.
+%% A queue changes one member at a time and rejects more meanwhile, so it is asked again for a minute.
 -spec change(action(), [node()]) -> true.
 change(Action, Nodes) ->
   Work = fun() ->
@@ -31,7 +31,7 @@ refusals(Action, Node) ->
     _:Reason -> [Reason]
   end.
 
-%% Prefers `rabbit_queue_type_ra`, which came with 4.3 and refuses a node that is down.
+%% Prefers `rabbit_queue_type_ra`, which came with 4.3 and rejects a node that is down.
 -spec ask(action(), node(), IsRunning :: boolean()) -> [{rabbit_amqqueue:name(), tuple()}].
 ask(grow, Node, true) ->
   try rabbit_queue_type_ra:add_members(<<".*">>, <<".*">>, Node, all, promotable)

@@ -1,6 +1,6 @@
 %% Runs an action of `rabbitmq-node` inside the broker, and holds what all actions share.
 %%
-%% An action is a function of its arguments and a `context()`. It prints with `say` and refuses with `fail`.
+%% An action is a function of its arguments and a `context()`. It prints with `say` and fails with `fail`.
 %% Each subject has its own module, so that user data carries only the actions that a machine needs.
 %% A module names the modules that it needs by `-import`, and the loader loads them.
 %% The code must compile on Erlang 23, the oldest that RabbitMQ 3.10 runs on.
@@ -48,7 +48,7 @@ retry(Deadline, Work) ->
     false -> Left
   end.
 
-%% Names a queue for people.
+%% Names a queue in messages.
 -spec name_of(queue()) -> unicode:chardata().
 name_of(Queue) ->
   {_, Vhost, _, Name} = amqqueue:get_name(Queue),

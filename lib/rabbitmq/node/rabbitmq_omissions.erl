@@ -1,4 +1,4 @@
-%% Refuses definitions that would shorten the life of a queue's messages without saying so.
+%% Rejects definitions that would implicitly make a queue drop messages sooner.
 %%
 %% A queue follows one policy, and an import replaces a policy whole. So the queue may lose a key that kept
 %% its messages, or fall to a policy with limits that nobody declared.
@@ -29,7 +29,7 @@ check(Definitions, Leaving) ->
   Told = [told(Problem, proplists:get_all_values(Problem, Found))
     || Problem <- lists:sublist(lists:usort([Each || {Each, _} <- Found]), ?MOST_TOLD)],
   Told =:= [] orelse
-    fail(3, "the policies would shorten the life of messages by an omission: ~ts", [lists:join("; ", Told)]).
+    fail(3, "the policy change would drop messages sooner: ~ts", [lists:join("; ", Told)]).
 
 -spec policy(map()) -> policy().
 policy(Item) ->
@@ -46,7 +46,7 @@ marked(Live, Kind, Leaving) ->
 -spec leaves(policy()) -> boolean().
 leaves(Policy) -> proplists:get_bool(leaving, Policy).
 
-%% Keeps the order, which decides between policies of one priority.
+%% Keeps the order, which decides between policies with the same priority.
 -spec imported([policy()], [policy()]) -> [policy()].
 imported(Live, Declared) ->
   Id = fun(Policy) -> {proplists:get_value(vhost, Policy), name(Policy)} end,
@@ -91,7 +91,7 @@ problems(Queue, Before, After) ->
        {Key, Value} <- maps:to_list(maps:with(?LIMITS, settings([New]))),
        is_shorter(Value, maps:get(Key, settings(Before), none))].
 
-%% Tells whether the default of a key would drop messages that `Value` keeps.
+%% Returns whether the default of a key would drop messages that `Value` keeps.
 -spec keeps(binary(), term(), settings(), atom()) -> boolean().
 keeps(<<"overflow">>, Value, Next, _) ->
   Value =/= <<"drop-head">> andalso
@@ -114,7 +114,7 @@ told({Kind, Key, Value, Policy}, [Queue | Others]) ->
   case Kind of
     lost ->
       [Queues, " would lose a key: add ", Line, " to policy ", Policy,
-        ", or take the key away with rabbitmqctl set_policy first"];
+        ", or remove the key with rabbitmqctl set_policy first"];
     removed ->
       [Queues, " would lose ", Line, " with policy ", Policy,
         ": keep the policy, or remove it with rabbitmqctl clear_policy first"];

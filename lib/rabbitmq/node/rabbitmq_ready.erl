@@ -1,4 +1,4 @@
-%% Decides whether this node serves in the whole cluster. The first rule that is broken is told:
+%% Decides whether this node is healthy and sees the whole cluster. Reports the first rule that is broken:
 %%
 %% 1. The node sees every declared node, and no other.
 %% 2. Every node has its declared type, disc or RAM.
@@ -9,7 +9,7 @@
 -export([ready/2, declared/2]).
 -import(rabbitmq_node, [fail/3, name_of/1, info/2, node_of/1, host_of/1]).
 
-%% Ignores `Hosts` and their troubles. Fails with 75 for missing nodes, which are worth waiting for.
+%% Ignores `Hosts` and their errors. Fails with 75 for missing nodes, which are worth waiting for.
 -spec ready([string()], rabbitmq_node:context()) -> term().
 ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
   Ignored = [node_of(Host) || Host <- Hosts],
@@ -36,7 +36,7 @@ ready(Hosts, #{version := Version, ram_nodes := RamNodes, nodes := Nodes}) ->
 -spec declared([], rabbitmq_node:context()) -> true.
 declared([], _) ->
   rabbit_runtime_parameters:value_global(cdktf_brokers_imported) =/= <<"unfinished">> orelse
-    fail(1, "has not taken all definitions: to try again and see why, run ~s declare",
+    fail(1, "has not applied all definitions: to try again and see why, run ~s declare",
       ["/opt/brokers/bin/rabbitmq-node"]).
 
 -spec check_nodes([node()], [node()]) -> ok.
@@ -93,7 +93,7 @@ check_streams(Ignored) ->
        lists:member(node(), info(Queue, members) -- info(Queue, online))].
 
 %% Members stop until there is a new leader, which may be long after a host was cut off.
-%% That counts as a trouble of the host that was cut off.
+%% That counts as an error of the host that was cut off.
 -spec check_stopped_member(rabbitmq_node:queue(), [node()]) -> true.
 check_stopped_member(Queue, Ignored) ->
   Answer = rabbit_stream_coordinator:members(maps:get(name, amqqueue:get_type_state(Queue))),

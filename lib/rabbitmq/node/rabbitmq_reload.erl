@@ -7,10 +7,10 @@
 -define(PLUGINS, "/etc/rabbitmq/enabled_plugins").
 
 %% Leaves the import to the last node that gets a new plugin.
-%% Publishers on the other nodes would fail on an exchange whose type their node lacks.
+%% Publishers on the other nodes would fail on an exchange whose type their node does not have.
 -spec reload([], rabbitmq_node:context()) -> term().
 reload([], #{nodes := Nodes} = Context) ->
-  %% Erlang keeps an authority for as long as a connection uses it, whatever the file says by then.
+  %% Erlang caches a CA certificate for as long as a connection uses it, whatever the file says by then.
   whereis(ssl_manager) =:= undefined orelse ssl:clear_pem_cache(),
   is_unapplied(?PLUGINS) andalso set_plugins(),
   lists:any(fun awaits_plugins/1, Nodes -- [node()]) orelse apply_file(all, Context).
@@ -23,21 +23,21 @@ is_unapplied(Path) ->
   end.
 
 %% Does what `rabbitmq-plugins set --online` does after it has written the file.
-%% RabbitMQ skips a plugin that it lacks or that is for another series, and reports success.
+%% RabbitMQ skips a plugin that it does not have or that is for another series, and reports success.
 -spec set_plugins() -> true.
 set_plugins() ->
   try {ok, _, _} = rabbit_plugins:ensure(?PLUGINS)
   catch
     error:undef:Stack ->
       [{Module, Function, _, _} | _] = Stack,
-      fail(2, "a plugin calls ~s:~s, which this RabbitMQ lacks: remove the plugin", [Module, Function]);
+      fail(2, "a plugin calls ~s:~s, which is not in this RabbitMQ: remove the plugin", [Module, Function]);
     _:Why -> fail(2, "the plugins cannot be changed: ~0tP", [Why, 20])
   end,
   Missing = rabbit_plugins:read_enabled(?PLUGINS) -- rabbit_plugins:active(),
   Missing =:= [] orelse
     fail(2, "the image has no plugin ~s for this RabbitMQ: change the image or the plugins", [hd(Missing)]).
 
-%% Tells whether a running node has yet to be given a plugin of this node. A deploy then comes to it later.
+%% Returns whether a running node has yet to be given a plugin of this node. A deploy then comes to it later.
 -spec awaits_plugins(node()) -> boolean().
 awaits_plugins(Node) ->
   case lists:member(Node, nodes()) andalso {delivered_plugins(node()), delivered_plugins(Node)} of

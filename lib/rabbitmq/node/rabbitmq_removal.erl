@@ -1,12 +1,12 @@
-%% Removes items from the broker, and ends the connections that have lived on a removed right.
+%% Removes items from the broker, and closes the connections that relied on a removed permission.
 -module(rabbitmq_removal).
--export([remove/1, holds_messages/1, farewell/1, narrowed/2, disconnect/1]).
+-export([remove/1, holds_messages/1, removal_message/1, narrowed/2, disconnect/1]).
 -import(rabbitmq_node, [fail/3]).
 -import(rabbitmq_items, [label/1, is_fixed/1]).
 
 -define(ACTOR, <<"cdktf-brokers">>).
 
-%% Removes an item that the broker may lack already.
+%% Removes an item that may already be gone.
 -spec remove({rabbitmq_items:id(), rabbitmq_items:items()}) -> term().
 remove({{<<"limits">>, #{<<"user">> := User, <<"name">> := Name}}, Live}) ->
   maps:is_key({<<"users">>, #{<<"name">> => User}}, Live) andalso
@@ -48,7 +48,8 @@ is_named({binding, _, Key, {_, _, Type, To}, Arguments}, #{<<"arguments">> := Ow
     [maps:get(Each, Names) || Each <- [<<"routing_key">>, <<"destination_type">>, <<"destination">>]] andalso
     maps:from_list([{Name, Value} || {Name, _, Value} <- Arguments]) == rabbit_data_coercion:to_map(Own).
 
-%% Closes the connections of a user, or those that the user has to one vhost. A consumer is never asked again.
+%% Closes the connections of a user, or those that the user has to one vhost. Running consumers are never
+%% rechecked.
 -spec disconnect(rabbitmq_items:id()) -> term().
 disconnect({<<"users">>, #{<<"name">> := User}}) -> close(rabbit_connection_tracking:list_of_user(User));
 disconnect({<<"permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost}}) ->
@@ -57,9 +58,9 @@ disconnect({<<"permissions">>, #{<<"user">> := User, <<"vhost">> := Vhost}}) ->
 disconnect(_) -> ok.
 
 -spec close([tuple()]) -> term().
-close(Connections) -> rabbit_connection_tracking:close_connections(Connections, "rights were withdrawn", 0).
+close(Connections) -> rabbit_connection_tracking:close_connections(Connections, "permissions were revoked", 0).
 
-%% Lists the declared rights that take an existing queue or exchange from their user.
+%% Lists the declared permissions that revoke a user's access to an existing queue or exchange.
 -spec narrowed(rabbitmq_items:items(), rabbitmq_items:items()) -> [rabbitmq_items:id()].
 narrowed(Declared, Live) ->
   [Id || {{<<"permissions">>, #{<<"vhost">> := Vhost}} = Id, Wanted} <- maps:to_list(Declared),
@@ -78,9 +79,9 @@ loses(Before, After, Vhost, Live) ->
 -spec holds_messages(rabbitmq_items:id()) -> boolean().
 holds_messages({Kind, _}) -> Kind =:= <<"vhosts">> orelse is_fixed(Kind).
 
-%% Says what has become of an item that has left the code.
--spec farewell({rabbitmq_items:id(), retain | delete}) -> unicode:chardata().
-farewell({Id, delete}) -> [case holds_messages(Id) of true -> "deleted "; false -> "removed " end, label(Id)];
-farewell({Id, retain}) ->
-  [label(Id), " has left the code, and stays: "
+%% Says what has become of an item that was removed from the code.
+-spec removal_message({rabbitmq_items:id(), retain | delete}) -> unicode:chardata().
+removal_message({Id, delete}) -> [case holds_messages(Id) of true -> "deleted "; false -> "removed " end, label(Id)];
+removal_message({Id, retain}) ->
+  [label(Id), " was removed from the code, but is kept: "
     "to delete it, deploy it with removalPolicy: 'delete', and remove it again"].

@@ -1,4 +1,4 @@
-%% Prints metrics that RabbitMQ's own pages lack, have in some series only, or have at a high price.
+%% Prints metrics that RabbitMQ does not export, exports only in some series, or exports at a high cost.
 %% Reads tables and counters, and sends no message to a queue.
 -module(rabbitmq_report).
 -export([report/2]).

@@ -1,4 +1,4 @@
-%% Adds the replicas that streams lack.
+%% Adds missing stream replicas.
 %% RabbitMQ gives no replica to a node that joins later or has lost its disk.
 %% The coordinator of all streams gets its member there only after half a minute.
 %% If another disk is lost in that time, no stream works any more.
@@ -29,7 +29,7 @@ replicate(Nodes) ->
 
 -spec await(integer(), fun(() -> [{rabbitmq_node:queue(), Why :: term()}])) -> [].
 await(Deadline, Work) ->
-  [fail(1, "stream ~ts lacks a replica yet: ~0tp", [name_of(Queue), Why])
+  [fail(1, "stream ~ts is still missing a replica: ~0tp", [name_of(Queue), Why])
     || {Queue, Why} <- retry(Deadline, Work)].
 
 %% Returns the nodes without a member. There is no coordinator before the first stream.
@@ -58,7 +58,7 @@ missing(Queue, Nodes) ->
   Sorted = lists:sort([{erlang:phash2({name_of(Queue), Node}), Node} || Node <- Others]),
   [Node || {_, Node} <- lists:sublist(Sorted, max(0, Wanted - length(Nodes -- Others)))].
 
-%% Tells whether a majority of the replicas on `Nodes` has reached the offset `Committed`.
+%% Returns whether a majority of the replicas on `Nodes` has reached the offset `Committed`.
 -spec is_copied(rabbitmq_node:queue(), integer(), [node()]) -> boolean().
 is_copied(Queue, Committed, Nodes) ->
   Offsets = offsets(Queue, offset, Nodes),

@@ -1,7 +1,8 @@
 %% The steps of `rabbitmq-recover`, on a node that has data. Their arguments are the nodes that have none.
 %%
-%% A Raft group that keeps its majority is left alone. A group with one copy left is shrunk to that copy.
-%% A group with several copies and no majority is refused: to choose among them could lose messages.
+%% A Raft group that keeps its majority is left alone. A group with one replica left is shrunk to that
+%% replica.
+%% A group with several replicas and no majority is rejected: to choose among them could lose messages.
 -module(rabbitmq_survivor).
 -export([survivor/2]).
 -import(rabbitmq_node, [say/2, fail/3, name_of/1, info/2, host_of/1]).
@@ -22,7 +23,7 @@ step("queues", Empty) ->
   shrink(rabbit_stream_coordinator, "the coordinator of streams", Empty),
   [shrink_queue(amqqueue:get_type(Queue), Queue, Last, Members -- [Last])
     || Type <- [quorum, stream], Queue <- rabbit_amqqueue:list_by_type(Type),
-       Members <- [info(Queue, members)], Last <- last_copy(["queue ", name_of(Queue)], Members, Empty)].
+       Members <- [info(Queue, members)], Last <- last_replica(["queue ", name_of(Queue)], Members, Empty)].
 
 -spec local_members(atom()) -> [node()].
 local_members(Name) ->
@@ -31,21 +32,21 @@ local_members(Name) ->
     _ -> []
   end.
 
-%% Lists the one node to shrink a group to. Lists none for a group with a majority, or without a copy.
--spec last_copy(unicode:chardata(), [node()], [node()]) -> [node()].
-last_copy(What, Members, Empty) ->
+%% Lists the one node to shrink a group to. Lists none for a group with a majority, or without a replica.
+-spec last_replica(unicode:chardata(), [node()], [node()]) -> [node()].
+last_replica(What, Members, Empty) ->
   case Members -- Empty of
     Left when 2 * length(Left) > length(Members); Left =:= [] -> [];
-    [Last] -> say("~ts goes on with the copy of ~s", [What, host_of(Last)]), [Last];
+    [Last] -> say("~ts continues with the replica on ~s", [What, host_of(Last)]), [Last];
     Left ->
-      fail(1, "~ts has ~b of ~b copies, and no majority: bring back a disk, or empty all but the fullest",
+      fail(1, "~ts has ~b of ~b replicas, and no majority: bring back a disk, or empty all but the most complete",
         [What, length(Left), length(Members)])
   end.
 
 -spec shrink(atom(), string(), [node()]) -> [ok].
 shrink(Name, What, Empty) ->
   [ok = ra_server_proc:force_shrink_members_to_current_member({Name, Last})
-    || Last <- last_copy(What, local_members(Name), Empty)].
+    || Last <- last_replica(What, local_members(Name), Empty)].
 
 -spec shrink_queue(atom(), rabbitmq_node:queue(), node(), [node()]) -> term().
 shrink_queue(rabbit_quorum_queue, Queue, Last, _) ->

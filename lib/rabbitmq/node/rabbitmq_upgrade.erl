@@ -1,9 +1,9 @@
-%% Finds what stands in the way of an upgrade. `UpgradeCondition` in upgrades.ts explains the conditions.
+%% Finds what blocks an upgrade. `UpgradeCondition` in upgrades.ts explains the conditions.
 -module(rabbitmq_upgrade).
 -export([upgrade/2]).
 -import(rabbitmq_node, [say/2, fail/3, name_of/1]).
 
-%% A sentence and the things that it is about. Without things there is nothing to say.
+%% A message and the objects that it concerns. Nothing is printed if there are none.
 -type finding() :: {string(), [atom() | unicode:chardata()]}.
 
 -define(MOST_NAMED, 10).
@@ -24,7 +24,7 @@ obstacle(feature_flags) ->
   {"enable its stable feature flags first, by rabbitmqctl enable_feature_flag",
     maps:keys(rabbit_feature_flags:list(disabled, stable)) -- [khepri_db]};
 obstacle(khepri) ->
-  {"enable the feature flag first that moves the metadata to Khepri, with no way back",
+  {"first enable the feature flag that migrates the metadata to Khepri, which cannot be undone",
     [khepri_db || not rabbit_feature_flags:is_enabled(khepri_db)]};
 obstacle(no_khepri) ->
   {"an experimental feature flag is enabled, so move the messages to a new cluster instead",
@@ -35,12 +35,12 @@ obstacle(no_mirrors) ->
       || Policy <- rabbit_policy:list(), {name, Name} <- Policy, {definition, Keys} <- Policy,
          [Key || {<<"ha-", _/binary>> = Key, _} <- Keys] =/= []]};
 obstacle(no_transients) ->
-  {"delete the queues first that are neither durable nor exclusive",
+  {"first delete the queues that are neither durable nor exclusive",
     [short_name(Queue)
       || Queue <- rabbit_amqqueue:list(),
          not amqqueue:is_durable(Queue), amqqueue:get_exclusive_owner(Queue) =:= none]};
 obstacle(no_drops) ->
-  {"messages that came back 20 times would be dropped at the next return: "
+  {"messages that were redelivered 20 times would be dropped at the next requeue: "
    "set delivery-limit by a policy first, for the queues",
     [short_name(Queue) || Queue <- dropping_queues(), has_worn_message(Queue)]};
 obstacle(no_small_frames) ->
@@ -56,7 +56,7 @@ difference(no_drops) ->
     [short_name(Queue) || Queue <- dropping_queues()]};
 difference(message_size) ->
   Limit = application:get_env(rabbit, max_message_size, ?MESSAGE_BYTES_OF_3),
-  {"refuses messages above 16 MiB unless extraLines sets another limit",
+  {"rejects messages above 16 MiB unless extraLines sets another limit",
     [max_message_size || Limit =:= ?MESSAGE_BYTES_OF_3]};
 difference(_) -> none.
 

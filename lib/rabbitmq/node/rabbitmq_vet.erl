@@ -1,4 +1,4 @@
-%% Refuses definitions that the broker would take without doing what they say, or that would lose messages.
+%% Rejects definitions that the broker would take without doing what they say, or that would lose messages.
 -module(rabbitmq_vet).
 -export([vet/2, assert_possible/4, stuck/2]).
 -import(rabbitmq_node, [fail/3]).

@@ -1,15 +1,15 @@
 #!/bin/bash
 # Moves the messages that clients left on this standby to the same queues of the active broker.
 # Deletes each message only after the active broker has confirmed it.
-# Does nothing while the active broker is away, or while a client here may still want its messages.
+# Does nothing while the active broker is down, or while a client here may still want its messages.
 # May be run again at any time. An interrupted move may deliver a message twice.
 set -euo pipefail
 
-# How many messages could be moved now, which the broker notes every 2 s.
+# How many messages could be moved now, which the broker records every 2 s.
 waiting=/run/brokers/hand-back.waiting
 # Exists while the broker has no leftovers of a move, e.g. of a move that a stop interrupted.
 clean=/run/brokers/hand-back.clean
-patience=60
+timeout=60
 
 say() {
   printf 'warren: %s\n' "$*"
@@ -24,14 +24,15 @@ answers() {
   /opt/brokers/bin/rabbitmq-health "$1"
 }
 
-# Runs a step in this broker. Avoids the management API: extra lines may change its port, path and logins.
+# Runs a step in this broker. Avoids the management API: extra lines may change its port, path and
+# authentication.
 step() {
-  LIMIT=$patience /opt/brokers/bin/rabbitmq-node hand-back "$@"
+  LIMIT=$timeout /opt/brokers/bin/rabbitmq-node hand-back "$@"
 }
 
 # Has the active broker make the calls that a step has printed.
 at_active() {
-  LIMIT=$patience /opt/brokers/bin/rabbitmq-eval "$1" "rabbit@$ACTIVE_HOST" >/dev/null
+  LIMIT=$timeout /opt/brokers/bin/rabbitmq-eval "$1" "rabbit@$ACTIVE_HOST" >/dev/null
 }
 
 # Has the broker count by itself as long as it runs, which is cheaper than asking it.
@@ -62,14 +63,14 @@ read -r left <"$waiting" && ((left > 0)) && answers "$ACTIVE_HOST" || exit 0
 
 trap stop_moving EXIT
 rm -f "$clean"
-make_user || fail "$ACTIVE_HOST takes no user for the hand-back: its log says why"
+make_user || fail "$ACTIVE_HOST did not create the hand-back user: its log says why"
 step start "$ACTIVE_HOST"
 say "hands $left messages back to $ACTIVE_HOST"
 
 moved=$SECONDS
 while ((left > 0)); do
   answers "$ACTIVE_HOST" || fail "$ACTIVE_HOST went away: $left messages stay here until it is back"
-  ((SECONDS - moved < patience)) ||
+  ((SECONDS - moved < timeout)) ||
     fail "$left messages cannot be moved to $ACTIVE_HOST: its log and the log of this broker say why"
   before=$left
   left=$(step count)

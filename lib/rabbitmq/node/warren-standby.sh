@@ -1,5 +1,5 @@
 #!/bin/bash
-# Starts a standby broker that has its own store. Hands left messages back in the background.
+# Starts a standby broker that has its own store. Hands its remaining messages back in the background.
 set -euo pipefail
 
 # A failed shovel is logged with its URI; see rabbitmq-entrypoint.

@@ -54,15 +54,15 @@ describe('CommunityPlugin', () => {
 
   const whole = zipOf({ [APP]: application() });
   it.each<[string | Buffer, string]>([
-    ['<html>Not Found</html>', 'it is no ZIP archive, or is cut off'],
-    [whole.subarray(0, -30), 'it is no ZIP archive, or is cut off'],
+    ['<html>Not Found</html>', 'it is not a ZIP archive, or is truncated'],
+    [whole.subarray(0, -30), 'it is not a ZIP archive, or is truncated'],
     [whole.subarray(5), 'it is damaged'],
     [zipOf({ 'later-main/src/later.erl': '' }), 'it has no NAME-VERSION/ebin/NAME.app'],
     [zipOf({ [APP]: '', 'rabbit-4.3.6/a': '' }), 'it has "rabbit-4.3.6/a" outside later-1.0.0'],
     [zipOf({ [APP]: '', 'later-1.0.0/../a': '' }), 'outside later-1.0.0'],
     [zipOf({ 'rabbitmq_mqtt/ebin/rabbitmq_mqtt.app': '' }), "put 'rabbitmq_mqtt' itself into plugins"],
     [Buffer.alloc(2 * 1024 * 1024 + 1), 'must have at most 2097152 bytes, got 2097153'],
-  ])('refuses a file that is no community plugin (%#)', (bytes, reason) => {
+  ])('rejects a file that is not a community plugin (%#)', (bytes, reason) => {
     expect(() => CommunityPlugin.fromFile(fileOf(bytes))).toThrow(reason);
   });
 
@@ -79,7 +79,7 @@ describe('CommunityPlugin', () => {
       'a plugin must be a name, or in plugins a CommunityPlugin, got an object',
     ],
     [() => cluster(stack(), { defaultPlugins: [CommunityPlugin.inImage('a') as never] }), 'in plugins'],
-  ])('refuses bad input (%#)', (action, reason) => {
+  ])('rejects bad input (%#)', (action, reason) => {
     expect(action).toThrow(reason);
   });
 });
@@ -110,7 +110,7 @@ describe('brokers with a community plugin', () => {
     expect(synthWithRequests(s)).toContain('x-later');
   });
 
-  it('refuse a file for another series, and two plugins of one name', () => {
+  it('reject a file for another series, and two plugins with the same name', () => {
     const brokers = cluster(stack(), { plugins: [CommunityPlugin.fromFile(laterFile())] });
     const adding = (plugin: CommunityPlugin) => () => {
       brokers.addPlugin(plugin);
@@ -139,7 +139,7 @@ describe('brokers with a community plugin', () => {
       return userDataOf(s, 'orders-1').files['/opt/brokers/bundle']?.text.match(/(?<=^@@file ).*/gm) ?? [];
     };
 
-    it('boot with a small file and its scripts, which other brokers lack', () => {
+    it('boot with a small file and its scripts, which other brokers do not have', () => {
       expect(bundle([CommunityPlugin.fromFile(laterFile())])).toEqual(
         expect.arrayContaining([
           `/etc/brokers/delivered${ARCHIVE}`,
@@ -153,7 +153,7 @@ describe('brokers with a community plugin', () => {
       ]);
     });
 
-    it('leave a large file to the roll-out, and are refused without one', () => {
+    it('leave a large file to the roll-out, and are rejected without one', () => {
       const large = [CommunityPlugin.fromFile(laterFile('', 50_000))];
       expect(bundle(large)).toEqual(['/opt/brokers/bin/install-files', '/etc/brokers/hosts']);
       expect(() => bundle(large, false)).toThrow('user data');

@@ -1,7 +1,7 @@
 import { renderAdvancedConfig } from '../../../lib/rabbitmq/config/advanced-config';
 
 describe('renderAdvancedConfig', () => {
-  it('renders the copies of quorum queues', async () => {
+  it('renders the replicas of quorum queues', async () => {
     await expect(renderAdvancedConfig([])).toMatchFileSnapshot('../../golden/rabbitmq/advanced.config');
   });
 

@@ -21,7 +21,7 @@ describe('renderExtraConf', () => {
     expect(extra()()).toBe('');
   });
 
-  it('drops what says the same as ours or as a line before', () => {
+  it('drops a line that repeats a computed or an earlier line', () => {
     expect(extra('log.file = false', "cluster_name = 'orders'", 'frame_max = 80', 'frame_max = 80')()).toBe(
       'frame_max = 80\n',
     );
@@ -43,7 +43,7 @@ describe('renderExtraConf', () => {
     ['load_definitions = /x.json', '"definitions.import_backend = local_filesystem"'],
     ['default_user = guest', 'what the cluster computes'],
     ['management.listener.port = 80', 'what the cluster computes'],
-  ])('refuses "%s", naming both', (line, ours) => {
+  ])('rejects "%s", naming both', (line, ours) => {
     expect(extra(line)).toThrow(`cluster: extra line must not contradict ${ours}`);
     expect(extra(line)).toThrow(`got "${line}"`);
   });
@@ -54,7 +54,7 @@ describe('renderExtraConf', () => {
     'mqtt.listeners.tcp.1 = 5672',
     'management.ssl.port = 15672',
     'prometheus.ssl.port = 15692',
-  ])('refuses "%s", which takes a port of ours', (line) => {
+  ])('rejects "%s", which takes a port that is in use', (line) => {
     expect(extra(line)).toThrow('cluster: extra line must not take the port of "');
     expect(extra(line)).toThrow(`got "${line}": choose another port`);
   });
@@ -69,7 +69,7 @@ describe('renderExtraConf', () => {
     expect(extra(...lines)()).toBe(`${lines.join('\n')}\n`);
   });
 
-  it('names the option that a line stands for', () => {
+  it('names the option to use instead of a line', () => {
     expect(extra('heartbeat = 600')).toThrow(
       'extra line must not contradict "heartbeat = 60", got "heartbeat = 600": use heartbeatSeconds',
     );
@@ -78,7 +78,7 @@ describe('renderExtraConf', () => {
   it.each([
     ['net_ticktime = 60', 'use netTickTimeSeconds'],
     ['log.console.level = debug', 'use logLevel'],
-    ['cluster_name = other', 'use name, after which the hosts are called as well'],
+    ['cluster_name = other', 'use name, which also names the hosts'],
     ['vm_memory_high_watermark.relative = 0.5', 'use memoryMiB or memoryWatermark'],
     ['disk_free_limit.absolute = 1GB', 'use diskFreeLimit'],
     ['log.file = a.log', 'leave the line out, it is fixed'],
@@ -86,7 +86,7 @@ describe('renderExtraConf', () => {
     expect(extra(line)).toThrow(`got "${line}": ${way}`);
   });
 
-  it('refuses two lines that contradict each other', () => {
+  it('rejects two lines that contradict each other', () => {
     expect(extra('frame_max = 80', 'frame_max = 81')).toThrow(
       'extra lines must not contradict each other, got "frame_max = 80" and "frame_max = 81": remove one',
     );
@@ -102,7 +102,7 @@ describe('renderExtraConf', () => {
     "a.b = 'c # d' e",
     'include x',
     '% a',
-  ])('refuses "%s", which the broker could not read', (line) => {
+  ])('rejects "%s", which the broker could not read', (line) => {
     expect(extra(line)).toThrow(`extra line must read "key = value" or be a comment, got "${line}"`);
   });
 
@@ -112,11 +112,11 @@ describe('renderExtraConf', () => {
     ['', 'extra line must not be empty'],
     ['  ', 'extra line must not be empty'],
     ['a = @@secret:x@@', 'text must not contain the reserved marker @@secret:'],
-  ])('refuses %j', (line, problem) => {
+  ])('rejects %j', (line, problem) => {
     expect(extra(line)).toThrow(`cluster: ${problem}`);
   });
 
-  it('refuses a password in plain text and does not repeat it', () => {
+  it('rejects a password in plain text and does not repeat it', () => {
     const keys = [
       'ssl_options.password',
       'default_pass',

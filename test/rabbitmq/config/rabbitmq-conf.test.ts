@@ -34,7 +34,7 @@ describe('renderRabbitMqConf', () => {
     }
   });
 
-  it('has the disk limit of a production machine, not 50 MB, unless told otherwise', () => {
+  it('has the disk limit of a production machine, not 50 MB, by default', () => {
     expect(renderRabbitMqConf(SUBJECT, TYPICAL)).toContain('disk_free_limit.relative = 1.0\n');
   });
 
@@ -72,7 +72,7 @@ describe('renderRabbitMqConf', () => {
       { logLevel: 'verbose' as never },
       'logLevel must be one of debug, info, warning, error, critical, none, got "verbose"',
     ],
-  ])('refuses %j', (change, problem) => {
+  ])('rejects %j', (change, problem) => {
     expect(() => renderRabbitMqConf(SUBJECT, { ...TYPICAL, ...change })).toThrow(problem);
   });
 

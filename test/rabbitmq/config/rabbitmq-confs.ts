@@ -34,7 +34,7 @@ export const anyRabbitMqConf: fc.Arbitrary<RabbitMqConf> = fc
     },
     { requiredKeys: ['clusterName', 'version', 'plugins'] },
   )
-  // A watermark that the memory never reaches is refused.
+  // A watermark that the memory never reaches is rejected.
   .filter(
     ({ memoryMiB = Infinity, memoryWatermark = { relative: 0.6 } }) =>
       'relative' in memoryWatermark || memoryWatermark.absoluteMiB < memoryMiB,

@@ -48,12 +48,12 @@ describe('DefinitionsBuilder', () => {
     ]);
   });
 
-  it('refuses guest, a taken name and a colon as administrator', () => {
+  it('rejects guest, a taken name and a colon as administrator', () => {
     const definitions = builder();
     definitions.addUser('boss', { password: PASSWORD });
     const document = (name: string) => () => definitions.toDocument({ ...ADMINISTRATOR, name });
     expect(document('guest')).toThrow('orders: administrator "guest": name must not be "guest"');
-    expect(document('boss')).toThrow('name is that of an added user as well');
+    expect(document('boss')).toThrow('name is already used by a declared user');
     expect(document('a:b')).toThrow('must not contain a colon');
   });
 
@@ -101,13 +101,13 @@ describe('DefinitionsBuilder', () => {
           definitions.addBinding({ source: 'amq.topic', destination: 'q0' });
         },
       ],
-    ])('is refused: %s', (what, declare) => {
+    ])('is rejected: %s', (what, declare) => {
       const definitions = builder();
       definitions.addQueue('q0');
       declare(definitions);
       expect(() => {
         declare(definitions);
-      }).toThrow(`orders: ${what}: is declared already: remove one of the two`);
+      }).toThrow(`orders: ${what}: is already declared: remove one of the two`);
     });
 
     it('is fine in two vhosts', () => {
@@ -125,14 +125,14 @@ describe('DefinitionsBuilder', () => {
         definitions.addBinding({ source: 'amq.headers', destination: 'q', ...options });
       };
       bind({ arguments: { a: 1, b: 2 } })();
-      expect(bind({ arguments: { b: 2, a: 1 } })).toThrow('is declared already');
+      expect(bind({ arguments: { b: 2, a: 1 } })).toThrow('is already declared');
       expect(bind({ arguments: { a: 1 } })).not.toThrow();
       expect(bind({ routingKey: 'x' })).not.toThrow();
     });
   });
 
   describe('what is not declared', () => {
-    it('is refused when it is a vhost', () => {
+    it('is rejected when it is a vhost', () => {
       const definitions = builder();
       expect(() => {
         definitions.addQueue('q', { vhost: 'v' });
@@ -151,7 +151,7 @@ describe('DefinitionsBuilder', () => {
       }).toThrow('vhost "v" is not declared');
     });
 
-    it('is refused when it is the exchange or the queue of a binding', () => {
+    it('is rejected when it is the exchange or the queue of a binding', () => {
       const definitions = builder();
       definitions.addExchange('events', { type: 'topic' });
       definitions.addQueue('audit');
@@ -159,13 +159,13 @@ describe('DefinitionsBuilder', () => {
         definitions.addBinding(options);
       };
       expect(bind({ source: 'event', destination: 'audit' })).toThrow(
-        'orders: binding "event -> audit": source "event" is no declared exchange of vhost "/": call addExchange, or use one of "events", "amq.direct"',
+        'orders: binding "event -> audit": source "event" is not a declared exchange of vhost "/": call addExchange, or use one of "events", "amq.direct"',
       );
       expect(bind({ source: 'events', destination: 'audits' })).toThrow(
-        'destination "audits" is no declared queue of vhost "/": call addQueue first, or use one of "audit"',
+        'destination "audits" is not a declared queue of vhost "/": call addQueue first, or use one of "audit"',
       );
       expect(bind({ source: 'events', destination: 'audit', destinationType: 'exchange' })).toThrow(
-        'destination "audit" is no declared exchange',
+        'destination "audit" is not a declared exchange',
       );
       expect(bind({ source: '', destination: 'audit' })).toThrow('bound to the default exchange already');
       expect(
@@ -174,21 +174,21 @@ describe('DefinitionsBuilder', () => {
       expect(bind({ source: 'amq.topic', destination: 'audit' })).not.toThrow();
     });
 
-    it('is refused when it is in another vhost', () => {
+    it('is rejected when it is in another vhost', () => {
       const definitions = builder();
       definitions.addVhost('v');
       definitions.addExchange('events');
       definitions.addQueue('audit', { vhost: 'v' });
       expect(() => {
         definitions.addBinding({ vhost: 'v', source: 'events', destination: 'audit' });
-      }).toThrow('source "events" is no declared exchange of vhost "v"');
+      }).toThrow('source "events" is not a declared exchange of vhost "v"');
     });
 
-    it('is refused at the end when it is a dead letter or alternate exchange, which may come later', () => {
+    it('is rejected at the end when it is a dead letter or alternate exchange, which may come later', () => {
       const definitions = builder();
       definitions.addQueue('work', { deadLetterExchange: 'dead' });
       expect(() => definitions.toDocument(ADMINISTRATOR)).toThrow(
-        'orders: queue "work": deadLetterExchange "dead" is no declared exchange of vhost "/"',
+        'orders: queue "work": deadLetterExchange "dead" is not a declared exchange of vhost "/"',
       );
       definitions.addExchange('dead', { alternateExchange: 'lost' });
       expect(() => definitions.toDocument(ADMINISTRATOR)).toThrow(
@@ -221,7 +221,7 @@ describe('DefinitionsBuilder', () => {
         }).addExchange('e', options);
       };
 
-    it('are direct, durable and permanent unless told otherwise', () => {
+    it('are direct, durable and permanent by default', () => {
       const definitions = builder();
       definitions.addExchange('e');
       expect(definitions.toDocument(ADMINISTRATOR).exchanges).toEqual([
@@ -257,17 +257,17 @@ describe('DefinitionsBuilder', () => {
       expect(exchange({ type: 'x-consistent-hash', arguments: { 'hash-header': 'id' } })).not.toThrow();
       expect(exchange({ arguments: { 'alternate-exchange': 'x' } })).toThrow('use alternateExchange');
       expect(exchange({ arguments: { x: [1] as never } })).toThrow(
-        'argument x must be a text, a number or a boolean, got [1]',
+        'argument x must be a string, a number or a boolean, got [1]',
       );
     });
 
     it.each<[Record<string, unknown>, string]>([
-      [{ '': 1 }, 'argument must be a text that is not empty'],
+      [{ '': 1 }, 'argument must be a non-empty string'],
       [{ x: 'a\nb' }, 'argument x must not contain control characters'],
       [{ x: '@@secret:y@@' }, 'reserved marker'],
-      [{ x: Number.NaN }, 'argument x must be a text, a number or a boolean'],
-      [{ x: null }, 'argument x must be a text, a number or a boolean, got null'],
-    ])('and bindings refuse the arguments %j', (values, problem) => {
+      [{ x: Number.NaN }, 'argument x must be a string, a number or a boolean'],
+      [{ x: null }, 'argument x must be a string, a number or a boolean, got null'],
+    ])('and bindings reject the arguments %j', (values, problem) => {
       expect(exchange({ arguments: values as never })).toThrow(problem);
       const definitions = builder();
       definitions.addQueue('q');
@@ -276,7 +276,7 @@ describe('DefinitionsBuilder', () => {
       }).toThrow(problem);
     });
 
-    it('refuse routing keys that AMQP cannot carry', () => {
+    it('reject routing keys that AMQP cannot carry', () => {
       const definitions = builder();
       definitions.addQueue('q');
       expect(() => {
@@ -284,7 +284,7 @@ describe('DefinitionsBuilder', () => {
       }).toThrow('routing key must have at most 255 bytes of UTF-8, got 256');
     });
 
-    it('ask their bindings for what the broker would refuse', () => {
+    it('reject bindings that the broker would reject', () => {
       const definitions = new DefinitionsBuilder(RabbitMqVersion.V4_3, {
         nodes: 3,
         plugins: ['rabbitmq_consistent_hash_exchange'],
@@ -309,7 +309,7 @@ describe('DefinitionsBuilder', () => {
   });
 
   it.each(['', 'amq.mine', 'a\nb', '\ud800', 'x'.repeat(256), 'ü'.repeat(128), 'a@@secret:x@@'])(
-    'refuses %j as the name of an exchange or queue',
+    'rejects %j as the name of an exchange or queue',
     (name) => {
       expect(() => {
         builder().addQueue(name);
@@ -320,7 +320,7 @@ describe('DefinitionsBuilder', () => {
     },
   );
 
-  it('takes 255 bytes and anything that can be seen', () => {
+  it('takes 255 bytes and any printable character', () => {
     for (const name of ['x'.repeat(255), `${'ü'.repeat(127)}x`, '${x} %{y} "\\ 😀']) {
       const definitions = builder();
       definitions.addQueue(name);
@@ -329,7 +329,7 @@ describe('DefinitionsBuilder', () => {
   });
 });
 
-describe('an exchange that a plugin makes', () => {
+describe('an exchange that a plugin creates', () => {
   const options = { nodes: 3, subject: 'orders' } as const;
   const bound = (
     plugins: readonly RabbitMqPlugin[],
@@ -354,14 +354,14 @@ describe('an exchange that a plugin makes', () => {
     expect(bound([], [], 'shop', 'amq.rabbitmq.trace')).toHaveLength(1);
   });
 
-  it('is refused with what makes it', () => {
+  it('is rejected with a hint on how to enable it', () => {
     expect(() => bound([])).toThrow(
-      'source "amq.rabbitmq.event" is no declared exchange of vhost "/": it comes with the plugin rabbitmq_event_exchange: ' +
+      'source "amq.rabbitmq.event" is not a declared exchange of vhost "/": it comes with the plugin rabbitmq_event_exchange: ' +
         'add that to plugins, or call addPlugin first',
     );
     expect(() => bound(['rabbitmq_event_exchange'], [], 'shop')).toThrow('it is in vhost "/": bind it there');
     expect(() => bound([], ['log.exchange = true'], '/', 'amq.rabbitmq.log')).toThrow(
-      'the broker makes it after the definitions were imported, without their bindings: let its consumer bind a queue',
+      'the broker creates it only after importing the definitions, so it cannot be bound there: let its consumer bind a queue',
     );
     expect(() => bound(['rabbitmq_event_exchange'], [], '/', 'amq.none')).toThrow(
       '"amq.match", "amq.rabbitmq.trace", "amq.rabbitmq.event"',

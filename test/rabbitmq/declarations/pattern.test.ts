@@ -58,11 +58,11 @@ describe('assertPattern', () => {
     ['('.repeat(101) + ')'.repeat(101), 'it has more than 100 groups'],
     ['a'.repeat(1001), 'it has more than 1000 characters'],
     ['a\nb', 'it contains a control character'],
-  ])('refuses %j', (pattern, reason) => {
+  ])('rejects %j', (pattern, reason) => {
     expect(patternProblem(pattern)).toContain(reason);
   });
 
-  it('refuses two groups of one name, which a later JavaScript allows in two alternatives', () => {
+  it('rejects two groups of one name, which a later JavaScript allows in two alternatives', () => {
     expect(patternProblem('(?<n>a)|(?<n>b)')).toMatch(
       /^(?:duplicate capture group name|two groups have the same name)$/,
     );
@@ -76,7 +76,7 @@ describe('assertPattern', () => {
     );
   });
 
-  it('refuses what would be taken for a secret', () => {
+  it('rejects what would be taken for a secret', () => {
     expect(() => {
       assertPattern('policy "p"', 'pattern', '^@@secret:x@@');
     }).toThrow('reserved marker');

@@ -38,7 +38,7 @@ describe('policies', () => {
     },
   );
 
-  it('apply to everything with priority 0 unless told otherwise', () => {
+  it('apply to everything with priority 0 by default', () => {
     expect(policy({})()).toEqual({
       vhost: '/',
       name: 'p',
@@ -68,15 +68,15 @@ describe('policies', () => {
   it('need a name', () => {
     expect(() => {
       new DefinitionsBuilder(V4_3, { nodes: 3 }).addPolicy('', { pattern: '', definition: { expires: 1 } });
-    }).toThrow('name must be a text that is not empty, got ""');
+    }).toThrow('name must be a non-empty string, got ""');
   });
 
-  it('take ages as streams have them', () => {
+  it('accept max-age in the format of streams', () => {
     expect(policy({ definition: { 'max-age': '7D' } })()?.definition).toEqual({ 'max-age': '7D' });
     expect(policy({ definition: { 'max-age': 7 } })).toThrow('max-age must be a number and one of');
   });
 
-  it('refuse mirroring from 4.0 on', () => {
+  it('reject mirroring from 4.0 on', () => {
     const definition = { 'ha-mode': 'all', 'ha-sync-mode': 'automatic' };
     expect(policy({ definition }, V3_13)()?.definition).toEqual(definition);
     expect(policy({ definition })).toThrow(
@@ -84,7 +84,7 @@ describe('policies', () => {
     );
   });
 
-  it('refuse dead lettering that the broker would not do', () => {
+  it('reject dead lettering that the broker would not do', () => {
     const safe = {
       'dead-letter-exchange': 'amq.fanout',
       'dead-letter-strategy': 'at-least-once',
@@ -108,12 +108,12 @@ describe('policies', () => {
     [{ 'ha-mode': 'exactly', 'ha-params': 4 }, 'ha-params must be a whole number from 1 to 3, got 4'],
     [{ 'ha-mode': 'all', 'ha-params': 2 }, 'ha-mode all takes no ha-params'],
     [{ 'ha-mode': 'some' }, 'ha-mode must be one of all, exactly, got "some"'],
-  ])('refuse impossible mirroring %j', (definition, problem) => {
+  ])('reject impossible mirroring %j', (definition, problem) => {
     expect(policy({ definition }, V3_13)).toThrow(problem);
     expect(policy({ definition: { 'ha-mode': 'exactly', 'ha-params': 2 } }, V3_13)).not.toThrow();
   });
 
-  it.each(['(', '[a', '*', 'a{2,1}', '(?i)a'])('refuse the pattern %j', (pattern) => {
+  it.each(['(', '[a', '*', 'a{2,1}', '(?i)a'])('reject the pattern %j', (pattern) => {
     expect(policy({ pattern })).toThrow(`pattern must be a regular expression`);
   });
 
@@ -127,15 +127,15 @@ describe('policies', () => {
     [{ expires: 0 }, 'expires must be a whole number from 1'],
     [{ overflow: 'x' }, 'overflow must be one of drop-head, reject-publish, reject-publish-dlx, got "x"'],
     [{ 'max-age': '7x' }, 'max-age must be a number and one of Y, M, D, h, m, s, such as 7D, got "7x"'],
-    [{ 'dead-letter-exchange': 5 }, 'dead-letter-exchange must be a text, got 5'],
+    [{ 'dead-letter-exchange': 5 }, 'dead-letter-exchange must be a string, got 5'],
     [{ 'dead-letter-routing-key': 'a\nb' }, 'dead-letter-routing-key must not contain control characters'],
     [{ 'delivery-limit': -2 }, 'delivery-limit must be a whole number from -1'],
     [{ 'stream-filter-size-bytes': 256 }, 'stream-filter-size-bytes must be a whole number from 16 to 255'],
-  ])('refuse the definition %j', (definition, problem) => {
+  ])('reject the definition %j', (definition, problem) => {
     expect(policy({ definition })).toThrow(problem);
   });
 
-  it('refuse keys that cannot have an effect where they apply', () => {
+  it('reject keys that cannot have an effect where they apply', () => {
     const rejects = { overflow: 'reject-publish-dlx' };
     expect(policy({ applyTo: 'quorum_queues', definition: rejects })).toThrow(
       'overflow reject-publish-dlx is for classic queues only, got applyTo quorum_queues: use reject-publish',
@@ -155,7 +155,7 @@ describe('policies', () => {
     );
   });
 
-  it('refuse what the version lacks', () => {
+  it('reject what the version does not support', () => {
     expect(policy({ applyTo: 'quorum_queues' }, V3_11)).toThrow(
       'applyTo quorum_queues comes with RabbitMQ 3.12',
     );
@@ -180,7 +180,7 @@ describe('policies', () => {
     expect(policy({ definition: { 'delayed-retry-min': 5 } }, V4_2)).toThrow('comes with RabbitMQ 4.3');
   });
 
-  it('refuse what needs a plugin that is not enabled', () => {
+  it('reject what needs a plugin that is not enabled', () => {
     const definition = { 'federation-upstream-set': 'all' };
     expect(policy({ definition })).toThrow('federation-upstream-set needs the plugin rabbitmq_federation or');
     expect(policy({ definition }, V4_3, ['rabbitmq_federation'])).not.toThrow();
@@ -213,7 +213,7 @@ describe('policies that match one queue or exchange', () => {
     const brief: PolicyOptions = { pattern: 'rders', definition: { 'message-ttl': 10 } };
     expect(added(short, ['brief', brief])).toThrow(
       'policy "brief": priority must differ from that of policy "short", got 0 for both, which match queue "orders": ' +
-        'it follows one of them only, so give that a higher one or join the two',
+        'only one policy applies, so raise its priority or merge the two',
     );
     expect(added(short, ['brief', { ...brief, priority: 1 }])).not.toThrow();
     expect(added(short, ['brief', { ...brief, pattern: '^log' }])).not.toThrow();
@@ -234,7 +234,7 @@ describe('policies that match one queue or exchange', () => {
     ).toThrow('which match exchange "shop"');
   });
 
-  it('have one priority where one of them is for another type of queue', () => {
+  it('may share a priority if one of them is for another type of queue', () => {
     expect(added(short, ['limit', { pattern: 'old', definition: { 'delivery-limit': 3 } }])).not.toThrow();
   });
 
@@ -259,14 +259,14 @@ describe('policies that match one queue or exchange', () => {
       { pattern: 'log', definition: { 'max-length-bytes': 10, 'target-group-size': 3 } },
       'target-group-size is not for a stream queue, got pattern "log" that also matches "log"',
     ],
-  ])('are left out by no broker: %j', (options, message) => {
+  ])('are rejected if a broker would ignore them: %j', (options, message) => {
     expect(added(['p', options])).toThrow(`definitions: policy "p": ${message}`);
     expect(
       added(['p', { ...options, applyTo: 'exchanges', definition: { 'alternate-exchange': 'amq.fanout' } }]),
     ).not.toThrow();
   });
 
-  it('tell classic queues where their leader is from 4.0 on, and how long consumers may take until 4.2', () => {
+  it('set the leader locator of classic queues from 4.0, and their consumer timeout up to 4.2', () => {
     const leader = { 'queue-leader-locator': 'balanced' };
     const timeout = { 'consumer-timeout': 3_600_000 };
     expect(policy({ applyTo: 'classic_queues', definition: leader }, V3_13)).toThrow(

@@ -15,7 +15,7 @@ function queue(options: QueueOptions, version = V4_3): () => QueueDefinition | u
 }
 
 describe('queues', () => {
-  it('are durable quorum queues unless told otherwise', () => {
+  it('are durable quorum queues by default', () => {
     expect(queue({})()).toEqual({
       vhost: '/',
       name: 'q',
@@ -97,9 +97,9 @@ describe('queues', () => {
       'orders: queue "q": quorum queues have no priorities before RabbitMQ 4.0, got maxPriority with version 3.13: use type classic or a later version',
     );
     expect(queue({ maxPriority: 5 }, V4_0)).toThrow(
-      'quorum queues of RabbitMQ 4.0 know 2 priorities without maxPriority: leave it out or use type classic',
+      'quorum queues of RabbitMQ 4.0 have 2 priorities without maxPriority: leave it out or use type classic',
     );
-    expect(queue({ maxPriority: 5 }, V4_3)).toThrow('know 32 priorities');
+    expect(queue({ maxPriority: 5 }, V4_3)).toThrow('have 32 priorities');
     expect(queue({ arguments: { 'x-max-priority': 5 } })).toThrow(
       'has an option of its own: use maxPriority',
     );
@@ -108,7 +108,7 @@ describe('queues', () => {
   it('are lazy only where the version has it', () => {
     expect(queue({ type: 'classic', lazy: true }, V3_11)).not.toThrow();
     expect(queue({ type: 'classic', lazy: true }, V3_12)).toThrow(
-      'lazy ended with RabbitMQ 3.11, got version 3.12: leave it out, classic queues keep messages on disk',
+      'lazy is supported only up to RabbitMQ 3.11, got version 3.12: leave it out, classic queues keep messages on disk',
     );
     expect(queue({ lazy: true }, V3_11)).toThrow('lazy is for classic queues, got type quorum');
     expect(queue({ type: 'classic', arguments: { 'x-queue-mode': 'lazy' } }, V4_3)).toThrow('use lazy');
@@ -147,7 +147,7 @@ describe('queues', () => {
     [{ type: 'classic', initialGroupSize: 1 }, 'initialGroupSize is for quorum and stream queues'],
     [{ maxAgeSeconds: 1 }, 'maxAgeSeconds is for stream queues, got type quorum'],
     [{ overflow: 'reject-publish-dlx' }, 'overflow reject-publish-dlx is for classic queues only'],
-  ])('refuse what their type lacks: %j', (options, problem) => {
+  ])('reject what their type does not support: %j', (options, problem) => {
     expect(queue(options)).toThrow(problem);
   });
 
@@ -173,11 +173,11 @@ describe('queues', () => {
     ],
     [{ singleActiveConsumer: 'yes' as never }, 'singleActiveConsumer must be true or false, got a text'],
     [{ leaderLocator: 'random' as never }, 'leaderLocator must be one of client-local, balanced'],
-  ])('refuse values out of range: %j', (options, problem) => {
+  ])('reject values out of range: %j', (options, problem) => {
     expect(queue(options)).toThrow(problem);
   });
 
-  it('refuse dead lettering that the broker would not do', () => {
+  it('reject dead lettering that the broker would not do', () => {
     expect(queue({ deadLetterRoutingKey: 'x' })).toThrow(
       'deadLetterRoutingKey needs deadLetterExchange, got "x" alone',
     );
@@ -195,7 +195,7 @@ describe('queues', () => {
       'x-consumer-timeout': 60_000,
     });
     expect(queue({ ...option, type: 'classic' }, V4_3)).toThrow(
-      'consumerTimeoutMilliseconds of classic queues ended with RabbitMQ 4.2, got version 4.3: leave it out or use type quorum',
+      'consumerTimeoutMilliseconds of classic queues is supported only up to RabbitMQ 4.2, got version 4.3: leave it out or use type quorum',
     );
     expect(queue({ consumerTimeoutMilliseconds: 59_999 }, V4_2)).toThrow(
       'consumerTimeoutMilliseconds must be a whole number from 60000',
@@ -204,13 +204,13 @@ describe('queues', () => {
     expect(queue({ ...option, type: 'stream' })).toThrow('is for classic and quorum queues, got type stream');
   });
 
-  it('refuse texts that AMQP cannot carry', () => {
+  it('reject strings that AMQP cannot carry', () => {
     expect(queue({ deadLetterExchange: 'dead', deadLetterRoutingKey: 'x'.repeat(256) })).toThrow(
       'deadLetterRoutingKey must have at most 255 bytes of UTF-8',
     );
   });
 
-  it('refuse what an older version lacks', () => {
+  it('reject what an older version does not support', () => {
     expect(queue({ deliveryLimit: -1 }, V3_13)).toThrow('deliveryLimit must be a whole number from 0');
     expect(queue({ type: 'stream', filterSizeBytes: 16 }, V3_12)).toThrow(
       'filterSizeBytes comes with RabbitMQ 3.13',

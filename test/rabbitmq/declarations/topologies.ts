@@ -195,7 +195,8 @@ const anyEntities: fc.Arbitrary<Topology> = fc.record({
 
 /** Anything that a cluster of three nodes of 4.3 with the default plugins takes. */
 export const anyTopology: fc.Arbitrary<Topology> = anyEntities.map((topology) => {
-  // A policy with a key that streams lack is left out for them, and refused when it has others that they know.
+  // A policy with a key that streams do not have is left out for them, and rejected when it has others that
+  // they know.
   if (!topology.queues.some(({ options }) => options.type === 'stream')) return topology;
   const policies = topology.policies.map(({ name, options }) => ({
     name,

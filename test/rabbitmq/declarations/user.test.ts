@@ -12,7 +12,7 @@ describe('users', () => {
       return definitions.toDocument(ADMINISTRATOR);
     };
 
-  it('can do nothing unless told otherwise', () => {
+  it('can do nothing by default', () => {
     const { permissions } = user('u', { permissions: [{ read: '^q' }] })();
     expect(permissions[1]).toEqual({ user: 'u', vhost: '/', configure: '^$', write: '^$', read: '^q' });
     expect(user('u')().permissions).toHaveLength(1);
@@ -31,7 +31,7 @@ describe('users', () => {
     expect(user(name)).toThrow(`orders: user ${JSON.stringify(name)}: name must`);
   });
 
-  it('have permissions that are regular expressions, one entry a vhost', () => {
+  it('have permissions that are regular expressions, one entry per vhost', () => {
     expect(user('u', { permissions: [{ write: '(' }] })).toThrow('write must be a regular expression');
     expect(user('u', { permissions: [{ configure: '[' }] })).toThrow(
       'configure must be a regular expression',
@@ -51,7 +51,7 @@ describe('users', () => {
       { user: 'u', vhost: '/', configure: '^$', read: '^jobs\\.v1$', write: '^(?:amq\\.default|a\\+b)$' },
     ]);
     expect(user('u', { permissions: [{ read: { names: [''] } }] })).toThrow(
-      'read.names must be a text that is not empty',
+      'read.names must be a non-empty string',
     );
   });
 
@@ -61,7 +61,7 @@ describe('users', () => {
     expect(user('u', { tags: ['Monitoring'] })).toThrow(
       'tag must be spelt as RabbitMQ does, got "Monitoring": use monitoring',
     );
-    expect(user('u', { tags: [''] })).toThrow('tag must be a text that is not empty');
+    expect(user('u', { tags: [''] })).toThrow('tag must be a non-empty string');
   });
 });
 

@@ -25,9 +25,9 @@ describe('vhosts', () => {
     expect(vhost(name)).toThrow(`orders: vhost ${JSON.stringify(name)}: `);
   });
 
-  it('refuse texts and types that no broker takes', () => {
+  it('reject strings and types that no broker takes', () => {
     expect(vhost('v', { description: 'a\nb' })).toThrow('description must not contain control characters');
-    expect(vhost('v', { tags: [''] })).toThrow('tag must be a text that is not empty');
+    expect(vhost('v', { tags: [''] })).toThrow('tag must be a non-empty string');
     expect(vhost('v', { tags: ['a,b'] })).toThrow('tag must not contain a comma, got "a,b"');
     expect(vhost('v', { defaultQueueType: 'lazy' as never })).toThrow(
       'defaultQueueType must be one of quorum, classic, stream, got "lazy"',

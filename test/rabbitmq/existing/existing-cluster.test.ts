@@ -36,7 +36,7 @@ function managed(attributes: object = {}): {
 }
 
 describe('a cluster from attributes', () => {
-  it('makes no resource', () => {
+  it('creates no resource', () => {
     const s = stack();
     expect(existing({}, s).endpoints).toEqual(['10.0.0.11:5672', 'mq-b.corp.example:5672']);
     expect(resourcesOf(s)).toBeUndefined();
@@ -56,7 +56,7 @@ describe('a cluster from attributes', () => {
     expect(nodes.map(({ name }) => name)).toEqual(['mq-a-example-com', 'b'.repeat(62), 'node-1']);
   });
 
-  it('stands behind proxies and load balancers, with its ports and heartbeat', () => {
+  it('works behind proxies and load balancers, with its ports and heartbeat', () => {
     const old = existing({ amqpPort: 5673, managementPort: 8080, heartbeatSeconds: 30 });
     expect(HaproxyListener.amqp(old).config()).toMatchObject({
       servers: [
@@ -69,10 +69,10 @@ describe('a cluster from attributes', () => {
     expect(LoadBalancerListener.amqp(old).targetPort).toBe(5673);
     expect(() => {
       HaproxyListener.amqp(old, { proxyProtocol: true }).prepareTarget();
-    }).toThrow('proxyProtocol of a listener needs brokers that expect it');
+    }).toThrow('a listener has proxyProtocol, but the brokers do not expect it');
   });
 
-  it('is the source of a shovel that knows all nodes, opens its firewall, and shows in the picture', async () => {
+  it('is the source of a shovel that knows all nodes, opens its firewall, and shows in the diagram', async () => {
     const of = sites();
     const rules: string[] = [];
     const group: ISecurityGroup = {
@@ -118,7 +118,7 @@ describe('a cluster from attributes', () => {
     );
   });
 
-  it('refuses a link whose password it does not know', () => {
+  it('rejects a link whose password it does not know', () => {
     expect(() => LinkEndpoint.cluster(existing(), { user: 'constructor' }).password()).toThrow(
       'the password of user "constructor" of cluster old is unknown: pass password',
     );
@@ -134,11 +134,11 @@ describe('a cluster from attributes', () => {
       { nodes: [token] },
       'nodes must be known at synth, got a Terraform expression: list host names or addresses, or { name, address }',
     ],
-    [{ nodes: [7] }, 'each of nodes must be a text or { name, address }, got 7'],
+    [{ nodes: [7] }, 'each of nodes must be a string or { name, address }, got 7'],
     [{ nodes: [{ address: 'mq' }] }, 'nodes.name must be a text, got nothing'],
     [{ nodes: [{ name: 'a b', address: 'mq' }] }, 'name must be a host name of at most 63 characters'],
     [{ nodes: ['mq:5672'] }, 'nodes must be names or addresses, got "mq:5672": write e.g. mq.example.com'],
-    [{ nodes: ['amqp://a:b@mq'] }, 'nodes must be names or addresses, got a URI with a login'],
+    [{ nodes: ['amqp://a:b@mq'] }, 'nodes must be names or addresses, got a URI with credentials'],
     [{ nodes: ['mq', 'mq'] }, 'nodes must differ, got the name "mq" twice'],
     [{ version: '3.13' }, "version must be a version, e.g. RabbitMqVersion.of('3.13'), got a text"],
     [{ amqpPort: 0 }, 'amqpPort must be a whole number from 1 to 65535, got 0'],
@@ -156,24 +156,23 @@ describe('a cluster from attributes', () => {
     [{ management: { ...login, user: 'a:b' } }, 'management.user must not contain a colon'],
     [
       { management: { ...login, url: 'https://a:b@mq' } },
-      'management.url must have no login, which a diff would show',
+      'management.url must not contain credentials, which a diff would show',
     ],
-    [
-      { management: { ...login, url: 'mq:15672' } },
-      'management.url must be the address of the management pages',
-    ],
+    [{ management: { ...login, url: 'mq:15672' } }, 'management.url must be the URL of the management UI'],
     [
       { management: { ...login, url: 'http://mq/api/' } },
-      'management.url must be the address of the management pages',
+      'management.url must be the URL of the management UI',
     ],
-  ])('refuses bad attributes, case %#', (attributes, message) => {
+  ])('rejects bad attributes, case %#', (attributes, message) => {
     expect(() => existing(attributes)).toThrow(`stack/old: ${message}`);
   });
 });
 
 describe('declarations on a cluster from attributes', () => {
   it('need management', () => {
-    expect(() => existing().addQueue('orders')).toThrow('declarations need the management API, got no login');
+    expect(() => existing().addQueue('orders')).toThrow(
+      'declarations need the management API, got no credentials',
+    );
   });
 
   it('show in a plan, and touch no vhost, user or permission that exists', () => {
@@ -209,7 +208,7 @@ describe('declarations on a cluster from attributes', () => {
     expect(() => resourcesOf(s)).toThrow('user "ops": must not be management.user');
   });
 
-  it('refuse a password that only a machine of EcsPlatform can fetch', () => {
+  it('reject a password that only a machine of EcsPlatform can fetch', () => {
     const { cluster, shown } = managed();
     cluster.addUser('service', { password: Secret.fromKms('service') });
     expect(shown).toThrow('must have a value in Terraform');

@@ -36,20 +36,20 @@ it.each([
   [{ overflow: 'reject-publish' }, `'overflow': "reject-publish"`],
   [{ 'dead-letter-exchange': 'dead' }, `'dead-letter-exchange': "dead"`],
   [{ 'delivery-limit': -1 }, `'delivery-limit': -1`],
-])('refuses to take %j away, by the same policy or by another', async (kept, line) => {
+])('rejects unsetting %j, by the same policy or by another', async (kept, line) => {
   const live = [policy('old', { ...BOUNDED, ...kept }, 0, '\\Ajobs')];
   await expect(declare(live, policy('old', BOUNDED))).rejects.toThrow(`add ${line} to policy old`);
   await expect(declare(live, policy('new', BOUNDED, 1))).rejects.toThrow(`add ${line} to policy new`);
 });
 
-it('refuses to let a queue fall to limits that nobody declared', async () => {
+it('rejects a change that exposes a queue to undeclared limits', async () => {
   const live = [policy('long', { 'message-ttl': 9000 }, 5), policy('brief', { 'message-ttl': 1 }, 1)];
   await expect(declare(live, policy('long', { 'message-ttl': 9000 }))).rejects.toThrow(
     `queue "jobs" in vhost "/" would get 'message-ttl': 1 from policy brief`,
   );
 });
 
-it('takes what the code says in words, and what keeps messages longer', async () => {
+it('accepts explicit values, and changes that keep messages longer', async () => {
   const live = [policy('old', { 'max-length': 9, overflow: 'reject-publish', 'delivery-limit': 3 })];
   await expect(declare(live, policy('old', { ...BOUNDED, overflow: 'drop-head' }))).resolves.toBeUndefined();
   await expect(declare(live, policy('old', { 'message-ttl': 1 }))).resolves.toBeUndefined();

@@ -66,35 +66,35 @@ describe('connectionUri', () => {
   it('logs a passwordless user in by its certificate', () => {
     const cluster = oneNode();
     const user = cluster.addUser('CN=7', { passwordless: true, permissions: [{ read: '.*' }] });
-    expect(() => user.connectionUri(FRONT)).toThrow('a passwordless user logs in over TLS');
+    expect(() => user.connectionUri(FRONT)).toThrow('a passwordless user must log in over TLS');
     expect(valueOf(cluster, user.connectionUri('mq:5671'))).toContain(
       '"amqps://mq:5671/%2F?heartbeat=60&auth_mechanism=external"',
     );
   });
 
-  it('refuses a login by a certificate that no broker would see', () => {
+  it('rejects a login by a certificate that no broker would see', () => {
     const device = (options: Partial<RabbitMqTls>): User =>
       oneNode({ tls: { ...certificate, ...options } }).addUser('device', { passwordless: true });
     const asked = device({ clientAuthority: certificate.authority });
     expect(() => asked.connectionUri({ ...FRONT, listenerTls: () => ({ ended: false }) })).not.toThrow();
     expect(
       refusalOf(() => asked.connectionUri({ ...FRONT, listenerTls: () => ({ ended: true }) })),
-    ).toContain('got listener amqp, which ends TLS');
-    expect(refusalOf(() => device({}).connectionUri())).toContain('got brokers that ask for none');
+    ).toContain('got listener amqp, which terminates TLS');
+    expect(refusalOf(() => device({}).connectionUri())).toContain('but the brokers do not ask for one');
   });
 
   it.each([
-    [true, {}, /got true for 172\.29\.0\.\d+:5672, which speaks no TLS/],
-    [false, { tls: { ...certificate, plain: false } }, /got false for .*:5671, which speaks TLS only/],
-  ])('refuses tls: %s for a broker that speaks the other', (tls, options, message) => {
+    [true, {}, /got true for 172\.29\.0\.\d+:5672, which has no TLS/],
+    [false, { tls: { ...certificate, plain: false } }, /got false for .*:5671, which accepts only TLS/],
+  ])('rejects tls: %s for a broker that has only the other kind of port', (tls, options, message) => {
     expect(refusalOf(() => service(oneNode(options)).connectionUri(undefined, { tls }))).toMatch(message);
   });
 
   it.each([
     [[], {}, 'needs permissions in vhost "/", got none'],
-    [['a', 'b'], {}, 'got permissions in "a", "b": choose one by the option vhost'],
+    [['a', 'b'], {}, 'got permissions in "a", "b": choose one with the option vhost'],
     [['a'], { vhost: 'b' }, 'needs permissions in vhost "b"'],
-  ])('is refused at synth with permissions in %j and %j', (vhosts, options, message) => {
+  ])('is rejected at synth with permissions in %j and %j', (vhosts, options, message) => {
     const cluster = oneNode();
     const user = service(cluster);
     for (const vhost of vhosts) cluster.addVhost(vhost).addQueue('q').grantConsume(user);
@@ -107,7 +107,7 @@ describe('connectionUri', () => {
     [undefined, { listener: 'amqp' }, 'listener needs a front end'],
     [FRONT, { heartbeatSeconds: -1 }, 'heartbeatSeconds must be'],
     [FRONT, { vhosts: 'a' }, 'did you mean vhost?'],
-  ])('refuses %j with %j', (front, options, message) => {
+  ])('rejects %j with %j', (front, options, message) => {
     expect(() => service(oneNode()).connectionUri(front as never, options as never)).toThrow(message);
   });
 });

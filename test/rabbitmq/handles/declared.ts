@@ -4,7 +4,7 @@ import { DefinitionsDocument } from '../../../lib/rabbitmq/config/definitions';
 import { platformIn, resourcesOf, stack } from '../../docker/fixture';
 import { shownService } from '../../rollout/requests';
 
-/** Makes the cluster `orders` of one node, in a stack of its own. */
+/** Creates the cluster `orders` of one node, in a stack of its own. */
 export function oneNode(options: Partial<RabbitMqClusterOptions> = {}): RabbitMqCluster {
   const scope = stack();
   return new RabbitMqCluster(scope, 'orders', { platform: platformIn(scope), hosts: 1, ...options });

@@ -24,7 +24,7 @@ describe('handles', () => {
     ]);
   });
 
-  it('grant one right on one name, beside what was declared', () => {
+  it('grant one permission on one name, beside what was declared', () => {
     const cluster = oneNode();
     const service = cluster.addUser('service', { permissions: [{ read: '^audit', write: '' }] });
     cluster.addQueue('b.1').grantConsume(service).grantConsume(service);
@@ -59,7 +59,7 @@ describe('handles', () => {
     ]);
   });
 
-  it('tell what a policy and a binding are', () => {
+  it('describe a policy and a binding', () => {
     const cluster = oneNode();
     const policy = { pattern: '^q', definition: { expires: 1 } };
     expect(cluster.addPolicy('p', policy)).toEqual({ name: 'p', vhost: '/' });
@@ -78,14 +78,17 @@ describe('handles', () => {
       'the user must be what addUser returns, got queue "r"',
       (c) => c.addQueue('q').grantConsume(c.vhost().addQueue('r') as never),
     ],
-    ['the user must be of the same brokers', (c) => c.addQueue('q').grantConsume(oneNode().addUser('u'))],
+    ['the user must belong to the same cluster', (c) => c.addQueue('q').grantConsume(oneNode().addUser('u'))],
     ['the source must be in vhost "/"', (c) => c.addQueue('q').bindTo(c.addVhost('v').addExchange('x'))],
     [
       'did you mean routingKey?',
       (c) => c.addQueue('q').bindTo(c.addExchange('x'), { routingkey: '' } as never),
     ],
     ['got a stream', (c) => c.addQueue('q', { type: 'stream' }).deadLetterTo(c.addQueue('r'))],
-    ['go to one place', (c) => c.addQueue('q', { deadLetterExchange: '' }).deadLetterTo(c.addQueue('r'))],
+    [
+      'only one dead letter target',
+      (c) => c.addQueue('q', { deadLetterExchange: '' }).deadLetterTo(c.addQueue('r')),
+    ],
     [
       'strategy is for quorum queues',
       (c) => c.addQueue('q', { type: 'classic' }).deadLetterTo(c.addQueue('r'), keeps),
@@ -102,8 +105,8 @@ describe('handles', () => {
     ['there is no exchange "x"', (c) => c.vhost().exchange('x')],
     ['vhost "v": is not declared', (c) => c.vhost('v')],
     ['must not name another vhost', (c) => c.addVhost('v').addQueue('q', { vhost: '/' } as never)],
-    ['user "u": is declared already', (c) => [c.addUser('u'), c.addUser('u')]],
-    ['vhost "/": is declared already', (c) => [c.addVhost('/'), c.addVhost('/')]],
+    ['user "u": is already declared', (c) => [c.addUser('u'), c.addUser('u')]],
+    ['vhost "/": is already declared', (c) => [c.addVhost('/'), c.addVhost('/')]],
     ['tags must be a list, got a text', (c) => c.addUser('u', { tags: 'administrator' as never })],
     ['has no password', (c) => c.addUser('u', { passwordless: true }).password],
     ['got both', (c) => c.addUser('u', { passwordless: true, password: Secret.generate(c, 'p') })],
@@ -125,7 +128,7 @@ describe('handles', () => {
         );
       },
     ],
-  ])('refuse with: %s', (message, declare) => {
+  ])('reject with: %s', (message, declare) => {
     expect(() => declare(oneNode())).toThrow(message);
   });
 
@@ -175,7 +178,7 @@ describe('handles', () => {
 });
 
 describe('users', () => {
-  it('get a generated password, whose resource no other user moves', () => {
+  it('get a generated password, whose resource does not depend on other users', () => {
     const ids = (...users: string[]): string[] => {
       const cluster = oneNode();
       for (const user of users) expect(cluster.addUser(user).password.generated).toBe(true);
@@ -187,7 +190,7 @@ describe('users', () => {
     expect(ids('other', 'shop')).toEqual(expect.arrayContaining(ids('shop')));
   });
 
-  it('may have no password, and rights on routing keys', () => {
+  it('may have no password, and permissions on routing keys', () => {
     const cluster = oneNode();
     cluster.addUser('CN=7', {
       passwordless: true,
@@ -217,7 +220,7 @@ describe('global parameters', () => {
     ['p', undefined, 'value must be JSON, got nothing'],
     ['p', { a: [new Map()] }, 'value must be JSON, got an object'],
     ['p', { a: '@@secret:erlang-cookie@@' }, 'reserved marker'],
-  ])('refuse %s = %j', (name, value, message) => {
+  ])('reject %s = %j', (name, value, message) => {
     expect(() => {
       oneNode().addGlobalParameter(name, value as never);
     }).toThrow(message);

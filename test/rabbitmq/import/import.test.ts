@@ -60,13 +60,13 @@ describe('Definitions.fromFile', () => {
     ['{"queues": {}}', 'queues must be a list of objects, got an object'],
     ['{"users": ["hunter2"]}', 'got a list with other values'],
     [Buffer.from('{"queues": [{"name": "ö"}]}', 'latin1'), 'must be in UTF-8 or UTF-16'],
-  ])('refuses %j without quoting it', (content, message) => {
+  ])('rejects %j without quoting it', (content, message) => {
     const refusal = refusalOf(() => file(content));
     expect(refusal).toContain(message);
     expect(refusal).not.toContain('hunter2');
   });
 
-  it('refuses a file that is missing, and a path in the place of its result', () => {
+  it('rejects a file that is missing, and a path in the place of its result', () => {
     expect(() => Definitions.fromFile(join(folder, 'none'))).toThrow('must be readable, got ENOENT');
     expect(() => oneNode().addDefinitions('old.json' as never)).toThrow(
       'what Definitions.fromFile(path) returns',
@@ -75,7 +75,7 @@ describe('Definitions.fromFile', () => {
 });
 
 describe('addDefinitions', () => {
-  it('leaves out what the series lacks, alone, and tells', () => {
+  it('skips only what the series does not support, and reports it', () => {
     const { leftOut, policies, warnings, taken } = imported(EXPORTED, NO_GUEST);
     expect(leftOut).toEqual(LEFT_OUT);
     expect(policies[0]?.definition).toEqual({ 'dead-letter-exchange': 'dead', 'max-in-memory-length': 10 });
@@ -93,7 +93,7 @@ describe('addDefinitions', () => {
     ]);
   });
 
-  it('leaves out of an operator policy what the series lacks', () => {
+  it('leaves out of an operator policy what the series does not support', () => {
     const value = { pattern: '.*', definition: { 'ha-mode': 'all', 'max-length': 9 } };
     const { parameters } = imported({ parameters: [{ name: 'caps', component: 'operator_policy', value }] });
     expect(parameters?.map((each) => each.value)).toEqual([
@@ -127,16 +127,19 @@ describe('addDefinitions', () => {
     ['amqp://127.0.0.1', '/', RabbitMqVersion.V3_13, { 'src-queue-args': { 'x-queue-type': 'quorum' } }],
     ['amqp:///other', '/', RabbitMqVersion.V4_0, {}],
     ['amqp://localhost.example.com', '/', RabbitMqVersion.V4_0, {}],
-  ])('keeps a shovel at %j from making a queue that vhost %s declares (%#)', (uri, vhost, version, added) => {
-    const value = { 'src-uri': uri, 'src-queue': 'q', 'dest-uri': 'amqp://', 'dest-queue': 'undeclared' };
-    const content = {
-      vhosts: [{ name: 'a b' }],
-      parameters: [{ name: 's', component: 'shovel', value }],
-      queues: [{ name: 'q', vhost, durable: true, arguments: { 'x-queue-type': 'quorum' } }],
-    };
-    const { parameters } = imported(content, {}, oneNode({ version }));
-    expect(parameters?.[0]?.value).toEqual({ ...value, 'src-uri': expect.anything() as unknown, ...added });
-  });
+  ])(
+    'keeps a shovel at %j from creating a queue that vhost %s declares (%#)',
+    (uri, vhost, version, added) => {
+      const value = { 'src-uri': uri, 'src-queue': 'q', 'dest-uri': 'amqp://', 'dest-queue': 'undeclared' };
+      const content = {
+        vhosts: [{ name: 'a b' }],
+        parameters: [{ name: 's', component: 'shovel', value }],
+        queues: [{ name: 'q', vhost, durable: true, arguments: { 'x-queue-type': 'quorum' } }],
+      };
+      const { parameters } = imported(content, {}, oneNode({ version }));
+      expect(parameters?.[0]?.value).toEqual({ ...value, 'src-uri': expect.anything() as unknown, ...added });
+    },
+  );
 
   it('wants an upstream for a federation policy, from the file or from the stack', () => {
     const content = {
@@ -188,7 +191,7 @@ describe('addDefinitions', () => {
     expect(() => taken.user('guest')).toThrow('user "guest": is not declared');
   });
 
-  it('lists every refused item at once, and not what depends on one', () => {
+  it('lists every rejected item at once, and not what depends on one', () => {
     const refusal = refusalOf(() =>
       imported({
         users: [
@@ -271,7 +274,7 @@ describe('addDefinitions', () => {
       'invoices.urgent',
     ]);
     expect(warnings).toContain(
-      '"invoices.urgent" in vhost "billing" stays classic, with one copy: it has x-max-priority',
+      '"invoices.urgent" in vhost "billing" stays classic, with one replica: it has x-max-priority',
     );
   });
 });
@@ -284,7 +287,7 @@ describe('without', () => {
     expect([vhosts.length, queues, parameters, topic_permissions]).toEqual([1, [], undefined, undefined]);
   });
 
-  it('keeps the bindings of a queue that the stack declares in its place', () => {
+  it('keeps the bindings of a queue that the stack declares instead', () => {
     const cluster = oneNode();
     cluster.addVhost('billing').addQueue('invoices.new');
     const without = {
@@ -299,7 +302,7 @@ describe('without', () => {
     ]);
   });
 
-  it('warns of a name that the file lacks, and refuses what is no name', () => {
+  it('warns of a name that the file does not have, and rejects what is not a name', () => {
     const content = { queues: [{ name: 'q' }] };
     expect(imported(content, { without: { queues: ['p'] } }).warnings).toContain(
       'without.queues names "p", which the file does not have',

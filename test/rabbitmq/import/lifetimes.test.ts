@@ -73,7 +73,7 @@ describe('the messages of an imported queue live as long as before', () => {
       {},
       limit,
     ]);
-    expect(warnings).toContain('policy "keep" in vhost "/" stays without an effect of its own');
+    expect(warnings).toContain('policy "keep" in vhost "/" is kept although it sets no limit');
   });
 
   it('behind an operator policy with only ha-mode', () => {
@@ -92,7 +92,9 @@ describe('the messages of an imported queue live as long as before', () => {
     });
     expect(['ledger', 'log'].map((name) => bounds({ ...settings(name) }))).toEqual([{}, {}]);
     expect(settings('parked')).toMatchObject({ 'dead-letter-exchange': '' });
-    expect(warnings).toContain('queue "ledger" in vhost "/" and 1 more would get other settings than before');
+    expect(warnings).toContain(
+      'queue "ledger" in vhost "/" and 1 more would get different settings than before',
+    );
   });
 
   it.each([
@@ -133,7 +135,7 @@ describe('the messages of an imported queue live as long as before', () => {
     expect(settings('jobs')).toEqual({ 'dead-letter-exchange': '' });
   });
 
-  it('although RabbitMQ 4 has a delivery limit, unless one is written or dead letters have a place', () => {
+  it('although RabbitMQ 4 has a delivery limit, unless a limit or a dead letter exchange is set', () => {
     const cluster = oneNode();
     cluster.addQueue('own');
     const queues = [
@@ -147,7 +149,7 @@ describe('the messages of an imported queue live as long as before', () => {
       (name) => (settings(name) as Record<string, unknown>)['delivery-limit'],
     );
     expect(limits).toEqual([undefined, undefined, 5, 20, 20]);
-    expect(warnings).toContain('queue "parking" in vhost "/": a message goes to the dead letter exchange');
+    expect(warnings).toContain('queue "parking" in vhost "/": messages will be dead-lettered');
   });
 
   it.each([
@@ -168,7 +170,7 @@ describe('the messages of an imported queue live as long as before', () => {
     expect([document.policies.map(({ name }) => name), document.parameters]).toEqual([['brief'], undefined]);
   });
 
-  it('or the synth fails, where the option without takes a shield away', () => {
+  it('or the synth fails, if the option without excludes a shielding policy', () => {
     const cluster = oneNode();
     const policies = [
       policy('long', '^a', { 'message-ttl': 9000 }, 1),
@@ -182,7 +184,7 @@ describe('the messages of an imported queue live as long as before', () => {
   });
 });
 
-it('refuses an overflow in the code that a quorum queue would turn into a loss', () => {
+it('rejects an overflow in the code that a quorum queue would turn into a loss', () => {
   const cluster = oneNode();
   cluster.addQueue('jobs');
   cluster.addPolicy('full', {
@@ -202,10 +204,12 @@ describe('the export of a live broker passes', () => {
     ];
     const taken = imported({ bindings });
     expect([taken.bindings.length, taken.leftOut.length]).toEqual([0, 3]);
-    expect(() => imported({ bindings, rabbit_version: undefined })).toThrow('"named" is no declared queue');
+    expect(() => imported({ bindings, rabbit_version: undefined })).toThrow(
+      '"named" is not a declared queue',
+    );
   });
 
-  it('with what brokers take although it misses its aim', () => {
+  it('with settings that brokers accept but that cannot work', () => {
     const { warnings, permissions, policies, queues } = imported({
       users: [{ name: 'u' }],
       permissions: [{ user: 'u', configure: '(?i)^a', write: '\\Aa++', read: '' }],
@@ -223,7 +227,9 @@ describe('the export of a live broker passes', () => {
     expect(permissions[1]).toMatchObject({ configure: '(?i)^a', write: '\\Aa++' });
     expect(policies[0]?.pattern).toBe('(?i)^Q');
     expect(queues.map((each) => each.arguments['x-max-priority'])).toEqual([0, undefined]);
-    expect(warnings).toMatch(/needs dead-letter-exchange[^]*has no effect[^]*"none", which the file lacks/);
+    expect(warnings).toMatch(
+      /needs dead-letter-exchange[^]*has no effect[^]*"none", which is not in the file/,
+    );
   });
 
   it('with mirrors on named nodes, for RabbitMQ 3', () => {
@@ -232,7 +238,7 @@ describe('the export of a live broker passes', () => {
     expect(taken.policies[0]?.definition).toEqual({ 'ha-mode': 'exactly', 'ha-params': 1 });
   });
 
-  it('with an upstream of RabbitMQ 3, and tells of logins and files that links lack here', () => {
+  it('with an upstream of RabbitMQ 3, and reports users and files that links are missing here', () => {
     const uris = {
       'src-uri': 'amqp://guest:hunter2@localhost',
       'dest-uri': 'amqps://far?cacertfile=/ca.pem',
@@ -253,13 +259,13 @@ describe('the export of a live broker passes', () => {
     ['amqp://me%40shop:hunter2@127.0.0.1/%2F', ['me@shop']],
     ['amqp://me:hunter2@/%2F', []],
     ['amqp://me:hunter2@localhost.example.com', []],
-  ])('with an upstream at %s, and tells that it logs in here as %j', (uri, users) => {
+  ])('with an upstream at %s, and reports that it logs in here as %j', (uri, users) => {
     const parameters = [{ name: 'u', component: 'federation-upstream', value: { uri: [uri] } }];
     const { warnings } = imported({ parameters });
     expect(warnings.match(/(?<=logs in here as ")[^"]*/g) ?? []).toEqual(users);
   });
 
-  it('of one vhost, and tells of its name and its default type', () => {
+  it('of one vhost, and reports its name and its default type', () => {
     const metadata = { default_queue_type: 'quorum' };
     const { warnings, leftOut } = imported({ original_vhost_name: 'shop', metadata, queues: [] });
     expect(warnings).toContain('the export of vhost "shop" goes into "/"');
@@ -274,8 +280,8 @@ describe('the export of a live broker passes', () => {
   });
 });
 
-describe('what an import tells', () => {
-  it('refuses a number of a binding that would be rounded', () => {
+describe('the report of an import', () => {
+  it('rejects a number of a binding that would be rounded', () => {
     const bindings = [{ source: 'amq.headers', destination: 'q', arguments: { id: 2 ** 60 } }];
     expect(() => imported({ queues: [queue('q')], bindings })).toThrow('argument id must be below 2^53');
   });
@@ -283,7 +289,7 @@ describe('what an import tells', () => {
   it('shows every kind of warning among many', () => {
     const policies = Array.from({ length: 40 }, (_, index) => policy(`ha-${index}`, `^${index}$`, MIRRORED));
     const { warnings } = imported({ policies, queues: [queue('q', { 'x-max-priority': 5 })] }, CONVERT);
-    expect(warnings).toContain('stays classic, with one copy');
+    expect(warnings).toContain('stays classic, with one replica');
     expect(warnings.split('\n').length).toBeLessThan(35);
   });
 

@@ -130,13 +130,13 @@ describe('addUpstream', () => {
     ],
     ['an address of itself', { endpoint: own }, 'endpoint must be another cluster or vhost, got vhost "/"'],
     ['no time', { expiresMilliseconds: 0 }, 'expiresMilliseconds must be a whole number from 1'],
-  ])('refuses an upstream with %s', (_, options, message) => {
+  ])('rejects an upstream with %s', (_, options, message) => {
     expect(() => {
       upstream(sites(), options);
     }).toThrow(`stack/south: upstream "north": ${message}`);
   });
 
-  it('refuses a cluster of the same name, whose messages would be dropped as its own', () => {
+  it('rejects a cluster of the same name, whose messages would be dropped as its own', () => {
     const [one, other] = [sites(), sites()];
     expect(() => {
       one.north.addUpstream('u', { endpoint: LinkEndpoint.cluster(other.north, { user: 'link' }) });
@@ -189,20 +189,20 @@ describe('at synth, a federation', () => {
       { 'federation-upstream': 'north', 'federation-upstream-set': 'all' },
       'federation-upstream and federation-upstream-set exclude each other: keep one',
     ],
-  ])('refuses the policy %j', (definition, message) => {
+  ])('rejects the policy %j', (definition, message) => {
     const of = sites();
     upstream(of);
     policy(of, definition);
     expect(problem(of)).toContain(`policy "federated": ${message}`);
   });
 
-  it('refuses the set all where there is no upstream', () => {
+  it('rejects the set all where there is no upstream', () => {
     const of = sites({ plugins: ['rabbitmq_federation'] });
     policy(of, { 'federation-upstream-set': 'all' });
     expect(problem(of)).toContain('federation-upstream-set all is empty: call addUpstream in vhost "/"');
   });
 
-  it('refuses sets that name an unknown upstream, that no policy uses, or that hide the set of all', () => {
+  it('rejects sets that name an unknown upstream, that no policy uses, or that hide the set of all', () => {
     const unknown = sites();
     upstream(unknown);
     unknown.south.addUpstreamSet('sites', ['north', 'west']);
@@ -222,7 +222,7 @@ describe('at synth, a federation', () => {
     }).toThrow('name must not be "all"');
     expect(() => {
       south.addUpstreamSet('sites', []);
-    }).toThrow('upstreams must name one at least, got none');
+    }).toThrow('upstreams must name at least one upstream, got none');
     expect(() => {
       south.addUpstreamSet('sites', ['a', 'a']);
     }).toThrow('upstream "a" is named twice');
@@ -260,7 +260,7 @@ describe('at synth, a federation', () => {
       fetched((of) => {
         of.north.addQueue('events');
       }),
-    ).toContain(`${missing}, where queue "events" is`);
+    ).toContain(`${missing}, which has only the queue "events"`);
     expect(
       fetched((of) => {
         of.north.addExchange('events');
@@ -292,7 +292,7 @@ describe('at synth, a federation', () => {
     );
   });
 
-  it('brings a message to an exchange on one way only', () => {
+  it('brings a message to an exchange by one route only', () => {
     const of = sites();
     upstream(of);
     upstream(of, {}, 'north again');
@@ -300,7 +300,7 @@ describe('at synth, a federation', () => {
     of.south.addExchange('events');
     policy(of, { 'federation-upstream-set': 'all' });
     expect(problem(of)).toContain(
-      'upstream "north again": messages of north would come to exchange "events" twice, got the ways north -> south and ' +
+      'upstream "north again": messages of north would reach exchange "events" twice, by the routes north -> south and ' +
         'north -> south: lower maxHops, or remove an upstream',
     );
   });
@@ -340,16 +340,16 @@ describe('at synth, a federation', () => {
     expect(problem(of)).toBe('');
   });
 
-  it('refuses a second upstream and a second set of the same name', () => {
+  it('rejects a second upstream and a second set of the same name', () => {
     const of = sites();
     upstream(of);
     expect(() => {
       upstream(of);
-    }).toThrow('stack/south: upstream "north": is declared already');
+    }).toThrow('stack/south: upstream "north": is already declared');
     of.south.addUpstreamSet('sites', ['north']);
     expect(() => {
       of.south.addUpstreamSet('sites', ['north']);
-    }).toThrow('stack/south: upstream set "sites": is declared already');
+    }).toThrow('stack/south: upstream set "sites": is already declared');
   });
 
   it('renders sets as lists of upstreams', () => {
@@ -366,7 +366,7 @@ describe('at synth, a federation', () => {
   });
 });
 
-it('tells from whom a cluster fetches messages', () => {
+it('shows the upstreams of a cluster in its topology', () => {
   const of = sites();
   const password = Secret.generate(of.stack, 'p');
   upstream(of);

@@ -28,8 +28,8 @@ describe('LinkEndpoint', () => {
     ['fe80::1%eth0', {}, 'host must be a name or an address'],
     ['a@b', {}, 'host must be a name or an address'],
     ['mq', { user: 'guest' }, 'user must not be "guest"'],
-    ['mq', { user: '' }, 'user must be a text that is not empty'],
-    ['mq', { vhost: '' }, 'vhost must be a text that is not empty'],
+    ['mq', { user: '' }, 'user must be a non-empty string'],
+    ['mq', { vhost: '' }, 'vhost must be a non-empty string'],
     ['mq', { port: 0 }, 'port must be a whole number from 1 to 65535, got 0'],
     ['mq', { heartbeatSeconds: 61 }, 'heartbeatSeconds must be a whole number from 1 to 60, got 61'],
     ['mq', { connectTimeoutSeconds: 0 }, 'connectTimeoutSeconds must be a whole number from 1 to 60, got 0'],
@@ -40,7 +40,7 @@ describe('LinkEndpoint', () => {
       { tls: { authority: CERTIFICATE, serverName: 'a b' } },
       'tls.serverName must be a host name, got "a b"',
     ],
-  ])('refuses the address %s with %j', (host, options, message) => {
+  ])('rejects the address %s with %j', (host, options, message) => {
     expect(() => address(host, options)).toThrow(`LinkEndpoint.address ${host}: ${message}`);
   });
 

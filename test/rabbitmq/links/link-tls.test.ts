@@ -77,16 +77,16 @@ describe('a link to a cluster with TLS', () => {
   });
 
   it.each<[object | undefined, object | undefined, string]>([
-    [undefined, {}, 'tls needs TLS at the other end, got cluster far without: turn it on there'],
+    [undefined, {}, 'tls needs TLS at the other end, but cluster far has none: turn it on there'],
     [
       { authority: undefined },
       undefined,
-      'a link trusts only the authorities that it is given, got none from cluster far',
+      'a link needs a CA certificate to verify the broker, got none from cluster far',
     ],
     [
       { clientCertificates: 'required' },
       undefined,
-      'cluster far requires a certificate of each client, got none: pass tls.clientCertificate',
+      'cluster far requires a client certificate, got none: pass tls.clientCertificate',
     ],
     [{}, { servername: 'a' }, 'there is no such option, got "tls.servername": did you mean tls.serverName?'],
     [{}, { serverName: 'a&verify=verify_none' }, 'tls.serverName must be a host name'],
@@ -105,7 +105,7 @@ describe('a link to a cluster with TLS', () => {
       { certificateAuthority: `${OTHER}-----BEGIN PRIVATE KEY-----` },
       'tls.authority must hold certificates only',
     ],
-  ])('is refused, case %#', (served, tls, message) => {
+  ])('is rejected, case %#', (served, tls, message) => {
     const options = { user: 'link', ...(tls && { tls: tls as ClusterLinkTls }) };
     expect(() => LinkEndpoint.cluster(brokers(served), options)).toThrow(`LinkEndpoint.cluster: ${message}`);
   });
@@ -121,7 +121,7 @@ describe('a link through a gateway', () => {
     expect(through(far, { listenerTls: () => far.tls })).toEqual(['amqps://10.0.0.9:5000 10.0.0.1']);
   });
 
-  it("verifies the gateway's address where TLS ends there", () => {
+  it("verifies the gateway's address if it terminates TLS", () => {
     const listenerTls = () => ({ authority: OTHER, clientCertificates: 'none', ended: true }) as const;
     expect(through(brokers({}), { listenerTls })).toEqual(['amqps://10.0.0.9:5000 10.0.0.9']);
   });
@@ -145,10 +145,10 @@ describe('a link through a gateway', () => {
   });
 });
 
-it('says what a cluster and a pair are, to programs without a compiler', () => {
+it('validates the cluster and pair arguments at run time', () => {
   const nodes = { nodes: [{ name: 'a', address: '10.0.0.1' }] } as never;
   expect(() => LinkEndpoint.cluster(nodes, { user: 'link' })).toThrow(
-    'cluster must be a RabbitMqCluster or a Warren, got an object: for brokers that run already, pass RabbitMqCluster.fromAttributes(',
+    'cluster must be a RabbitMqCluster or a Warren, got an object: for an existing cluster, pass RabbitMqCluster.fromAttributes(',
   );
   expect(() => LinkEndpoint.pair(sites().north as never, 'amqp', nodes, { user: 'link' })).toThrow(
     'LinkEndpoint.pair: pair must be a HaproxyPair, got an object',
@@ -164,7 +164,7 @@ it('follows the option tls of a cluster of the same app', () => {
   expect(delivered(of, 'north-1')[`${FILES}-ca.pem`]).toBe(tls.authority);
 });
 
-it('follows each listener of a pair of proxies', () => {
+it('follows each listener of a HAProxy pair', () => {
   const of = sites({ tls: certificateFor('172.29.0.11', '172.29.0.12', '172.29.0.13', '172.29.0.21') });
   const listeners = [
     HaproxyListener.amqp(of.south),

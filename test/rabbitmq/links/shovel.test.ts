@@ -118,7 +118,7 @@ describe('addShovel', () => {
     expect(secrets).toContain('south-link');
   });
 
-  it('enables the plugins, the pages only where there are pages', () => {
+  it('enables the plugins, and their UI only with the management plugin', () => {
     const plugins = (props: Parameters<typeof sites>[0]): string => {
       const of = sites(props);
       shovel(of);
@@ -128,7 +128,7 @@ describe('addShovel', () => {
     expect(plugins({ defaultPlugins: [] })).toBe('[rabbitmq_shovel].\n');
   });
 
-  it('lets RabbitMQ 3, which cannot wait for queues, make those that are missing of the declared type', () => {
+  it('lets RabbitMQ 3, which cannot wait for queues, create missing ones with the declared type', () => {
     const of = sites({ version: RabbitMqVersion.V3_10 });
     of.north.addQueue('old', { type: 'classic' });
     shovel(of, { source: { queue: 'old' } });
@@ -172,12 +172,8 @@ describe('addShovel', () => {
       { source: { queue: 'a', exchange: 'b' } },
       'source must name a queue or an exchange, got both',
     ],
-    [
-      'from the default exchange',
-      { source: { exchange: '' } },
-      'source.exchange must be a text that is not empty',
-    ],
-  ])('refuses a shovel %s', (_, options, message) => {
+    ['from the default exchange', { source: { exchange: '' } }, 'source.exchange must be a non-empty string'],
+  ])('rejects a shovel %s', (_, options, message) => {
     const of = sites();
     expect(() => {
       shovel(of, options);
@@ -194,18 +190,18 @@ describe('addShovel', () => {
     ]) {
       expect(() => {
         shovel(of, { destination: { endpoint, queue: 'orders' } });
-      }).toThrow('messages would go round for ever');
+      }).toThrow('messages would loop forever');
     }
     shovel(of, { destination: { endpoint: LinkEndpoint.local('shop'), queue: 'orders' } });
     expect(of.north.describeTopology().links).toMatchObject([{ name: 'shovel s' }]);
   });
 
-  it('refuses a second shovel of the same name', () => {
+  it('rejects a second shovel of the same name', () => {
     const of = sites();
     shovel(of);
     expect(() => {
       shovel(of);
-    }).toThrow('stack/north: shovel "s": is declared already');
+    }).toThrow('stack/north: shovel "s": is already declared');
   });
 });
 
@@ -259,8 +255,8 @@ describe('at synth, a shovel', () => {
         });
       });
     expect(to('nobody')).toContain('user "nobody" is not declared in cluster south: call addUser there');
-    expect(to('device')).toContain('a link logs in by a password, got none for user "device"');
-    expect(to('link', 'shop')).toContain('user "link" may do nothing in vhost "shop" of cluster south');
+    expect(to('device')).toContain('a link needs a password, got none for user "device"');
+    expect(to('link', 'shop')).toContain('user "link" has no permissions in vhost "shop" of cluster south');
     expect(to('administrator', 'shop')).toBe('');
   });
 
@@ -281,7 +277,7 @@ describe('at synth, a shovel', () => {
     ).toContain('source must not be a stream, got "log"');
   });
 
-  it('does not move messages in a circle with other shovels, wherever those are', () => {
+  it('does not move messages in a cycle with other shovels, wherever those are', () => {
     const circle = (host: (of: Sites) => RabbitMqCluster, queue: string): string =>
       problem((of) => {
         shovel(of);
@@ -292,15 +288,15 @@ describe('at synth, a shovel', () => {
         });
       });
     const message =
-      'messages would go round for ever, got shovels queue "orders" of north -> queue "orders" of south -> queue "orders" of ' +
+      'messages would loop forever, got shovels queue "orders" of north -> queue "orders" of south -> queue "orders" of ' +
       'north: remove one of them';
     expect(circle(({ north }) => north, 'orders')).toContain(message);
     expect(circle(({ south }) => south, 'orders')).toContain(message);
-    expect(circle((of) => another(of, 'west'), 'orders')).toContain('messages would go round for ever');
+    expect(circle((of) => another(of, 'west'), 'orders')).toContain('messages would loop forever');
     expect(circle(({ south }) => south, 'done')).toBe('');
   });
 
-  it('needs a user who may ask for the queue, from 4.3 on', () => {
+  it('needs a user with a permission on the queue, from 4.3 on', () => {
     const to = (write: string, version = RabbitMqVersion.V4_3): string =>
       problem((of) => {
         of.south.addUser('sender', { password: Secret.generate(of.stack, 's'), permissions: [{ write }] });
@@ -308,7 +304,7 @@ describe('at synth, a shovel', () => {
         shovel(of, { destination: { endpoint, queue: 'orders' } });
       }, version);
     expect(to('^amq\\.default$')).toContain(
-      'destination.queue "orders" is not for user "sender" of cluster south: from RabbitMQ 4.3 on give it a permission',
+      'destination.queue "orders" is not accessible to user "sender" of cluster south: from RabbitMQ 4.3, a shovel needs a permission',
     );
     expect(to('^(amq\\.default|orders)$')).toBe('');
     expect(to('^amq\\.default$', RabbitMqVersion.V4_2)).toBe('');
@@ -335,7 +331,7 @@ describe('at synth, a shovel', () => {
 });
 
 describe('addStaticShovel', () => {
-  it('stands in advanced.config, which only the broker may read', () => {
+  it('is written to advanced.config, which only the broker may read', () => {
     const of = sites();
     of.north.addStaticShovel('s', {
       source: { queue: 'orders' },
@@ -355,7 +351,7 @@ describe('addStaticShovel', () => {
     expect(parameters(of, 'north-1')).toEqual([]);
   });
 
-  it('refuses a second one of the same name, and knows circles', () => {
+  it('rejects a second one of the same name, and detects cycles', () => {
     const of = sites();
     const back = (name: string): void => {
       of.south.addStaticShovel(name, {
@@ -366,9 +362,9 @@ describe('addStaticShovel', () => {
     back('s');
     expect(() => {
       back('s');
-    }).toThrow('stack/south: static shovel "s": is declared already');
+    }).toThrow('stack/south: static shovel "s": is already declared');
     shovel(of);
-    expect(() => resourcesOf(of.stack)).toThrow('messages would go round for ever');
+    expect(() => resourcesOf(of.stack)).toThrow('messages would loop forever');
   });
 
   it('has a plain name', () => {
@@ -379,7 +375,7 @@ describe('addStaticShovel', () => {
   });
 });
 
-it('tells between whom a shovel moves messages', () => {
+it('shows both ends of a shovel in the topology', () => {
   const of = sites();
   shovel(of);
   const [north] = of.north.nodes;

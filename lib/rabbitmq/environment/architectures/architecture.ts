@@ -5,7 +5,7 @@ import { RabbitMqBrokersOptions } from '../../brokers-props';
 import { QueueOptions } from '../../declarations/queue';
 import { MetadataStore, RabbitMqVersion } from '../../version';
 
-/** Holds a stack's choices for any brokers. The architecture decides everything else. */
+/** A stack's options for any brokers. The architecture decides everything else. */
 export type StackChoices = Pick<
   RabbitMqBrokersOptions,
   | 'version'
@@ -24,7 +24,7 @@ export type StackChoices = Pick<
   | 'logFormat'
 >;
 
-/** Holds a stack's choices for the brokers of an architecture. */
+/** A stack's options for the brokers of an architecture. */
 export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersOptions, 'name'> {
   /** Number of brokers. @default what the architecture says */
   readonly hosts?: number;
@@ -32,9 +32,9 @@ export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersOpt
   readonly nodes?: number;
   /** Not for a warren. @default what the version of the brokers chooses */
   readonly metadataStore?: MetadataStore;
-  /** Names of the queues to declare, of the type that the architecture is about. */
+  /** Names of the queues to declare, of the architecture's queue type. */
   readonly queues: readonly string[];
-  /** Names of quorum queues beside those, e.g. the successors of mirrored ones. @default none */
+  /** Names of additional quorum queues, e.g. to replace mirrored ones. @default none */
   readonly quorumQueues?: readonly string[];
 }
 
@@ -42,7 +42,7 @@ export interface ArchitectureProps extends StackChoices, Pick<RabbitMqBrokersOpt
 export interface Architecture {
   /** Release series that it runs unless a stack names another; the platform needs an image of it. */
   readonly version: RabbitMqVersion;
-  /** Says why a number of brokers is wrong, and the way out. @default the brokers check it themselves */
+  /** Says why a number of brokers is wrong, and the fix. @default the brokers check it themselves */
   readonly hostsProblem?: (hosts: number) => string | undefined;
   /**
    * The brokers, under the construct id `id` of `scope`.

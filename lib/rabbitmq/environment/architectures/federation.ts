@@ -10,9 +10,9 @@ import { LINK_USER, SITE_VERSION, SiteProps } from './site';
 export interface FederatedSitesProps {
   /** Two or three, each with the construct id of its cluster. */
   readonly sites: Readonly<Record<string, SiteProps>>;
-  /** Topic exchange whose messages come to all sites, and the queue at each site that gets them all. */
+  /** Topic exchange whose messages reach all sites, and the queue at each site that gets them all. */
   readonly exchange: string;
-  /** Queue that is one across the sites: a message goes to the site that has a consumer for it. */
+  /** Queue that is federated across the sites: a message goes to the site that has a consumer for it. */
   readonly queue: string;
   /** See `UpstreamOptions`. @default 5 */
   readonly reconnectDelaySeconds?: number;
@@ -21,8 +21,8 @@ export interface FederatedSitesProps {
 }
 
 /**
- * Creates one cluster a site. Each fetches from all others, so one hop is enough.
- * Clients use the cluster of their own site, whatever becomes of the links.
+ * Creates one cluster per site. Each fetches from all others, so one hop is enough.
+ * Clients use the cluster of their own site, even while links are down.
  * @throws ValidationError for a number of sites other than two or three
  */
 export function createFederatedSites(
@@ -36,7 +36,7 @@ export function createFederatedSites(
       cluster.addExchange(exchange, { type: 'topic' });
       cluster.addQueue(exchange);
       cluster.addBinding({ source: exchange, destination: exchange, routingKey: '#' });
-      // A message counts a delivery whenever its link is cut, and must not be dropped for it.
+      // Each broken link counts as a delivery, which must not drop the message.
       cluster.addQueue(queue, { deliveryLimit: -1 });
       // Lets a link use its own queue and exchanges at its upstream, and read the sources of its messages.
       cluster.addUser(LINK_USER, {
@@ -82,6 +82,6 @@ function assertSites(subject: ErrorSubject, count: number): void {
   if (count === 2 || count === 3) return;
   throw new ValidationError(
     subject,
-    `sites must be two or three, got ${count}: with more, links that fetch from all others are many; write your own`,
+    `sites must be two or three, got ${count}: for more sites, declare the links yourself with addUpstream`,
   );
 }

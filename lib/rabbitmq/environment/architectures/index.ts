@@ -19,5 +19,5 @@ export const RABBITMQ_ARCHITECTURES = {
 
 export type ArchitectureName = keyof typeof RABBITMQ_ARCHITECTURES;
 
-/** In the order of the alphabet. */
+/** In alphabetical order. */
 export const ARCHITECTURE_NAMES = Object.keys(RABBITMQ_ARCHITECTURES).sort() as ArchitectureName[];

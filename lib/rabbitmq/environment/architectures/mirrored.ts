@@ -6,20 +6,20 @@ import { RabbitMqVersion } from '../../version';
 import { Architecture, declareQueues } from './architecture';
 
 const version = RabbitMqVersion.V3_10;
-/** They move messages to quorum queues, here or in a new cluster. */
-const TO_MOVE_ON = ['rabbitmq_shovel', 'rabbitmq_shovel_management'] as const;
+/** Plugins for moving messages to quorum queues, here or in a new cluster. */
+const MIGRATION_PLUGINS = ['rabbitmq_shovel', 'rabbitmq_shovel_management'] as const;
 
 /**
  * A cluster of RabbitMQ 3 whose classic queues have mirrors on a majority of the nodes.
- * For what cannot move to 4 yet.
+ * For applications that cannot move to RabbitMQ 4 yet.
  */
 export const mirrored: Architecture = {
   version,
   hostsProblem: sizeProblem,
   create: (scope, id, { queues, quorumQueues = [], ...props }) => {
     const hosts = renamedOption(scope, props, 'hosts', 'nodes') ?? 3;
-    // Enabled from the start: a plugin that is added later restarts every node.
-    const cluster = new RabbitMqCluster(scope, id, { version, ...props, hosts, plugins: TO_MOVE_ON });
+    // Enabled from the start, so that a migration needs no plugin change.
+    const cluster = new RabbitMqCluster(scope, id, { version, ...props, hosts, plugins: MIGRATION_PLUGINS });
     declareQueues(cluster, { queues, quorumQueues }, { type: 'classic' });
     cluster.addPolicy('mirrored', {
       pattern: everyQueueBut(quorumQueues),

@@ -4,7 +4,10 @@ import { Architecture, declareQueues } from './architecture';
 
 const version = RabbitMqVersion.V4_3;
 
-/** A cluster whose queues have a copy on every node and go on while a majority of the nodes lives. */
+/**
+ * A cluster whose queues have a replica on every node, and stay available while a majority of the nodes is
+ * up.
+ */
 export const quorum: Architecture = {
   version,
   hostsProblem: sizeProblem,

@@ -8,7 +8,7 @@ const version = RabbitMqVersion.V3_10;
 /**
  * An ordinary cluster of RabbitMQ 3 in which a majority of the nodes keeps metadata on disk and the others in
  * memory only.
- * For what was built like this; new clusters have disc nodes only.
+ * For reproducing an existing cluster; new clusters have disc nodes only.
  */
 export const ramNodes: Architecture = {
   version,
@@ -19,7 +19,7 @@ export const ramNodes: Architecture = {
   create: (scope, id, { queues, quorumQueues = [], ...props }) => {
     const hosts = renamedOption(scope, props, 'hosts', 'nodes') ?? 3;
     assertHosts(scope, ramNodes, hosts);
-    // Those with an even number, so that a node keeps its type when nodes are added.
+    // The even-numbered nodes, so that a node keeps its type when nodes are added.
     const even = Array.from({ length: Math.floor(hosts / 2) }, (_, index) => 2 * (index + 1));
     const cluster = new RabbitMqCluster(scope, id, { version, ...props, hosts, ramNodes: even });
     declareQueues(cluster, { queues, quorumQueues }, { type: 'classic' });

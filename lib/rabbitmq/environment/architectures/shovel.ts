@@ -11,9 +11,9 @@ export interface ShovelSitesProps {
   readonly near: SiteProps;
   /** Where they are consumed. */
   readonly far: SiteProps;
-  /** Queues that a dynamic shovel each empties into the queue of the same name at the far site. */
+  /** Queues whose messages a dynamic shovel moves to the queue of the same name at the far site. */
   readonly queues: readonly string[];
-  /** Queues that a static shovel each empties. @default none */
+  /** Queues whose messages a static shovel moves. @default none */
   readonly staticQueues?: readonly string[];
   /** See `ShovelOptions`. @default 5 */
   readonly reconnectDelaySeconds?: number;
@@ -21,7 +21,7 @@ export interface ShovelSitesProps {
   readonly linkPassword?: Secret;
 }
 
-/** Two clusters. What the near one confirms is on its disk until the far one has confirmed it. */
+/** Two clusters. The near one keeps each confirmed message until the far one has confirmed it too. */
 export interface ShovelSites {
   readonly near: RabbitMqCluster;
   readonly far: RabbitMqCluster;
@@ -42,7 +42,7 @@ export function createShovelSites(scope: Construct, props: ShovelSitesProps): Sh
     permissions: [{ write: { names: ['amq.default', ...queues, ...staticQueues] } }],
   });
   for (const queue of [...queues, ...staticQueues]) {
-    // A message counts a delivery whenever its link is cut, and must not be dropped for it.
+    // Each broken link counts as a delivery, which must not drop the message.
     near.addQueue(queue, { deliveryLimit: -1 });
     far.addQueue(queue);
   }

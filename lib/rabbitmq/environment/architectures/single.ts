@@ -5,7 +5,7 @@ import { Architecture, assertHosts, declareQueues } from './architecture';
 
 const version = RabbitMqVersion.V4_3;
 
-/** One node, whose data outlives its container. While it is away, nothing is served. */
+/** One node, whose data outlives its container. While it is down, the service is unavailable. */
 export const single: Architecture = {
   version,
   hostsProblem: (hosts) =>
@@ -16,7 +16,7 @@ export const single: Architecture = {
     const hosts = renamedOption(scope, props, 'hosts', 'nodes') ?? 1;
     assertHosts(scope, single, hosts);
     const broker = new RabbitMqCluster(scope, id, { version, ...props, hosts: 1 });
-    // A quorum queue has one copy here, and gets more when nodes are added.
+    // A quorum queue has one replica here, and gets more when nodes are added.
     declareQueues(broker, { queues, quorumQueues }, { type: 'quorum' });
     return broker;
   },

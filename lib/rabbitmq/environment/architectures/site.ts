@@ -1,9 +1,9 @@
 import { RabbitMqVersion } from '../../version';
 import { StackChoices } from './architecture';
 
-/** Holds a stack's choices for the cluster of one site. */
+/** A stack's options for the cluster of one site. */
 export interface SiteProps extends StackChoices {
-  /** Hosts are `<name>-1` and so on; sites know each other by it, so each has another one. */
+  /** Hosts are `<name>-1` and so on; federation identifies sites by this name, so it must be unique. */
   readonly name: string;
   /** @default 3 */
   readonly hosts?: number;
@@ -13,5 +13,5 @@ export interface SiteProps extends StackChoices {
 
 /** Release series of all sites. */
 export const SITE_VERSION = RabbitMqVersion.V4_3;
-/** Who links log in as. */
+/** The user that links log in as. */
 export const LINK_USER = 'link';

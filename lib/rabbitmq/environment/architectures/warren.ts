@@ -13,7 +13,7 @@ function withStore(name: string, store: WarrenStore): Architecture {
         : `of the architecture ${name} must be 2, got ${hosts}: leave it out, or choose the architecture quorum`,
     create: (scope, id, { queues, quorumQueues = [], ...props }) => {
       const warren = new Warren(scope, id, { version, ...props, store });
-      // One copy, but of a kind that is on the disk before it is confirmed.
+      // Only one replica, but a quorum queue syncs to disk before it confirms.
       declareQueues(warren, { queues, quorumQueues }, { type: 'quorum' });
       return warren;
     },

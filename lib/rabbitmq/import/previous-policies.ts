@@ -6,18 +6,18 @@ import { RabbitMqVersion } from '../version';
 import { Definitions, Entry } from './definitions';
 
 /** The policies of a file as its brokers applied them, before anything is left out. */
-export class FormerPolicies extends PolicyLevels {
+export class PreviousPolicies extends PolicyLevels {
   /**
    * @param vhost where items without a vhost go
-   * @param version stands in for a release that the file does not name
+   * @param version used if the file does not name its release
    */
-  public static of(definitions: Definitions, vhost: string, version: RabbitMqVersion): FormerPolicies {
+  public static of(definitions: Definitions, vhost: string, version: RabbitMqVersion): PreviousPolicies {
     const placed = (entries: readonly Entry[]): readonly Entry[] =>
       entries.map((entry) => ({ ...entry, vhost: entry['vhost'] ?? vhost }));
     const readable = (policies: readonly PolicyDefinition[]): readonly PolicyDefinition[] =>
       policies.filter(({ pattern }) => isReadable(pattern));
     const parameters = placed(definitions.entries('parameters')) as unknown as readonly ParameterDefinition[];
-    return new FormerPolicies(
+    return new PreviousPolicies(
       [readable(policiesIn(placed(definitions.entries('policies')))), readable(operatorPolicies(parameters))],
       seriesOf(definitions.version) ?? version,
     );

@@ -1,10 +1,10 @@
-/** Keeps a list on the brokers of what a stack has declared there, and removes what has left the code. */
+/** Records on the brokers which objects a stack manages, and removes what was removed from the code. */
 import { isDeepStrictEqual } from 'node:util';
 import { RemovalOptions } from '../../core/model/removal-policy';
 import { BindingDefinition, DefinitionsDocument, DefinitionValues } from '../config/definitions';
 import { Ask } from './management-api';
 
-/** Has the entries of each state. `BROKER_PARAMETERS` reserves the name. */
+/** Holds the entries of each Terraform state. `BROKER_PARAMETERS` reserves the name. */
 const PARAMETER = ['global-parameters', 'cdktf_brokers_managed'];
 const [UNAUTHORISED, NOT_FOUND, NOT_ALLOWED] = [401, 404, 405];
 
@@ -12,13 +12,13 @@ const [UNAUTHORISED, NOT_FOUND, NOT_ALLOWED] = [401, 404, 405];
 export interface Entry {
   /** Where the management API has it. */
   readonly path: readonly string[];
-  /** Tells a binding from the others at `path`. */
+  /** Distinguishes a binding from the others at `path`. */
   readonly binding?: Pick<BindingDefinition, 'routing_key' | 'arguments'>;
-  /** Whether it stays when it leaves the code. @default false */
+  /** Whether it stays when it is removed from the code. @default false */
   readonly stays?: boolean;
 }
 
-type Ledgers = Readonly<Record<string, readonly Entry[] | undefined>>;
+type EntriesByOwner = Readonly<Record<string, readonly Entry[] | undefined>>;
 
 /** Lists the entries of `document` in the order in which they can be removed. */
 export function entriesOf(document: DefinitionsDocument): readonly Entry[] {
@@ -47,24 +47,24 @@ export function entriesOf(document: DefinitionsDocument): readonly Entry[] {
 }
 
 /** The entries of one state on the brokers. */
-export class Ledger {
+export class ManagedObjects {
   private constructor(
     private readonly ask: Ask,
     private readonly owner: string,
     private readonly declared: readonly Entry[],
-    /** What has left the code. */
-    public readonly left: readonly Entry[],
+    /** What was removed from the code. */
+    public readonly removed: readonly Entry[],
   ) {}
 
   /**
-   * Reads the ledger. Returns nothing where the user may not.
-   * @param user logs in to the API, and keeps its account and its rights
+   * Reads the record. Returns undefined if the user is not allowed to.
+   * @param user the API user, whose account and permissions are never removed
    */
   public static async of(
     ask: Ask,
     { owner, user }: { readonly owner: string; readonly user: string },
     document: DefinitionsDocument,
-  ): Promise<Ledger | undefined> {
+  ): Promise<ManagedObjects | undefined> {
     const what = 'list the global parameters';
     if (
       (await ask({ what, method: 'GET', path: PARAMETER.slice(0, 1), passes: [UNAUTHORISED] })) === undefined
@@ -72,24 +72,24 @@ export class Ledger {
       return undefined;
     const declared = entriesOf(document);
     const staying = new Set(declared.map(keyOf));
-    const left = ((await stored(ask))[owner] ?? []).filter(
+    const removed = ((await stored(ask))[owner] ?? []).filter(
       (entry) => !staying.has(keyOf(entry)) && userOf(entry) !== user,
     );
-    return new Ledger(ask, owner, declared, left);
+    return new ManagedObjects(ask, owner, declared, removed);
   }
 
-  /** Enters the declarations before they are made, so that a deploy that is killed forgets none. */
+  /** Records objects before they are created, so that an interrupted deploy loses track of none. */
   public open(): Promise<void> {
-    return this.write([...this.left, ...this.declared]);
+    return this.write([...this.removed, ...this.declared]);
   }
 
-  /** Removes what has left, and returns a line for each. */
+  /** Deletes the objects that were removed from the code, and returns a line for each. */
   public async close(): Promise<readonly string[]> {
-    for (const entry of this.left) if (entry.stays !== true) await this.remove(entry);
+    for (const entry of this.removed) if (entry.stays !== true) await this.remove(entry);
     await this.write(this.declared);
-    return this.left.map(({ path, stays }) =>
+    return this.removed.map(({ path, stays }) =>
       stays === true
-        ? `${labelOf(path)} has left the code, and stays: ` +
+        ? `${labelOf(path)} was removed from the code, but is kept: ` +
           "to delete it, deploy it with removalPolicy: 'delete', and remove it again"
         : `removed ${labelOf(path)}`,
     );
@@ -100,7 +100,7 @@ export class Ledger {
     const keys = entry.binding === undefined ? [[]] : await this.keysOf(entry);
     for (const key of keys) await this.ask({ ...call, path: [...entry.path, ...key] });
     const user = userOf(entry);
-    // A consumer is never asked for its rights again.
+    // RabbitMQ does not recheck the permissions of a running consumer.
     if (user !== undefined && entry.path[0] !== 'topic-permissions')
       await this.ask({ ...call, path: ['connections', 'username', user], passes: [NOT_FOUND, NOT_ALLOWED] });
   }
@@ -118,9 +118,9 @@ export class Ledger {
   private async write(entries: readonly Entry[]): Promise<void> {
     const all = await stored(this.ask);
     if (isDeepStrictEqual(all[this.owner] ?? [], entries)) return;
-    // A text keeps the broker from changing empty objects and lists into each other.
+    // Stored as a string, because the broker confuses empty objects with empty lists.
     const body = { value: JSON.stringify({ ...all, [this.owner]: entries }) };
-    await this.ask({ what: 'note the declarations', method: 'PUT', path: PARAMETER, body });
+    await this.ask({ what: 'record the declarations', method: 'PUT', path: PARAMETER, body });
   }
 }
 
@@ -130,10 +130,10 @@ interface LiveBinding {
   readonly properties_key: string;
 }
 
-async function stored(ask: Ask): Promise<Ledgers> {
-  const call = { what: 'read the former declarations', method: 'GET', path: PARAMETER } as const;
+async function stored(ask: Ask): Promise<EntriesByOwner> {
+  const call = { what: 'read the previous declarations', method: 'GET', path: PARAMETER } as const;
   const answer = (await ask({ ...call, passes: [NOT_FOUND] })) as { readonly value: string } | undefined;
-  return JSON.parse(answer?.value ?? '{}') as Ledgers;
+  return JSON.parse(answer?.value ?? '{}') as EntriesByOwner;
 }
 
 function keyOf({ path, binding }: Entry): string {
