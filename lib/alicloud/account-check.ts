@@ -23,7 +23,7 @@ export interface AccountCheckProps {
   readonly agent: AgentProgram;
   /** The tags of the platform's machines. */
   readonly tags: Readonly<Record<string, string>>;
-  /** Is asked at synth. */
+  /** Called at synth. */
   readonly bucket: () => ImageBucket | undefined;
 }
 
@@ -36,8 +36,8 @@ export interface CheckedMachine {
 }
 
 /**
- * Asks the cloud whether the account can have a platform's machines, before a deploy buys anything.
- * Runs again for other machines, and then checks only those that do not exist yet.
+ * Checks that the account can create a platform's machines, before a deploy buys anything. Runs again when
+ * the machines change, and then checks only those that do not exist yet.
  */
 export class AccountCheck extends Construct {
   private readonly machines: CheckedMachine[] = [];

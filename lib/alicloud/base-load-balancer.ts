@@ -34,23 +34,31 @@ const LISTENER_QUOTA = 50;
 export interface BaseLoadBalancerProps<Given = LoadBalancerListener> {
   readonly network: INetwork;
   /**
-   * The machines that the targets' nodes run on, e.g. their `EcsPlatform`.
-   * @default nodes that run already are found by their IPv4 addresses. For a `LoadBalancer`, each must be an
-   *   ECS instance of its VPC.
+   * The machines that the targets' nodes run on, e.g. their `EcsPlatform`. Load balancers do not resolve
+   * names, so for existing nodes with DNS names, pass `{ instanceId: (name) => … }`.
+   * @default existing nodes are found by their IPv4 addresses. For a `LoadBalancer`, each must be the primary
+   *   address of an ECS instance in its VPC. A `NetworkLoadBalancer` accepts any private address that the VPC
+   *   reaches. Unless the nodes were imported with `securityGroups`, open them to the load balancer yourself.
    */
   readonly servers?: IServers;
   readonly listeners: readonly Given[];
-  /** Networks that may use the listeners, unless a listener names its own; nobody else may. */
+  /**
+   * Networks that may use the listeners, unless a listener sets its own. All others are blocked. An entry
+   * that is added to an access list by hand is kept, and `diff` warns about it.
+   */
   readonly allowFrom: readonly Peer[];
-  /** @default true */
+  /** Makes both the cloud and Terraform reject the deletion of the load balancer. @default true */
   readonly deletionProtection?: boolean;
   /** @default `<stack>-<construct id>` */
   readonly name?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
   /**
-   * Further arguments for the load balancer, and for the resources of all listeners.
-   * Each kind takes its own types only. The security group is that of a `NetworkLoadBalancer`.
+   * Additional provider arguments for the load balancer, and for the resources of all listeners. Each kind of
+   * load balancer accepts only its own types. The security group is that of a `NetworkLoadBalancer`.
+   *
+   * A public classic load balancer must be new, and cannot have an `address`. `allowFrom` still decides who
+   * may connect. A classic load balancer and its access lists keep their first resource group.
    * @default none
    */
   readonly overrides?: Overrides<
@@ -65,7 +73,7 @@ export interface BaseLoadBalancerProps<Given = LoadBalancerListener> {
 export interface ListenerResources {
   readonly listener: ITerraformDependable;
   readonly serverGroupId: string;
-  /** All that was made for the listener, but the rules of firewalls. */
+  /** Everything that was created for the listener, except firewall rules. */
   readonly resources: readonly IConstruct[];
 }
 
@@ -78,7 +86,7 @@ export interface ServerAttachment {
   readonly dependsOn: ITerraformDependable[];
 }
 
-/** Turns a cluster's `listeners()` among the props into those of a load balancer. Leaves bad props alone. */
+/** Converts a cluster's `listeners()` in the props to load balancer listeners. Ignores invalid props. */
 export function withOwnListeners<Props extends BaseLoadBalancerProps<LoadBalancerListener | Listener>>(
   props: Props,
 ): Omit<Props, 'listeners'> & BaseLoadBalancerProps {
@@ -95,7 +103,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   protected readonly name: string;
 
   /**
-   * @param options names of all props that the subclass takes, to refuse misspelt ones
+   * @param options names of all props that the subclass takes, to reject misspelt ones
    * @param types the resource types of the load balancer itself, and of each listener
    */
   protected constructor(
@@ -134,7 +142,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   }
 
   /**
-   * Returns a listener's URL without a login: `amqp`, `amqps`, `http`, `https` or `tcp`.
+   * Returns a listener's URL without credentials. The scheme is `amqp`, `amqps`, `http`, `https` or `tcp`.
    * @throws ValidationError when no listener has that name
    */
   public url(listenerName: string): string {
@@ -142,7 +150,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   }
 
   /**
-   * Returns the TLS that clients meet at a listener, or undefined for a plain one.
+   * Returns the TLS settings that clients see at a listener, or undefined for a plain one.
    * @throws ValidationError when no listener has that name
    */
   public listenerTls(listenerName: string): ServedTls | undefined {
@@ -150,7 +158,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   }
 
   /**
-   * Tells whether clients of a listener must speak TLS.
+   * Returns whether clients of a listener must use TLS.
    * @throws ValidationError when no listener has that name
    */
   public usesTls(listenerName: string): boolean {
@@ -160,7 +168,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   /** Returns the id by which a server group knows a node that has no entry in `servers`. */
   protected abstract serverAt(address: string): string;
 
-  /** Makes a listener and its server group, and opens the way from `allowed` to its target. */
+  /** Creates a listener and its server group, and lets `allowed` reach its target. */
   protected abstract listen(
     listener: LoadBalancerListener,
     allowed: readonly AllowedNetwork[],
@@ -171,8 +179,8 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   protected abstract attachServer(id: string, attachment: ServerAttachment): IConstruct;
 
   /**
-   * Makes the listeners of `balancer` one by one, then attaches the servers. Returns the last listener.
-   * @param firewalls those that clients pass before the listeners
+   * Creates the listeners of `balancer` one by one, then attaches the servers. Returns the last listener.
+   * @param firewalls the security groups in front of the listeners
    */
   protected createListeners(
     balancer: ITerraformDependable,
@@ -192,7 +200,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
       applyOverrides(overrides, made.resources);
       return { listener, serverGroupId: made.serverGroupId, overrides };
     });
-    // The cloud refuses a listener while servers join, and the provider does not try again.
+    // The cloud rejects a listener while servers join, and the provider does not try again.
     // No server waits for another server, whose machine may be out of stock.
     for (const { listener, serverGroupId, overrides } of groups) {
       for (const { name, address } of listener.target.nodes) {
@@ -213,8 +221,9 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
   }
 
   /**
-   * Makes a marker for the load balancer to depend on. Changing the kind under the same construct id replaces
-   * the marker. Terraform then removes the old load balancer first, whose address the new one may need.
+   * Creates a marker for the load balancer to depend on. Changing the kind under the same construct id
+   * replaces the marker. Terraform then removes the old load balancer first, whose address the new one may
+   * need.
    */
   protected markKind(kind: 'classic' | 'network'): ITerraformDependable {
     return new TerraformData(this, 'kind', { triggersReplace: kind });

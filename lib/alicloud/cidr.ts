@@ -34,7 +34,7 @@ export function parseNetwork(
   if (forbidden !== undefined) {
     throw new ValidationError(
       subject,
-      `${what} overlaps ${forbidden.network.address}, kept for ${forbidden.use}, got ${cidr}: use e.g. 10.0.0.0/16`,
+      `${what} overlaps ${forbidden.network.address}, which is reserved for ${forbidden.use}, got ${cidr}: use e.g. 10.0.0.0/16`,
     );
   }
   return network;
@@ -70,6 +70,6 @@ export function assertVswitchAddress(
   if (candidate?.isInSubnet(vswitch) === true && !taken) return;
   throw new ValidationError(
     subject,
-    `address must be in the vSwitch's ${cidr}, without its first and its last three, got ${address}`,
+    `address must be in the vSwitch's ${cidr}, excluding its first and its last three addresses, got ${address}`,
   );
 }

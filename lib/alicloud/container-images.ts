@@ -20,7 +20,7 @@ export class ContainerImages {
   private made: ImageBucket | undefined;
 
   /**
-   * @param place is asked with the first host
+   * @param place is called when the first host is placed
    * @throws ValidationError for options that exclude each other, and for a malformed one
    */
   public constructor(
@@ -46,12 +46,12 @@ export class ContainerImages {
     return this.made;
   }
 
-  /** Returns the bucket of the images. Returns nothing where machines pull from a registry. */
+  /** Returns the image bucket, or undefined if machines pull from a registry. */
   public bucket(tags: ImageBucketProps['tags']): ImageBucket | undefined {
     return this.pulls ? undefined : this.anyBucket(tags);
   }
 
-  /** Returns the bucket, which the first call makes. With a registry, it holds only scripts. */
+  /** Returns the bucket, creating it on the first call. With a registry, it holds only scripts. */
   public anyBucket(tags: ImageBucketProps['tags']): ImageBucket {
     this.made ??= new ImageBucket(this.platform, 'image-archives', {
       platform: this.props,
@@ -66,7 +66,7 @@ export class ContainerImages {
   }
 
   /**
-   * Returns the name of an image on machines with that processor.
+   * Returns the name of an image for machines with that CPU architecture.
    * @throws ValidationError when there is no such image, or machines cannot pull it
    */
   public nameFor(software: SoftwareSpec, architecture: string): string {
@@ -92,7 +92,7 @@ export class ContainerImages {
     if (images.local) {
       throw new ValidationError(
         this.platform,
-        `image ${name} is on the engine of one machine only: name it with a registry by Images.fromRegistry`,
+        `image ${name} exists only in a local Docker engine: push it to a registry and use Images.fromRegistry`,
       );
     }
     const [registry = '', ...rest] = name.split('/');
@@ -104,7 +104,10 @@ export class ContainerImages {
       );
     }
     if (!/^[\w.:@/-]+$/.test(name)) {
-      throw new ValidationError(this.platform, `image ${name} has characters that no image name has`);
+      throw new ValidationError(
+        this.platform,
+        `image ${name} contains characters that are not allowed in an image name`,
+      );
     }
     return name;
   }

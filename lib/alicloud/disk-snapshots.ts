@@ -31,7 +31,7 @@ export function assertSnapshots(subject: ErrorSubject, options: SnapshotOptions 
   if (keepDays !== undefined) assertInteger(subject, 'snapshots.keepDays', keepDays, 1, MOST_DAYS);
 }
 
-/** Puts a data disk under the snapshot policy of its group. The first disk makes the policy. */
+/** Adds a data disk to its group's snapshot policy. The first disk creates the policy. */
 export function addSnapshots(
   group: Construct,
   { host, diskId, hours = [3], keepDays = 7, tags, overrides }: DiskSnapshotProps,

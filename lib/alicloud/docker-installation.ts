@@ -18,7 +18,7 @@ export class DockerInstallation {
     return new DockerInstallation({ kind: 'distribution' });
   }
 
-  /** Installs nothing: the machine's image has the engine. */
+  /** Installs nothing, because the machine image already has Docker. */
   public static inImage(): DockerInstallation {
     return new DockerInstallation({ kind: 'image' });
   }

@@ -68,7 +68,7 @@ export interface EcsGroupProps extends Pick<
  * Terraform ignores changed user data and images, since either would stop all machines at once.
  */
 export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource {
-  /** All hosts serve; without a roll-out, their machines run and have their disks. */
+  /** All hosts are healthy. Without a roll-out: their machines are running and have their disks. */
   public readonly ready: ITerraformDependable;
   public readonly connections: Connections;
   private readonly deletionProtection: boolean;
@@ -93,7 +93,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     if (name.includes('--')) {
       throw new ValidationError(
         this,
-        `name must have single hyphens only, as the host name of a machine, got ${name}: choose another name`,
+        `name must not contain consecutive hyphens, because it becomes a machine's host name, got ${name}: choose another name`,
       );
     }
     const group = new SecurityGroup(this, 'firewall', {
@@ -148,7 +148,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     return this.machines.map(({ host }) => host);
   }
 
-  /** Lists the security groups that hosts are in besides the firewall, with one entry a host and group. */
+  /** Lists the additional security groups that hosts are in, with one entry per host and group. */
   public get joined(): readonly { readonly id: string; readonly host: HostSpec }[] {
     const { hosts } = this.props.spec();
     return hosts.flatMap((host) =>
@@ -243,7 +243,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
       spread,
       firewall: group,
       hasData: volumesOf(host).length > 0,
-      // Machines boot side by side. The roll-out waits for their dependencies.
+      // Machines boot in parallel. The roll-out waits for their dependencies.
       after: [...(props.rollOut === undefined ? props.after : []), ...this.archives],
       boot: {
         imageOf: (service) => props.imageOf(service, machine),

@@ -31,7 +31,7 @@ import { resourcesOf, WaysIn } from './ways-in';
 export interface EcsMachineProps {
   readonly platform: EcsSettings;
   readonly supply: MachineSupply;
-  /** Is asked at synth. @default that of the platform, or of its bucket */
+  /** Called at synth. @default that of the platform, or of its bucket */
   readonly role?: () => GroupRole;
   readonly machine: HostMachine;
   readonly firewall: SecurityGroup;

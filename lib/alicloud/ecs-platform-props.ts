@@ -8,7 +8,7 @@ import { IMachineImage } from './machine-image';
 import { INetwork } from './network';
 import { Overrides } from './overrides/overrides';
 
-/** A registry that asks for a login. */
+/** Credentials for a container registry. */
 export interface RegistryLogin {
   /** Host of the registry, e.g. `acme-registry-vpc.cn-hangzhou.cr.aliyuncs.com`. */
   readonly server: string;
@@ -21,13 +21,17 @@ export interface ExistingImageBucket {
   /** A bucket that exists already. Its archives stay after a destroy. @default the stack creates one */
   readonly name?: string;
   /**
-   * Region of the bucket with `name`. Machines reach another region through the internet, by a NAT gateway.
-   * @default the machines'
+   * Region of the bucket with `name`. Machines reach another region through the internet, so they need a NAT
+   * gateway.
+   * @default the machines' region
    */
   readonly region?: string;
   /**
-   * Where the deploy uploads: an endpoint of OSS, or a domain that is bound to the bucket.
-   * Machines in the bucket's region always use the internal endpoint.
+   * The OSS endpoint that the deploy uploads to, or a domain that is bound to the bucket. Machines in the
+   * bucket's region always use the internal endpoint.
+   *
+   * Uploads and `backup verify` use `ALIBABA_CLOUD_ENDPOINT_OSS` only for the region that it names. The
+   * Terraform provider uses it for all regions.
    * @default the variable `ALIBABA_CLOUD_ENDPOINT_OSS`, or else the region's public endpoint
    */
   readonly endpoint?: string;
@@ -37,14 +41,14 @@ export interface ExistingImageBucket {
 export interface EcsPlatformProps {
   readonly network: INetwork;
   /**
-   * Networks that something outside this app connects with `network`, e.g. a Cloud Enterprise Network.
-   * A `Monitoring` on this platform may watch their clusters. Nothing is made for them.
+   * Networks that are connected to `network` outside this app, e.g. by a Cloud Enterprise Network. A
+   * `Monitoring` on this platform may watch their clusters. No resources are created for them.
    * @default only those of a `NetworkPeering`
    */
   readonly connectedNetworks?: readonly INetwork[];
   /**
-   * Images of your own, each with its registry: a machine never falls back to Docker Hub.
-   * @default the deploy builds the images of this package, and hands them over through an OSS bucket
+   * Your own images. Each name must include its registry: a machine never falls back to Docker Hub.
+   * @default the deploy builds this package's images, and delivers them through an OSS bucket
    */
   readonly images?: IImageSource;
   /**
@@ -54,81 +58,100 @@ export interface EcsPlatformProps {
    */
   readonly registry?: string;
   /**
-   * The bucket for the package's images. Excludes `images` and `registry`, except with `rollOut: false`.
-   * It then holds the scripts that do not fit into user data.
-   * @default a private bucket that comes and goes with the stack
+   * The bucket for the package's images. Cannot be combined with `images` or `registry`, except with
+   * `rollOut: false`, where it holds the scripts that do not fit into user data.
+   * @default a private bucket that is created and deleted with the stack
    */
   readonly imageBucket?: ExistingImageBucket;
-  /** Where the package's images are downloaded from: `'china'`, or addresses. @default the makers' own */
+  /**
+   * Download sources for building the images: `'china'`, or your own mirrors.
+   * @default the upstream sources
+   */
   readonly mirrors?: MirrorChoice;
-  /** @default the registry asks for no login */
+  /**
+   * Credentials for pulling images. A unit whose image was removed, e.g. by `docker system prune`, fetches it
+   * again before it starts.
+   * @default the credentials in root's `~/.docker/config.json`, if any. No other Docker client setting
+   *   applies, so its `proxies` reach no container.
+   */
   readonly registryLogin?: RegistryLogin;
-  /** Image that the machines start from. A change reaches new machines only. */
+  /**
+   * The image that machines boot from. A change affects new machines only, unless `renewSystemDisks` is set.
+   */
   readonly machineImage: IMachineImage;
   /**
-   * The machines by the name of a group or by a kind of software, e.g. `{ rabbitmq: …, proxy: … }`. Every
-   * host needs an entry. A name wins over a kind. A host with several services takes the first kind that has
-   * an entry. If the hosts of a group have different entries, the first host's `zoneSpread` counts.
+   * Machine options by group name or by kind of software, e.g. `{ rabbitmq: …, proxy: … }`. Every host needs
+   * an entry. A name takes precedence over a kind. A host with several services uses the first kind that has
+   * an entry. If the hosts of a group have different entries, the first host's `zoneSpread` applies.
    */
   readonly machines: Readonly<Record<string, MachineOptions>>;
   /** @default Docker CE from Alibaba Cloud's mirror inside the VPC */
   readonly docker?: DockerInstallation;
-  /** @default log files of 10 MiB, five a container */
+  /** Settings of the Docker daemon. @default five log files of 10 MiB per container */
   readonly engine?: EngineSettings;
   /**
-   * Name of a key pair for SSH. Excludes `password`. A change reboots the machines: see `mayStop`.
+   * Name of a key pair for SSH. Cannot be combined with `password`. A change reboots the machines.
    * @default none
    */
   readonly keyPair?: string;
   /**
-   * Password of root, which ends up in the state. Excludes `keyPair`.
-   * A change stops the machines: see `mayStop`.
+   * The root password, which is stored in the Terraform state. Cannot be combined with `keyPair`. A change
+   * requires stopping the machines: see `mayStop`.
    * @default none
    */
   readonly password?: ISecret;
   /**
-   * Name of the RAM role of the machines, which secrets of KMS and OOS need.
-   * Where images come through a bucket, the role gets a policy to read them.
-   * @default a role that only reads the images, and one for each cluster with `Backup.oss`.
-   *   None with a registry
+   * Name of an existing RAM role for the machines. Secrets from KMS and OOS need one.
+   *
+   * If images come from a bucket, the role may read its folder `cdktf-brokers`. For a cluster with
+   * `Backup.oss`, it may also write and delete below `PREFIX/CLUSTER/`, list the bucket, and read other
+   * clusters' encrypted backups below `PREFIX` for a restore. It is denied all keys that contain `.tfstate`.
+   * Synth warns if clusters with backups share a role.
+   * @default a role that only reads the images, plus one for each cluster with `Backup.oss`. None with a
+   *   registry
    */
   readonly ramRole?: string;
   /**
-   * With `false`, the stack creates and attaches no RAM policy. It needs `ramRole` then.
+   * With `false`, the stack creates and attaches no RAM policy, and `ramRole` is required.
    * `cdktf-brokers policy --role NAME` prints the policy to attach to that role.
    * @default true
    */
   readonly ramPolicies?: boolean;
   /**
-   * Keeps the cloud from deleting machines, and Terraform from deleting data disks.
-   * Turn it off and apply before you destroy.
+   * Makes Terraform reject any plan that deletes or replaces a machine, data disk or virtual IP, even if the
+   * construct is removed. The cloud also protects pay-as-you-go machines, but not subscriptions or spot
+   * instances. Turn it off in a separate deploy before you shrink, replace or destroy.
    * @default true
    */
   readonly deletionProtection?: boolean;
   /**
    * Hosts, e.g. `prod-rabbitmq-5`, whose data disks are deleted with their machines when the group shrinks.
-   * The disks of other former hosts stay in the cloud and leave the state.
-   * Needs Terraform 1.7 or OpenTofu 1.10.
+   * The disks of other removed hosts stay in the cloud, and are dropped from the state. Needs Terraform 1.7
+   * or OpenTofu 1.10.
    * @default none
    */
   readonly deleteDisks?: readonly string[];
   /**
-   * Brings a changed `machineImage` to running machines too.
-   * One machine at a time gets a new system disk and keeps its data.
-   * @default false: the image reaches new machines only
+   * Applies a changed `machineImage` to running machines too. One machine at a time gets a new system disk
+   * and keeps its data.
+   * @default false: the image affects new machines only
    */
   readonly renewSystemDisks?: boolean;
   /**
-   * A label for the state of system updates, e.g. `2026-12`.
-   * When the label changes, one machine at a time installs the available updates and reboots.
+   * A label for the state of system updates, e.g. `2026-12`. When the label changes, one machine at a time
+   * installs the available updates and reboots.
+   *
+   * Use it to upgrade Docker: unattended-upgrades skips Docker's packages, and needrestart skips the
+   * services, Docker and containerd. Automatic reboots or `dnf-automatic` in your machine image bypass the
+   * safety checks.
    * @default nothing is installed
    */
   readonly systemUpdates?: string;
   /**
-   * The one host, e.g. `prod-rabbitmq-1`, whose machine this deploy may stop and start, or reboot. A change
-   * of instance type, key pair, password or address needs such a stop. Use this option only for machines that
-   * no roll-out reaches. A roll-out changes machines one at a time by itself.
-   * @default none: without `rollOut`, such changes reach new machines only
+   * With `rollOut: false`, the one host, e.g. `prod-rabbitmq-1`, whose machine this deploy may stop or
+   * reboot. A change of instance type, key pair, password or address needs such a stop, and each deploy warns
+   * about the machines that are outdated. Wait until all nodes are healthy before you name the next host.
+   * @default none: without `rollOut`, such changes affect new machines only
    */
   readonly mayStop?: string;
   /**
@@ -138,15 +161,17 @@ export interface EcsPlatformProps {
    */
   readonly httpTokens?: HttpTokens;
   /**
-   * Makes a deploy change running machines host by host, and end when all hosts serve.
-   * The deploy reaches them through Cloud Assistant, whose agent every public image has.
-   * Turn this off for images without the agent. Changes then reach new machines only.
+   * Makes a deploy change running machines one host at a time, and end when all hosts are healthy. It uses
+   * Cloud Assistant, whose agent is in every public image.
+   *
+   * Turn this off for images without the agent. Changes then affect new machines only. If an older machine
+   * does not grow its file system with its disk, run `resize2fs /dev/disk/by-label/brokers-data` on it.
    * @default true
    */
   readonly rollOut?: boolean;
   /** Tags for every resource that takes tags, besides the tag with the stack's name. @default none */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Further arguments for the resources of all groups; see also `machines`. @default none */
+  /** Additional provider arguments for the resources of all groups. See also `machines`. @default none */
   readonly overrides?: Overrides<
     | MachineResourceType
     | 'alicloud_ecs_deployment_set'

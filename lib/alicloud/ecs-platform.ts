@@ -45,6 +45,11 @@ const GROUP_TYPES = [
 /**
  * Runs hosts as ECS instances with fixed private addresses, spread over the vSwitches and zones of a network.
  * Each service is a container under systemd. cloud-init sets a machine up at its first boot.
+ *
+ * A host's listeners, load balancer or `HaVip` membership, firewall rules, `PrivateDns` records, RAM role and
+ * CloudMonitor alarm are created before it starts or advertises them. They are deleted only after it has
+ * handed over its work and stopped. If the first step fails, the second does not run. This order holds within
+ * one stack, except for a rule or record that itself depends on the cluster's `ready`.
  */
 export class EcsPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
@@ -90,7 +95,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     if (addresses !== undefined && addresses.length !== count) {
       throw new ValidationError(
         this,
-        `addresses of ${group} must name one address a host, got ${addresses.length} for ${count} hosts`,
+        `addresses of ${group} must list one address per host, got ${addresses.length} for ${count} hosts`,
       );
     }
     const zones = this.zonesFor(group, kinds, count);
@@ -111,7 +116,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     return this.places.get(address)?.zone;
   }
 
-  /** Tells the size of the data disks of `group`, once it has addresses. */
+  /** Returns the size of the data disks of `group`, once it has addresses. */
   public dataDiskGiBOf(group: string): number | undefined {
     const kinds = this.kinds.get(group);
     return kinds && (this.machines.optionsFor(group, kinds).dataDisk ?? DATA_DISK).sizeGiB;
@@ -122,14 +127,14 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     this.#supply.roles.allowAccess(access);
   }
 
-  /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
+  /** Returns whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
   public reaches(other: IPlatform): boolean {
     return this.#supply.reaches(other);
   }
 
   /**
-   * Reserves an address that moves between the hosts of `group`.
-   * @throws ValidationError also for hosts in several zones, since such an address lives in one zone
+   * Reserves a virtual IP that moves between the hosts of `group`.
+   * @throws ValidationError also for hosts in several zones, because a VIP belongs to one zone
    */
   public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
     const kinds = this.kinds.get(group);
@@ -141,8 +146,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     if (spread > 1) {
       throw new ValidationError(
         this,
-        `a floating address lives in one zone, the hosts of ${group} are spread over ${spread}: set ` +
-          `machines.${this.machines.keyFor(group, kinds)}.zoneSpread to 1, or put a LoadBalancer or a NetworkLoadBalancer in front, which span zones`,
+        `a virtual IP belongs to one zone, but the hosts of ${group} are spread over ${spread}: set ` +
+          `machines.${this.machines.keyFor(group, kinds)}.zoneSpread to 1, or use a LoadBalancer or a NetworkLoadBalancer, which span zones`,
       );
     }
     const chosen = plan.addresses.floating(group, address);
@@ -151,7 +156,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   }
 
   /**
-   * Reserves one address in each zone, for the load balancer of a group without a floating address.
+   * Reserves one address in each zone, for the load balancer of a group without a virtual IP.
    * An address that the cloud chose could belong to a future machine.
    * @throws ValidationError when a vSwitch has no room
    */
@@ -255,8 +260,8 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     if (shared === undefined) return;
     throw new ValidationError(
       this,
-      `a disk belongs to one machine, got volume ${shared.name} of ${name}, which its group shares: let each host keep ` +
-        `its own data (a Warren with store 'independent'), or copy it (a RabbitMqCluster with hosts 3)`,
+      `ECS machines cannot share a disk, got shared volume ${shared.name} of ${name}: let each host keep ` +
+        `its own data (a Warren with store 'independent'), or replicate it (a RabbitMqCluster with hosts 3)`,
     );
   }
 
@@ -265,15 +270,15 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     if (!Number.isInteger(spread) || spread < 1) {
       throw new ValidationError(
         this,
-        `machines.${this.machines.keyFor(group, kinds)}.zoneSpread must be a whole number from 1, got ${spread}`,
+        `machines.${this.machines.keyFor(group, kinds)}.zoneSpread must be a whole number of at least 1, got ${spread}`,
       );
     }
     const zones = Math.min(spread, count);
     if (this.#supply.plans.length < zones) {
       throw new ValidationError(
         this,
-        `hosts of ${group} are spread over ${zones} zones, the network has ${this.#supply.plans.length}: ` +
-          `name more zones, or set machines.${this.machines.keyFor(group, kinds)}.zoneSpread to ${this.#supply.plans.length}`,
+        `hosts of ${group} are spread over ${zones} zones, but the network has ${this.#supply.plans.length}: ` +
+          `add zones, or set machines.${this.machines.keyFor(group, kinds)}.zoneSpread to ${this.#supply.plans.length}`,
       );
     }
     return this.#supply.plans.slice(0, spread);
@@ -289,11 +294,11 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
     if (vswitch !== undefined) return vswitch;
     throw new ValidationError(
       this,
-      `host ${name} has an address that this platform did not give: reserve it`,
+      `host ${name} has an address that this platform did not assign: reserve it first`,
     );
   }
 
-  /** Chooses a host's machine. The kinds of its own services outrank the group's other kinds. */
+  /** Chooses a host's machine. The kinds of its own services take precedence over the group's other kinds. */
   private machineOf(group: string, { name, address, services }: HostSpec): HostMachine {
     const asked = this.kinds.get(group) ?? [];
     const own = services.filter((service) => !isAdded(service.name)).map(({ software }) => software.kind);

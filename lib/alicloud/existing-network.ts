@@ -1,4 +1,4 @@
-// The package's root loads these bindings on first use. Most stacks make their own network.
+// The package root loads these bindings on first use. Most stacks create their own network.
 import { dataAlicloudVpcs, dataAlicloudVswitches } from '@cdktf/provider-alicloud';
 import { Postcondition, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
@@ -20,11 +20,14 @@ export interface ExistingVswitch {
 
 /** Settings of `Network.fromVswitches`. */
 export interface ExistingNetworkProps {
-  /** One vSwitch a zone. Host n is in the n-th, so add vSwitches at the end and never reorder them. */
+  /** One vSwitch per zone. Host n is in the n-th, so add vSwitches at the end and never reorder them. */
   readonly vswitches: readonly ExistingVswitch[];
   /** The VPC that all vSwitches must be in. @default the VPC of the first vSwitch */
   readonly vpcId?: string;
-  /** The VPC's primary or secondary network that has the vSwitches. @default the primary one */
+  /**
+   * The VPC's address range that contains the vSwitches. Set it if that is a secondary range.
+   * @default the primary range
+   */
   readonly cidr?: string;
   /** The table for routes to other networks. Only a `NetworkPeering` needs it. @default not known */
   readonly routeTableId?: string;
@@ -51,20 +54,20 @@ export function assertExistingNetwork(subject: ErrorSubject, props: ExistingNetw
       if (vswitches.findIndex((other) => other[key] === vswitch[key]) === index) continue;
       throw new ValidationError(
         subject,
-        `vswitches must differ in their ${key}, got ${vswitch[key]} twice: name one vSwitch a zone`,
+        `vswitches must differ in their ${key}, got ${vswitch[key]} twice: list one vSwitch per zone`,
       );
     }
   });
 }
 
-/** Looks a network up in each plan. The plan stops where the cloud differs from what was declared. */
+/** Looks a network up in each plan. The plan fails if the cloud differs from what was declared. */
 export class NetworkLookup extends Construct {
   public readonly vpcId: string;
   public readonly cidr: string;
 
   public constructor(scope: Construct, id: string, { vswitches, vpcId, cidr }: ExistingNetworkProps) {
     super(scope, id);
-    // Conditions read the values from a local, since a token cannot stand within their quotes.
+    // Conditions read the values from a local, because a token cannot be used inside their quotes.
     const local = new TerraformLocal(this, 'declared', {
       vswitches: vswitches.map(({ vswitchId, zone, cidr }) => ({ id: vswitchId, zone, cidr })),
       ...defined({ vpc: vpcId, cidr }),
@@ -117,7 +120,7 @@ function conditionsOf(vswitch: string, vpc: string): Postcondition[] {
     },
     is('cidr_block', `${vswitch}.cidr`, 'has the range', 'correct its cidr'),
     is('zone_id', `${vswitch}.zone`, 'is in zone', 'correct its zone'),
-    is('vpc_id', vpc, 'is in VPC', 'name vSwitches of one VPC, and its id as vpcId'),
+    is('vpc_id', vpc, 'is in VPC', 'use vSwitches of one VPC, and set vpcId to its id'),
   ];
 }
 

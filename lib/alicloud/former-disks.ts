@@ -8,7 +8,7 @@ export function dataDiskId(host: string): string {
   return `${host}-data`;
 }
 
-/** Highest number that a former host is looked for under, in a group that names its addresses. */
+/** Highest host number to look for among removed hosts, in a group that sets its own addresses. */
 const MOST_ADDRESSED_HOSTS = 30;
 
 /**
@@ -36,7 +36,7 @@ export function assertFormerHosts(
     if (present.includes(name)) {
       throw new ValidationError(
         subject,
-        `deleteDisks is for hosts that leave, got ${name}, which stays: take it out`,
+        `deleteDisks is only for removed hosts, got ${name}, which is still declared: remove it from deleteDisks`,
       );
     }
     if (!possible.includes(name)) {
@@ -48,7 +48,7 @@ export function assertFormerHosts(
   }
 }
 
-/** Removes the data disks of former `hosts` from the state without deleting them, but for `deleted`. */
+/** Drops the data disks of removed `hosts` from the state without deleting them, except for `deleted`. */
 export function keepDisks(group: Construct, hosts: readonly string[], deleted: readonly string[] = []): void {
   for (const host of hosts)
     if (!deleted.includes(host)) new ForgottenResource(group, dataDiskId(host), 'alicloud_ecs_disk');

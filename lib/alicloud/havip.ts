@@ -1,4 +1,4 @@
-// The package's root loads these bindings on first use. Most stacks need none of them.
+// The package root loads these bindings on first use. Most stacks need none of them.
 import { havipAttachment, vpcHaVip } from '@cdktf/provider-alicloud';
 import { ITerraformDependable } from 'cdktf';
 import { Construct } from 'constructs';
@@ -18,17 +18,17 @@ import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
 import { WaysIn } from './ways-in';
 
-/** Attachments that an account has without a raised quota. */
+/** The default quota of attachments. */
 const MOST_HOSTS = 2;
 
-/** Attributes of an address that is made elsewhere. */
+/** Attributes of an existing virtual IP. */
 export interface HaVipAttributes {
   readonly haVipId: string;
   readonly address: string;
   readonly vswitch: IVswitch;
 }
 
-/** An address that moves between the hosts of one vSwitch. */
+/** A virtual IP (VIP) that moves between the hosts of one vSwitch. */
 export interface IHaVip extends HaVipAttributes {
   /** Depend on this to come after the hosts that are attached so far. */
   readonly ready: ITerraformDependable | undefined;
@@ -49,11 +49,11 @@ export interface HaVipProps {
   readonly address?: string;
   /** @default `<stack>-<construct id>` */
   readonly name?: string;
-  /** Makes Terraform refuse to replace the address. @default false */
+  /** Makes Terraform reject to replace the address. @default false */
   readonly deletionProtection?: boolean;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Further arguments for the resources. @default none */
+  /** Additional provider arguments for the resources. @default none */
   readonly overrides?: Overrides<'alicloud_vpc_ha_vip' | 'alicloud_havip_attachment'>;
 }
 
@@ -72,13 +72,13 @@ abstract class HaVipHosts extends Construct implements IHaVip {
     if (this.attachments.length === MOST_HOSTS) {
       throw new ValidationError(
         this,
-        `a floating address has at most ${MOST_HOSTS} hosts, got ${hostName} as well: use LoadBalancer for more`,
+        `a HaVip can have at most ${MOST_HOSTS} hosts, got ${hostName} as well: use LoadBalancer for more`,
       );
     }
     const attachment = new havipAttachment.HavipAttachment(this, `attachment-${hostName}`, {
       haVipId: this.haVipId,
       instanceId,
-      // Without force, UnassociateHaVip refuses the holder of the address: "Forbidden.UnassociateMaster".
+      // Without force, UnassociateHaVip rejects the holder of the address: "Forbidden.UnassociateMaster".
       force: true,
       ...(this.attachments.length === 0 ? {} : { dependsOn: this.attachments.slice(-1) }),
     });
@@ -101,7 +101,7 @@ abstract class HaVipHosts extends Construct implements IHaVip {
   }
 }
 
-/** A floating address that is made elsewhere. */
+/** An existing virtual IP. */
 class ImportedHaVip extends HaVipHosts {
   public readonly haVipId: string;
   public readonly address: string;
@@ -117,11 +117,11 @@ class ImportedHaVip extends HaVipHosts {
 }
 
 /**
- * A private address that moves between two hosts of one vSwitch. VRRP decides which host holds it.
- * The account needs the quota `vpc_privilege_allow_buy_havip_instance`.
+ * A private virtual IP (VIP) that moves between two hosts of one vSwitch. VRRP decides which host holds it.
+ * The account needs the quota `vpc_privilege_allow_buy_havip_instance`, which is granted on request.
  */
 export class HaVip extends HaVipHosts {
-  /** Imports an existing floating address. Hosts can be attached to it. */
+  /** Imports an existing virtual IP. Hosts can be attached to it. */
   public static fromAttributes(scope: Construct, id: string, attributes: HaVipAttributes): IHaVip {
     return new ImportedHaVip(scope, id, attributes);
   }

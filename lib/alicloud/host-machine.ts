@@ -14,14 +14,14 @@ export interface HostMachine {
   readonly systemDisk: Disk;
   readonly dataDisk: Disk;
   readonly snapshots: SnapshotOptions | undefined;
-  /** Whether the cloud keeps it apart from others of its group. */
+  /** Whether the cloud places it on different hardware from the others of its group. */
   readonly deploymentSet: boolean;
   /** Groups that it is in, besides the firewall of its group. */
   readonly securityGroups: readonly ISecurityGroup[];
   readonly overrides: Overrides<string>;
 }
 
-/** Returns the traits that a roll-out changes, one machine at a time. */
+/** Returns the properties that a roll-out changes, one machine at a time. */
 export function traitsOf(
   { instanceType, imageId, systemDisk }: HostMachine,
   { keyPair, renewSystemDisks = false }: EcsSettings,

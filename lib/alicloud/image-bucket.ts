@@ -43,12 +43,12 @@ export interface ImageBucketProps {
   >;
   /** Region of the machines. */
   readonly region: string;
-  /** Is asked at synth. */
+  /** Called at synth. */
   readonly identity: () => ProviderIdentity | undefined;
   readonly agent: AgentProgram;
   readonly tags: Readonly<Record<string, string>>;
   readonly mirrors: Mirrors;
-  /** Is asked at synth. */
+  /** Called at synth. */
   readonly images: () => readonly WantedImage[];
 }
 
@@ -56,9 +56,9 @@ export interface ImageBucketProps {
 export class ImageBucket extends Construct {
   /** Name of the bucket, usually a token. */
   public readonly name: string;
-  /** The name as a RAM policy can have it before the first deploy. */
+  /** The name as a pattern for a RAM policy, which is known before the first deploy. */
   public readonly namePattern: string;
-  /** The bucket as `fetch-image` takes it. */
+  /** The bucket in the format that `fetch-image` expects. */
   public readonly address: string;
   /** Name of the machines' role. */
   public readonly role: string;
@@ -77,7 +77,7 @@ export class ImageBucket extends Construct {
     const { imageBucket: given = {}, ramRole, ramPolicies, overrides, network } = props.platform;
     const stack = TerraformStack.of(this).node.id.toLowerCase().slice(0, MOST_OF_STACK);
     const start = [...(stack.match(/[a-z0-9]+/g) ?? []), 'images', ''].join('-');
-    // All accounts share the names of buckets. No other account has this VPC's id.
+    // Bucket names are unique across all accounts. No other account has this VPC's id.
     const name = start + Fn.substr(Fn.sha256(Fn.join(' ', [network.vpcId, this.node.addr])), 0, 16);
     this.name = given.name ?? this.createBucket(name);
     this.namePattern = given.name ?? `${start}*`;
@@ -101,7 +101,7 @@ export class ImageBucket extends Construct {
     return this.props.platform.imageBucket?.region ?? this.props.region;
   }
 
-  /** Lists the images that the deploy builds and uploads. Ask it at synth. */
+  /** Lists the images that the deploy builds and uploads. Read it only at synth. */
   public get images(): readonly WantedImage[] {
     return this.props.images();
   }
@@ -177,7 +177,7 @@ export class ImageBucket extends Construct {
     });
   }
 
-  /** Knows only of a network of this app that it has no way to the internet. */
+  /** Can detect missing internet access only for a network that this app creates. */
   private assertReachable(): void {
     const { network, overrides } = this.props.platform;
     if (this.region === this.props.region || !(network instanceof Network)) return;
@@ -195,7 +195,7 @@ export class ImageBucket extends Construct {
     const endpoint = this.props.platform.imageBucket?.endpoint ?? endpointIn(process.env, region);
     if (endpoint !== undefined || !isMainland(region)) return;
     Annotations.of(this.node.scope ?? this).addWarning(
-      `The deploy uploads to the public OSS endpoint of ${region}, which may refuse accounts that activated OSS since ` +
+      `The deploy uploads to the public OSS endpoint of ${region}, which may reject accounts that activated OSS since ` +
         `20 March 2025. It then fails before it buys anything. In that case, ${publicEndpointFix(region)}. ` +
         `Otherwise set imageBucket.endpoint to oss-${region}.aliyuncs.com, which turns this warning off`,
     );
@@ -210,13 +210,13 @@ export function assertExistingBucket(subject: ErrorSubject, bucket: ExistingImag
   if (region !== undefined && name === undefined) {
     throw new ValidationError(
       subject,
-      `imageBucket.region is for a bucket that exists, got ${region} and no name: create one, and set imageBucket.name`,
+      `imageBucket.region is only for an existing bucket, got ${region} and no name: create the bucket, and set imageBucket.name`,
     );
   }
   if (name !== undefined && !isUnresolved(name) && !BUCKET_NAME.test(name)) {
     throw new ValidationError(
       subject,
-      `imageBucket.name must be 3 to 63 of a-z, 0-9 and inner hyphens, got "${name}": use the name of a bucket`,
+      `imageBucket.name must be 3 to 63 lower-case letters, digits and hyphens, with no hyphen at either end, got "${name}": use the name of a bucket`,
     );
   }
   if (endpoint === undefined || isUnresolved(endpoint)) return;

@@ -17,7 +17,7 @@ export function assertListeners(
   if (listeners.length === 0) {
     throw new ValidationError(
       subject,
-      'listeners must have at least one, got none: add LoadBalancerListener.amqp',
+      'at least one listener is required, got none: add LoadBalancerListener.amqp',
     );
   }
   for (const { name } of listeners) {
@@ -25,7 +25,7 @@ export function assertListeners(
     if (/^[A-Za-z][\w.-]*$/.test(full) && full.length <= LONGEST_NAME) continue;
     throw new ValidationError(
       subject,
-      `name must be letters, digits, . _ and -, a letter first, and at most ${LONGEST_NAME} characters together with the ` +
+      `name must start with a letter, contain only letters, digits, . _ and -, and have at most ${LONGEST_NAME} characters together with the ` +
         `name of a listener, got ${full}: pass another name`,
     );
   }
@@ -35,7 +35,7 @@ export function assertListeners(
     if (twice !== undefined) {
       const onlyTls = listeners.some(({ port, tls }) => port === twice && tls?.only === true);
       const hint = onlyTls
-        ? ', or keep one, since every listener to brokers without plain ports speaks TLS'
+        ? ', or keep one, because all listeners use TLS when the brokers have no plain ports'
         : '';
       throw new ValidationError(
         subject,
@@ -51,8 +51,8 @@ export function targetProblems(listeners: readonly LoadBalancerListener[]): stri
     .filter(({ target, leadsToAmqp }) => target.proxyProtocol === true && leadsToAmqp)
     .map(
       ({ name }) =>
-        `listener ${name} does not send the PROXY protocol, which a HaproxyPair made its brokers expect: they would close ` +
-        'every connection; leave proxyProtocol out of the pair, or this listener',
+        `listener ${name} does not send the PROXY protocol, but a HaproxyPair makes its brokers require it, so they would close ` +
+        'every connection: remove proxyProtocol from the pair, or remove this listener',
     );
 }
 
@@ -64,7 +64,7 @@ export interface AllowedNetwork {
 
 /**
  * Lists the networks that may use a listener, each once.
- * @throws ValidationError when there is none, or when a peer is no network
+ * @throws ValidationError when there is none, or when a peer is not a network
  */
 export function allowedNetworks(
   subject: ErrorSubject,
@@ -84,7 +84,7 @@ export function allowedNetworks(
   if (networks.size > 0) return [...networks.values()];
   throw new ValidationError(
     subject,
-    `allowFrom must say who may use listener ${name}, got nobody: use e.g. [Peer.ipv4('10.2.0.0/16')]`,
+    `allowFrom must list who may use listener ${name}, got an empty list: use e.g. [Peer.ipv4('10.2.0.0/16')]`,
   );
 }
 

@@ -14,7 +14,7 @@ export const NETWORK_LISTENER_TYPES = [
   'alicloud_nlb_server_group_server_attachment',
 ] as const;
 
-/** The resource types of a listener. Each kind of load balancer takes its own only. */
+/** The resource types of a listener. Each kind of load balancer accepts only its own. */
 export type ListenerResourceType =
   | 'alicloud_slb_listener'
   | 'alicloud_slb_server_group'

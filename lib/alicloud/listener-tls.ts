@@ -8,13 +8,13 @@ export function tlsOn(target: IRabbitMqTarget, port: number): ServedTls | undefi
   const { tls } = target;
   if (tls === undefined || port === tls.amqpPort) return tls;
   const httpsPort = tls.only ? managementPortOf(target) : (tls.managementPort ?? TLS_PORTS.management);
-  // The management pages ask for no certificate.
+  // The management UI does not request a client certificate.
   return port === httpsPort ? { ...tls, clientCertificates: 'none' } : undefined;
 }
 
 /**
- * Returns the default check of a listener to the management pages on `port`.
- * Neither load balancer checks by HTTPS. They ask the plain port while it is open, and else only connect.
+ * Returns the default health check of a listener for the management UI on `port`. Neither load balancer
+ * supports HTTPS checks, so they use the plain port if it is open, and otherwise a TCP check.
  */
 export function managementCheck(
   target: IRabbitMqTarget,
@@ -41,12 +41,12 @@ export function assertReachable(
     if (target.tls?.only !== true || successor === undefined || tlsOn(target, port) !== undefined) continue;
     throw new ValidationError(
       subject,
-      `${option} must be open, got plain port ${port} of brokers that speak TLS only: leave it out, or use ${successor}`,
+      `${option} must be open, got plain port ${port} of brokers that accept only TLS: leave it out, or use ${successor}`,
     );
   }
   if (check.kind !== 'http' || tlsOn(target, check.port) === undefined) return;
   throw new ValidationError(
     subject,
-    `healthCheck.kind http needs a plain port, got ${check.port}, which speaks TLS: use tcp, since a load balancer cannot check by HTTPS`,
+    `healthCheck.kind http needs a plain port, got ${check.port}, which uses TLS: use tcp, because load balancers have no HTTPS health checks`,
   );
 }

@@ -34,27 +34,27 @@ export interface IServers {
   machineName?(hostName: string): string;
 }
 
-/** How a load balancer finds out which node lives. The ranges are those that both load balancers take. */
+/** How a load balancer checks the health of nodes. The ranges are those that both kinds accept. */
 export interface LoadBalancerHealthCheck {
   /**
    * The test that a node must pass.
    * - `tcp`: The port accepts a connection.
-   * - `http`: The management pages answer `HEAD <path>` with a 2xx status. A frozen node fails this test. A
-   *   node in maintenance passes it, although it accepts no AMQP connections.
-   * @default tcp for AMQP, http for management; tcp for management that speaks HTTPS only
+   * - `http`: The management UI answers `HEAD <path>` with a 2xx status. A frozen node fails this test. A
+   *   node in maintenance passes it, although it accepts no AMQP connections. It needs a port without TLS.
+   * @default tcp for AMQP, http for management; tcp if management has only HTTPS
    */
   readonly kind?: 'tcp' | 'http';
   /** @default the port of the brokers; for their HTTPS port, the plain management port while it is open */
   readonly port?: number;
-  /** Path of an `http` check. @default the path of the management pages */
+  /** Path of an `http` check. @default the path of the management UI */
   readonly path?: string;
   /** 5 to 50. @default 5 */
   readonly intervalSeconds?: number;
   /** 1 to 300, and at least the interval. The cloud would raise a lower value to the interval. @default 5 */
   readonly timeoutSeconds?: number;
-  /** Successes in a row before a node gets connections, 2 to 10. @default 2 */
+  /** Consecutive successes before a node gets connections, 2 to 10. @default 2 */
   readonly healthyThreshold?: number;
-  /** Failures in a row before a node gets none, 2 to 10. @default 2 */
+  /** Consecutive failures before a node stops getting connections, 2 to 10. @default 2 */
   readonly unhealthyThreshold?: number;
 }
 
@@ -71,10 +71,14 @@ export interface LoadBalancerListenerOptions {
   readonly targetPort?: number;
   /** Networks that may use this listener. @default `allowFrom` of the load balancer */
   readonly allowFrom?: readonly Peer[];
-  /** A connection without a packet for this long is forgotten, 10 to 900. @default 900 */
+  /** The load balancer drops a connection that is idle for this long, 10 to 900. @default 900 */
   readonly idleTimeoutSeconds?: number;
   readonly healthCheck?: LoadBalancerHealthCheck;
-  /** Further arguments for the listener's resources. They win over the load balancer's. @default none */
+  /**
+   * Additional provider arguments for the listener's resources. They take precedence over the load
+   * balancer's.
+   * @default none
+   */
   readonly overrides?: Overrides<ListenerResourceType>;
 }
 
@@ -88,18 +92,19 @@ export interface TcpLoadBalancerListenerOptions extends LoadBalancerListenerOpti
 /** Options of an AMQP listener. */
 export interface AmqpLoadBalancerListenerOptions extends LoadBalancerListenerOptions {
   /**
-   * Heartbeat that brokers and clients agree on; 0 where they use none.
+   * The heartbeat interval that brokers and clients negotiate; 0 if they use none.
    * @default `heartbeatSeconds` of the target
    */
   readonly heartbeatSeconds?: number;
-  /** Accepts that idle connections may be lost without either side being told. @default false */
+  /** Accepts that idle connections may be dropped without either side being notified. @default false */
   readonly cutsIdleConnections?: boolean;
 }
 
 /** A TCP port of a load balancer and the brokers behind it. */
 export class LoadBalancerListener {
   /**
-   * Passes AMQP through. The default name is `amqp`. Clients speak TLS if the brokers speak nothing else.
+   * Passes AMQP through, by default on port 5672 with the name `amqp`. If the brokers have `plain: false`, it
+   * passes TLS through on 5671 instead, and closing the plain ports replaces the listener.
    * @throws ValidationError when the heartbeat does not keep an idle connection alive
    */
   public static amqp(
@@ -115,8 +120,10 @@ export class LoadBalancerListener {
   }
 
   /**
-   * Passes AMQP over TLS through, so brokers see the certificates of clients. The default name is `amqps`.
-   * @throws ValidationError when the brokers speak no TLS on the port, and as `amqp`
+   * Passes AMQP over TLS through, by default on port 5671 with the name `amqps`. The brokers see the
+   * certificates of clients. Firewall rules, `endpoint`, `url` and a user's `connectionUri` follow the
+   * listeners.
+   * @throws ValidationError when the brokers have no TLS on the port, and as `amqp`
    */
   public static amqps(
     target: IRabbitMqTarget,
@@ -126,10 +133,10 @@ export class LoadBalancerListener {
     const targetPort = options.targetPort ?? target.tls?.amqpPort ?? amqpPortOf(target);
     const listener = LoadBalancerListener.amqp(target, { ...options, name, targetPort });
     if (targetPort === target.tls?.amqpPort) return listener;
-    const way = target.tls === undefined ? 'give them the option tls' : 'leave out targetPort';
+    const way = target.tls === undefined ? 'set their option tls' : 'leave out targetPort';
     throw new ValidationError(
       `listener ${name}`,
-      `the brokers must speak AMQP over TLS, got port ${targetPort}: ${way}`,
+      `the brokers must accept AMQP over TLS, got port ${targetPort}: ${way}`,
     );
   }
 
@@ -140,9 +147,11 @@ export class LoadBalancerListener {
   }
 
   /**
-   * Serves one of a cluster's `listeners()` with options of your own. A load balancer also takes those as
-   * they are. Servers that clients must reach one by one advertise the load balancer.
-   * @throws ValidationError for a listener to a leader, and for another port than a server advertises
+   * Creates a listener from one of a cluster's `listeners()`, with your own options. A load balancer also
+   * accepts those listeners directly. Servers that clients must reach individually advertise the load
+   * load balancer.
+   * @throws ValidationError for a listener to a leader, and for a port other than the one that a server
+   *   advertises
    */
   public static from(listener: Listener, options: LoadBalancerListenerOptions = {}): LoadBalancerListener {
     const { name, port: targetPort, target, reach } = listener;
@@ -151,13 +160,13 @@ export class LoadBalancerListener {
     if (reach === 'leader') {
       throw new ValidationError(
         subject,
-        'a load balancer cannot tell the server that takes writes from a replica: use a HaproxyPair',
+        'a load balancer cannot distinguish the primary from a replica: use a HaproxyPair',
       );
     }
     if (reach === 'each' && (options.port ?? targetPort) !== targetPort) {
       throw new ValidationError(
         subject,
-        `port must be ${targetPort}, which its server tells clients, got ${options.port}: leave it out`,
+        `port must be ${targetPort}, which its server advertises to clients, got ${options.port}: leave it out`,
       );
     }
     const all = withDefaults({ name, targetPort }, options);
@@ -165,14 +174,15 @@ export class LoadBalancerListener {
       listener.protocol === 'amqp'
         ? LoadBalancerListener.amqp(target, all)
         : LoadBalancerListener.tcp(target, all);
-    // A load balancer cannot keep all clients at one server, so those of the reach `first` go on directly.
+    // A load balancer cannot pin all clients to one server, so with the reach `first` they continue directly.
     if (reach === 'each') made.#source = listener;
     return made;
   }
 
   /**
-   * Serves the management pages and their HTTP API. The default name is `management`.
-   * HTTPS passes through if the brokers speak TLS only. Beside their plain port, choose `targetPort` 15671.
+   * Passes the management UI and HTTP API through, by default on port 15672 with the name `management`. If
+   * the brokers have `plain: false`, it passes HTTPS through on 15671 instead. For HTTPS to brokers that also
+   * have plain ports, set `targetPort: 15671`; the health check then uses HTTP on 15672.
    */
   public static management(
     target: IRabbitMqTarget,
@@ -193,7 +203,7 @@ export class LoadBalancerListener {
   public readonly healthCheck: Required<LoadBalancerHealthCheck>;
   /** The brokers' TLS, which passes through to clients. Undefined for a plain port. */
   public readonly tls: ServedTls | undefined;
-  /** Further arguments for the listener's resources. */
+  /** Additional provider arguments for the listener's resources. */
   public readonly overrides: LoadBalancerListenerOptions['overrides'];
 
   #source: Listener | undefined;
@@ -253,12 +263,12 @@ export class LoadBalancerListener {
     return [...new Set([this.targetPort, this.healthCheck.port])].map((port) => Port.tcp(port));
   }
 
-  /** Tells a server that advertises this listener the `host` of the load balancer. */
+  /** Makes the server that advertises this listener use the load balancer's `host`. */
   public advertise(host: string): void {
     this.#source?.advertise(host);
   }
 
-  /** Returns the URL for clients of a load balancer at `host`, without a login. */
+  /** Returns the URL for clients of a load balancer at `host`, without credentials. */
   public urlAt(host: string): string {
     const { protocol, port, target, tls } = this;
     const scheme = tls === undefined || protocol === 'tcp' ? protocol : `${protocol}s`;
@@ -308,7 +318,7 @@ function assertHeartbeat({ name, idleTimeoutSeconds }: LoadBalancerListener, hea
   if (heartbeatSeconds > 0 && heartbeatSeconds < idleTimeoutSeconds) return;
   throw new ValidationError(
     `listener ${name}`,
-    `heartbeatSeconds must be from 1 to below the idle limit of ${idleTimeoutSeconds} s, got ${heartbeatSeconds}: the ` +
-      'load balancer forgets healthy idle connections; lower the heartbeat of brokers and clients, or set cutsIdleConnections',
+    `heartbeatSeconds must be at least 1 and less than the idle timeout of ${idleTimeoutSeconds} s, got ${heartbeatSeconds}: the ` +
+      'load balancer would drop healthy idle connections; lower the heartbeat of brokers and clients, or set cutsIdleConnections',
   );
 }

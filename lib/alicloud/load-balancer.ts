@@ -39,20 +39,17 @@ const BALANCERS_NETWORK = '100.64.0.0/10';
 const BALANCERS = Peer.ipv4(BALANCERS_NETWORK);
 
 /**
- * An address that no host has (RFC 5737). It stays in each access list while networks come and go.
- * An empty list would admit everyone; see "Access control" of Server Load Balancer.
+ * An address that no host has (RFC 5737). It stays in each access list while networks are added and removed,
+ * because an empty list would admit everyone; see "Access control" of Server Load Balancer.
  */
 const NOBODY = '192.0.2.1/32';
 
 /** Settings of a `LoadBalancer`. */
 export interface LoadBalancerProps<Given = LoadBalancerListener> extends BaseLoadBalancerProps<Given> {
-  /**
-   * Zone that serves, and has the address.
-   * @default the first zone of the network
-   */
+  /** The primary zone, which holds the address. @default the first zone of the network */
   readonly masterZone?: string;
   /**
-   * Zone that takes over. Which pairs there are depends on the region.
+   * The standby zone. The available combinations depend on the region.
    * @default the network's next zone; none in a network of one zone
    */
   readonly slaveZone?: string;
@@ -62,8 +59,9 @@ export interface LoadBalancerProps<Given = LoadBalancerListener> extends BaseLoa
    */
   readonly address?: string;
   /**
-   * A size that is paid by the hour, e.g. `slb.s2.small`. Only accounts that have one can still buy it.
-   * @default none, paid by use
+   * A fixed size that is billed by the hour, e.g. `slb.s2.small`. Only accounts that already have one can buy
+   * it.
+   * @default none, billed by usage
    */
   readonly specification?: string;
 }
@@ -81,7 +79,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
   public readonly ready: ITerraformDependable;
   private instances: InstancesByAddress | undefined;
 
-  /** @throws ValidationError for bad input, e.g. two listeners on one port, or nobody who may use one */
+  /** @throws ValidationError for bad input, e.g. two listeners on one port, or an empty `allowFrom` */
   public constructor(
     scope: Construct,
     id: string,
@@ -198,7 +196,8 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
       ...tagsOf(this, this.props.tags),
       lifecycle: {
         preventDestroy: deletionProtection,
-        // A second zone of the network may differ from the cloud's choice, and would replace the balancer.
+        // A second zone of the network may differ from the cloud's choice, and would replace the load
+        // balancer.
         ...(this.props.slaveZone === undefined ? { ignoreChanges: ['slave_zone_id'] } : {}),
       },
     });
@@ -236,7 +235,7 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
     if (slaveZone !== master.zone) return slaveZone;
     throw new ValidationError(
       this,
-      `slaveZone must differ from the master zone, got ${slaveZone} for both: name another zone`,
+      `slaveZone must differ from the master zone, got ${slaveZone} for both: choose another zone`,
     );
   }
 
@@ -266,8 +265,8 @@ export class LoadBalancer extends BaseLoadBalancer<LoadBalancerProps> implements
         `[for each in ${acl.terraformResourceType}.${acl.friendlyUniqueId}.entry_list : each.entry if ` +
         `!contains([${declared.join(', ')}], each.entry)]`,
       warning: (texts) =>
-        `the access list of ${this.name}-${name} lets in what no construct declares: ${texts}. Remove that in the console, or declare ` +
-        'it by allowFrom',
+        `the access list of ${this.name}-${name} has entries that no construct declares: ${texts}. Remove them in the console, or declare ` +
+        'them with allowFrom',
     });
     return { acl, entries };
   }

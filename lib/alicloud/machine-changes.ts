@@ -15,7 +15,7 @@ const OF_FIRST_BOOT = ['image_id', 'user_data'];
 /** Arguments whose change makes the provider stop or force-reboot all machines; see `alicloud_instance`. */
 const STOPPING = ['host_name', 'instance_type', 'key_name', 'password', 'private_ip', 'vswitch_id'];
 
-/** Counts only when the provider stops a machine. A running one reports another value. */
+/** Applies only when the provider stops a machine. A running one reports another value. */
 const STOPPED_MODE = 'stopped_mode';
 
 /** Rendered arguments whose change makes the provider replace a machine. */
@@ -45,7 +45,7 @@ export const REPLACING_DISK = [
 
 /**
  * Returns a lifecycle under which no change stops, reboots or replaces a machine by itself.
- * The plan refuses a new address or zone, since other hosts have both in their files.
+ * The plan rejects a new address or zone, since other hosts have both in their files.
  */
 export function machineLifecycle(
   { name, address }: HostAlias,
@@ -55,10 +55,10 @@ export function machineLifecycle(
 ): TerraformResourceLifecycle {
   const mayStop = platform.mayStop === name;
   const way =
-    'take back what gives it another one (the network, zones, their order or zoneSpread, addresses, a group above), or ' +
+    'revert the change that moves it (network, zones, their order, zoneSpread, addresses, or a group inserted before it), or ' +
     'deploy another stack';
-  const place = `machine ${name} stays in zone \${self.availability_zone} and cannot be in ${zone}: ${way}`;
-  const addressed = `machine ${name} keeps address \${self.private_ip} and cannot have ${address}: ${way}`;
+  const place = `machine ${name} is in zone \${self.availability_zone} and cannot move to ${zone}: ${way}`;
+  const addressed = `machine ${name} keeps address \${self.private_ip} and cannot change to ${address}: ${way}`;
   return {
     ignoreChanges: [
       ...OF_FIRST_BOOT,
@@ -80,16 +80,16 @@ export function machineLifecycle(
 export function warnOfPendingChanges(scope: Construct, id: string, machines: readonly RolledMachine[]): void {
   const rules = machines.flatMap(({ host, instance, instanceTraits: { type, keyPair } }) => {
     const address = `${instance.terraformResourceType}.${instance.friendlyUniqueId}`;
-    const way = `this stops it, so deploy with mayStop: ${host}, and wait until all machines serve before the next`;
+    const way = `this stops it, so deploy with mayStop: ${host}, and wait until all hosts are healthy before the next one`;
     const pending = (attribute: string, value: string, change: string): Assertion =>
       equal(
         `${address}.${attribute}`,
         value,
-        `machine ${host} is yet to ${change} ${terraformText(value)}: ${way}`,
+        `machine ${host} still has to ${change} ${terraformText(value)}: ${way}`,
       );
     return [
-      pending('instance_type', type, 'become an'),
-      ...(keyPair === undefined ? [] : [pending('key_name', keyPair, 'get key pair')]),
+      pending('instance_type', type, 'change to instance type'),
+      ...(keyPair === undefined ? [] : [pending('key_name', keyPair, 'change to key pair')]),
     ];
   });
   new TerraformCheck(scope, id, rules);

@@ -56,13 +56,13 @@ export class MachineChoice {
     return machine;
   }
 
-  /** Warns of an unused entry that looks like a misspelt group or kind, whose hosts got other machines. */
+  /** Warns about an unused entry that looks like a misspelt group or kind, whose hosts got other machines. */
   public warnOfMisspelt(): void {
     for (const key of Object.keys(this.machines)) {
       const meant = this.used.has(key) ? undefined : nearest(key, [...this.missed]);
       if (meant === undefined) continue;
       Annotations.of(this.subject).addWarning(
-        `machines.${key} is for no group and no kind of software here: did you mean machines.${meant}?`,
+        `machines.${key} matches no group or kind of software on this platform: did you mean machines.${meant}?`,
       );
     }
   }

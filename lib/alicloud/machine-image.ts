@@ -1,4 +1,4 @@
-// The package's root loads this binding on first use. An image that is given by id needs no search.
+// The package root loads this binding on first use. An image that is given by id needs no search.
 import { dataAlicloudImages } from '@cdktf/provider-alicloud';
 import { Construct } from 'constructs';
 import { MachineOs } from '../machine/boot/docker-install';
@@ -6,7 +6,7 @@ import { ErrorSubject, ValidationError } from '../core/model/errors';
 import { exactPattern } from '../core/model/regular-expression';
 import { assertIdentifiers } from '../core/terraform/identifiers';
 
-/** The image of a machine, and the system that it holds. */
+/** A machine image and its operating system. */
 export interface IMachineImage {
   readonly os: MachineOs;
   /** Version of its cloud-init, e.g. `25.1`, where it is known. */
@@ -15,7 +15,7 @@ export interface IMachineImage {
   idIn(subject: ErrorSubject, region: string): string;
 }
 
-/** Facts that are known of an image. */
+/** Known properties of a machine image. */
 export interface MachineImageOptions {
   /**
    * Version of cloud-init in the image, as `cloud-init --version` prints it there.
@@ -37,7 +37,7 @@ export class MachineImage {
     return { os, ...options, idIn: () => id };
   }
 
-  /** Uses one id a region, e.g. for a custom image and its copies: `{ 'cn-hangzhou': 'm-bp1…' }`. */
+  /** Uses one id per region, e.g. for a custom image and its copies: `{ 'cn-hangzhou': 'm-bp1…' }`. */
   public static perRegion(
     ids: Readonly<Record<string, string>>,
     os: MachineOs,
@@ -51,7 +51,7 @@ export class MachineImage {
         if (id !== undefined) return id;
         throw new ValidationError(
           subject,
-          `no image for region ${region}: name one beside those of ${Object.keys(ids).sort().join(', ')}`,
+          `no image for region ${region}: add one; there are images for ${Object.keys(ids).sort().join(', ')}`,
         );
       },
     };

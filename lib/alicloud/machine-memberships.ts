@@ -14,11 +14,11 @@ import { RequestFile } from '../rollout/delivery/request-file';
 export interface MemberMachine {
   readonly host: string;
   readonly instance: Instance;
-  /** Whether overrides say how it is paid, so that it may be a subscription. */
+  /** Whether overrides set its billing method, so that it may be a subscription. */
   readonly hasPayment: boolean;
   /** Depends on `waysIn`. */
   readonly diskAttachment?: EcsDiskAttachment;
-  /** Lists the host's role, rules and places in front ends. Ask it at synth. */
+  /** Lists the host's role, firewall rules and front end memberships. Call it only at synth. */
   readonly waysIn: () => readonly TerraformResource[];
 }
 
@@ -35,9 +35,9 @@ export interface MachineMembershipsProps {
 }
 
 /**
- * Releases each machine before Terraform takes anything from it, for fewer hosts or for `-replace`.
- * Each machine gets its own resource as soon as it can serve, without waiting for the roll-out.
- * Former hosts keep their blocks, since Terraform runs no destroy step without a block.
+ * Releases each machine before Terraform removes any of its resources, in a shrink or with `-replace`. Each
+ * machine gets its own resource as soon as it can run, without waiting for the roll-out. Removed hosts keep
+ * their blocks, because Terraform runs no destroy step without a block.
  */
 export class MachineMemberships extends Construct {
   public readonly all: readonly TerraformData[];
@@ -60,7 +60,7 @@ export class MachineMemberships extends Construct {
   }
 
   /**
-   * Refuses the deletion of a subscription, before `membership` ends.
+   * Rejects the deletion of a subscription, before `membership` ends.
    * The membership cannot do so itself, since it also ends when only the disk is replaced.
    */
   private createDeletionCheck(membership: TerraformData, machine: MemberMachine): void {
@@ -72,8 +72,8 @@ export class MachineMemberships extends Construct {
   }
 
   /**
-   * Notes that the group is being destroyed, before `membership` ends. Only a destroy runs this step.
-   * A replacement leaves the resource alone, and a former host has no block for it.
+   * Records that the group is being destroyed, before `membership` is. Only a destroy runs this step: a
+   * replacement leaves the resource alone, and a removed host has no block for it.
    */
   private createDissolution(membership: TerraformData): void {
     new TerraformData(this, `${membership.node.id}-dissolution`, {

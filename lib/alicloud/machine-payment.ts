@@ -6,7 +6,9 @@ import { isUnresolved } from '../core/model/unresolved';
 import { ResourceArguments } from './overrides/overrides';
 import { PresentMachines } from './present-machines';
 
-/** Arguments that count only with a value of another; see "DiffSuppressFunc" in `alicloud_instance`. */
+/**
+ * Arguments that apply only if another has a certain value; see "DiffSuppressFunc" in `alicloud_instance`.
+ */
 const NEEDS = [
   {
     names: ['period', 'period_unit', 'renewal_status', 'auto_renew_period'],
@@ -19,8 +21,8 @@ const NEEDS = [
 ] as const;
 
 /**
- * Checks how the overrides of a machine pay for it. Skips tokens.
- * @throws ValidationError for an argument that the provider would drop without a word
+ * Checks the billing arguments in a machine's overrides. Skips tokens.
+ * @throws ValidationError for an argument that the provider would silently ignore
  */
 export function assertPayment(subject: ErrorSubject, host: string, given: ResourceArguments = {}): void {
   for (const { names, other, value, absent } of NEEDS) {
@@ -34,7 +36,7 @@ export function assertPayment(subject: ErrorSubject, host: string, given: Resour
   }
 }
 
-/** Keeps a subscription from taking in the data disk, which the cloud would then delete with the machine. */
+/** Keeps the data disk out of a subscription. Otherwise the cloud would delete it with the machine. */
 export function withoutDataDisks(given: ResourceArguments): { readonly includeDataDisks?: false } {
   return given['instance_charge_type'] === undefined ? {} : { includeDataDisks: false };
 }
@@ -46,7 +48,7 @@ export function undeclaredRenewal(given: ResourceArguments): readonly string[] {
   return ['renewal_status', 'auto_renew_period'].filter((name) => given[name] === undefined);
 }
 
-/** Returns an expression that tells whether the provider ends a subscription to delete `instance`. */
+/** Returns an expression for whether the provider ends a subscription to delete `instance`. */
 export function forceDeleteOf({ terraformResourceType, friendlyUniqueId }: Instance): IResolvable {
   return Token.asAny(`\${${terraformResourceType}.${friendlyUniqueId}.force_delete == true}`);
 }
@@ -61,7 +63,7 @@ export interface ProtectionProps {
 
 /**
  * Returns `deletion_protection` for the machine of `host`, and the conditions for it.
- * The cloud refuses it for spot instances and subscriptions; see "RunInstances" in the ECS API reference.
+ * The cloud rejects it for spot instances and subscriptions; see "RunInstances" in the ECS API reference.
  * An existing machine counts as what it is now: it becomes a spot instance only by a replacement, and the
  * provider sets the protection before it changes the payment.
  */
@@ -81,7 +83,7 @@ export function cloudProtection(
     const condition = `\${contains(["", "NoSpot"], ${presentStrategy})}`;
     return { argument: true, conditions: [{ condition, errorMessage }] };
   }
-  // A local holds the value, since a token cannot stand within the quotes of an expression.
+  // A local holds the value, since a token cannot be used inside the quotes of an expression.
   const declared = new TerraformLocal(scope, `${host}-spot-strategy`, strategy ?? 'NoSpot');
   const isRegular = `coalesce(${presentStrategy}, local.${declared.friendlyUniqueId}, "NoSpot") == "NoSpot"`;
   const isPaidByUse = `${present.attribute(host, 'instance_charge_type')} != "PrePaid"`;

@@ -17,11 +17,11 @@ import { Attachment, attachPolicy, createRole } from './ram-role';
 export interface GroupRole {
   /** @default that of the bucket */
   readonly name?: string | undefined;
-  /** A machine takes the role only when these policies are attached. */
+  /** The role is attached to a machine only after these policies. */
   readonly policies: readonly Attachment[];
 }
 
-/** The clusters that one role saves for one `Backup`. */
+/** The clusters that one role backs up for one `Backup`. */
 interface Grant {
   readonly role: string;
   readonly access: RoleAccess;
@@ -45,10 +45,7 @@ export class MachineRoles {
     private readonly bucket: () => ImageBucket | undefined,
   ) {
     if (props.ramPolicies === false && props.ramRole === undefined)
-      throw new ValidationError(
-        platform,
-        'ramPolicies: false needs a role that exists, got none: set ramRole',
-      );
+      throw new ValidationError(platform, 'ramPolicies: false needs an existing role, got none: set ramRole');
     if (props.ramRole !== undefined) listBesideStack(platform, ROLE_POLICIES_FILE, () => this.policies());
     platform.node.addValidation({
       validate: () => {
@@ -63,7 +60,7 @@ export class MachineRoles {
     if (role !== undefined && this.props.ramRole === undefined) {
       throw new ValidationError(
         this.platform,
-        `the ramRole of ${group} replaces that of the platform, got none there: set ramRole on the platform too`,
+        `the ramRole of ${group} overrides the platform's ramRole, which is not set: set ramRole on the platform too`,
       );
     }
     this.named.set(group, role ?? this.props.ramRole);
@@ -75,7 +72,7 @@ export class MachineRoles {
     for (const [group, role] of this.named) if (role !== undefined) this.bucket()?.letRead(role, group);
   }
 
-  /** Returns the role of `group`. Ask it at synth. */
+  /** Returns the role of `group`. Call it only at synth. */
   public roleOf(group: string): GroupRole {
     return this.created.get(group) ?? { name: this.named.get(group), policies: [] };
   }
@@ -93,7 +90,7 @@ export class MachineRoles {
     if (role === undefined)
       throw new ValidationError(
         this.platform,
-        'Backup.oss needs a RAM role of the machines, got none: set ramRole',
+        'Backup.oss needs a RAM role for the machines, got none: set ramRole',
       );
     const known = this.grants.find((each) => each.role === role && each.access.id === access.id);
     const grant = known ?? { role, access, clusters: [] };
@@ -106,7 +103,7 @@ export class MachineRoles {
   }
 
   private createOwnRole(cluster: string, access: RoleAccess, bucket: ImageBucket): GroupRole {
-    // No group has a capital in its name.
+    // No group has a capital letter in its name.
     const scope = new Construct(this.platform, `Role-${cluster}`);
     const role = createRole(scope, this.uniqueName(scope), this.props.overrides);
     const policies = [
@@ -120,14 +117,14 @@ export class MachineRoles {
     const { policyName } = new ramPolicy.RamPolicy(scope, 'policy', {
       policyName: this.uniqueName(scope),
       policyDocument: Lazy.stringValue({ produce: () => policyDocument(backupStatements(access, clusters)) }),
-      // A policy keeps five versions, and refuses a sixth.
+      // A policy keeps five versions, and rejects a sixth.
       rotateStrategy: 'DeleteOldestNonDefaultVersionWhenLimitExceeded',
       force: true,
     });
     return attachPolicy(scope, 'attachment', { policyName, roleName: role });
   }
 
-  /** The VPC's id tells the name from those of other deployments in the account. */
+  /** The VPC's id makes the name unique among the deployments of the account. */
   private uniqueName({ node }: Construct): string {
     return `backups-${Fn.substr(Fn.sha256(Fn.join(' ', [this.props.network.vpcId, node.addr])), 0, 16)}`;
   }

@@ -46,7 +46,7 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
   readonly members: readonly ITerraformDependable[];
   /** Resources that must exist before the roll-out. */
   readonly after: readonly ITerraformDependable[];
-  /** Lists the resources behind the addresses and names that the hosts advertise. Ask it at synth. */
+  /** Lists the resources behind the addresses and names that the hosts advertise. Call it only at synth. */
   readonly advertisedWays: () => readonly TerraformResource[];
   readonly region: string;
   readonly platform: Pick<EcsSettings, 'imageBucket'>;
@@ -54,8 +54,8 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
 }
 
 /**
- * Brings a group's machines to the declared state, host by host, and is complete once the group serves.
- * The agent delivers files and secrets through Cloud Assistant. Terraform itself would stop all machines.
+ * Brings a group's machines to the declared state, host by host, and completes once the group is healthy. The
+ * agent delivers files and secrets through Cloud Assistant. Terraform itself would stop all machines.
  */
 export class MachineRollOut extends Construct {
   public readonly ready: TerraformData;
@@ -105,9 +105,9 @@ export class MachineRollOut extends Construct {
   }
 
   /**
-   * Creates the resource that is replaced when hosts or services come or go.
-   * It takes undeclared ones out of the group while they run, before Terraform closes a way in to them.
-   * It runs nothing at creation: a failure would taint it, and Terraform would skip its destroy step.
+   * Creates the resource that is replaced when hosts or services are added or removed. It removes undeclared
+   * ones from the group while they run, before Terraform deletes their listeners and firewall rules. It runs
+   * nothing at creation: a failure would taint it, and Terraform would skip its destroy step.
    */
   private createHosts(after: readonly ITerraformDependable[]): TerraformData {
     const { spec, machines, agent } = this.props;

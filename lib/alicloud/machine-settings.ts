@@ -4,7 +4,7 @@ import { EcsSettings } from './ecs-platform-props';
 
 const DISK_TIMEOUT_SECONDS = 600;
 
-/** Says where a machine finds its images and its data. */
+/** Where a machine finds its images and its data. */
 export interface MachineSources {
   /** Image of the container of one of its services, with registry and tag. */
   readonly imageOf: (service: ServiceSpec) => string;

@@ -73,9 +73,9 @@ export class MachineSupply {
     return this.program;
   }
 
-  /** Checks the account before the machines are bought. The first call makes it. */
+  /** Checks the account before the machines are bought. The first call creates it. */
   public get accountCheck(): AccountCheck {
-    // No group has a capital in its name.
+    // No group has a capital letter in its name.
     this.check ??= new AccountCheck(this.platform, 'Account', {
       platform: this.props,
       region: this.region,
@@ -86,7 +86,7 @@ export class MachineSupply {
     return this.check;
   }
 
-  /** Runs `step` when the program is complete, but may still get resources. */
+  /** Runs `step` when the program is complete, but resources can still be added. */
   public beforeSynth(step: () => void): void {
     Aspects.of(this.platform).add({
       visit: (node) => {
@@ -100,7 +100,7 @@ export class MachineSupply {
     return regionOfZone(this.platform, this.plans[0]?.vswitch.zone ?? '');
   }
 
-  /** Returns the tags of all resources. @throws ValidationError for those that the cloud refuses */
+  /** Returns the tags of all resources. @throws ValidationError for those that the cloud rejects */
   public tags(): Readonly<Record<string, string>> {
     const tags = { stack: TerraformStack.of(this.platform).node.id, ...this.props.tags };
     assertTags(this.platform, tags, this.props.rollOut === false ? undefined : MOST_OF_MACHINE);

@@ -9,11 +9,11 @@ import { Overrides } from './overrides/overrides';
 
 /** A disk of a machine. */
 export interface DiskOptions {
-  /** 20 to 32768, of a system disk to 2048; at least 461 with PL2 and 1261 with PL3. */
+  /** 20 to 32768, or up to 2048 for a system disk. At least 461 with PL2, and 1261 with PL3. */
   readonly sizeGiB: number;
   /** @default 'cloud_essd' */
   readonly category?: 'cloud_essd' | 'cloud_auto' | 'cloud_essd_entry' | 'cloud_efficiency' | 'cloud_ssd';
-  /** Performance level, of category cloud_essd only. @default 'PL1' */
+  /** Performance level. Only for the category `cloud_essd`. @default 'PL1' */
   readonly performanceLevel?: 'PL0' | 'PL1' | 'PL2' | 'PL3';
   /** @default true */
   readonly encrypted?: boolean;
@@ -21,7 +21,7 @@ export interface DiskOptions {
   readonly kmsKeyId?: string;
 }
 
-/** Says when the cloud takes snapshots of data disks. */
+/** The schedule of automatic snapshots of data disks. */
 export interface SnapshotOptions {
   /** Hours of each day in UTC+8, 0 to 23. @default [3] */
   readonly hours?: readonly number[];
@@ -31,37 +31,50 @@ export interface SnapshotOptions {
 
 /** The machines of one role. */
 export interface MachineOptions {
-  /** e.g. `ecs.g8i.large`. */
+  /**
+   * e.g. `ecs.g8i.large` (2 vCPUs, 8 GiB), which suits the default memory settings of every product:
+   * - RabbitMQ blocks publishers at 60% of `memoryMiB`. Leave the rest to the page cache.
+   * - RocketMQ's name server, two brokers and proxy take 2,304 MiB, and the page cache needs the rest. A
+   *   two-host trial fits into 2 GB with 400 MiB per broker.
+   * - Kafka's broker and controller take 1,536 MiB, and the page cache needs the rest.
+   * - A ZooKeeper member takes 2,048 MiB, of which 1,536 are the heap with all znodes.
+   * - Valkey's data may take half of `memoryMiB`, so raise that from 1,024 to fit your data.
+   * - HAProxy stores nothing, but one proxy carries all traffic.
+   */
   readonly instanceType: string;
   /** @default 40 GiB */
   readonly systemDisk?: DiskOptions;
   /**
    * The disk for the broker's data, which outlives the machine. A larger size is usable within a minute,
-   * without a stop. The cloud refuses a smaller size. An existing disk keeps its encryption.
+   * without a stop. The cloud rejects a smaller size. An existing disk keeps its encryption.
    * @default 100 GiB
    */
   readonly dataDisk?: DiskOptions;
   /**
-   * Has the cloud take snapshots of the data disks, which hold the messages. It takes each by itself, so
-   * those of a group are not of one moment.
+   * Takes automatic snapshots of the data disks. Each disk is snapshotted separately, so the snapshots of a
+   * group are not from the same moment.
    * @default none
    */
   readonly snapshots?: SnapshotOptions;
   /**
    * Number of zones that hosts are spread over, in the network's order. Host n is in zone n modulo this
-   * number. It does not follow the network's zones, so that a new zone moves no host.
+   * number. It does not grow with the network's zones, so that adding a zone moves no host.
    * @default 3
    */
   readonly zoneSpread?: number;
   /**
    * Keeps the machines of a group on different hardware. Turn it off for an instance family that cannot be in
-   * a deployment set. Do so before the first deploy: the cloud deletes no set that has machines.
+   * a deployment set. Do so before the first deploy: the cloud cannot delete a set that has machines.
    * @default true
    */
   readonly deploymentSet?: boolean;
   /**
-   * Basic security groups of the same VPC that the machines join, besides the firewall of their group.
-   * Running machines join and leave them without a stop. A deploy leaves the rules of these groups alone.
+   * Security groups that the machines join in addition to their own, e.g. from
+   * `SecurityGroup.fromSecurityGroupId`. Running machines join and leave them without stopping. A deploy does
+   * not change their rules, unless you call `connections.allowFrom` on them.
+   * - Each must be a basic group of the same VPC. An instance cannot mix basic and advanced groups.
+   * - The rules of all groups add up. By default, members of a basic group reach each other on every port.
+   * - The cloud cannot delete a group that has members. Remove it here one deploy before you delete it.
    * @default none
    */
   readonly securityGroups?: readonly ISecurityGroup[];
@@ -71,7 +84,20 @@ export interface MachineOptions {
    * @default the platform's
    */
   readonly ramRole?: string;
-  /** Further arguments for the resources of these machines. They win over the platform's. @default none */
+  /**
+   * Additional provider arguments for these machines. They take precedence over the platform's.
+   *
+   * Subscriptions (`instance_charge_type: 'PrePaid'`): without a `renewal_status`, deploys keep the console's
+   * setting, and a new machine does not renew. Shrinking, replacing and destroying fail before any broker
+   * stops, unless an earlier deploy has set `'PostPaid'` or `force_delete`. The cloud's deletion protection
+   * returns one deploy after `'PostPaid'`. Data disks stay pay-as-you-go, so that they outlive machines.
+   *
+   * Spot instances: a new `instanceType` is rejected until one machine of the group has been replaced with
+   * that type. From then on, each deploy lists the machines that remain.
+   *
+   * With a public address, the firewall still admits only what you have opened.
+   * @default none
+   */
   readonly overrides?: Overrides<MachineResourceType>;
 }
 
@@ -91,9 +117,8 @@ export const MACHINE_TYPES: readonly MachineResourceType[] = [
 ];
 
 /**
- * Whether the metadata service of a machine asks for a token.
- * With `required`, a request that a program was tricked into cannot read the secrets in user data.
- * The image's cloud-init must then support tokens; see `MachineImage`.
+ * Whether the metadata service of a machine requires a token. With `required`, a forged request (SSRF) cannot
+ * read the secrets in user data. The image's cloud-init must then support tokens; see `MachineImage`.
  */
 export type HttpTokens = 'required' | 'optional';
 
@@ -116,7 +141,7 @@ const SMALLEST_GIB = { PL0: 20, PL1: 20, PL2: 461, PL3: 1261 };
 
 /**
  * Checks a disk and fills in its defaults.
- * @throws ValidationError for a size out of range, a level that the category lacks, or an unused key
+ * @throws ValidationError for a size out of range, a level that the category does not have, or an unused key
  */
 export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, options: DiskOptions): Disk {
   assertOptions(subject, options, OPTIONS.DiskOptions, name);
@@ -126,7 +151,7 @@ export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, op
   if (options.performanceLevel !== undefined && !essd) {
     throw new ValidationError(
       subject,
-      `${name}.performanceLevel ${options.performanceLevel} is of category cloud_essd only, got ${category}: leave it out`,
+      `${name}.performanceLevel ${options.performanceLevel} applies only to category cloud_essd, got ${category}: leave it out`,
     );
   }
   const least = SMALLEST_GIB[options.performanceLevel ?? 'PL1'];
@@ -141,7 +166,7 @@ export function diskOf(subject: ErrorSubject, name: keyof typeof LARGEST_GIB, op
   if (options.kmsKeyId !== undefined && !encrypted) {
     throw new ValidationError(
       subject,
-      `${name}.kmsKeyId is of encrypted disks only: leave out encrypted: false`,
+      `${name}.kmsKeyId applies only to encrypted disks: leave out encrypted: false`,
     );
   }
   return {
@@ -158,11 +183,11 @@ export function assertInstanceType(subject: ErrorSubject, type: string): void {
   if (isUnresolved(type) || /^ecs\.[a-z][a-z0-9-]*\.[a-z0-9]+$/.test(type)) return;
   throw new ValidationError(
     subject,
-    `instanceType must be a type of ECS, got ${type}: write e.g. ecs.g8i.large`,
+    `instanceType must be an ECS instance type, got ${type}: write e.g. ecs.g8i.large`,
   );
 }
 
-/** @throws ValidationError for a member that is no security group, e.g. its id */
+/** @throws ValidationError for an entry that is not a security group, e.g. its id */
 export function assertSecurityGroups(
   subject: ErrorSubject,
   option: string,

@@ -28,8 +28,5 @@ export function assertCredentials(stack: TerraformStack, variables: NodeJS.Proce
   if (!lacking) return;
   if (!has('accessKey') && !has('secretKey')) throw new ValidationError(stack, NO_CREDENTIALS);
   const [missing] = VARIABLES[has('accessKey') ? 'secretKey' : 'accessKey'];
-  throw new ValidationError(
-    stack,
-    `the credentials of Alibaba Cloud need both keys, got one: set ${missing}`,
-  );
+  throw new ValidationError(stack, `Alibaba Cloud credentials need both keys, got one: set ${missing}`);
 }

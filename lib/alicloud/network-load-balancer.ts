@@ -1,4 +1,4 @@
-// The package's root loads these bindings on first use. Most stacks need none of them.
+// The package root loads these bindings on first use. Most stacks need none of them.
 import {
   nlbListener,
   nlbLoadBalancer,
@@ -53,7 +53,7 @@ export interface NetworkLoadBalancerProps<Given = LoadBalancerListener> extends 
   readonly addresses?: Readonly<Record<string, string>>;
   /**
    * Lets brokers see the addresses of their clients. A broker then cannot reach itself through the load
-   * balancer. Shovels and federation must use the nodes' addresses. Needs `servers`.
+   * load balancer. Shovels and federation must use the nodes' addresses. Needs `servers`.
    * @default false, brokers see the addresses of the load balancer
    */
   readonly preserveClientIp?: boolean;
@@ -68,7 +68,7 @@ export class NetworkLoadBalancer
   implements IConnectable, ITopologySource
 {
   public readonly loadBalancerId: string;
-  /** Name that stands for the addresses in all zones that work. */
+  /** The DNS name, which resolves to the addresses of all healthy zones. */
   public readonly dnsName: string;
   /** Who may use it; `allowFrom` opens a port of the load balancer, not of the brokers. */
   public readonly connections: Connections;
@@ -76,7 +76,7 @@ export class NetworkLoadBalancer
   public readonly ready: ITerraformDependable;
   private readonly vswitches: readonly IVswitch[];
 
-  /** @throws ValidationError for bad input, e.g. a network of one zone, or nobody who may use a listener */
+  /** @throws ValidationError for bad input, e.g. a network of one zone, or an empty `allowFrom` */
   public constructor(
     scope: Construct,
     id: string,
@@ -92,7 +92,7 @@ export class NetworkLoadBalancer
     if (props.preserveClientIp === true && props.servers === undefined) {
       throw new ValidationError(
         this,
-        'preserveClientIp needs ECS instances, got nodes by their addresses: name the instances by servers',
+        'preserveClientIp needs ECS instances, got nodes given by address: pass the instances in servers',
       );
     }
     this.vswitches = this.chooseVswitches();
@@ -179,7 +179,7 @@ export class NetworkLoadBalancer
     if (unknown !== undefined) {
       throw new ValidationError(
         this,
-        `zones must be of the network, got ${unknown}: use some of ${names.join(', ')}`,
+        `zones must belong to the network, got ${unknown}: use some of ${names.join(', ')}`,
       );
     }
     const chosen = zones === undefined ? own : own.filter(({ zone }) => zones.includes(zone));
@@ -276,7 +276,7 @@ export class NetworkLoadBalancer
     if (!isUnresolved(cidr)) return Peer.ipv4(cidr);
     throw new ValidationError(
       this,
-      `cidr of the vSwitch in ${zone} must be known at synth: the brokers are opened to it, so give it as text`,
+      `cidr of the vSwitch in ${zone} must be known at synth, because firewall rules use it: give it as a literal string`,
     );
   }
 }

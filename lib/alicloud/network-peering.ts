@@ -1,4 +1,4 @@
-// The package's root loads these bindings on first use. Most stacks need none of them.
+// The package root loads these bindings on first use. Most stacks need none of them.
 import {
   dataAlicloudAccount,
   routeEntry,
@@ -28,15 +28,15 @@ export interface PeeredNetwork {
   readonly network: INetwork;
   /** The provider of the network's region and account. @default the stack's own */
   readonly provider?: TerraformProvider;
-  /** @default the system route table of a `Network`; needed for a network that exists */
+  /** @default the system route table of a `Network`; required for an existing network */
   readonly routeTableId?: string;
 }
 
 /** Settings of a `NetworkPeering`. */
 export interface NetworkPeeringProps {
-  /** The network that asks for the connection. */
+  /** The network that requests the connection. */
   readonly from: PeeredNetwork;
-  /** The network that is asked; in the same region or another one. */
+  /** The network that accepts it, in the same region or another one. */
   readonly to: PeeredNetwork;
   /**
    * Number of the account that owns `to`, if another account owns `from`. `to.provider` then accepts.
@@ -49,16 +49,16 @@ export interface NetworkPeeringProps {
   readonly name?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Further arguments for the resources. @default none */
+  /** Additional provider arguments for the resources. @default none */
   readonly overrides?: Overrides<
     'alicloud_vpc_peer_connection' | 'alicloud_vpc_peer_connection_accepter' | 'alicloud_route_entry'
   >;
 }
 
 /**
- * Connects two VPCs, in one region or two, with routes in both directions. Security groups still decide who
- * gets through. Their rules must name addresses, since they cannot refer to a group of another network. The
- * connections of one network are made one by one, in the stack's order.
+ * Connects two VPCs, in one region or two, with routes in both directions. Security groups still control
+ * access. Their rules must use addresses, because they cannot refer to a group of another network. The
+ * connections of one network are created one at a time, in the stack's order.
  */
 export class NetworkPeering extends Construct implements ITopologySource {
   public readonly peerConnectionId: string;
@@ -81,10 +81,13 @@ export class NetworkPeering extends Construct implements ITopologySource {
     assertOptions(this, to, OPTIONS.PeeredNetwork, 'to');
     this.assertApart(from.network, to.network);
     if (bandwidthMbps !== undefined && (!Number.isInteger(bandwidthMbps) || bandwidthMbps < 1)) {
-      throw new ValidationError(this, `bandwidthMbps must be a whole number from 1, got ${bandwidthMbps}`);
+      throw new ValidationError(
+        this,
+        `bandwidthMbps must be a whole number of at least 1, got ${bandwidthMbps}`,
+      );
     }
     this.assertRoutesApart();
-    // A VPC takes one "CreateVpcPeerConnection" at a time, and the provider does not try again.
+    // A VPC accepts one "CreateVpcPeerConnection" at a time, and the provider does not retry.
     const earlier = this.ofSameNetworks().flatMap(({ connected }) => connected);
     const connection = new vpcPeerConnection.VpcPeerConnection(this, 'connection', {
       vpcId: from.network.vpcId,
@@ -135,7 +138,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
       .filter((other) => other.vpcIds().some((vpcId) => own.includes(vpcId)));
   }
 
-  /** Refuses overlapping peers of one network: a route table leads each address to one network only. */
+  /** Rejects overlapping peers of one network: a route table can route each address to only one network. */
   private assertRoutesApart(): void {
     const { from, to } = this.props;
     for (const [own, peer] of [
@@ -150,7 +153,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
         throw new ValidationError(
           this,
           `networks that ${own.cidr} is connected with must not share addresses, got ${taken.cidr} and ${peer.cidr}: ` +
-            'give one another cidr',
+            'change the cidr of one of them',
         );
       }
     }
@@ -192,7 +195,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
     throw new ValidationError(this, `toAccountId must be the number of an account, got ${accountId}`);
   }
 
-  /** Tells whether the networks share an address. Returns false for tokens. */
+  /** Returns whether the networks share an address. Returns false for tokens. */
   private share(...networks: readonly [INetwork, INetwork]): boolean {
     if (networks.some(({ cidr }) => isUnresolved(cidr))) return false;
     const [one, other] = networks.map(({ cidr }) => parseNetwork(this, 'cidr', cidr, VPC_PREFIX_LENGTHS));
@@ -203,7 +206,7 @@ export class NetworkPeering extends Construct implements ITopologySource {
     if (!this.share(from, to)) return;
     throw new ValidationError(
       this,
-      `networks that are connected must not share addresses, got ${from.cidr} and ${to.cidr}: give one another cidr`,
+      `networks that are connected must not share addresses, got ${from.cidr} and ${to.cidr}: change the cidr of one of them`,
     );
   }
 }

@@ -1,4 +1,4 @@
-// The package's root loads these bindings on first use. Many networks have a way to the internet already.
+// The package root loads these bindings on first use. Many networks already have internet access.
 import { eipAddress, eipAssociation, natGateway, snatEntry } from '@cdktf/provider-alicloud';
 import { Vpc } from '@cdktf/provider-alicloud/lib/vpc';
 import { Vswitch } from '@cdktf/provider-alicloud/lib/vswitch';
@@ -39,8 +39,8 @@ export interface IVswitch {
   /** IPv4 network, e.g. `10.0.1.0/24`. */
   readonly cidr: string;
   /**
-   * The way to the internet. Hosts that need the internet at boot depend on it.
-   * @default none is made here
+   * The resource that provides internet access. Hosts that need the internet at boot depend on it.
+   * @default none is created here
    */
   readonly egress?: ITerraformDependable;
 }
@@ -77,17 +77,17 @@ export interface NetworkProps {
   /** Length of the vSwitches' prefixes, 16 to 29. @default 24 */
   readonly vswitchPrefixLength?: number;
   /**
-   * A way to the internet for all vSwitches: an enhanced NAT gateway with one address, paid by use.
+   * Gives all vSwitches internet access, through an enhanced NAT gateway with one address, billed by usage.
    * @default false
    */
   readonly natGateway?: boolean | NatGatewayOptions;
-  /** Terraform refuses to replace the VPC and its vSwitches. @default false */
+  /** Makes Terraform reject a plan that deletes or replaces the VPC or its vSwitches. @default false */
   readonly deletionProtection?: boolean;
   /** @default `<stack>-<construct id>` */
   readonly name?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Further arguments for the resources. @default none */
+  /** Additional provider arguments for the resources. @default none */
   readonly overrides?: Overrides<
     | 'alicloud_vpc'
     | 'alicloud_vswitch'
@@ -98,10 +98,11 @@ export interface NetworkProps {
   >;
 }
 
-/** A VPC with one vSwitch a zone. */
+/** A VPC with one vSwitch per zone. */
 export class Network extends Construct implements INetwork, ITopologySource {
   /**
-   * Imports an existing network without asking the cloud; `fromVswitches` does. Tokens are not checked.
+   * Imports an existing network without verifying it. Tokens are not checked. Switching to `fromVswitches`,
+   * which does verify it, replaces nothing.
    * @throws ValidationError when a vSwitch is outside the VPC, overlaps another, or is in another region
    */
   public static fromAttributes(attributes: INetwork): INetwork {
@@ -121,8 +122,9 @@ export class Network extends Construct implements INetwork, ITopologySource {
   }
 
   /**
-   * Imports an existing network by its vSwitches. Each plan compares their ranges, zones and VPC with the
-   * cloud's, and stops with the real value where one differs.
+   * Imports an existing network by its vSwitches. The VPC's id and range are looked up. Each plan compares
+   * the ranges, zones and VPC with the cloud's, and fails with the real value if one differs. It does not
+   * detect a host address that is already taken; creating that machine then fails.
    * @throws ValidationError for a malformed id, range or zone, and for vSwitches that overlap or share a zone
    */
   public static fromVswitches(scope: Construct, id: string, props: ExistingNetworkProps): INetwork {
@@ -287,7 +289,7 @@ export class Network extends Construct implements INetwork, ITopologySource {
   }
 }
 
-/** Tells whether both are one VPC. Two look-ups of it differ in their tokens, not in their vSwitches. */
+/** Returns whether both are one VPC. Two look-ups of it differ in their tokens, not in their vSwitches. */
 export function isSameNetwork(one: INetwork, other: INetwork): boolean {
   const ids = ({ vpcId, vswitches }: INetwork): string[] => [
     vpcId,
@@ -321,7 +323,7 @@ export function networkAreas(
   ];
 }
 
-/** Returns `text` for a picture, or nothing for a token. */
+/** Returns `text` for a diagram, or nothing for a token. */
 function known(text: string): readonly string[] {
   return isUnresolved(text) ? [] : [text];
 }
@@ -332,7 +334,7 @@ function assertOneRegion(subject: ErrorSubject, zones: readonly string[]): void 
   if (stranger === undefined) return;
   throw new ValidationError(
     subject,
-    `zones must be of one region, got ${first} and ${stranger}: make a network a region`,
+    `zones must be in one region, got ${first} and ${stranger}: create one network per region`,
   );
 }
 
@@ -342,7 +344,7 @@ function assertVswitches(
   vswitches: readonly IVswitch[],
 ): void {
   if (vswitches.length === 0) {
-    throw new ValidationError(subject, 'vswitches must have at least one, got none');
+    throw new ValidationError(subject, 'at least one vSwitch is required in vswitches, got none');
   }
   assertOneRegion(
     subject,

@@ -23,7 +23,7 @@ export interface StateLockTable {
   /** Name of the table. */
   readonly table: string;
   /**
-   * An endpoint of the instance that Terraform can reach. A new instance refuses the internet until its
+   * An endpoint of the instance that Terraform can reach. A new instance blocks internet access until its
    * network ACL allows it. Within its VPCs, use `https://<instance>.<region>.vpc.tablestore.aliyuncs.com`.
    * @default `https://<instance>.<region>.ots.aliyuncs.com`
    */
@@ -32,7 +32,8 @@ export interface StateLockTable {
 
 /**
  * Settings of `keepStateInOss`. Credentials come from the environment, e.g. `ALICLOUD_ACCESS_KEY` and
- * `ALICLOUD_SECRET_KEY`. Terraform before 1.12 and OpenTofu read no `ALIBABA_CLOUD_…` for a state.
+ * `ALICLOUD_SECRET_KEY`. For the state, OpenTofu and Terraform before 1.12 do not read the newer variable
+ * names, such as `ALIBABA_CLOUD_ACCESS_KEY_ID`.
  */
 export interface OssStateProps {
   /** Name of an existing bucket. Turn its versioning on, so that a broken state can be restored. */
@@ -42,15 +43,16 @@ export interface OssStateProps {
   /** Locks the state. Without a lock, two deploys at once would destroy the state. */
   readonly lockTable: StateLockTable;
   /**
-   * Folder in the bucket, one a stack and environment, e.g. `brokers/prod`.
+   * Folder in the bucket, one per stack and environment, e.g. `brokers/prod`.
    * @default the name of the stack
    */
   readonly prefix?: string;
   /** Encrypts the state in the bucket. The state holds secrets. @default true */
   readonly encrypt?: boolean;
   /**
-   * Endpoint of OSS. In the Chinese mainland, the public one may refuse accounts that activated OSS since
-   * 20 March 2025. They deploy from a VPC of the region, with `oss-<region>-internal.aliyuncs.com`.
+   * The OSS endpoint. In the Chinese mainland, the public one may reject accounts that activated OSS since 20
+   * March 2025. With such an account, deploy from a VPC in the region and use
+   * `oss-<region>-internal.aliyuncs.com`.
    * @default the region's public endpoint, with a warning in the Chinese mainland
    */
   readonly endpoint?: string;
@@ -82,7 +84,7 @@ export function keepStateInOss(scope: Construct, props: OssStateProps): OssBacke
   if (assumeRole !== undefined) assertBackendRole(assumeRole);
   if (endpoint === undefined && isMainland(region)) {
     Annotations.of(stack).addWarning(
-      `${SUBJECT}: the public endpoint of ${region} may refuse accounts that activated OSS since 20 March 2025 ` +
+      `${SUBJECT}: the public endpoint of ${region} may reject accounts that activated OSS since 20 March 2025 ` +
         `(PublicEndpointForbidden): deploy from a VPC of that region with endpoint oss-${region}-internal.aliyuncs.com, ` +
         `use a bucket outside the Chinese mainland, or confirm with endpoint oss-${region}.aliyuncs.com`,
     );
@@ -110,13 +112,13 @@ function assertNames(bucket: string, region: string, prefix: string): void {
   if (!BUCKET_NAME.test(bucket)) {
     throw new ValidationError(
       SUBJECT,
-      `bucket must be 3 to 63 of a-z, 0-9 and inner hyphens, got "${bucket}": use the name of a bucket`,
+      `bucket must be 3 to 63 lower-case letters, digits and hyphens, with no hyphen at either end, got "${bucket}": use the name of a bucket`,
     );
   }
   if (!/^(?!\.{0,2}\/)[\w./-]+$/.test(prefix) || prefix.endsWith('/')) {
     throw new ValidationError(
       SUBJECT,
-      `prefix must be a folder without a slash at its ends, got "${prefix}": write e.g. brokers/prod`,
+      `prefix must be a folder without a leading or trailing slash, got "${prefix}": write e.g. brokers/prod`,
     );
   }
 }
@@ -127,7 +129,7 @@ function lockOf({ lockTable, region }: Partial<OssStateProps>): Required<Omit<St
     throw new ValidationError(
       SUBJECT,
       `lockTable must name a Tablestore instance and a table with the key LockID, got "${instance}" and "${table}": without ` +
-        'a lock two deployments at once destroy the state',
+        'a lock, concurrent deploys corrupt the state',
     );
   }
   const { endpoint = `https://${instance}.${region}.ots.aliyuncs.com` } = lockTable ?? {};
@@ -149,6 +151,6 @@ function assertBackendRole(role: BackendRole): void {
   if (seconds <= MOST_SESSION_SECONDS) return;
   throw new ValidationError(
     SUBJECT,
-    `assumeRole.sessionExpirationSeconds must be at most ${MOST_SESSION_SECONDS} for a state, got ${seconds}: use less`,
+    `assumeRole.sessionExpirationSeconds must be at most ${MOST_SESSION_SECONDS} for a state, got ${seconds}: lower it`,
   );
 }

@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import { gzipSync } from 'node:zlib';
 import { terraformText, TOKEN } from '../core/terraform/text';
 
-/** A script as it stands in user data. */
+/** A script in the form in which user data contains it. */
 export interface PackedScript {
   /** Terraform expression of its text, compressed and in base64. */
   readonly expression: string;
@@ -41,7 +41,7 @@ export function packedEstimate(text: string): string {
   return gzipSync(text).toString('base64');
 }
 
-/** Puts a typical id in the place of each token, whose own text grows with the tokens of the process. */
+/** Replaces each token with a typical id, because a token's own length grows with the number of tokens. */
 export function withoutTokens(text: string): string {
   return text.replace(TOKEN, '2ze5ybdq3c7w1kz3lh4x8fgu');
 }

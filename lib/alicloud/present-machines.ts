@@ -50,8 +50,8 @@ export class PresentMachines extends Construct {
   }
 
   /**
-   * Returns conditions that refuse a plan in which a disk of `host` would shrink.
-   * The cloud shrinks no disk, and says so only half-way through a deploy.
+   * Returns conditions that fail a plan in which a disk of `host` would shrink. The cloud cannot shrink
+   * disks, and would report that only halfway through a deploy.
    */
   public diskConditions(host: string, systemDisk: Disk, dataDisk: Disk): readonly Precondition[] {
     return [
@@ -64,7 +64,7 @@ export class PresentMachines extends Construct {
     const present = `max(0, [for disk in ${this.disks} : disk.size if ${which}]...)`;
     return {
       condition: `\${${present} <= ${size}}`,
-      errorMessage: `the ${subject} has \${${present}} GiB and cannot become smaller, got ${size}: take that back`,
+      errorMessage: `the ${subject} has \${${present}} GiB and cannot become smaller, got ${size}: revert that change`,
     };
   }
 }

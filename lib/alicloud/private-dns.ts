@@ -1,4 +1,4 @@
-// The package's root loads these bindings on first use. Most stacks need none of them.
+// The package root loads these bindings on first use. Most stacks need none of them.
 import { pvtzZone, pvtzZoneAttachment, pvtzZoneRecord } from '@cdktf/provider-alicloud';
 import { Construct } from 'constructs';
 import { Address4 } from 'ip-address/dist/ipv4';
@@ -21,28 +21,28 @@ const LABEL = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?';
 const RECORD_FORM = new RegExp(`^${LABEL}(?:\\.${LABEL})*$`);
 const ZONE_FORM = new RegExp(`^${LABEL}(?:\\.${LABEL})+$`);
 const LONGEST_NAME = 253;
-/** Id of the resource that makes a zone known in its networks. An imported zone has none. */
+/** Id of the resource that attaches a zone to its networks. An imported zone has none. */
 const ATTACHMENT_ID = 'attachment';
 const TTL_SECONDS = { least: 5, most: 86_400 } as const;
 
-/** Attributes of a zone that is made elsewhere. */
+/** Attributes of an existing zone. */
 export interface PrivateDnsAttributes {
   readonly zoneId: string;
   /** e.g. `brokers.internal`. */
   readonly zoneName: string;
 }
 
-/** Names that are known within networks. */
+/** DNS names that resolve within private networks. */
 export interface IPrivateDns extends PrivateDnsAttributes {
   /**
-   * Lets `name` stand for an IPv4 address.
+   * Adds an A record.
    * @param name within the zone, e.g. `amqp`; `@` is the zone itself
    * @returns the full name, e.g. `amqp.brokers.internal`
    * @throws ValidationError for a bad name or address, and for a name that is taken
    */
   addRecord(name: string, address: string): string;
   /**
-   * Lets `name` stand for another name, e.g. a `NetworkLoadBalancer`'s.
+   * Adds a CNAME record, e.g. for a `NetworkLoadBalancer`.
    * @returns the full name
    * @throws ValidationError for a bad name, the zone itself, and a name that is taken
    */
@@ -60,11 +60,11 @@ export interface PrivateDnsProps {
   readonly zoneName: string;
   /** Networks in which the names resolve, in any region. */
   readonly networks: readonly INetwork[];
-  /** How long clients remember an answer, 5 to 86400. @default 60 */
+  /** How long clients cache an answer, 5 to 86400. @default 60 */
   readonly ttlSeconds?: number;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Further arguments for the resources. @default none */
+  /** Additional provider arguments for the resources. @default none */
   readonly overrides?: Overrides<
     'alicloud_pvtz_zone' | 'alicloud_pvtz_zone_attachment' | 'alicloud_pvtz_zone_record'
   >;
@@ -93,7 +93,7 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
     if (name === '@') {
       throw new ValidationError(
         this,
-        'an alias must be below the zone, got @: DNS allows none for a zone itself',
+        'an alias must be below the zone, got @: DNS does not allow a CNAME at the zone apex',
       );
     }
     return this.add(name, 'CNAME', target);
@@ -110,14 +110,11 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
   private add(name: string, type: 'A' | 'CNAME', value: string): string {
     const full = name === '@' ? this.zoneName : `${name}.${this.zoneName}`;
     if (name !== '@' && (!RECORD_FORM.test(name) || full.length > LONGEST_NAME)) {
-      throw new ValidationError(
-        this,
-        `record must be labels of a-z, 0-9 and inner hyphens with dots between, got "${name}": write e.g. amqp`,
-      );
+      throw new ValidationError(this, `record must be a lower-case DNS name, got "${name}": write e.g. amqp`);
     }
     const id = name === '@' ? 'zone-record' : `record-${name}`;
     if (this.node.tryFindChild(id) !== undefined) {
-      throw new ValidationError(this, `record ${name} is added twice: give one another name`);
+      throw new ValidationError(this, `record ${name} is added twice: rename one of them`);
     }
     assertIdentifiers(this, { zoneId: this.zoneId, zoneName: this.zoneName, target: value });
     this.records.push({ name: full, target: value });
@@ -135,7 +132,7 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
   }
 }
 
-/** A zone that is made elsewhere. */
+/** An existing zone. */
 class ImportedPrivateDns extends PrivateDnsRecords {
   public readonly zoneId: string;
   public readonly zoneName: string;
@@ -149,7 +146,7 @@ class ImportedPrivateDns extends PrivateDnsRecords {
   }
 }
 
-/** Names for nodes and endpoints that are known in private networks only (PrivateZone). */
+/** DNS names for nodes and endpoints that resolve only in private networks (PrivateZone). */
 export class PrivateDns extends PrivateDnsRecords {
   /** Imports an existing zone. Records can be added to it. */
   public static fromAttributes(scope: Construct, id: string, attributes: PrivateDnsAttributes): IPrivateDns {
@@ -175,7 +172,7 @@ export class PrivateDns extends PrivateDnsRecords {
     if (networks.length === 0) {
       throw new ValidationError(
         this,
-        'networks must have at least one, got none: the names would be known nowhere',
+        'at least one network is required in networks, got none: the names would not resolve anywhere',
       );
     }
     assertInteger(this, 'ttlSeconds', ttlSeconds, TTL_SECONDS.least, TTL_SECONDS.most);
@@ -206,6 +203,6 @@ function assertZone(subject: ErrorSubject, zoneName: string): void {
   if (ZONE_FORM.test(zoneName) && zoneName.length <= LONGEST_NAME) return;
   throw new ValidationError(
     subject,
-    `zoneName must be labels of a-z, 0-9 and inner hyphens with a dot between, got "${zoneName}": write e.g. brokers.internal`,
+    `zoneName must be a lower-case DNS name with at least two labels, got "${zoneName}": write e.g. brokers.internal`,
   );
 }

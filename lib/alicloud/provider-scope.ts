@@ -2,8 +2,8 @@ import { Aspects, TerraformProvider, TerraformResource, TerraformDataSource } fr
 import { Construct } from 'constructs';
 
 /**
- * Assigns `provider` to every Alibaba Cloud resource in `scope` that names no provider.
- * Use it in a stack of several regions, with one scope a region. All providers but one then need an alias.
+ * Assigns `provider` to every Alibaba Cloud resource in `scope` that has no provider of its own. Use it in a
+ * stack of several regions, with one scope per region. All providers but one then need an alias.
  */
 export function useProvider(scope: Construct, provider: TerraformProvider): void {
   Aspects.of(scope).add({

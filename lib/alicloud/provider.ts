@@ -14,7 +14,7 @@ const ROLE_ARN = /^acs:ram::\d+:role\/[\w.-]{1,64}$/;
 const SESSION_NAME = /^[\w.@-]{2,64}$/;
 const SESSION_SECONDS = { least: 900, most: 43_200 } as const;
 
-/** A role that the provider takes on with the credentials that it finds. */
+/** A role that the provider assumes with the credentials that it finds. */
 export interface AssumeRoleOptions {
   /** e.g. `acs:ram::1234567890123456:role/deploy`. */
   readonly roleArn: string;
@@ -36,8 +36,8 @@ export interface AlibabaCloudProviderProps {
   /** @default none */
   readonly assumeRole?: AssumeRoleOptions;
   /**
-   * Site of the account.
-   * The provider then need not ask the billing service, which a role for deploying may be denied.
+   * Site of the account. With this, the provider need not query the billing service, for which a deploy role
+   * may have no permission.
    * @default 'Domestic'
    */
   readonly accountType?: 'Domestic' | 'International';

@@ -9,9 +9,9 @@ const PUBLIC_ID = /^([a-z][a-z-]*)_(\d+)(?:_(\d+))?_(?:[a-z0-9]+_)*?(x64|arm64)_
 const ARM_FAMILY = /^ecs\.(?:[cg]6r|(?:ebm)?[cgr]\d+y)\./;
 
 /**
- * Checks the id of a public image against the declared system and instance type.
- * Skips custom images, whose ids tell neither.
- * @throws ValidationError for an image of another system, or for another processor
+ * Checks the id of a public image against the declared system and instance type. Skips custom images, whose
+ * ids show neither.
+ * @throws ValidationError for an image of another system, or for another CPU architecture
  */
 export function assertPublicImage(
   subject: ErrorSubject,
@@ -25,24 +25,26 @@ export function assertPublicImage(
   if (held !== undefined && held !== os) {
     throw new ValidationError(
       subject,
-      `the image must hold ${os}, as is declared, got ${imageId}: name an image of ${os}, or what it holds`,
+      `the image must contain the declared system ${os}, got ${imageId}: choose an image of ${os}, or declare the image's system`,
     );
   }
   const needed = ARM_FAMILY.test(instanceType) ? 'arm64' : 'x64';
   if (needed === architecture.toLowerCase() || isUnresolved(instanceType)) return;
   throw new ValidationError(
     subject,
-    `instance type ${instanceType} needs an image for ${needed}, got ${imageId}: name one, or another instance type`,
+    `instance type ${instanceType} needs an image for ${needed}, got ${imageId}: choose such an image, or another instance type`,
   );
 }
 
-/** Names a machine's processor as Docker does. A public image tells it where the instance type is a token. */
+/**
+ * Returns Docker's name for a machine's CPU architecture. If the type is a token, a public image shows it.
+ */
 export function architectureOf(instanceType: string, imageId: string): 'amd64' | 'arm64' {
   const ofImage = PUBLIC_ID.exec(imageId)?.[4]?.toLowerCase();
   return ARM_FAMILY.test(instanceType) || ofImage === 'arm64' ? 'arm64' : 'amd64';
 }
 
-/** Names the system as a `MachineOs`. Returns nothing for other distributions, which may be compatible. */
+/** Names the system as a `MachineOs`. Returns undefined for other distributions, which may be compatible. */
 function systemOf(distribution: string, major: string, minor: string): string | undefined {
   switch (distribution) {
     case 'debian':

@@ -4,8 +4,8 @@ import { dependAtSynth } from '../core/terraform/late-dependencies';
 const ofStacks = new WeakMap<TerraformStack, PurchaseOrder>();
 
 /**
- * Orders a stack's resources so that nothing is bought for a deploy that cannot finish.
- * The checks of the account come first, then what is free but may be refused, then what costs money.
+ * Orders a stack's resources so that nothing is bought for a deploy that cannot finish. The account checks
+ * come first, then free resources that the cloud may reject, then resources that cost money.
  */
 export class PurchaseOrder {
   public static of({ cdktfStack: stack }: TerraformResource): PurchaseOrder {
@@ -41,7 +41,7 @@ export function billable<Resource extends TerraformResource>(resource: Resource)
   return resource;
 }
 
-/** Marks a free resource that an account may be refused without a check knowing it, and returns it. */
+/** Marks and returns a free resource that the cloud may reject in a way that no check can predict. */
 export function refusable<Resource extends TerraformResource>(resource: Resource): Resource {
   PurchaseOrder.of(resource).addRefusable(resource);
   return resource;

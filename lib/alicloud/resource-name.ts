@@ -9,7 +9,7 @@ const FORM = /^(?!https?:\/\/).{1,128}$/su;
 
 /**
  * Joins `name` and `suffix` to the name of a resource in a VPC.
- * @throws ValidationError for a name that the cloud refuses, unless it has a token
+ * @throws ValidationError for a name that the cloud rejects, unless it has a token
  */
 export function resourceName(subject: ErrorSubject, name: string, suffix = ''): string {
   assertIdentifiers(subject, { name });

@@ -7,7 +7,7 @@ export function assertRollOutOptions(subject: ErrorSubject, props: EcsPlatformPr
   if (rollOut && mayStop !== undefined) {
     throw new ValidationError(
       subject,
-      `mayStop is for machines that no roll-out reaches, got ${mayStop}: leave it out, since a deploy changes one after the other`,
+      `mayStop applies only with rollOut: false, got ${mayStop}: leave it out, because the roll-out already changes one machine at a time`,
     );
   }
   if (systemUpdates !== undefined && !/^[\w.-]+$/.test(systemUpdates)) {
@@ -20,7 +20,7 @@ export function assertRollOutOptions(subject: ErrorSubject, props: EcsPlatformPr
   const option = systemUpdates === undefined ? 'renewSystemDisks' : 'systemUpdates';
   throw new ValidationError(
     subject,
-    `${option} needs a roll-out, which changes machines that run: leave out rollOut: false`,
+    `${option} needs a roll-out, which changes running machines: leave out rollOut: false`,
   );
 }
 
@@ -29,6 +29,6 @@ export function assertRolledOut(subject: ErrorSubject, { rollOut }: EcsPlatformP
   if (rollOut !== false) return;
   throw new ValidationError(
     subject,
-    `watching ${group} needs a roll-out, which brings exporters to machines that run: leave out rollOut: false`,
+    `watching ${group} needs a roll-out, which installs exporters on running machines: leave out rollOut: false`,
   );
 }

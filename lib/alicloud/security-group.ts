@@ -39,7 +39,7 @@ export interface SecurityGroupProps {
   readonly description?: string;
   /** @default none */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Further arguments for the group. @default none */
+  /** Additional provider arguments for the group. @default none */
   readonly overrides?: Overrides<'alicloud_security_group'>;
 }
 
@@ -138,7 +138,7 @@ abstract class SecurityGroupRules extends Construct implements ISecurityGroup, I
   }
 }
 
-/** Rules for a group that is made elsewhere. They are marked, since its stack removes undeclared rules. */
+/** Rules for an existing group. They are marked, because the group's own stack removes undeclared rules. */
 class ImportedSecurityGroup extends SecurityGroupRules {
   public constructor(
     scope: Construct,
@@ -155,13 +155,14 @@ class ImportedSecurityGroup extends SecurityGroupRules {
 }
 
 /**
- * A firewall around hosts. Only opened ports can be reached, even by other members.
- * The members reach everything. Use it as `brokers.connections.allowFrom(app, Port.amqp)`.
+ * A firewall around hosts. Only opened ports can be reached, even by other members. Outbound traffic is not
+ * restricted. Use it as `brokers.connections.allowFrom(app, Port.amqp)`.
  */
 export class SecurityGroup extends SecurityGroupRules {
   /**
-   * Imports an existing group. Ports that are opened here are added to its rules.
-   * Import a group only once: the cloud treats two equal rules as one, and removes them together.
+   * Imports an existing group. Ports that are opened here are added to its rules, with a description that
+   * starts with `declared elsewhere`, so that the group's own stack keeps them. Import a group only once: the
+   * cloud treats two equal rules as one, and removes them together.
    */
   public static fromSecurityGroupId(
     scope: Construct,

@@ -13,8 +13,8 @@ export function assertAddresses(subject: ErrorSubject, listeners: readonly LoadB
       if (isUnresolved(address) || (Address4.isValid(address) && !address.includes('/'))) continue;
       throw new ValidationError(
         subject,
-        `nodes of listener ${name} must have IPv4 addresses, since a load balancer resolves no names, got ${address}: ` +
-          'give their private addresses, name their instances by servers, or use a HaproxyPair',
+        `nodes of listener ${name} must have IPv4 addresses, because a load balancer does not resolve names, got ${address}: ` +
+          'give their private addresses, pass their instances in servers, or use a HaproxyPair',
       );
     }
   }
@@ -23,7 +23,7 @@ export function assertAddresses(subject: ErrorSubject, listeners: readonly LoadB
 /** Looks up the ECS instances of a VPC by their primary private addresses. A missing one stops the plan. */
 export class InstancesByAddress extends Construct {
   private readonly addresses: readonly string[];
-  /** Holds the addresses for expressions, since a token cannot stand within their quotes. */
+  /** Holds the addresses for expressions, since a token cannot be used inside their quotes. */
   private readonly local: TerraformLocal;
   private readonly instances: string;
 
@@ -34,8 +34,8 @@ export class InstancesByAddress extends Construct {
     const postcondition = this.addresses.map((address) => ({
       condition: `\${length(${this.idsOf('self.instances', address)}) == 1}`,
       errorMessage:
-        `a classic load balancer serves ECS instances of its VPC, and none has the address ${address}: correct it, ` +
-        'pass the platform that makes the machine as servers, or use a NetworkLoadBalancer',
+        `a classic load balancer can only use ECS instances of its VPC, and none has the address ${address}: correct it, ` +
+        'pass the platform that creates the machine as servers, or use a NetworkLoadBalancer',
     }));
     const found = new DataAlicloudInstances(this, 'found', {
       vpcId,

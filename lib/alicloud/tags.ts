@@ -10,7 +10,7 @@ const LONGEST = 128;
 
 /**
  * Returns the escaped `tags` argument of a resource, or no argument without tags.
- * @throws ValidationError for tags that the cloud refuses; tokens are not checked
+ * @throws ValidationError for tags that the cloud rejects; tokens are not checked
  */
 export function tagsOf(
   subject: ErrorSubject,
@@ -22,11 +22,11 @@ export function tagsOf(
   return { tags: Object.fromEntries(asText) as Record<string, string> };
 }
 
-/** @throws ValidationError for more than `most` tags, or one that the cloud refuses */
+/** @throws ValidationError for more than `most` tags, or one that the cloud rejects */
 export function assertTags(subject: ErrorSubject, tags: Readonly<Record<string, string>>, most = MOST): void {
   const count = Object.keys(tags).length;
   if (count > most) {
-    throw new ValidationError(subject, `tags must be at most ${most}, got ${count}: leave some out`);
+    throw new ValidationError(subject, `at most ${most} tags are allowed, got ${count}: leave some out`);
   }
   for (const [key, value] of Object.entries(tags)) assertTag(subject, key, value);
 }

@@ -10,11 +10,11 @@ import { SecurityGroup } from './security-group';
 import { AgentProgram } from '../rollout/delivery/agent-program';
 import { RequestFile } from '../rollout/delivery/request-file';
 
-/** Expression for the traits that tell a rule `each` from others, as the cloud lists it. */
+/** Expression for the properties that identify a rule `each`, as the cloud lists it. */
 const LISTED =
   'join(" ", [each.direction, each.ip_protocol, each.port_range, each.policy, each.priority, each.direction == "ingress" ? ' +
   '"${each.source_cidr_ip}${each.source_group_id}" : "${each.dest_cidr_ip}${each.dest_group_id}"])';
-/** Expression for the same traits of a rule `each` that Terraform has made. */
+/** Expression for the same properties of a rule `each` that Terraform has created. */
 const MADE =
   'join(" ", [each.type, each.ip_protocol, each.port_range, each.policy, each.priority, ' +
   'coalesce(each.cidr_ip, each.source_security_group_id)])';
@@ -32,19 +32,19 @@ export interface RulesProps {
 export interface UndeclaredRulesProps extends RulesProps {
   readonly agent: AgentProgram;
   readonly request: Pick<RequestFile, 'withoutValues'>;
-  /** Resource until which any rule may be needed, e.g. by a host that leaves. */
+  /** Rules are removed only after this resource, because a departing host may need them until then. */
   readonly after: ITerraformDependable;
 }
 
 /**
  * Handles security group rules that no construct declares, e.g. rules added in the console.
- * Each plan warns of them, and each deploy removes them. Terraform itself sees only its own rules.
+ * Each plan warns about them, and each deploy removes them. Terraform itself sees only its own rules.
  */
 export class UndeclaredRules extends Construct {
   public constructor(scope: Construct, id: string, props: UndeclaredRulesProps) {
     super(scope, id);
     const { firewall, after, agent, request } = props;
-    // The warning also appears in the deploy that removes the rules, so its words must fit both.
+    // The warning also appears in the deploy that removes the rules, so its wording must fit both cases.
     const { found, texts } = warnOfRules(this, props, 'a deploy removes rules');
     new TerraformData(this, 'removal', {
       // `timestamp()` is unknown during a plan. The result is constant, so the next plan is empty.
@@ -90,7 +90,7 @@ export function warnOfRules(
       `!startswith(each.description, "${DECLARED_ELSEWHERE}") && !contains(${eachOf(rulesOf(props), MADE)}, ${LISTED})]`,
     warning: (rules) =>
       `${subject} of security group ${props.name} that no construct declares: ${rules}. To keep one, ` +
-      `declare it by connections.allowFrom, or begin its description with "${DECLARED_ELSEWHERE}"`,
+      `declare it with connections.allowFrom, or begin its description with "${DECLARED_ELSEWHERE}"`,
   });
   return { found, texts };
 }

@@ -80,7 +80,7 @@ export interface UserDataProps extends MachineSources {
  * Without a roll-out, the machine downloads the scripts of its services from a bucket instead.
  */
 export class UserData extends Construct {
-  /** Base64, as the instance wants it. */
+  /** Base64-encoded, as the instance expects it. */
   public readonly base64: string;
   public readonly os: MachineOs;
   public readonly docker: DockerSource;
@@ -122,7 +122,7 @@ export class UserData extends Construct {
     });
   }
 
-  /** Makes the locals for the files of the host's services. Call it again when the services change. */
+  /** Creates the locals for the files of the host's services. Call it again when the services change. */
   public packServices(): void {
     this.hostScripts = this.readHostScripts();
     const parts = this.parts();
@@ -145,7 +145,7 @@ export class UserData extends Construct {
 
   /** The condition under which a machine can have this user data. */
   public get condition(): Precondition {
-    const errorMessage = `the user data of ${this.props.host().name} is larger than the 32 KiB that an instance takes`;
+    const errorMessage = `the user data of ${this.props.host().name} is larger than the 32 KiB that ECS allows`;
     return { condition: this.fits, errorMessage };
   }
 
@@ -163,7 +163,7 @@ export class UserData extends Construct {
     bucket.addScripts(() => this.bootOf(this.parts()).scripts);
   }
 
-  /** Files of the machine itself. They lack the disk's serial number, which only a deploy knows. */
+  /** Files of the machine itself. They omit the disk's serial number, which only a deploy knows. */
   public get machineFiles(): readonly Part[] {
     const files = this.parts().filter(
       ({ kind, path }) => ['plain', 'packed'].includes(kind) && path !== BUNDLE_PATH,
@@ -189,7 +189,7 @@ export class UserData extends Construct {
     if (fetched === undefined || this.props.platform.ramRole !== undefined) return;
     throw new ValidationError(
       this,
-      `${describeReference(fetched)} is fetched by the machine with its RAM role, and it has none: set ramRole`,
+      `${describeReference(fetched)} is fetched by the machine with its RAM role, but it has none: set ramRole`,
     );
   }
 

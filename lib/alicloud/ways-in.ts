@@ -1,24 +1,24 @@
 import { TerraformResource, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 
-/** Something that leads clients to a host, such as its place in a load balancer. */
+/** Resources that lead clients to a host, such as its membership in a load balancer. */
 export interface WayIn {
-  /** The address or name that clients use. @default hosts do not advertise this way as a whole */
+  /** The address or name that clients use. @default hosts do not advertise it */
   readonly from?: string;
-  /** An instance id, an address or a name, as the same text or token that its owner hands out. */
+  /** An instance id, an address or a name, as the same string or token that its owner returns. */
   readonly to?: string;
-  /** Resources, or firewalls with their rules. What these depend on belongs to the way too. */
+  /** Resources, or firewalls with their rules. Their dependencies count too. */
   readonly parts: readonly IConstruct[];
 }
 
 const ofStacks = new WeakMap<TerraformStack, WaysIn>();
 
 /**
- * The ways in of one stack. Front ends record them, and groups of machines read them at synth.
- * A group depends on its ways in, so each opens before its host serves and closes after the host has left.
+ * The ingress resources of one stack. Front ends record them, and groups of machines read them at synth. A
+ * group depends on them, so each is created before its host starts and deleted after the host has left.
  */
 export class WaysIn {
-  /** Returns the ways in of the stack of `scope`. */
+  /** Returns the ingress resources of the stack of `scope`. */
   public static of(scope: IConstruct): WaysIn {
     const stack = TerraformStack.of(scope);
     const ways = ofStacks.get(stack) ?? new WaysIn();
@@ -52,7 +52,7 @@ export class WaysIn {
   }
 }
 
-/** Lists the resources among `parts` and their children. Skips what is no construct. */
+/** Lists the resources among `parts` and their children. Skips values that are not constructs. */
 export function resourcesOf(parts: readonly unknown[]): readonly TerraformResource[] {
   return parts
     .filter((part) => Construct.isConstruct(part))

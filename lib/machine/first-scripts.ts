@@ -16,7 +16,9 @@ export function withoutUnused(group: GroupSpec): GroupSpec {
   }));
 }
 
-/** Drops the scripts of a roll-out's commands, unless the container or the words of `kept` need them too. */
+/**
+ * Drops the scripts of a roll-out's commands, unless the container or the arguments in `kept` need them too.
+ */
 function keepingScripts(group: GroupSpec, kept: (service: ServiceSpec) => readonly string[]): GroupSpec {
   const { joinedCommand, leaveCommand, settleCommand, checkCommand, driftCommand, repairCommand } = group;
   const commands = [joinedCommand, leaveCommand, settleCommand, checkCommand, driftCommand, repairCommand];

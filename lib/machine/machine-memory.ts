@@ -19,7 +19,7 @@ export function memoryOfType(instanceType: string): number | undefined {
 }
 
 /**
- * Checks that the services of `host` fit the machine's memory, if the instance type tells it.
+ * Checks that the services of `host` fit the machine's memory, if the instance type's name shows it.
  * @throws ValidationError when the services get more memory than the machine has
  */
 export function assertMemory(subject: ErrorSubject, host: HostSpec, instanceType: string): void {
@@ -28,7 +28,7 @@ export function assertMemory(subject: ErrorSubject, host: HostSpec, instanceType
   if (has === undefined || given <= has) return;
   throw new ValidationError(
     subject,
-    `${host.name} gives its services ${given} MiB of memory, and ${instanceType} has ${has}: ` +
-      'use less memoryMiB or a larger instanceType',
+    `${host.name} gives its services ${given} MiB of memory, but ${instanceType} has ${has}: ` +
+      'lower memoryMiB, or use a larger instanceType',
   );
 }

@@ -22,7 +22,7 @@ const MACHINE_UNITS: ReadonlySet<string> = new Set([
   // Logins, jobs, time and logs.
   ...['ssh', 'sshd', 'cron', 'crond', 'atd', 'chrony', 'chronyd', 'ntp', 'ntpd', 'ntpsec'],
   ...['rsyslog', 'syslog', 'logrotate', 'auditd'],
-  // Cloud Assistant, which deploys ask, Security Center and CloudMonitor.
+  // Cloud Assistant, which deploys use, Security Center and CloudMonitor.
   ...['aliyun', 'aliyun-util', 'aegis', 'cloudmonitor'],
 ]);
 

@@ -62,7 +62,9 @@ export class ServicePlace {
     return `${HOST_DIRECTORY}/secrets${this.isMain ? '' : `-${this.service.name}`}.json`;
   }
 
-  /** Folders of the volumes, relative to the data folder. `prepare` tells their service by the prefix. */
+  /**
+   * Folders of the volumes, relative to the data folder. `prepare` identifies their service by the prefix.
+   */
   public get volumes(): readonly string[] {
     return this.service.volumes.map(({ name }) => (this.isMain ? name : `${this.service.name}/${name}`));
   }

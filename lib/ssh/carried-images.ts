@@ -50,7 +50,7 @@ export class CarriedImages {
     if (/^\w[\w.:/-]*$/.test(name)) return { name, pulls: !images.local };
     throw new ValidationError(
       this.platform,
-      `an image that goes over SSH must be NAME:TAG, got ${describeValue(name)}: give it a tag, since it keeps no digest`,
+      `an image that is sent over SSH must be NAME:TAG, got ${describeValue(name)}: give it a tag, because digests are lost in the transfer`,
     );
   }
 }

@@ -7,10 +7,10 @@ import { TopologyFirewall, TopologyRule } from '../core/model/topology';
 import { describeValue } from '../core/model/unresolved';
 import { OpenPort } from './agent/request';
 
-/** Begins an id, which goes on with the name of the group and the addresses of its hosts. */
+/** Prefix of an id, which continues with the name of the group and the addresses of its hosts. */
 const PREFIX = 'machines:';
 
-/** Gathers who may reach the hosts of one group. A machine's firewall knows addresses only. */
+/** Collects who may reach the hosts of one group. A machine's firewall supports only addresses. */
 export class GroupFirewall implements ISecurityGroup {
   public readonly securityGroupId: string;
   private readonly addresses: readonly string[];
@@ -53,7 +53,7 @@ export class GroupFirewall implements ISecurityGroup {
     if (rule.securityGroupId.startsWith(PREFIX)) return rule.securityGroupId.split(',').slice(1);
     throw new ValidationError(
       this.subject,
-      `a server's firewall knows addresses only, got the security group ${describeValue(rule.securityGroupId)}: use Peer.ipv4`,
+      `a server's firewall supports only addresses, got the security group ${describeValue(rule.securityGroupId)}: use Peer.ipv4`,
     );
   }
 }

@@ -36,7 +36,7 @@ export function machinesOf(subject: ErrorSubject, given: SshPlatformProps['machi
   return machines;
 }
 
-/** Goes by the login's host too, since servers of different networks may have the same address. */
+/** Also compares the login's host, because servers in different networks may have the same address. */
 export function isSameServer(one: SshServer, other: SshServer): boolean {
   return one.address === other.address && parseLogin(one.login)?.host === parseLogin(other.login)?.host;
 }
@@ -62,7 +62,7 @@ function machineOf(subject: ErrorSubject, option: string, machine: SshMachineOpt
   if (!isHostAddress(address)) {
     throw new ValidationError(
       subject,
-      `${option} needs the IPv4 address at which the others reach it, got ${describeValue(address)}: ` +
+      `${option} needs the IPv4 address at which the other machines reach it, got ${describeValue(address)}: ` +
         `write e.g. { login: '${login}', address: '10.0.0.11' }`,
     );
   }

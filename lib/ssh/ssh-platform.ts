@@ -31,15 +31,23 @@ import { OPTIONS } from './options.generated';
 import { SshPlatformProps } from './ssh-platform-props';
 
 /**
- * Runs hosts on servers that exist already, with Linux and systemd. All groups share them.
- * The `ssh` command must be on the path when the stack is applied. Terraform needs no provider.
+ * Runs hosts on existing Linux servers with systemd. All groups share the servers. The `ssh` command must be
+ * on the path when the stack is applied. Terraform needs no provider.
+ *
+ * Secrets are encrypted for the machine inside the SSH connection, so a recorded session does not reveal
+ * them. This excludes images, the input and output of `cli`, and inputs above 16 MiB, such as a dump. Secrets
+ * from KMS and OOS are not supported.
+ *
+ * Services and deploys use the Docker engine at `/run/docker.sock`. They ignore root's
+ * `~/.docker/config.json` and variables such as `DOCKER_DEFAULT_PLATFORM`, so the client's `proxies` reach no
+ * container. If a deploy installs Docker, Docker adds its usual iptables rules.
  */
 export class SshPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
   public readonly advertisedAddresses: AdvertisedAddresses;
   /** Hosts of several groups have one address. */
   public readonly sharesMachines = true;
-  /** A pair has a floating address only if it names one. */
+  /** An HAProxy pair has a virtual IP only if it sets `floatingAddress`. Keepalived moves it by unicast. */
   public readonly choosesFloatingAddress = false;
   /** The addresses of the machines, in their order. */
   public readonly addresses: readonly string[];
@@ -89,12 +97,12 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
     });
   }
 
-  /** Gives each host of a group the address of another machine. */
+  /** Gives each host of a group the address of a different machine. */
   public reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[] {
     return this.#pool.reserveAddresses(request);
   }
 
-  /** Reserves `address` for the hosts of `group`. The deploy checks that the network passes it. */
+  /** Reserves `address` for the hosts of `group`. The deploy checks that the network routes it. */
   public reserveFloatingAddress(group: string, address?: string): FloatingAddress {
     return this.#pool.reserveFloatingAddress(group, address);
   }
@@ -104,7 +112,7 @@ export class SshPlatform extends Construct implements IPlatform, ITopologySource
     return this.#pool.sidecarPortOf(group);
   }
 
-  /** Takes the servers of any other `SshPlatform` to be within reach. */
+  /** Assumes that the servers of any other `SshPlatform` are reachable. */
   public reaches(other: IPlatform): boolean {
     return other instanceof SshPlatform;
   }
@@ -157,7 +165,7 @@ function accessOf(platform: Construct, sshConfig: string | undefined): SshAccess
   if (sshConfig.trim() === '')
     throw new ValidationError(
       platform,
-      'sshConfig must be the path of a file, got an empty text: leave it out',
+      'sshConfig must be the path of a file, got an empty string: leave it out',
     );
   // No shell reads this path.
   return { config: resolve(sshConfig.replace(/^~(?=[/\\])/, homedir)) };

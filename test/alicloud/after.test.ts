@@ -26,7 +26,7 @@ function stacks() {
   return { first, second, platform, cluster: topology(first, platform).cluster };
 }
 
-/** What a resource of `type` comes after. */
+/** Lists the dependencies of a resource of `type`. */
 function dependenciesOf(stack: TerraformStack, type: string): unknown[] {
   const { resource } = JSON.parse(Testing.synth(stack, true)) as {
     resource: Readonly<Record<string, Readonly<Record<string, { depends_on?: readonly string[] }>>>>;
@@ -34,7 +34,7 @@ function dependenciesOf(stack: TerraformStack, type: string): unknown[] {
   return Object.values(resource[type] ?? {}).map(({ depends_on: after }) => after);
 }
 
-it('machines come after another stack as a whole, since Terraform takes no resource of it for a dependency', () => {
+it('machines depend on another stack as a whole, because Terraform cannot depend on its resources', () => {
   const { first, second, cluster } = stacks();
   const options = { platform: platformIn(second), nodes: 1, version: RabbitMqVersion.V4_3 };
   new RabbitMqCluster(second, 'rabbitmq', { ...options, after: [cluster.ready] });
@@ -42,7 +42,7 @@ it('machines come after another stack as a whole, since Terraform takes no resou
   expect(second.dependsOn(first)).toBe(true);
 });
 
-it('names no resource of another stack as a dependency, which Terraform refuses', () => {
+it('names no resource of another stack as a dependency, which Terraform rejects', () => {
   const app = new App();
   const [base, brokers] = ['base', 'brokers'].map((id) => {
     const stack = new TerraformStack(app, id);

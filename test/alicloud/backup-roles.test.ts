@@ -23,7 +23,9 @@ function saved(props: Partial<EcsPlatformProps> = {}): TerraformStack {
   });
 }
 
-/** Returns a function that tells whether the role of a host may use an action on an object of the bucket. */
+/**
+ * Returns a function that returns whether the role of a host may use an action on an object of the bucket.
+ */
 function permissionsIn(stack: TerraformStack): (host: string, action: string, key: string) => boolean {
   const { resource } = JSON.parse(Testing.synth(stack, true)) as { resource: Blocks };
   const all = (type: string): Record<string, string>[] => Object.values(resource[`alicloud_${type}`] ?? {});

@@ -34,7 +34,7 @@ describe('tags', () => {
     ],
   ];
 
-  it.each(wrong)('are refused as the cloud would, half-way: %j', (tags, message) => {
+  it.each(wrong)('are rejected at synth if the cloud would reject them: %j', (tags, message) => {
     refused(
       (stack) => new Network(stack, 'network', { cidr: '10.0.0.0/16', zones: [VSWITCH.zone], tags }),
       message,
@@ -45,7 +45,7 @@ describe('tags', () => {
     );
   });
 
-  it('are counted with that of the stack, on machines, and leave room for the one of a roll-out', () => {
+  it('include the stack tag and leave room for the roll-out tag on machines', () => {
     refused((stack) => topology(stack, platformIn(stack, { tags: many(19) })), 'at most 19, got 20');
     const fits = (tags: number, rollOut: boolean) => () =>
       resourcesOf((stack) => topology(stack, platformIn(stack, { tags: many(tags), rollOut })));
@@ -53,7 +53,7 @@ describe('tags', () => {
     expect(fits(19, false)).not.toThrow();
   });
 
-  it('are text, also where Terraform would read an expression', () => {
+  it('are literal strings, even if they look like Terraform expressions', () => {
     const made = resourcesOf((stack) => {
       const text = '${file("/etc/hostname")} %{if true}x%{endif}';
       const group = new SecurityGroup(stack, 'group', {
@@ -72,7 +72,7 @@ describe('tags', () => {
     ]);
   });
 
-  it('may have the longest that there can be, and values that are not known yet', () => {
+  it('may have the maximum length, and values that are not known yet', () => {
     const made = resourcesOf((stack) => {
       const owner = new TerraformVariable(stack, 'owner', { type: 'string' }).stringValue;
       const tags = { ['k'.repeat(128)]: 'v'.repeat(128), owner, ...many(18) };
@@ -85,7 +85,7 @@ describe('tags', () => {
 });
 
 describe('names', () => {
-  it('of networks and addresses are no addresses of pages, and have room for the zones', () => {
+  it('of networks and addresses must not be URLs, and leave room for the zone suffix', () => {
     const network = (name: string) => (stack: Parameters<Parameters<typeof resourcesOf>[0]>[0]) =>
       new Network(stack, 'network', { cidr: '10.0.0.0/16', zones: [VSWITCH.zone], name });
     refused(
@@ -111,7 +111,7 @@ describe('an image', () => {
     ['aliyun_2_1903_x64_20G_alibase_20240628.vhd', 'alinux-3', X64, 'the image must hold alinux-3'],
     ['aliyun_3_arm64_20G_alibase_20240819.vhd', 'alinux-3', X64, 'ecs.g8i.large needs an image for x64'],
     ['debian_12_6_x64_20G_alibase_20240819.vhd', 'debian-12', ARM, 'ecs.g8y.large needs an image for arm64'],
-  ] as const)('%s as %s is refused, as it would not boot or not be set up', (id, os, machines, message) => {
+  ] as const)('%s as %s is rejected, as it would not boot or not be set up', (id, os, machines, message) => {
     const machineImage = MachineImage.of(id, os);
     refused((stack) => topology(stack, platformIn(stack, { ...machines, machineImage })), message);
   });
@@ -122,7 +122,7 @@ describe('an image', () => {
     ['aliyun_3_9_x64_20G_uefi_alibase_20260101.vhd', 'alinux-3', 'ecs.r5.large'],
     ['anolisos_8_9_x64_20G_anck_alibase_20240724.vhd', 'alinux-3', 'ecs.hfr7.large'],
     ['m-bp1debian', 'debian-13', 'ecs.g8y.large'],
-  ] as const)('%s as %s on %s is taken', (id, os, instanceType) => {
+  ] as const)('%s as %s on %s is accepted', (id, os, instanceType) => {
     const machineImage = MachineImage.of(id, os);
     const machines = { rabbitmq: { instanceType }, proxy: { instanceType, zoneSpread: 1 } };
     const build = () =>

@@ -58,7 +58,7 @@ describe('alarms of CloudMonitor', () => {
     expect(new Set(rules.map((rule) => rule['metric_alarm_rule_id'])).size).toBe(rules.length);
   });
 
-  it('fire for a machine without metrics, and go only after its host has left', () => {
+  it('fire for a machine without metrics, and are deleted only after its host has left', () => {
     expect(named('proxy-2-is-down')).toMatchObject({
       namespace: 'acs_ecs_dashboard',
       no_data_policy: 'INSUFFICIENT_DATA',
@@ -143,12 +143,12 @@ describe('bad input for alarms of CloudMonitor', () => {
       { contacts: [{ dingTalkUrl: URL as unknown as ISecret }] },
       'dingTalkUrl must be a Secret, got plain text',
     ],
-  ])('is refused: %j', (props, refusal) => {
+  ])('is rejected: %j', (props, refusal) => {
     expect(refusalOf(props)).toContain(refusal);
     expect(refusalOf(props)).not.toContain('hidden');
   });
 
-  it('is refused where something has no machine', () => {
+  it('is rejected where something has no machine', () => {
     const group = { nodes: [{ name: 'elsewhere-1', address: '10.9.0.1' }], ready: { fqn: 'a.b' } };
     expect(refusalOf({ contactGroups: ['ops'] }, 'orders')).toContain(
       'watch takes clusters, pairs and load balancers',

@@ -91,7 +91,7 @@ describe('the policy of a deploy', () => {
     ]);
   });
 
-  it('only passes a role that the company has made', () => {
+  it('only passes an existing role', () => {
     const policy = policyOf({ ramRole: 'brokers', ramPolicies: false });
     expect(policy.filter(({ Action }) => /ram:(?!Get|List)/.test(String(Action)))).toEqual([
       { Effect: 'Allow', Action: ['ram:PassRole'], Resource: ['acs:ram:*:*:role/brokers'] },
@@ -139,7 +139,7 @@ describe('the policy of a deploy', () => {
     ]);
   });
 
-  it('is split where RAM would refuse its length', () => {
+  it('is split where RAM would reject its length', () => {
     const printed = printedPolicies(OF_EVERYTHING);
     expect(printed.map(({ length }) => length <= 6144)).toEqual([true, true]);
     expect(printed.flatMap((text) => (JSON.parse(text) as { Statement: unknown[] }).Statement)).toEqual(

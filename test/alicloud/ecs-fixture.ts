@@ -14,10 +14,10 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
 export const BROKER: MachineOptions = { instanceType: 'ecs.g8i.large' };
-/** A floating address lives in one zone. */
+/** A VIP belongs to one zone. */
 export const PROXY: MachineOptions = { instanceType: 'ecs.c8i.large', zoneSpread: 1 };
 
-/** Machines as ever, but for the brokers' `options`. */
+/** The default machines, with `options` for the brokers. */
 export function broker(options: Partial<MachineOptions>): Partial<EcsPlatformProps> {
   return { machines: { rabbitmq: { ...BROKER, ...options }, proxy: PROXY } };
 }

@@ -35,7 +35,7 @@ function withType(resources: Resources, type: string, part: string): Arguments[]
 describe('a broker', () => {
   const made = build();
 
-  it('is an instance with a fixed address, closed to the internet, whose user data and image never change under it', () => {
+  it('is a private instance with a fixed address, whose user data and image are never changed', () => {
     expect(made[INSTANCE]).toEqual({
       instance_name: 'rabbitmq-1',
       host_name: 'rabbitmq-1',
@@ -120,14 +120,14 @@ describe('a broker', () => {
     ]);
   });
 
-  it('is one of a set on different hardware, which is asked to serve when all have their disks', () => {
+  it('is in a deployment set, and is rolled out once all machines have their disks', () => {
     expect(made['alicloud_ecs_deployment_set.ecs/rabbitmq/spread']).toMatchObject({
       strategy: 'Availability',
     });
     const hosts = made['terraform_data.ecs/rabbitmq/roll-out/hosts'];
     expect(hosts?.['triggers_replace']).toEqual({ hosts: ['rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3'] });
     const after = (hosts?.['depends_on'] as readonly string[]).map((address) => address.split('.')[0]);
-    // What leaves talks to the others until it has left, so that its rules go after it.
+    // A departing host talks to the others until it has left, so its rules are deleted after it.
     expect(new Set(after)).toEqual(
       new Set([
         'alicloud_security_group_rule',
@@ -160,7 +160,7 @@ describe('a broker', () => {
 describe('a proxy', () => {
   const made = build();
 
-  it('has no disk of data, as the brokers have', () => {
+  it('has no data disk, unlike the brokers', () => {
     expect(Object.keys(ofType(made, 'alicloud_ecs_disk'))).toEqual(
       [1, 2, 3].map((node) => `ecs/rabbitmq/rabbitmq-${node}-data`),
     );
@@ -176,7 +176,7 @@ describe('a proxy', () => {
     expect(withType(made, 'alicloud_havip_attachment', 'proxy')).toHaveLength(2);
   });
 
-  it('boots beside the brokers, and is asked to serve after them', () => {
+  it('boots in parallel with the brokers, and is rolled out after them', () => {
     const [proxy] = withType(made, 'alicloud_instance', 'proxy');
     expect(proxy?.['depends_on']).toEqual(BEFORE_BUYING);
     expect(made['terraform_data.ecs/proxy/roll-out/hosts-serve']?.['depends_on']).toContainEqual(
@@ -236,7 +236,7 @@ describe('a setting of the platform', () => {
       { ram_role_name: 'brokers' },
     ],
   ];
-  it.each(overrides)('%s is one of its resources: %o', (_, props, resource, expected) => {
+  it.each(overrides)('%s is applied to its resources: %o', (_, props, resource, expected) => {
     expect(build(() => props)[resource]).toMatchObject(expected);
   });
 
@@ -246,7 +246,7 @@ describe('a setting of the platform', () => {
     expect(made[INSTANCE]).not.toHaveProperty('key_name');
   });
 
-  it('performanceLevel is of one category of disks only', () => {
+  it('performanceLevel applies to only one disk category', () => {
     const made = build(() =>
       broker({
         systemDisk: { sizeGiB: 40, category: 'cloud_efficiency' },
@@ -259,7 +259,7 @@ describe('a setting of the platform', () => {
     expect(made[DISK]).not.toHaveProperty('performance_level');
   });
 
-  it('ramRole is there before a group is asked to serve', () => {
+  it('ramRole is attached before the roll-out', () => {
     const made = build(() => ({ ramRole: 'brokers' }));
     expect(made['terraform_data.ecs/rabbitmq/roll-out/hosts-serve']?.['depends_on']).toEqual(
       expect.arrayContaining([expect.stringMatching(/^alicloud_ecs_ram_role_attachment\./)]),
@@ -277,7 +277,7 @@ describe('a setting of the platform', () => {
     expect(brokers.map((instance) => instance['private_ip'])).toEqual(addresses);
   });
 
-  it('machineImage may be the one image of a name, and none or two of them fail', () => {
+  it('machineImage can be looked up by name, and fails unless exactly one matches', () => {
     const stack = stackOf((made) => {
       const machineImage = MachineImage.named(made, 'image', 'brokers (1.0)', 'debian-13');
       topology(made, platformIn(made, { machineImage }));
@@ -292,7 +292,7 @@ describe('a setting of the platform', () => {
     });
   });
 
-  it('network may have a way out, which machines wait for', () => {
+  it('network may have internet access, which machines wait for', () => {
     const made = build((stack) => ({
       network: new Network(stack, 'network', {
         cidr: '10.0.0.0/16',
@@ -307,7 +307,7 @@ describe('a setting of the platform', () => {
   });
 });
 
-it('tells the id of a machine by the name of its host', () => {
+it('returns the id of a machine by the name of its host', () => {
   const made = resourcesOf((stack) => {
     const platform = platformIn(stack);
     topology(stack, platform);
@@ -321,7 +321,7 @@ it('tells the id of a machine by the name of its host', () => {
   });
 });
 
-it('gives a group the same block of addresses in each zone, whatever stands in some of them', () => {
+it('gives a group the same block of addresses in each zone, whatever else is in them', () => {
   stackOf((stack) => {
     const platform = platformIn(stack);
     platform.reserveAddresses({ group: 'first', kinds: ['proxy'], count: 2 });
@@ -335,7 +335,7 @@ it('gives a group the same block of addresses in each zone, whatever stands in s
 });
 
 describe('a value that is known to Terraform only', () => {
-  it('is taken for names, and for a network that exists', () => {
+  it('is accepted for names, and for an existing network', () => {
     const made = resourcesOf((stack) => {
       const { stringValue } = new TerraformVariable(stack, 'value', { type: 'string' });
       const network = Network.fromAttributes({

@@ -13,7 +13,7 @@ function build(props: (stack: TerraformStack) => Partial<EcsPlatformProps>): voi
   resourcesOf((stack) => topology(stack, platformIn(stack, props(stack))));
 }
 
-describe('a platform refuses', () => {
+describe('a platform rejects', () => {
   const images = (rabbitmq: string): Partial<EcsPlatformProps> => ({
     images: Images.fromRegistry({ rabbitmq, proxy: 'registry.example.com/proxy:3.0' }),
   });
@@ -187,7 +187,7 @@ describe('a platform refuses', () => {
     },
   );
 
-  it('addresses of its hosts that are too few, and those of others', () => {
+  it('too few addresses, and addresses of other hosts', () => {
     stackOf((stack) => {
       const platform = platformIn(stack);
       const request = { group: 'app', kinds: ['rabbitmq'], count: 3 } as const;
@@ -223,7 +223,7 @@ describe('a platform refuses', () => {
     });
   });
 
-  it('a floating address before its hosts, a group without hosts, and a host name twice', () => {
+  it('a virtual IP before its hosts, a group without hosts, and a host name twice', () => {
     stackOf((stack) => {
       const platform = platformIn(stack);
       expect(() => platform.reserveFloatingAddress('app')).toThrow(
@@ -240,7 +240,7 @@ describe('a platform refuses', () => {
   });
 });
 
-it('refuses an advertised address for a misspelt host, and takes one for a host that comes later', () => {
+it('rejects an advertised address for a misspelt host, and accepts one for a host that is added later', () => {
   const advertising = (name: string) => () =>
     resourcesOf((stack) => {
       const platform = platformIn(stack);

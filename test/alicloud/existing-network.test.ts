@@ -38,7 +38,7 @@ describe('a network from its vSwitches', () => {
     [{ vswitches: [FIRST, { ...SECOND, zone: FIRST.zone }] }, 'vswitches must differ in their zone'],
     [{ vswitches: [FIRST, { ...SECOND, cidr: FIRST.cidr }] }, 'vSwitches must not overlap'],
     [{ vswitches: [FIRST], cidr: '10.1.0.0/16' }, "vSwitches must be inside the VPC's 10.1.0.0/16"],
-  ])('refuses %j', (props, message) => {
+  ])('rejects %j', (props, message) => {
     expect(() =>
       stackOf((stack) => Network.fromVswitches(stack, 'network', props as ExistingNetworkProps)),
     ).toThrow(`stack/network: ${message}`);
@@ -60,7 +60,7 @@ describe('own security groups of machines', () => {
     ]);
   });
 
-  it('have the hosts of all groups as members in a picture', () => {
+  it('have the hosts of all groups as members in a diagram', () => {
     stackOf((stack) => {
       const securityGroups = [SecurityGroup.fromSecurityGroupId(stack, 'office', 'sg-office')];
       const platform = platformIn(stack, {
@@ -73,7 +73,7 @@ describe('own security groups of machines', () => {
     });
   });
 
-  it('are refused as ids', () => {
+  it('are rejected as ids', () => {
     const options = { securityGroups: ['sg-office'] } as unknown as MachineOptions;
     expect(() => stackOf((stack) => platformIn(stack, broker(options)))).toThrow(
       'machines.rabbitmq.securityGroups must be security groups, got a text: use SecurityGroup.fromSecurityGroupId for an id',

@@ -6,7 +6,7 @@ import { RabbitMqVersion } from '../../lib/rabbitmq/version';
 import { platformIn } from './ecs-fixture';
 import { stackOf } from './synthesis';
 
-/** Machines that are carried over to the pairs `ids`, by what follows their type. */
+/** Lists the machines that are moved to the HAProxy pairs `ids`, without their resource type. */
 function movedMachines(...ids: readonly string[]): string[] {
   const stack = stackOf((made: TerraformStack) => {
     const platform = platformIn(made);
@@ -24,7 +24,7 @@ function movedMachines(...ids: readonly string[]): string[] {
     .map(({ from, to }) => `${machine.exec(from)?.[1] ?? ''} to ${machine.exec(to)?.[1] ?? ''}`);
 }
 
-describe('machines of a pair that had no name when all such were called proxy', () => {
+describe('machines of an unnamed HAProxy pair from when all pairs were called proxy', () => {
   it('go to the pair without a name', () => {
     expect(movedMachines('front')).toEqual([
       'proxy_proxy-1 to front_front-1',
@@ -32,7 +32,7 @@ describe('machines of a pair that had no name when all such were called proxy', 
     ]);
   });
 
-  it('go to the first of several, since only one can have been there', () => {
+  it('go to the first of several, because only one can have existed', () => {
     expect(movedMachines('front', 'back')).toEqual(movedMachines('front'));
   });
 

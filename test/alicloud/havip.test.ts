@@ -12,8 +12,8 @@ function havip(props: Partial<HaVipProps> = {}, attach: (made: HaVip) => void = 
   });
 }
 
-describe('a floating address', () => {
-  it('is of one vSwitch', () => {
+describe('a virtual IP', () => {
+  it('belongs to one vSwitch', () => {
     expect(havip()).toEqual({
       'alicloud_vpc_ha_vip.vip/havip': { vswitch_id: 'vsw-1', ha_vip_name: 'stack-vip' },
     });
@@ -31,7 +31,7 @@ describe('a floating address', () => {
     );
   });
 
-  it('takes an address, a name and tags', () => {
+  it('accepts an address, a name and tags', () => {
     const made = havip({ address: '10.0.0.10', name: 'proxy', tags: { team: 'mq' } });
     expect(made['alicloud_vpc_ha_vip.vip/havip']).toEqual({
       vswitch_id: 'vsw-1',
@@ -68,7 +68,7 @@ describe('a floating address', () => {
     });
   });
 
-  it('may exist', () => {
+  it('can be imported', () => {
     const made = resourcesOf((stack) => {
       const vip = HaVip.fromAttributes(stack, 'vip', {
         haVipId: 'havip-1',
@@ -102,7 +102,7 @@ describe('a floating address', () => {
   });
 
   it.each(['10.0.1.10', '10.0.0.0', '10.0.0.253', '10.0.0.254', '10.0.0.255', '10.0.0.10/24', 'proxy'])(
-    'refuses the address %s',
+    'rejects the address %s',
     (address) => {
       expect(() => havip({ address })).toThrow(
         `stack/vip: address must be in the vSwitch's 10.0.0.0/24, without its first and its last three, got ${address}`,
@@ -121,7 +121,7 @@ describe('a floating address', () => {
       { ...VSWITCH, vswitchId: 'vsw-3' },
       'hosts must be in the vSwitch of the address, vsw-1, got proxy-2 in vsw-3',
     ],
-  ])('refuses a host in another %s, and names the load balancers', (_, vswitch, message) => {
+  ])('rejects a host in another %s, and names the load balancers', (_, vswitch, message) => {
     const attach = (vip: HaVip): void => {
       vip.attach('proxy-2', 'i-2', vswitch);
     };
@@ -129,7 +129,7 @@ describe('a floating address', () => {
     expect(() => havip({}, attach)).toThrow('use LoadBalancer or NetworkLoadBalancer across zones');
   });
 
-  it('refuses a third host', () => {
+  it('rejects a third host', () => {
     const attach = (vip: HaVip): void => {
       for (const number of [1, 2, 3]) vip.attach(`proxy-${number}`, `i-${number}`, VSWITCH);
     };

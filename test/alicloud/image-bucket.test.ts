@@ -35,7 +35,7 @@ function typesOf(resources: Resources): string[] {
 }
 
 describe('a platform without images', () => {
-  it("uploads an image for each machine's processor before the machines boot or roll", () => {
+  it('uploads an image for the CPU architecture of each machine before boot and roll-out', () => {
     const resources = resourcesOf((stack) => topology(stack, platformIn(stack, { mirrors: 'china' }), 1));
     expect(resources[UPLOAD]).toMatchObject({
       input: { region: 'cn-hangzhou', mirrors: { debian: 'http://mirrors.aliyun.com/debian' } },
@@ -89,7 +89,7 @@ describe('a platform without images', () => {
     [{}, 1],
     [{ imageBucket: { endpoint: 'oss-cn-hangzhou.aliyuncs.com' } }, 0],
     [{ registry: 'registry.example.com/brokers' }, 0],
-  ])('warns of the public endpoint in the mainland: %j', (props, count) => {
+  ])('warns about the public endpoint in the mainland: %j', (props, count) => {
     const stack = stackOf(
       (scope) => new RabbitMqCluster(scope, 'mq', { platform: platformIn(scope, props), hosts: 1 }),
     );
@@ -97,13 +97,13 @@ describe('a platform without images', () => {
     expect(said.filter((text) => text.includes('public OSS endpoint'))).toHaveLength(count);
   });
 
-  it('refuses a bucket in another region for machines without a way to the internet', () => {
+  it('rejects a bucket in another region for machines without internet access', () => {
     expect(() => oneHost({ imageBucket: { name: 'acme', region: 'cn-hongkong' } })).toThrow(
       'set natGateway to true',
     );
   });
 
-  it('makes no bucket and no role with a registry', () => {
+  it('creates no bucket and no role with a registry', () => {
     const resources = oneHost({ registry: 'registry.example.com/brokers' });
     expect(typesOf(resources)).toEqual([]);
     expect(JSON.stringify(resources)).toMatch(
@@ -111,7 +111,7 @@ describe('a platform without images', () => {
     );
   });
 
-  it('takes the processor from a public image where the instance type is a token', () => {
+  it('accepts the CPU architecture from a public image where the instance type is a token', () => {
     const { stringValue } = new TerraformVariable(
       stackOf(() => undefined),
       'type',
@@ -136,11 +136,11 @@ describe('a platform without images', () => {
     [{ imageBucket: { region: 'cn-hongkong' } }, 'set imageBucket.name'],
     [{ ramPolicies: false }, 'set ramRole'],
     [{ mirrors: 'cn' as 'china' }, "mirrors must be 'china'"],
-  ])('refuses %j', (props, message) => {
+  ])('rejects %j', (props, message) => {
     expect(() => stackOf((stack) => platformIn(stack, props))).toThrow(message);
   });
 
-  it('refuses a login without a registry', () => {
+  it('rejects credentials without a registry', () => {
     expect(() =>
       stackOf((stack) => {
         const password = Secret.generate(stack, 'password');

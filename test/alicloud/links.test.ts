@@ -32,7 +32,7 @@ function regions(stack: TerraformStack): {
   return { here, there };
 }
 
-/** Who may use AMQP of whom, by construct path and network, but for members of one group. */
+/** Who may use AMQP of whom, by construct path and network, except for members of one group. */
 function amqpRules(resources: ReturnType<typeof resourcesOf>): string[] {
   return Object.entries(ofType(resources, 'alicloud_security_group_rule'))
     .filter(([, rule]) => rule['port_range'] === '5672/5672')

@@ -50,7 +50,7 @@ function target(only: boolean): IRabbitMqTarget {
   };
 }
 
-describe('brokers that speak TLS only', () => {
+describe('brokers that accept only TLS', () => {
   const usual: Listeners = (cluster) => [
     LoadBalancerListener.amqp(cluster),
     LoadBalancerListener.management(cluster),
@@ -109,7 +109,7 @@ describe('brokers that speak TLS only', () => {
       { healthCheck: { kind: 'http', port: 15_671 } },
       'healthCheck.kind http needs a plain port, got 15671, which speaks TLS',
     ],
-  ])('refuse %j, which would leave no node alive', (options, message) => {
+  ])('reject %j, which would leave no node healthy', (options, message) => {
     expect(() => LoadBalancerListener.amqp(target(true), options)).toThrow(`listener amqp: ${message}`);
   });
 
@@ -121,7 +121,7 @@ describe('brokers that speak TLS only', () => {
   });
 });
 
-describe('brokers that speak TLS beside their plain ports', () => {
+describe('brokers with both TLS and plain ports', () => {
   it('have a listener for each, and HTTPS is checked on the plain port', () => {
     const listeners: Listeners = (cluster) => [
       LoadBalancerListener.amqp(cluster),
@@ -163,7 +163,7 @@ describe('brokers that speak TLS beside their plain ports', () => {
     expect(locals.uri).toMatch(/amqps:\/\/app:.*@10\.0\.0\.10:443\//);
   });
 
-  it('are refused on the TLS port too while they expect the PROXY protocol', () => {
+  it('are rejected on the TLS port too while they expect the PROXY protocol', () => {
     const listeners = [LoadBalancerListener.amqps({ ...target(false), proxyProtocol: true })];
     expect(() => resourcesOf((stack) => new LoadBalancer(stack, 'front', { ...FRONT, listeners }))).toThrow(
       'listener amqps does not send the PROXY protocol',
@@ -171,19 +171,19 @@ describe('brokers that speak TLS beside their plain ports', () => {
   });
 });
 
-it('a listener for TLS is refused for brokers without it', () => {
+it('a listener for TLS is rejected for brokers without it', () => {
   expect(() => LoadBalancerListener.amqps({ nodes: [] })).toThrow(
     'listener amqps: the brokers must speak AMQP over TLS, got port 5672: give them the option tls',
   );
 });
 
-describe('brokers that run already', () => {
+describe('existing brokers', () => {
   function listenersTo(stack: TerraformStack, address: string): readonly LoadBalancerListener[] {
     const nodes = [{ name: 'mq-a', address }];
     return [LoadBalancerListener.amqp(RabbitMqCluster.fromAttributes(stack, 'old', { nodes, version }))];
   }
 
-  it.each([LoadBalancer, NetworkLoadBalancer])('are refused by name by a $name', (Kind) => {
+  it.each([LoadBalancer, NetworkLoadBalancer])('are rejected by name by a $name', (Kind) => {
     expect(() =>
       stackOf(
         (stack) => new Kind(stack, 'front', { ...FRONT, listeners: listenersTo(stack, 'mq.example.com') }),
@@ -193,7 +193,7 @@ describe('brokers that run already', () => {
     );
   });
 
-  it('are taken by name where their instances are known', () => {
+  it('are accepted by name if their instances are known', () => {
     const servers = { instanceId: (name: string) => `i-${name}` };
     const made = resourcesOf(
       (stack) =>
@@ -223,7 +223,7 @@ describe('brokers that run already', () => {
 });
 
 describe('a listener to HTTPS on a port that a setting has moved', () => {
-  it('speaks TLS, and checks the plain port', () => {
+  it('uses TLS, and checks the plain port', () => {
     resourcesOf((stack) => {
       const cluster = new RabbitMqCluster(stack, 'mq', {
         platform: platformIn(stack, { network: FRONT.network }),

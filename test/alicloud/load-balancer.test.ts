@@ -37,7 +37,7 @@ describe('a load balancer', () => {
     });
   });
 
-  it('refuses brokers that a pair made expect the PROXY protocol, whenever it did', () => {
+  it('rejects brokers that require the PROXY protocol for an HAProxy pair, in either order', () => {
     expect(() =>
       resourcesOf((stack) => {
         const front = frontOf(stack, {});
@@ -50,7 +50,7 @@ describe('a load balancer', () => {
     ).toThrow(/listener amqp does not send the PROXY protocol, which a HaproxyPair made its brokers expect/);
   });
 
-  it('takes zones, an address, a size, a name and tags', () => {
+  it('accepts zones, an address, a size, a name and tags', () => {
     const made = loadBalancer({
       masterZone: 'cn-hangzhou-j',
       slaveZone: 'cn-hangzhou-g',
@@ -89,7 +89,7 @@ describe('a load balancer', () => {
     expect(single['alicloud_slb_load_balancer.lb/load-balancer']).not.toHaveProperty('slave_zone_id');
   });
 
-  it('balances in turn, and probes AMQP by connecting and management by asking', () => {
+  it('uses round robin, and checks AMQP by TCP and management by HTTP', () => {
     const made = loadBalancer();
     expect(made['alicloud_slb_listener.lb/listener-amqp']).toMatchObject({
       load_balancer_id: BALANCER,
@@ -117,7 +117,7 @@ describe('a load balancer', () => {
     });
   });
 
-  it('asks for the management pages where the brokers have them', () => {
+  it('checks the management UI at the path that the brokers use', () => {
     const target = { nodes: [], managementPath: '/mq/' };
     expect(LoadBalancerListener.management(target).healthCheck.path).toBe('/mq/');
   });
@@ -142,7 +142,7 @@ describe('a load balancer', () => {
     });
   });
 
-  it('makes its listeners one after the other, and lets members join only then, each by itself', () => {
+  it('creates its listeners one at a time, and then attaches each server independently', () => {
     const made = loadBalancer();
     const after = (path: string): unknown =>
       (made[path]?.['depends_on'] as string[]).map((dependency) =>
@@ -215,7 +215,7 @@ describe('a load balancer', () => {
     });
   });
 
-  it('may be asked for another port, name, idle limit and check', () => {
+  it('accepts a different port, name, idle timeout and health check', () => {
     const made = loadBalancer({
       of: (target) => [
         LoadBalancerListener.amqp(target, {
@@ -247,7 +247,7 @@ describe('a load balancer', () => {
     });
   });
 
-  it('tells its endpoints and its address', () => {
+  it('exposes its endpoints and its address', () => {
     resourcesOf((stack) => {
       const given = build(stack, { address: '10.0.0.9' });
       expect(given.address).toBe('10.0.0.9');
@@ -309,7 +309,7 @@ describe('a load balancer', () => {
     ['an address elsewhere', { address: '10.0.1.9' }, "address must be in the vSwitch's 10.0.0.0/24"],
     ['a long name', { name: 'a'.repeat(76) }, 'at most 80 characters together with the name of a listener'],
     ['a bad name', { name: 'a b' }, 'name must be letters, digits, . _ and -, a letter first'],
-  ])('refuses %s', (_, options, message) => {
+  ])('rejects %s', (_, options, message) => {
     expect(() => loadBalancer(options)).toThrow(message);
   });
 });
@@ -317,7 +317,7 @@ describe('a load balancer', () => {
 describe('a listener', () => {
   const target: IRabbitMqTarget = { nodes: [{ name: 'rabbit-1', address: '10.0.0.11' }] };
 
-  it('takes its ports from its target', () => {
+  it('accepts its ports from its target', () => {
     const other = { ...target, amqpPort: 5673, managementPort: 8080 };
     expect(LoadBalancerListener.amqp(target)).toMatchObject({ port: 5672, targetPort: 5672 });
     expect(LoadBalancerListener.amqp(other)).toMatchObject({ port: 5673, targetPort: 5673 });
@@ -328,7 +328,7 @@ describe('a listener', () => {
     );
   });
 
-  it('leads to any port of servers that are no RabbitMQ', () => {
+  it('forwards to any port of servers that are not RabbitMQ', () => {
     const listener = LoadBalancerListener.tcp(target, { name: 'grpc', targetPort: 8081 });
     expect(listener).toMatchObject({
       name: 'grpc',
@@ -365,11 +365,11 @@ describe('a listener', () => {
     ],
     [{ healthCheck: { unhealthyThreshold: 11 } }, 'healthCheck.unhealthyThreshold must be'],
     [{ healthCheck: { path: 'api' } }, 'healthCheck.path must begin with /'],
-  ])('refuses %j', (options, message) => {
+  ])('rejects %j', (options, message) => {
     expect(() => LoadBalancerListener.amqp(target, options)).toThrow(message);
   });
 
-  it('may lose idle connections when that is meant', () => {
+  it('may drop idle connections if that is allowed explicitly', () => {
     const listener = LoadBalancerListener.amqp(target, { heartbeatSeconds: 0, cutsIdleConnections: true });
     expect(listener.idleTimeoutSeconds).toBe(900);
   });

@@ -13,7 +13,7 @@ type Props = (stack: TerraformStack) => Partial<EcsPlatformProps>;
 const STOPPED = { rollOut: false, mayStop: 'rabbitmq-2' };
 const KEYS = { kmsKeyId: 'key-1', sizeGiB: 100 };
 
-/** As much of a machine as a platform can render, with `props`. */
+/** A machine with every argument that a platform can render, with `props`. */
 function build(stack: TerraformStack, props: Partial<EcsPlatformProps>): void {
   topology(
     stack,
@@ -25,7 +25,7 @@ function build(stack: TerraformStack, props: Partial<EcsPlatformProps>): void {
   );
 }
 
-/** Arguments of each resource of a type whose change makes it anew or interrupts what runs, but for those that are ignored. */
+/** Lists the arguments whose change replaces or interrupts a resource of a type, except ignored ones. */
 function dangerous(type: string, props: Props): Record<string, string[]> {
   const made = ofType(
     resourcesOf((stack) => {
@@ -62,7 +62,7 @@ describe('a change of a setting', () => {
     });
   });
 
-  it('may stop the one machine that is named, and replaces not even that', () => {
+  it('may stop the one machine that is named, but does not replace it', () => {
     expect(dangerous('alicloud_instance', () => ({ keyPair: 'ops', ...STOPPED }))).toEqual({
       'proxy-1': [],
       'proxy-2': [],
@@ -72,7 +72,7 @@ describe('a change of a setting', () => {
     });
   });
 
-  it('makes no disk anew, which would be empty', () => {
+  it('replaces no disk, which would lose its data', () => {
     expect(dangerous('alicloud_ecs_disk', () => STOPPED)).toEqual({
       'rabbitmq-1-data': [],
       'rabbitmq-2-data': [],
@@ -146,8 +146,8 @@ describe('the diff', () => {
   });
 });
 
-describe('a machine that no roll-out reaches and that is not yet as declared', () => {
-  it.each(['ecs.c8i.large', 'ecs.g8i.large'])('is told of in each plan: %s', (type) => {
+describe('an outdated machine without a roll-out', () => {
+  it.each(['ecs.c8i.large', 'ecs.g8i.large'])('is reported in each plan: %s', (type) => {
     const { check } = JSON.parse(
       Testing.synth(
         stackOf((stack) => {

@@ -12,7 +12,7 @@ it.each([
   ['ecs.e-c1m2.large', 4],
   ['ecs.t6-c2m1.large', 1],
   ['ecs.t5-lc1m1.small', 1],
-])('is told by the name %s', (type, gib) => {
+])('is derived from the name %s', (type, gib) => {
   expect(memoryOfType(type)).toBe(gib * 1024);
 });
 

@@ -3,7 +3,7 @@ import { RabbitMqCluster } from '../../lib/rabbitmq/cluster';
 import { platformIn } from './ecs-fixture';
 import { resourcesOf } from './synthesis';
 
-// What Terraform makes of these arguments: test/e2e/alicloud-payment.test.ts.
+// How Terraform applies these arguments: test/e2e/alicloud-payment.test.ts.
 const SUBSCRIPTION = { instance_charge_type: 'PrePaid', period: 12 };
 
 function machine(overrides: ResourceArguments, deletionProtection = true) {

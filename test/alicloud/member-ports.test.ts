@@ -7,7 +7,7 @@ describe('machines of brokers', () => {
     'alicloud_security_group_rule',
   );
 
-  it('reach each other by what a cluster needs: its readiness and the copies of streams too', () => {
+  it('reach each other on all ports that a cluster needs, including readiness and stream replication', () => {
     const inside = Object.keys(rules).filter(
       (path) => path.startsWith('ecs/rabbitmq/') && path.endsWith('-from-members'),
     );

@@ -81,7 +81,7 @@ describe('monitoring on a machine', () => {
     expect(rules.filter((rule) => !rule.endsWith(' from 10.1.0.21/32'))).toEqual([]);
   });
 
-  it('shows its pages only to whom the user allows', () => {
+  it('opens its web UIs only to the peers that the user allows', () => {
     const fromOthers = admitted(resources, 'monitoring').filter((rule) => !rule.endsWith('10.1.0.21/32'));
     expect(fromOthers).toEqual(['8428/8428 from 10.9.0.0/24']);
   });
@@ -94,7 +94,7 @@ describe('monitoring on a machine', () => {
     expect(paths.filter((path) => path.endsWith('.service'))).toEqual([]);
   });
 
-  it('refuses a retention that its disk cannot hold', () => {
+  it('rejects a retention that its disk cannot hold', () => {
     expect(() => stackOf((stack) => inOneNetwork(stack, { retentionDays: 90 }))).toThrow(
       'retentionDays must fit the data disk, got 90 for 30 GiB',
     );
@@ -106,7 +106,7 @@ describe('a cluster on another platform', () => {
     Testing.synth(stackOf(build), true);
   const SCRAPED = '"cidr_ip": "10.1.0.11/32"';
 
-  it('is refused in a network that is only peered with a peer', () => {
+  it('is rejected in a network that is only peered with a peer', () => {
     const build = (stack: TerraformStack): void => {
       const [own, between, other] = [networkOf(stack, 1), networkOf(stack, 2), networkOf(stack, 3)];
       new NetworkPeering(stack, 'near', { from: { network: own }, to: { network: between } });

@@ -52,7 +52,7 @@ describe('a network load balancer', () => {
     });
   });
 
-  it('takes an address in a zone', () => {
+  it('accepts an address in a zone', () => {
     const made = loadBalancer({ addresses: { 'cn-hangzhou-i': '10.0.1.10' } });
     expect(made['alicloud_nlb_load_balancer.lb/load-balancer']).toMatchObject({
       zone_mappings: [
@@ -63,7 +63,7 @@ describe('a network load balancer', () => {
     });
   });
 
-  it('takes zones, a name and tags', () => {
+  it('accepts zones, a name and tags', () => {
     const made = loadBalancer({
       zones: ['cn-hangzhou-j', 'cn-hangzhou-h'],
       deletionProtection: false,
@@ -114,7 +114,7 @@ describe('a network load balancer', () => {
     expect(rulesOf(made, 'lb/firewall')).toContain('5672/5672 10.8.0.0/16');
   });
 
-  it('balances to the least used node, hides clients, and probes AMQP by connecting', () => {
+  it('uses least connections, hides client addresses, and checks AMQP by TCP', () => {
     const made = loadBalancer();
     expect(made['alicloud_nlb_server_group.lb/server-group-amqp']).toEqual({
       server_group_name: 'stack-lb-amqp',
@@ -157,7 +157,7 @@ describe('a network load balancer', () => {
     });
   });
 
-  it('makes its listeners one after the other, and waits for no broker', () => {
+  it('creates its listeners one at a time, and waits for no broker', () => {
     const made = loadBalancer({ count: 1 });
     expect(made['alicloud_nlb_listener.lb/listener-amqp']).toEqual({
       load_balancer_id: expect.stringContaining('alicloud_nlb_load_balancer.lb_load-balancer') as string,
@@ -192,7 +192,7 @@ describe('a network load balancer', () => {
     });
   });
 
-  it('tells its endpoints', () => {
+  it('exposes its endpoints', () => {
     const made = resourcesOf((stack) => {
       const lb = build(stack);
       expect(lb.ready).toMatchObject({ node: { id: 'listener-management' } });
@@ -210,7 +210,7 @@ describe('a network load balancer', () => {
     );
   });
 
-  it('changes nothing that exists when a node or a zone is added, except what must know', () => {
+  it('changes only the dependent resources when a node or a zone is added', () => {
     const before = loadBalancer({ network: networkOf(2) });
     const balancer = 'alicloud_nlb_load_balancer.lb/load-balancer';
     expect(changed(before, loadBalancer({ network: networkOf(2), count: 5 }))).toEqual([]);
@@ -219,7 +219,7 @@ describe('a network load balancer', () => {
     expect({ ...withZone[balancer], zone_mappings: [] }).toEqual({ ...before[balancer], zone_mappings: [] });
   });
 
-  it('needs to know its vSwitches where brokers are to be opened to them', () => {
+  it('needs literal vSwitch ranges to open the brokers to them', () => {
     const unknown = (of?: Options['of']): Resources =>
       resourcesOf((stack) => {
         const { stringValue: cidr } = new TerraformVariable(stack, 'cidr', { type: 'string' });
@@ -270,7 +270,7 @@ describe('a network load balancer', () => {
       { of: (target) => [LoadBalancerListener.amqp(target, { heartbeatSeconds: 1000 })] },
       'below the idle limit of 900 s, got 1000',
     ],
-  ])('refuses %s', (_, options, message) => {
+  ])('rejects %s', (_, options, message) => {
     expect(() => loadBalancer(options)).toThrow(message);
   });
 });

@@ -26,7 +26,7 @@ describe('a peering of two regions', () => {
     twoRegions(stack);
   });
 
-  it('asks from one VPC for the other, in its region, and names the account', () => {
+  it('requests the connection in the region of the first VPC, and names the account', () => {
     expect(ofType(resources, 'alicloud_vpc_peer_connection')['peering/connection']).toMatchObject({
       vpc_id: expect.stringMatching(/^\$\{alicloud_vpc\.south_/) as string,
       accepting_vpc_id: expect.stringMatching(/^\$\{alicloud_vpc\.north_/) as string,
@@ -50,7 +50,7 @@ describe('a peering of two regions', () => {
     });
   });
 
-  it('has what is inside the other region made by its provider', () => {
+  it('creates the resources of the other region with its provider', () => {
     expect(ofType(resources, 'alicloud_vpc')['north/network/vpc']).toMatchObject({
       provider: 'alicloud.north',
     });
@@ -99,7 +99,7 @@ describe('a peering', () => {
       'toAccountId must be the number of an account, got acme',
     ],
     ['no bandwidth', { bandwidthMbps: 0 }, 'bandwidthMbps must be a whole number from 1, got 0'],
-  ])('refuses %s', (_, props, message) => {
+  ])('rejects %s', (_, props, message) => {
     expect(() =>
       resourcesOf((stack) => {
         twoRegions(stack, props);
@@ -107,7 +107,7 @@ describe('a peering', () => {
     ).toThrow(message);
   });
 
-  it('refuses networks that share addresses', () => {
+  it('rejects networks that share addresses', () => {
     expect(() =>
       resourcesOf((stack) => {
         const from = { network: network(stack, 'a', '10.1.0.0/16', 'cn-hangzhou-h') };
@@ -134,7 +134,7 @@ describe('a peering', () => {
     else expect(connect).not.toThrow();
   });
 
-  it('refuses a network that exists without its route table', () => {
+  it('rejects an existing network without its route table', () => {
     expect(() =>
       resourcesOf((stack) => {
         const from = { network: network(stack, 'a', '10.1.0.0/16', 'cn-hangzhou-h') };

@@ -20,7 +20,7 @@ function build(props: Partial<NetworkProps> = {}): Network {
 }
 
 describe('a network', () => {
-  it('is a VPC and one vSwitch a zone', () => {
+  it('is a VPC and one vSwitch per zone', () => {
     expect(network()).toEqual({
       'alicloud_vpc.network/vpc': { vpc_name: 'stack-network', cidr_block: '10.0.0.0/16' },
       ...Object.fromEntries(
@@ -37,7 +37,7 @@ describe('a network', () => {
     });
   });
 
-  it('tells its parts, in copies', () => {
+  it('returns copies of its parts', () => {
     const made = build();
     (made.vswitches as unknown[]).pop();
     expect(made.vswitches.map(({ zone, cidr }) => [zone, cidr])).toEqual([
@@ -49,7 +49,7 @@ describe('a network', () => {
     expect(made.vswitches.map(({ egress }) => egress)).toEqual([undefined, undefined, undefined]);
   });
 
-  it('takes a name, tags and the size of its vSwitches', () => {
+  it('accepts a name, tags and the size of its vSwitches', () => {
     const made = network({ name: 'prod', tags: { team: 'mq' }, vswitchPrefixLength: 20 });
     expect(made['alicloud_vpc.network/vpc']).toEqual({
       vpc_name: 'prod',
@@ -122,7 +122,7 @@ describe('a network', () => {
       'got "cn-hangzhou-1": write e.g. cn-hangzhou-h or us-west-1a',
     ],
     ['a zone in capitals', { zones: ['CN-Hangzhou-H'] }, 'got "CN-Hangzhou-H"'],
-  ])('refuses %s', (_, props, message) => {
+  ])('rejects %s', (_, props, message) => {
     expect(() => network(props)).toThrow(message);
   });
 
@@ -170,7 +170,7 @@ describe('a NAT gateway', () => {
     });
   });
 
-  it('is where it is wanted', () => {
+  it('is in the chosen zone', () => {
     const natGateway = { zone: 'cn-hangzhou-j', bandwidthMbps: 20, deletionProtection: true };
     const made = network({ natGateway });
     expect(made['alicloud_nat_gateway.network/nat-gateway']).toMatchObject({
@@ -180,7 +180,7 @@ describe('a NAT gateway', () => {
     expect(made['alicloud_eip_address.network/nat-address']).toMatchObject({ bandwidth: '20' });
   });
 
-  it('tells its address, and what hosts wait for', () => {
+  it('exposes its address, and what hosts wait for', () => {
     const made = resourcesOf((stack) => {
       const { natAddress: input, vswitches } = new Network(stack, 'network', { ...PROPS, natGateway: true });
       expect(vswitches).toMatchObject(
@@ -200,16 +200,16 @@ describe('a NAT gateway', () => {
     ],
     [{ bandwidthMbps: 0 }, 'natGateway.bandwidthMbps must be a whole number from 1 to 200, got 0'],
     [{ bandwidthMbps: 201 }, 'got 201'],
-  ])('refuses %j', (natGateway, message) => {
+  ])('rejects %j', (natGateway, message) => {
     expect(() => network({ natGateway })).toThrow(message);
   });
 });
 
-describe('a network that exists', () => {
+describe('an existing network', () => {
   const zone = 'cn-hangzhou-h';
   const vswitch = (id: string, cidr: string) => ({ vswitchId: id, zone, cidr });
 
-  it('is taken as it is told, in copies', () => {
+  it('copies the given attributes', () => {
     const vswitches = [vswitch('vsw-1', '10.0.0.0/24'), vswitch('vsw-2', '10.0.1.0/24')];
     const made = Network.fromAttributes({ vpcId: 'vpc-1', cidr: '10.0.0.0/16', vswitches });
     (made.vswitches as unknown[]).pop();
@@ -242,7 +242,7 @@ describe('a network that exists', () => {
       'cidr of vSwitch cn-hangzhou-h is too small, got 10.0.0.0/30: use /16 to /29',
     ],
     ['10.0.0.0/33', ['10.0.0.0/24'], 'cidr must be an IPv4 network, got 10.0.0.0/33'],
-  ])('refuses %s with %j', (cidr, cidrs, message) => {
+  ])('rejects %s with %j', (cidr, cidrs, message) => {
     const vswitches = cidrs.map((each, index) => vswitch(`vsw-${index}`, each));
     expect(() => Network.fromAttributes({ vpcId: 'vpc-1', cidr, vswitches })).toThrow(message);
   });
@@ -276,7 +276,7 @@ describe('a network that exists', () => {
     });
   });
 
-  it('refuses vSwitches of two regions', () => {
+  it('rejects vSwitches of two regions', () => {
     const vswitches = [
       vswitch('vsw-1', '10.0.0.0/24'),
       { ...vswitch('vsw-2', '10.0.1.0/24'), zone: 'cn-beijing-a' },
@@ -286,7 +286,7 @@ describe('a network that exists', () => {
     );
   });
 
-  it('refuses a zone that is none', () => {
+  it('rejects an invalid zone', () => {
     const vswitches = [{ vswitchId: 'vsw-1', zone: 'hangzhou', cidr: '10.0.0.0/24' }];
     expect(() => Network.fromAttributes({ vpcId: 'vpc-1', cidr: '10.0.0.0/16', vswitches })).toThrow(
       'got "hangzhou"',

@@ -36,7 +36,7 @@ describe('a state in OSS', () => {
     [{ endpoint: 'oss-cn-hangzhou.aliyuncs.com' }, 0],
     [{ region: 'cn-hongkong' }, 0],
     [{ region: 'ap-southeast-1' }, 0],
-  ])('warns of the public endpoint in the Chinese mainland: %j', (props, count) => {
+  ])('warns about the public endpoint in the Chinese mainland: %j', (props, count) => {
     const stack = new TerraformStack(new App(), 'prod');
     keepStateInOss(stack, { ...PROPS, ...props });
     expect(stack.node.metadata.map(({ data }): unknown => data)).toEqual(
@@ -44,7 +44,7 @@ describe('a state in OSS', () => {
     );
   });
 
-  it('takes a folder, addresses and a role', () => {
+  it('accepts a folder, addresses and a role', () => {
     const endpoint = 'https://tf-lock.cn-hangzhou.vpc.tablestore.aliyuncs.com';
     expect(
       backend({
@@ -97,11 +97,11 @@ describe('a state in OSS', () => {
     ],
     [{ assumeRole: { roleArn: 'state' } }, 'assumeRole.roleArn must look like'],
     [{ assumeRole: { roleArn, sessionExpirationSeconds: 3601 } }, 'at most 3600 for a state, got 3601'],
-  ])('refuses %j', (props, message) => {
+  ])('rejects %j', (props, message) => {
     expect(() => backend(props)).toThrow(message);
   });
 
-  it('refuses to go without a lock', () => {
+  it('requires a lock', () => {
     const { bucket, region } = PROPS;
     expect(() => {
       keepStateInOss(new TerraformStack(new App(), 'prod'), { bucket, region } as OssStateProps);

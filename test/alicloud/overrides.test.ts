@@ -23,7 +23,7 @@ import { Arguments, changed, ofType, Resources, resourcesOf, stackOf } from './s
 
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
-/** Every construct that makes resources. Each gets what `of` returns for the types that it makes. */
+/** Every construct that creates resources. Each gets what `of` returns for its resource types. */
 function everything(stack: TerraformStack, of: (type: string) => ResourceArguments | undefined): void {
   const given = (types: string): { readonly overrides: Overrides<string> } => ({
     overrides: Object.fromEntries(
@@ -83,7 +83,7 @@ function everything(stack: TerraformStack, of: (type: string) => ResourceArgumen
   });
 }
 
-/** Lists the cloud's resources with their types, but for rules, which `connections` declares in full. */
+/** Lists the cloud's resources with their types, except for rules, which `connections` declares in full. */
 function ofCloud(resources: Resources): readonly (readonly [string, Arguments])[] {
   return Object.entries(resources)
     .map(([name, content]) => [name.slice(0, name.indexOf('.')), content] as const)
@@ -200,7 +200,7 @@ describe('overrides', () => {
     expect(made[BROKER]).toMatchObject({ instance_charge_type: 'PrePaid', include_data_disks: false });
   });
 
-  it('take a token of another stack', () => {
+  it('accept a token of another stack', () => {
     const app = new App();
     const group = new TerraformVariable(new TerraformStack(app, 'other'), 'group', {});
     const stack = new TerraformStack(app, 'stack');
@@ -250,7 +250,7 @@ describe('overrides', () => {
   });
 });
 
-describe('an override is refused', () => {
+describe('an override is rejected', () => {
   it.each<[unknown, string]>([
     [[], 'overrides must be an object, e.g. { name: value }, got a list'],
     [{ period: 12 }, 'got "period": write { alicloud_instance: { period: … } }'],
@@ -306,7 +306,7 @@ describe('an override is refused', () => {
     );
   });
 
-  it('for a NAT gateway that is not made', () => {
+  it('for a NAT gateway that is not created', () => {
     const props = { cidr: '10.0.0.0/16', zones: ZONES, overrides: { alicloud_nat_gateway: {} } };
     expect(() => stackOf((stack) => new Network(stack, 'network', props))).toThrow(
       'must name resource types that are made here, got "alicloud_nat_gateway": use one of alicloud_vpc, alicloud_vswitch',

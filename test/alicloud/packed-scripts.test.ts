@@ -19,7 +19,7 @@ describe('scripts of machines', () => {
     expect(paths[1]).toEqual(paths[0]);
   });
 
-  it('are one for the machines that have the same text, beside those that run something else', () => {
+  it('are shared by machines with the same text, and separate for the others', () => {
     const stack = stackOf(() => undefined);
     const scripts = new PackedScripts(stack, 'scripts');
     const { text } = nodeScript('unpack');

@@ -25,7 +25,7 @@ describe('private names', () => {
     });
   });
 
-  it('take tags, a time to live and more networks, also of other regions', () => {
+  it('accept tags, a time to live and more networks, also of other regions', () => {
     const vswitches = [{ vswitchId: 'vsw-9', zone: 'cn-beijing-h', cidr: '10.1.0.0/24' }];
     const other = { vpcId: 'vpc-2', cidr: '10.1.0.0/16', vswitches };
     const made = dns({ tags: { team: 'mq' }, ttlSeconds: 5, networks: [networkOf(1), other] }, (zone) =>
@@ -43,7 +43,7 @@ describe('private names', () => {
     });
   });
 
-  it('stand for addresses and other names', () => {
+  it('resolve to addresses and other names', () => {
     const names: string[] = [];
     const made = dns({}, (zone) => {
       names.push(zone.addRecord('amqp', '10.0.0.9'), zone.addRecord('@', '10.0.0.8'));
@@ -85,7 +85,7 @@ describe('private names', () => {
     expect(Object.keys(after)).toHaveLength(Object.keys(before).length + 1);
   });
 
-  it('may stand for addresses that are known at the apply only', () => {
+  it('may resolve to addresses that are known only at apply', () => {
     const made = resourcesOf((stack) => {
       const { stringValue } = new TerraformVariable(stack, 'address', { type: 'string' });
       new PrivateDns(stack, 'dns', PROPS).addRecord('amqp', stringValue);
@@ -115,7 +115,7 @@ describe('private names', () => {
     ['no network', { networks: [] }, 'networks must have at least one, got none'],
     ['a short time', { ttlSeconds: 4 }, 'ttlSeconds must be a whole number from 5 to 86400, got 4'],
     ['a long time', { ttlSeconds: 86_401 }, 'got 86401'],
-  ])('refuse %s', (_, props, message) => {
+  ])('reject %s', (_, props, message) => {
     expect(() => dns(props)).toThrow(message);
   });
 
@@ -144,7 +144,7 @@ describe('private names', () => {
       (zone) => [zone.addRecord('amqp', '10.0.0.9'), zone.addAlias('amqp', 'a.example')],
       'record amqp is added twice: give one another name',
     ],
-  ])('refuse %s', (_, add, message) => {
+  ])('reject %s', (_, add, message) => {
     expect(() => dns({}, add)).toThrow(message);
   });
 });

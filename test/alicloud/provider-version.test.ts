@@ -31,7 +31,7 @@ describe('the releases of the provider', () => {
     ).toMatchObject({ alicloud: { version: '>= 1.289.0, < 1.300.0' } });
   });
 
-  it('are the one release of the bindings where nobody says otherwise', () => {
+  it('default to the exact release of the bindings', () => {
     expect(requirementOf(() => undefined)).toMatchObject({ alicloud: { version: '1.289.0' } });
   });
 });

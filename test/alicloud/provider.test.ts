@@ -16,13 +16,13 @@ function provider(props: Partial<AlibabaCloudProviderProps> = {}): Synthesised {
 }
 
 describe('the provider', () => {
-  it('is of a region, takes its credentials from elsewhere and asks nothing at its start', () => {
+  it('has a region, reads its credentials from the environment, and makes no request at start', () => {
     const { provider: blocks, terraform } = provider();
     expect(blocks.alicloud).toEqual([{ region: 'cn-hangzhou', account_type: 'Domestic' }]);
     expect(terraform.required_providers.alicloud.version).toBe('~> 1.289');
   });
 
-  it('takes an account, a role, an alias and releases', () => {
+  it('accepts an account, a role, an alias and releases', () => {
     const { provider: blocks, terraform } = provider({
       region: 'ap-southeast-1',
       accountType: 'International',
@@ -53,7 +53,7 @@ describe('the provider', () => {
     expect(terraform.required_providers.alicloud.version).toBe('1.290.0');
   });
 
-  it('may be told at the apply', () => {
+  it('accepts values that are known only at apply', () => {
     const stack = new TerraformStack(new App(), 'stack');
     const { stringValue, numberValue } = new TerraformVariable(stack, 'value', {});
     new AlibabaCloudProvider(stack, 'alicloud', {
@@ -89,7 +89,7 @@ describe('the provider', () => {
       'must be a whole number from 900 to 43200, got 899',
     ],
     [{ assumeRole: { roleArn, sessionExpirationSeconds: 43_201 } }, 'got 43201'],
-  ])('refuses %j', (props, message) => {
+  ])('rejects %j', (props, message) => {
     expect(() => provider(props)).toThrow(message);
   });
 

@@ -56,13 +56,13 @@ describe('the roll-out of a group of machines', () => {
     expect(triggers).toMatch(/alicloud_instance\.\S+\.instance_type != \\"ecs\.g8i\.large\\"/);
   });
 
-  it('notes a destroy before it releases a machine', () => {
+  it('records a destroy before it releases a machine', () => {
     const note = made['terraform_data.ecs/rabbitmq/roll-out/machines/rabbitmq-2-dissolution'];
     expect(note?.['depends_on']).toEqual([expect.stringMatching(/machines_rabbitmq-2_\w+$/)]);
     expect(note).not.toHaveProperty('triggers_replace');
   });
 
-  it('takes hosts out before Terraform deletes their machines', () => {
+  it('removes hosts from the group before Terraform deletes their machines', () => {
     const { command, when, environment } = commandOf(made, 'hosts');
     expect(command).toMatch(/main\.js leave$/);
     expect(when).toBe('destroy');
@@ -77,12 +77,12 @@ describe('the roll-out of a group of machines', () => {
     ['key pair', () => ({ keyPair: 'ops' })],
     ['image that is for all', () => ({ renewSystemDisks: true })],
     ['updates', () => ({ systemUpdates: '2026-12' })],
-  ])('has another text to follow for another %s', (_, props) => {
+  ])('changes its trigger for another %s', (_, props) => {
     const machines = (of: Resources) => (JSON.parse(triggersOf(of)) as { machines: object }).machines;
     expect(machines(build(props))).not.toEqual(machines(made));
   });
 
-  it('brings machines another image only when that is asked for', () => {
+  it('changes the image of machines only on request', () => {
     expect(groupOf(made).hosts[0]?.instance).toEqual({ type: 'ecs.g8i.large' });
     const renewing = build(() => ({ renewSystemDisks: true }));
     expect(groupOf(renewing).hosts[0]?.instance.image).toMatchObject({
@@ -93,7 +93,7 @@ describe('the roll-out of a group of machines', () => {
     expect(groupOf(renewing).hosts[0]?.userData).toMatch(/^sensitive\(base64encode\(local\./);
   });
 
-  it('goes as the role that the provider of the machines takes on', () => {
+  it('uses the role that the provider of the machines assumes', () => {
     const roleArn = 'acs:ram::1234567890123456:role/deployer';
     const assumed = resourcesOf((stack) => {
       const other = { region: 'cn-hangzhou', alias: 'other', assumeRole: { roleArn } };
@@ -107,7 +107,7 @@ describe('the roll-out of a group of machines', () => {
     expect(groupOf(made)).not.toHaveProperty('identity');
   });
 
-  it('goes as whom the block of the provider names, without its keys', () => {
+  it('uses the identity in the provider block, without its keys', () => {
     const named = resourcesOf((stack) => {
       const other = { alias: 'other', profile: 'prod', accessKey: 'LTAI-1', secretKey: 'secret' };
       useProvider(stack, new AlicloudProvider(stack, 'other', other));
@@ -124,7 +124,7 @@ describe('the roll-out of a group of machines', () => {
     expect(Object.values(commandOf(named, 'hosts-serve').environment)).toContain('${var.profile}');
   });
 
-  it('has no secret but in variables that no state and no diff shows', () => {
+  it('has secrets only in variables that neither the state nor a diff shows', () => {
     const withLogin = build((stack) => ({
       registryLogin: {
         server: 'registry.example.com',

@@ -16,7 +16,7 @@ import { userDataOf } from './user-data-document';
 const HOSTS = ['rabbitmq-1', 'rabbitmq-2', 'rabbitmq-3', 'proxy-1', 'proxy-2'];
 const SHARED = ['/opt/brokers/bundle', '/opt/brokers/unpack'];
 
-/** A topology with as much in its files as there can be, text that Terraform would take for its own included. */
+/** A topology with as many settings as possible, including text that looks like Terraform expressions. */
 function build(stack: TerraformStack, platform: IPlatform): void {
   const cluster = new RabbitMqCluster(stack, 'rabbitmq', {
     platform,

@@ -39,7 +39,7 @@ describe('a security group', () => {
     });
   });
 
-  it('takes a name, a description and tags', () => {
+  it('accepts a name, a description and tags', () => {
     const made = group(() => undefined, { name: 'mq', description: 'brokers', tags: { team: 'mq' } });
     expect(made['alicloud_security_group.brokers/group']).toEqual({
       vpc_id: 'vpc-1',
@@ -62,7 +62,7 @@ describe('a security group', () => {
       'description must have 2 to 256 characters and not begin with http:// or https://, got "x"',
     ],
     [{ description: 'https://example.com' }, 'description must have 2 to 256 characters'],
-  ])('refuses %j', (props, message) => {
+  ])('rejects %j', (props, message) => {
     expect(() => group(undefined, props)).toThrow(`stack/brokers: ${message}`);
   });
 
@@ -193,8 +193,8 @@ describe('a security group', () => {
   });
 });
 
-describe('a security group that exists', () => {
-  it('gets rules that its own stack leaves there, and is a peer', () => {
+describe('an existing security group', () => {
+  it('gets rules that its own stack keeps, and can be a peer', () => {
     const made = resourcesOf((stack) => {
       const brokers = SecurityGroup.fromSecurityGroupId(stack, 'brokers', 'sg-1');
       const app = SecurityGroup.fromSecurityGroupId(stack, 'app', 'sg-2');

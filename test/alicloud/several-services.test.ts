@@ -72,7 +72,7 @@ describe('the user data of a host with two services', () => {
     expect(page).not.toBe(store);
   });
 
-  it('has what each needs in its own folder, and what is alike side by side', () => {
+  it('has the files of each service in its own folder', () => {
     const paths = [...text('/opt/brokers/bundle').matchAll(/^@@file (.*)/gm)].map(([, path]) => path);
     const install = (name: string): string => `/opt/brokers/services/${name}/bin/install-files`;
     expect(paths).toContain('/etc/brokers/services/page/delivered/etc/page/text');
@@ -124,7 +124,7 @@ describe('the user data of a host with two services', () => {
     expect(names.filter((name) => bundle.includes(`@@file ${script(name)}\n`))).toEqual(['start', 'alive']);
   });
 
-  it('tells the scripts of the machine of both', () => {
+  it('lists both services in the settings of the machine scripts', () => {
     expect(text('/opt/brokers/host/settings')).toContain(
       `SERVICE='page.service store.service'\nIMAGE='${IMAGES.page} ${IMAGES.store}'\n`,
     );
@@ -150,7 +150,7 @@ describe('the user data of a host with two services', () => {
   });
 });
 
-describe('what shows a host with two services', () => {
+describe('the diff and diagram of a host with two services', () => {
   it('shows files and scripts in a diff by the name of the service', () => {
     const made = resourcesOf(build);
     const shown = (service: string) => shownService(made, 'two-1', service);
@@ -252,7 +252,7 @@ describe('the machine of a host', () => {
     ['ap', 'machines.ap is for no group and no kind of software here: did you mean machines.app?'],
     ['stored', 'machines.stored is for no group and no kind of software here: did you mean machines.store?'],
     ['other-group', undefined],
-  ])('is looked for under %s in vain, which is told where it looks like a mistake', (key, warning) => {
+  ])('is not found under %s, with a warning if that looks like a typo', (key, warning) => {
     let made: EcsPlatform | undefined;
     resourcesOf((stack) => {
       made = place(stack, group(...[...hosts].reverse()), {
@@ -267,8 +267,8 @@ describe('the machine of a host', () => {
   });
 });
 
-describe('a platform refuses', () => {
-  it('services of one host that cannot run side by side', () => {
+describe('a platform rejects', () => {
+  it('services of one host that cannot run in parallel', () => {
     const both = ['a', 'b'].map((name) => service({ name, ports: [tcpPort('main', 7000, 'group')] }));
     expect(() =>
       stackOf((stack) => {
@@ -292,7 +292,7 @@ describe('a platform refuses', () => {
     );
   });
 
-  it('an image that it has not for one of them', () => {
+  it('a missing image for one of them', () => {
     expect(() =>
       stackOf((stack) => {
         const images = Images.fromRegistry({ page: IMAGES.page });

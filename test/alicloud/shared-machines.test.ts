@@ -63,7 +63,7 @@ describe('shared machines on ECS', () => {
     });
   });
 
-  it('keep their instances and disks when a group and a machine come', () => {
+  it('keep their instances and disks when a group and a machine are added', () => {
     const after = shared({ machines: { instanceType, count: 4 } }, addLocks);
     expect(changed(shared(), after).filter((name) => /^alicloud_(instance|ecs_disk)\./.test(name))).toEqual(
       [],
@@ -79,7 +79,7 @@ describe('shared machines on ECS', () => {
   it.each([
     [alicloud.LoadBalancer, 'slb_server_group_server_attachment'],
     [alicloud.NetworkLoadBalancer, 'nlb_server_group_server_attachment'],
-  ])('join a load balancer before they serve (%#)', (Balancer, type) => {
+  ])('join a load balancer before they start (%#)', (Balancer, type) => {
     const resources = shared({}, ({ stack, network, platform: servers, orders }) => {
       const listeners = [alicloud.LoadBalancerListener.amqp(orders)];
       new Balancer(stack, 'balancer', {
@@ -124,7 +124,7 @@ describe('shared machines on ECS', () => {
     [{ machines: { instanceType, snapshots: {} } }, /no such option, got "machines.snapshots"/],
     [{ rollOut: false }, /no such option, got "rollOut"/],
     [{ deleteDisks: ['stack-shared-3'] }, /stack-shared-3, which stays/],
-  ])('refuse %j', (props, message) => {
+  ])('reject %j', (props, message) => {
     expect(() => shared(props)).toThrow(message);
   });
 
@@ -147,7 +147,7 @@ describe('shared machines on ECS', () => {
         }),
     ],
     [/no host orders-4/, ({ platform }) => platform.instanceId('orders-4')],
-  ])('refuse with %s', (message, more) => {
+  ])('reject with %s', (message, more) => {
     expect(() => shared({}, more)).toThrow(message);
   });
 });

@@ -21,7 +21,7 @@ export function stackOf(build: (stack: TerraformStack) => void): TerraformStack 
   return stack;
 }
 
-/** Synthesises the stack, holds it against the provider's schema and values and returns its resources. */
+/** Synthesises the stack, checks it against the provider's schema and values, and returns its resources. */
 export function resourcesOf(build: (stack: TerraformStack) => void): Resources {
   const stack = stackOf(build);
   const synthesised = JSON.parse(synthWithRequests(stack)) as Synthesised;
@@ -36,7 +36,7 @@ export function resourcesOf(build: (stack: TerraformStack) => void): Resources {
   );
 }
 
-/** Names of the resources of `before` that are not in `after` as they were, to the last argument. */
+/** Names the resources of `before` that are changed or missing in `after`. */
 export function changed(before: Resources, after: Resources): string[] {
   const names = Object.keys(before);
   if (names.length === 0) throw new Error('there were no resources');

@@ -173,6 +173,6 @@ const CASES: readonly Misspelt[] = [
   ],
 ];
 
-describe('an option of Alibaba Cloud that there is not', () => {
+describe('an unknown Alibaba Cloud option', () => {
   refusesMisspelt(CASES);
 });

@@ -70,7 +70,7 @@ describe('the user data of a broker', () => {
     expect(document.commands).toEqual([['/opt/brokers/unpack', '/opt/brokers/host/bootstrap']]);
   });
 
-  it('tells the scripts of the host what they need, the disk by what only Terraform knows', () => {
+  it('gives the host scripts their settings, with a token for the disk', () => {
     expect(settings(document)).toEqual({
       SERVICE: 'rabbitmq.service',
       IMAGE: 'registry.example.com/brokers/rabbitmq:4.0.9',
@@ -94,7 +94,7 @@ describe('the user data of a broker', () => {
   });
 });
 
-it('is under 16 KiB, half of what an instance takes, for each machine of a small topology, so that a cluster may declare much', () => {
+it('is under 16 KiB, half of the limit, for each machine of a small topology', () => {
   const stack = stackOf((made) => topology(made, platformIn(made)));
   const sizes = userDataSizes(stack);
   expect(sizes).toHaveLength(5);
@@ -114,7 +114,7 @@ it('has no disk and no volume for a proxy', () => {
   expect(settings(document)).toMatchObject({ SERVICE: 'proxy.service', VOLUMES: '', DISK_SERIAL: '' });
 });
 
-describe('the engine of a machine', () => {
+describe('Docker of a machine', () => {
   const install = '/opt/brokers/host/install-docker';
   const mirror = { kind: 'mirror', url: 'http://mirrors.cloud.aliyuncs.com/docker-ce/linux' } as const;
 
@@ -163,7 +163,7 @@ describe('a secret', () => {
     });
   });
 
-  it('that a node fetches is in no user data: its name is', () => {
+  it('that a node fetches appears in the user data only by name', () => {
     const document = userDataOf(
       stackOf((stack) => {
         new RabbitMqCluster(stack, 'rabbitmq', {
@@ -270,7 +270,7 @@ describe('user data that is too large', () => {
     },
   );
 
-  it('is refused without a roll-out, with its biggest parts', () => {
+  it('is rejected without a roll-out, with its biggest parts', () => {
     expect(() => {
       files(900, false);
     }).toThrow(
@@ -278,7 +278,7 @@ describe('user data that is too large', () => {
     );
   });
 
-  it('is not that of a cluster with a hundred queues', () => {
+  it('does not occur for a cluster with a hundred queues', () => {
     expect(Object.keys(files(100))).toContain('/etc/systemd/system/rabbitmq.service');
   });
 });

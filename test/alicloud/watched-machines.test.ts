@@ -66,7 +66,7 @@ describe('brokers and a pair that become watched', () => {
     expect(rules).toContain('proxy tcp 9100/9100 from 10.0.0.5/32');
   });
 
-  it('have the exporter among their members, so that it ends when nobody watches any more', () => {
+  it('have the exporter among their members, so that it is removed when monitoring ends', () => {
     const members = after['terraform_data.ecs/proxy/roll-out/hosts']?.['triggers_replace'];
     expect(members).toMatchObject({
       services: { 'proxy-1': expect.arrayContaining(['node-exporter']) as string[] },
@@ -111,7 +111,7 @@ describe('a new machine of a watched group', () => {
 });
 
 describe('watching machines', () => {
-  it('is refused without a roll-out', () => {
+  it('is rejected without a roll-out', () => {
     expect(() => stackOf((stack) => watched(stack, { rollOut: false }))).toThrow(
       'watching rabbitmq needs a roll-out, which brings exporters to machines that run: leave out rollOut: false',
     );

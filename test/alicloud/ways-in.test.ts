@@ -13,7 +13,7 @@ import { Port } from '../../lib/core/connections/port';
 import { broker, platformIn, topology } from './ecs-fixture';
 import { Resources, resourcesOf, stackOf } from './synthesis';
 
-// What Terraform makes of these dependencies: test/e2e/alicloud-ways-in.test.ts.
+// How Terraform applies these dependencies: test/e2e/alicloud-ways-in.test.ts.
 const DISK = 'alicloud_ecs_disk_attachment.ecs/rabbitmq/rabbitmq-2-data-attachment';
 const ZONES = ['cn-hangzhou-h', 'cn-hangzhou-i', 'cn-hangzhou-j'];
 
@@ -34,7 +34,7 @@ function before(made: Resources, name: string, pattern: RegExp): readonly string
 }
 
 describe('a host', () => {
-  it('gets its disk after its own places in load balancers, by instance or by address', () => {
+  it('gets its disk after it has joined the load balancers, by instance or by address', () => {
     const made = resourcesOf((stack) => {
       const { platform, front } = site(stack);
       new LoadBalancer(stack, 'classic', {
@@ -50,7 +50,7 @@ describe('a host', () => {
     ]);
   });
 
-  it('gets its disk after its role, and the rules of all its groups, but those that wait for it', () => {
+  it('gets its disk after its role and the rules of all its groups, except those that wait for it', () => {
     const made = resourcesOf((stack) => {
       const office = SecurityGroup.fromSecurityGroupId(stack, 'office', 'sg-office');
       const { cluster } = site(stack, () => ({ ramRole: 'node', ...broker({ securityGroups: [office] }) }));
@@ -64,14 +64,14 @@ describe('a host', () => {
     ]);
   });
 
-  it('without a disk is released before it loses the floating address', () => {
+  it('without a disk is released before it loses the virtual IP', () => {
     const release = 'terraform_data.ecs/proxy/roll-out/machines/proxy-1';
     expect(before(resourcesOf(site), release, /havip/)).toEqual([
       'havip_attachment.ecs_proxy_floating-address_attachment-proxy-1',
     ]);
   });
 
-  it('advertises a name only after the record and the floating address behind it exist', () => {
+  it('advertises a name only after the record and the virtual IP behind it exist', () => {
     const made = resourcesOf((stack) => {
       const { platform, pair, front } = site(stack);
       const dns = new PrivateDns(stack, 'dns', { zoneName: 'mq.internal', networks: [front.network] });
@@ -88,7 +88,7 @@ describe('a host', () => {
 });
 
 describe('a load balancer', () => {
-  it('refuses an address that the provider would drop', () => {
+  it('rejects an address that the provider would drop', () => {
     const overrides = { alicloud_slb_load_balancer: { address_type: 'internet' } };
     expect(() =>
       stackOf(

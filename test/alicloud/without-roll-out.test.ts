@@ -7,7 +7,7 @@ import { FEWEST } from '../stacks/fewest-settings';
 import { platformIn } from './ecs-fixture';
 import { stackOf } from './synthesis';
 
-/** Synthesises `stack`. Tells how many bundles of scripts go to a bucket, and whether machines get a role. */
+/** Synthesises `stack`. Returns the number of script bundles in a bucket, and whether machines get a role. */
 function outcome(stack: TerraformStack): { readonly bundles: number; readonly hasRole: boolean } {
   const { resource } = JSON.parse(Testing.synth(stack, true)) as {
     resource: Record<string, Record<string, { input?: { scripts?: string[] } }>>;
@@ -42,7 +42,7 @@ describe('a machine without a roll-out', () => {
     expect([bundles > 0, hasRole]).toEqual([true, true]);
   });
 
-  it('is estimated alike, however many tokens the process has made', () => {
+  it('has the same size estimate, however many tokens the process has created', () => {
     const noise = createHash('shake256', { outputLength: 40_000 }).update('noise').digest('hex');
     const tooLarge = (): string => {
       const stack = stackOf((scope) => {

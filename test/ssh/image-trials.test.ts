@@ -11,7 +11,7 @@ function trialsOf(...services: readonly (readonly [need: string, openFiles: numb
   return imageTrials(groups as unknown as PooledGroup[], '10.0.0.11');
 }
 
-it("tries an image with its unit's network and limits, and without its folders", () => {
+it('tests an image with the network and limits of its unit, and without its folders', () => {
   expect(trialsOf(['bash', 4096])[0]?.options.join(' ')).toBe(
     '--rm --init --network host --pull never --hostname app-1 --security-opt label=disable ' +
       '--log-driver=json-file --log-opt=max-size=10m --log-opt=max-file=3 --user 0 --cap-drop ALL ' +
@@ -19,7 +19,7 @@ it("tries an image with its unit's network and limits, and without its folders",
   );
 });
 
-it('tries services with the same image and limits together', () => {
+it('tests services with the same image and limits together', () => {
   const trials = trialsOf(['bash', 4096], ['perl', 4096], ['awk', 8192]);
   expect(trials.map(({ image }) => Object.keys(image.needs).slice(1))).toEqual([['bash', 'perl'], ['awk']]);
 });

@@ -48,7 +48,7 @@ describe('the check of a machine', () => {
     );
   });
 
-  it('names the processor as Docker does', () => {
+  it('names the CPU architecture as Docker does', () => {
     expect(factsIn(FACTS).architecture).toBe('arm64');
   });
 

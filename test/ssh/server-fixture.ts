@@ -3,7 +3,7 @@ import { machineFindings } from '../../lib/ssh/agent/check/machine-checks';
 import { factsIn, Server } from '../../lib/ssh/agent/check/server';
 import { SshRequest } from '../../lib/ssh/agent/request';
 
-/** The facts of a server with which the check has no complaint. */
+/** The facts of a server that passes the check. */
 export const FACTS = `system Debian 13
 family debian
 processor aarch64

@@ -44,7 +44,7 @@ describe('SshPlatform', () => {
     ).toEqual(addresses);
   });
 
-  it('changes nothing of a group when another group and another machine come', () => {
+  it('changes nothing of a group when another group and another machine are added', () => {
     const [alone, beside] = [placed(), placed({ machines: [...MACHINES, '10.0.0.14'] })];
     new brokers.ZooKeeperEnsemble(beside.stack, 'locks', { platform: beside.platform });
     const [before, after] = [alone, beside].map(({ cache, triggersOf }) => {
@@ -56,7 +56,7 @@ describe('SshPlatform', () => {
     expect(after).toEqual(before);
   });
 
-  it('adds up the memory of a machine, and refuses more than it has', () => {
+  it('adds up the memory of a machine, and rejects more than it has', () => {
     const { cache, stack, platform, synth, triggersOf } = placed({
       machines: [{ login: '10.0.0.11', memoryMiB: 2000 }, ...MACHINES.slice(1)],
     });
@@ -66,7 +66,7 @@ describe('SshPlatform', () => {
     expect(synth).toThrow('hosts must fit the 2000 MiB of 10.0.0.11, got 2056 (cache-1 1032, orders-1 1024)');
   });
 
-  it('refuses two groups that want the same ports', () => {
+  it('rejects two groups that want the same ports', () => {
     const { cache, synth } = placed();
     cache('one');
     cache('other');
@@ -102,7 +102,7 @@ describe('SshPlatform', () => {
     [{ systemUpdates: '$(date)' }, 'systemUpdates must be'],
     [{ sidecarPorts: { cahce: 30_000 } }, 'sidecarPorts must name groups, got cahce'],
     [{ images: brokers.Images.fromRegistry({ valkey: 'valkey@sha256:00' }) }, 'must be NAME:TAG'],
-  ])('refuses %j', (props, message) => {
+  ])('rejects %j', (props, message) => {
     expect(() => {
       const { cache, synth } = placed(props);
       cache();
@@ -113,20 +113,17 @@ describe('SshPlatform', () => {
   it.each([
     [['10.0.0.11', '10.0.0.12', '10.0.0.11'], 'needs a machine of its own, got 10.0.0.11 twice'],
     [['10.0.0.11', '10.0.0.12', '10.0.0.14'], 'must be those of machines, got 10.0.0.14'],
-  ])('refuses the addresses %j', (addresses, message) => {
+  ])('rejects the addresses %j', (addresses, message) => {
     expect(() => placed().cache('cache', { addresses })).toThrow(message);
   });
 
-  it.each(['10.0.0.13', '127.0.0.1', '0.0.0.0', '224.0.0.18'])(
-    'refuses the floating address %s',
-    (address) => {
-      expect(() => placed().platform.reserveFloatingAddress('front', address)).toThrow(
-        `that no machine or other pair has, got "${address}"`,
-      );
-    },
-  );
+  it.each(['10.0.0.13', '127.0.0.1', '0.0.0.0', '224.0.0.18'])('rejects the virtual IP %s', (address) => {
+    expect(() => placed().platform.reserveFloatingAddress('front', address)).toThrow(
+      `that no machine or other pair has, got "${address}"`,
+    );
+  });
 
-  it('refuses a second platform on a server of its stack', () => {
+  it('rejects a second platform on a server of its stack', () => {
     const { stack } = placed();
     const beside = (scope: TerraformStack, login: string) =>
       new brokers.SshPlatform(scope, login, { machines: [{ login, address: '10.0.0.12' }] });
@@ -146,14 +143,14 @@ describe('SshPlatform', () => {
     );
   });
 
-  it('lets RocketMQ see that everybody could come without a login', () => {
+  it('lets RocketMQ detect that anybody could connect without credentials', () => {
     const { stack, platform, synth } = placed({ openPorts: true });
     const cluster = new brokers.RocketMqCluster(stack, 'mq', { platform, authentication: false });
     cluster.connections.allowDefaultPortFrom(brokers.Peer.anyIpv4());
     expect(synth).toThrow(/port \d+ of mq-1/);
   });
 
-  it('repeats no password that stands in a login', () => {
+  it('does not print a password that is part of a login', () => {
     expect(refusalOf(() => placed({ machines: ['ops:hunter2@10.0.0.11'] }))).not.toContain('hunter2');
   });
 });

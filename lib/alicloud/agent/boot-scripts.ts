@@ -1,7 +1,7 @@
-/** Says how scripts that do not fit into user data get from the synth to a bucket. */
+/** Passes scripts that do not fit into user data from the synth to the upload step. */
 import { createHash } from 'node:crypto';
 
-/** Is beside the synthesised stack, and lists `BootScripts`. */
+/** A file next to the synthesised stack, with a list of `BootScripts`. */
 export const BOOT_SCRIPTS_FILE = 'boot-scripts.json';
 
 /** The scripts of a machine's services, as one bundle. */

@@ -19,7 +19,7 @@ const PAUSE_MILLISECONDS = { first: 500, longest: 8000 };
 /** A check makes several requests in a row, and must end within a minute. */
 const HURRIED_MILLISECONDS = 8000;
 
-/** The version of each service's API, and the host that serves a region. */
+/** The API version and regional endpoint of each service. */
 const SERVICES = {
   ecs: ['2014-05-26', endpointOf],
   vpc: ['2016-04-28', (region) => `vpc.${region}.aliyuncs.com`],
@@ -39,7 +39,7 @@ export type Service = keyof typeof SERVICES;
 /** Parameters of a request by their names in the API reference. */
 export type Parameters = Readonly<Record<string, string | number | boolean | readonly unknown[]>>;
 
-/** Says who calls the cloud, and in which region. */
+/** The credentials and region for cloud API calls. */
 export interface CloudLogin {
   readonly region: string;
   readonly credential: Credential;
@@ -48,9 +48,9 @@ export interface CloudLogin {
   readonly isHurried?: boolean;
 }
 
-/** A request that the cloud has refused, or not answered. */
+/** A request that the cloud rejected or did not answer. */
 export class CloudError extends AgentError {
-  /** @param code the cloud's, such as `Forbidden.RAM`. Is empty without an answer */
+  /** @param code the cloud's error code, such as `Forbidden.RAM`; empty if there was no response */
   public constructor(
     message: string,
     public readonly code: string,
@@ -76,7 +76,7 @@ export class CloudApi {
     const named = variables[`ALIBABA_CLOUD_ENDPOINT_${name}`] ?? variables[`${name}_ENDPOINT`];
     const proxy = variables['HTTPS_PROXY'] ?? variables['https_proxy'] ?? '';
     this.hint =
-      proxy === '' ? '' : ' (HTTPS_PROXY is for the provider alone: roll-outs ask the cloud directly)';
+      proxy === '' ? '' : ' (only the Terraform provider uses HTTPS_PROXY; roll-outs connect directly)';
     const [, protocol = 'https', host = ''] = /^(?:(https?):\/\/)?(.*?)\/?$/.exec(named ?? '') ?? [];
     const [version, hostOf] = SERVICES[service];
     this.version = version;
@@ -87,14 +87,14 @@ export class CloudApi {
     );
   }
 
-  /** Sends a request, which must be safe to repeat. @throws CloudError when the cloud refuses */
+  /** Sends a request, which must be safe to repeat. @throws CloudError if the cloud rejects it */
   public request(action: string, parameters: Parameters): Promise<unknown> {
     // Parameters go in the body. A URL has a length limit, and shows up in SDK errors and logs.
     const body = OpenApiUtil.query({ RegionId: this.login.region, ...parameters });
     return this.patiently(action, { pathname: '/', method: 'POST', style: 'RPC' }, { body });
   }
 
-  /** Works as `request`, for an API whose actions have paths. */
+  /** Like `request`, for an API whose actions are URL paths. */
   public read(action: string, pathname: string, query: Readonly<Record<string, string>>): Promise<unknown> {
     return this.patiently(action, { pathname, method: 'GET', style: 'ROA' }, { query });
   }

@@ -13,7 +13,7 @@ const PASSING =
   /^(ClientNotRunning|ClientNotResponse|ClientIsUpgrading|DeliveryTimeout|TaskConcurrencyLimit)/;
 /** How long to retry temporary failures on a machine that has booted. */
 const PATIENCE_SECONDS = 120;
-/** Longest command in Base64 characters. This is the cloud's former limit; it now takes 24 KB. */
+/** Longest command in Base64 characters. This is the cloud's previous limit; it now takes 24 KB. */
 export const MOST_CONTENT = 16_384;
 
 /** An execution that has ended. */
@@ -26,7 +26,7 @@ export interface Execution {
   readonly problem: string;
 }
 
-/** Whether Cloud Assistant refused a command for a temporary reason. */
+/** Whether Cloud Assistant rejected a command for a temporary reason. */
 export function isPassing({ problem }: Execution): boolean {
   return PASSING.test(problem);
 }
@@ -54,7 +54,7 @@ interface Statuses {
  * four weeks, and shows both to anyone with permission. Neither may contain a secret.
  */
 export class CloudAssistant {
-  /** @param largeInputs is for the commands that take a user's file */
+  /** @param largeInputs transfers a user's file for the commands that need one */
   public constructor(
     private readonly api: IEcsApi,
     public readonly largeInputs?: LargeInputs,
@@ -82,7 +82,7 @@ export class CloudAssistant {
    * @param name the command's name in the cloud's list
    * @param seconds time limit, after which the script and its children are killed
    * @param patienceSeconds how long to retry temporary failures
-   * @throws AgentError when the cloud refuses the command, or never reports its end
+   * @throws AgentError when the cloud rejects the command, or never reports its end
    */
   public async run(
     instanceId: string,
@@ -93,7 +93,9 @@ export class CloudAssistant {
   ): Promise<Execution> {
     const content = Buffer.from(script).toString('base64');
     if (content.length > MOST_CONTENT)
-      throw new Error(`command "${name}" has ${content.length} characters, more than the cloud takes`);
+      throw new Error(
+        `command "${name}" has ${content.length} characters, more than Cloud Assistant accepts`,
+      );
     const deadline = Date.now() + patienceSeconds * 1000;
     for (;;) {
       const execution = await this.runOnce(instanceId, name, content, seconds);
@@ -142,7 +144,7 @@ export class CloudAssistant {
         return { status, output, problem: ran ? '' : problem.join(': ') };
       }
       if (Date.now() > deadline)
-        throw new AgentError(`command ${invocation} of Cloud Assistant is ${status} after ${seconds} s`);
+        throw new AgentError(`Cloud Assistant command ${invocation} is still ${status} after ${seconds} s`);
     }
   }
 }

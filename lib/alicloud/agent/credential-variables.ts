@@ -12,6 +12,6 @@ export const VARIABLES = {
   home: ['HOME'],
 } as const;
 
-/** Says what to set where no source has credentials. */
+/** The error for missing credentials. */
 export const NO_CREDENTIALS =
-  'there are no credentials of Alibaba Cloud: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY, or ALICLOUD_PROFILE to a profile of its CLI';
+  'no Alibaba Cloud credentials were found: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY, or set ALICLOUD_PROFILE to a CLI profile';

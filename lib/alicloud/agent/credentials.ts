@@ -75,7 +75,7 @@ export async function provenCredentials(
       return credential;
     } catch (error) {
       if (attempt === ATTEMPTS)
-        throw new AgentError(`the credentials of Alibaba Cloud cannot be had: ${(error as Error).message}`);
+        throw new AgentError(`cannot obtain Alibaba Cloud credentials: ${(error as Error).message}`);
       await pause(PAUSE_MILLISECONDS);
     }
   }

@@ -4,21 +4,21 @@ import { findInstances, FoundInstance } from './instance';
 import { PlacedMachine } from './request';
 
 /**
- * Checks that Terraform can delete the machine of `host`, before its services end for that.
+ * Checks that Terraform can delete the machine of `host`, before its services are stopped.
  * @param forceDelete the machine's `force_delete`. States of earlier releases do not record it.
- * @throws AgentError when the cloud or the provider would keep the machine
+ * @throws AgentError if the cloud or the provider would not delete the machine
  */
 export function assertDeletable(host: string, found: FoundInstance, forceDelete: boolean | undefined): void {
   if (found.isProtected) {
     throw new AgentError(
-      `${host} is protected against deletion: deploy with deletionProtection: false, and replace or remove its ` +
-        'machine after that',
+      `${host} is protected against deletion: deploy with deletionProtection: false, then replace or remove its ` +
+        'machine',
     );
   }
   if (!found.isSubscription || forceDelete !== false) return;
   throw new AgentError(
     `${host} is a subscription, which Terraform does not delete: deploy with instance_charge_type 'PostPaid' ` +
-      'in overrides.alicloud_instance, and replace or remove its machine after that',
+      'in overrides.alicloud_instance, then replace or remove its machine',
   );
 }
 

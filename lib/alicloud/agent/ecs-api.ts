@@ -3,11 +3,11 @@ import { CloudApi, Parameters } from './cloud-api';
 
 export type { Parameters };
 
-/** The API of ECS, as far as a roll-out needs it. */
+/** The part of the ECS API that a roll-out needs. */
 export interface IEcsApi {
   /**
-   * Sends a request, which must be safe to repeat, and returns the answer.
-   * @throws AgentError with the code of the cloud when it refuses
+   * Sends a request, which must be safe to repeat, and returns the response.
+   * @throws AgentError with the cloud's error code if it rejects the request
    */
   request(action: string, parameters: Parameters): Promise<unknown>;
 }

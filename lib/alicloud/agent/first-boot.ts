@@ -22,7 +22,7 @@ export async function awaitFirstBoot(machine: Machine, script: string, io: RollO
   const started = io.now();
   const patience = agentSeconds();
   if (!(await machine.answers(0))) {
-    io.print(`${name}: waits for the agent of Cloud Assistant`);
+    io.print(`${name}: waiting for the Cloud Assistant agent`);
     if (!(await machine.answers(patience))) throw silent(name, patience);
   }
   // After a stop, Cloud Assistant still counts as online although the machine has yet to boot.
@@ -32,7 +32,7 @@ export async function awaitFirstBoot(machine: Machine, script: string, io: RollO
   const { status, output, problem } = execution;
   if (status === 'Success') {
     if (output.includes(UNFINISHED)) {
-      io.print(`${name}: its first boot did not end well: the roll-out goes on from there`);
+      io.print(`${name}: the first boot did not complete; the roll-out will finish the setup`);
       return;
     }
     const seconds = (io.now() - started) / 1000;
@@ -40,7 +40,7 @@ export async function awaitFirstBoot(machine: Machine, script: string, io: RollO
     return;
   }
   const log = await machine.run(
-    'tell of the first boot',
+    'read the boot log',
     'tail -n 15 /var/log/cloud-init-output.log',
     LOG_SECONDS,
   );
@@ -57,7 +57,7 @@ function agentSeconds(): number {
 
 function silent(name: string, seconds: number): AgentError {
   return new AgentError(
-    `${name}: its agent of Cloud Assistant does not answer after ${seconds} s: look at its console whether it has booted, or replace it; ` +
+    `${name}: the Cloud Assistant agent did not respond within ${seconds} s: check in the ECS console that the machine has booted, or replace it; ` +
       'an image without the agent needs `rollOut: false`',
   );
 }

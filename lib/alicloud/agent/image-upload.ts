@@ -22,7 +22,7 @@ const PROGRESS_MILLISECONDS = 10_000;
 export interface ImageUpload extends BucketAddress {
   /** Account and role that the provider block names. */
   readonly identity?: ProviderIdentity;
-  /** Folder with the recipes of the orders. */
+  /** Folder with the build recipes of the images. */
   readonly recipes: string;
   readonly mirrors: Mirrors;
   /** Digests of the scripts that do not fit into user data. @default none */
@@ -35,7 +35,7 @@ export interface ImageUpload extends BucketAddress {
   }[];
 }
 
-/** Does the upload that `variables` describe, with this machine's engine and the provider's credentials. */
+/** Runs the upload that `variables` describe, with the local Docker engine and the provider's credentials. */
 export async function uploadImages(variables: NodeJS.ProcessEnv, io: RollOutIo): Promise<void> {
   const request = JSON.parse(variable(variables, 'BROKERS_UPLOAD')) as ImageUpload;
   const credential = await provenCredentials(variables, request.region, request.identity);
@@ -49,8 +49,8 @@ export async function uploadImages(variables: NodeJS.ProcessEnv, io: RollOutIo):
 }
 
 /**
- * Builds and uploads the images that are missing in the bucket, or are for another architecture.
- * Needs no engine when it has all.
+ * Builds and uploads the images that are missing from the bucket, or are for another architecture. Does not
+ * need Docker if the bucket has them all.
  * @throws AgentError with the step that failed
  */
 export async function fillBucket(
@@ -67,19 +67,19 @@ export async function fillBucket(
     const key = archiveKey(name);
     const stored = await oss.find(key);
     if (stored !== undefined) {
-      // Earlier releases did not verify an archive, and noted no architecture.
+      // Earlier releases did not verify archives or record their architecture.
       const problem =
         stored.architecture === architecture ? undefined : await storedProblem(oss, key, architecture);
       if (problem === undefined) {
-        print(`${name}: is in bucket ${bucket} already`);
+        print(`${name}: already in bucket ${bucket}`);
         continue;
       }
-      print(`${name}: is replaced in bucket ${bucket}, since ${problem}`);
+      print(`${name}: replacing the archive in bucket ${bucket}, because ${problem}`);
     }
     const built = await workshop.provide(order, architecture);
-    await engine.require(['tag', built, name], `${built} cannot be named ${name}`);
+    await engine.require(['tag', built, name], `cannot tag ${built} as ${name}`);
     await inTemporaryFolder(async (folder) => {
-      print(`${name}: is being packed`);
+      print(`${name}: compressing`);
       const archive = await pack(engine, name, architecture, folder);
       const size = `${Math.ceil(archive.bytes / 1e6)} MB`;
       print(`${name}: uploading ${size} to bucket ${bucket}`);
@@ -90,7 +90,7 @@ export async function fillBucket(
         print(`${name}: ${Math.floor((100 * sent) / archive.bytes)} % of ${size}`);
       };
       await oss.put(key, { ...archive, onProgress });
-      print(`${name}: is uploaded`);
+      print(`${name}: upload complete`);
     });
   }
 }

@@ -5,7 +5,7 @@ import { CloudAssistant } from './cloud-assistant';
 import { FoundInstance } from './instance';
 import { Machine } from './machine';
 
-/** Returns the lock that is stored on instances. One that is down gets it when it answers. */
+/** Returns the lock that is stored on the instances. An unreachable instance is locked once it responds. */
 export function instanceLock(assistant: CloudAssistant, scope: string, instanceIds: readonly string[]): Lock {
   const machines = instanceIds.map((id) => new Machine(assistant, id, id));
   return new Lock(

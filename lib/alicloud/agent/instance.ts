@@ -5,12 +5,12 @@ import { IEcsApi, Parameters } from './ecs-api';
 /** How long an instance may take to stop, to start, or to be changed. */
 const CHANGE_SECONDS = 900;
 const POLL_MILLISECONDS = 2000;
-/** How long the cloud may refuse to stop or start a busy instance, e.g. after a new system disk. */
+/** How long the cloud may reject to stop or start a busy instance, e.g. after a new system disk. */
 const REFUSAL_SECONDS = 300;
 /** The transitional status that leads to each final status. */
 const UNDER_WAY: Readonly<Record<string, string>> = { Running: 'Starting', Stopped: 'Stopping' };
 
-/** The image of a machine, and the system disk that is made from it. */
+/** The image of a machine, and the system disk that is created from it. */
 export interface DeclaredImage {
   readonly id: string;
   readonly sizeGiB: number;
@@ -18,7 +18,7 @@ export interface DeclaredImage {
   readonly kmsKeyId?: string;
 }
 
-/** Traits that can change only while the instance is stopped. */
+/** Properties that can change only while the instance is stopped. */
 export interface DeclaredInstance {
   readonly type: string;
   readonly keyPair?: string;
@@ -57,7 +57,7 @@ interface KeyPairAnswer {
 export interface FoundInstance {
   readonly id: string;
   readonly status: string;
-  /** Whether the cloud refuses to delete it. */
+  /** Whether the cloud rejects to delete it. */
   readonly isProtected: boolean;
   readonly isSubscription: boolean;
   readonly isSpot: boolean;
@@ -126,7 +126,7 @@ export class Instance {
     return true;
   }
 
-  /** Names the traits that differ from the declared ones. */
+  /** Lists the properties that differ from the declared ones. */
   public async differing({ type, keyPair, image }: DeclaredInstance): Promise<readonly string[]> {
     const { InstanceType, ImageId, KeyPairName } = await this.describe();
     return [
@@ -137,10 +137,9 @@ export class Instance {
   }
 
   /**
-   * Shuts the instance down, changes the differing traits, and starts it.
-   * If the cloud refuses a change, the instance still starts again.
-   * @param userData for the first boot of another system disk, in Base64
-   * @throws AgentError with the cloud's reason, e.g. that the zone has none of that type
+   * Stops the instance, changes the properties that differ, and starts it again, even if a change fails.
+   * @param userData Base64 user data for the first boot of a new system disk
+   * @throws AgentError with the cloud's reason, e.g. that the type is sold out in the zone
    */
   public async renew(declared: DeclaredInstance, userData: string): Promise<void> {
     try {
@@ -160,9 +159,9 @@ export class Instance {
   }
 
   /**
-   * Sends a request and returns whether the cloud took it.
-   * `IncorrectInstanceStatus` may mean that an earlier request succeeded and its answer was lost.
-   * It may also mean that the instance is busy. The caller then retries, unless this try is the `last`.
+   * Sends a request and returns whether the cloud accepted it. `IncorrectInstanceStatus` can mean that an
+   * earlier request succeeded and its response was lost, or that the instance is busy. In the second case the
+   * caller retries, unless this is the `last` attempt.
    */
   private async isTaken(
     action: string,
@@ -186,7 +185,7 @@ export class Instance {
     const { InstanceType, ImageId, KeyPairName, InstanceChargeType } = await this.describe();
     const InstanceId = this.id;
     if (InstanceType !== type) {
-      // A subscription has an action of its own, which pays the difference.
+      // Subscriptions have a separate action, which also pays the price difference.
       const action = InstanceChargeType === 'PrePaid' ? 'ModifyPrepayInstanceSpec' : 'ModifyInstanceSpec';
       await this.api.request(action, {
         InstanceId,
@@ -224,7 +223,9 @@ export class Instance {
     })) as KeyPairAnswer;
     if (Number(answer.FailCount ?? 0) === 0) return;
     const [{ Code = 'no reason', Message = '' } = {}] = answer.Results?.Result ?? [];
-    throw new AgentError(`key pair ${name} was not bound to instance ${this.id}: ${Code} ${Message}`.trim());
+    throw new AgentError(
+      `key pair ${name} could not be attached to instance ${this.id}: ${Code} ${Message}`.trim(),
+    );
   }
 
   private async until(what: string, holds: (now: Description) => boolean): Promise<void> {

@@ -8,13 +8,13 @@ import { BucketAddress, OssApi } from './oss-api';
 
 /** Names a bucket in the machines' region, for a stack whose images come from a registry. */
 const BUCKET_VARIABLE = 'BROKERS_TRANSFER_BUCKET';
-/** A larger input goes through OSS. The way through OSS takes about four commands. */
+/** An input that needs more commands goes through OSS, which itself takes about four. */
 const MOST_COMMANDS = 16;
-/** Is 4 MiB. A restore may send the file to each host. */
+/** 512 commands carry 4 MiB. A restore may send the file to each host. */
 const MOST_WITHOUT_OSS = 512;
 const DOWNLOAD_SECONDS = 840;
 
-/** Opens the buckets through which inputs go. */
+/** Access to the buckets that transfer large inputs. */
 export interface LargeInputsProps {
   /** Region of the machines. */
   readonly region: string;
@@ -30,18 +30,18 @@ export class LargeInputs {
   public constructor(private readonly props: LargeInputsProps) {}
 
   /**
-   * Puts `data` into the file `path` of a machine, unless commands should carry it.
-   * @param commands how many that would take
-   * @returns whether the file is there
-   * @throws AgentError when OSS cannot be used, and the commands would use up the quota
+   * Copies `data` through OSS to the file `path` on a machine, unless it should be sent in commands.
+   * @param commands how many commands it would take without OSS
+   * @returns whether the file was copied
+   * @throws AgentError if OSS cannot be used and the commands would exhaust the quota
    */
   public async send(machine: IMachine, data: Buffer, path: string, commands: number): Promise<boolean> {
     if (commands <= MOST_COMMANDS) return false;
     const problem = await this.throughBucket(machine, data, path).catch(problemOf);
     if (problem === undefined) return true;
     const sentence =
-      `the file takes ${commands} commands of Cloud Assistant for each host, whose default quota is 5000 a day in a region, ` +
-      `since it cannot go through OSS: ${problem}`;
+      `sending the file takes ${commands} Cloud Assistant commands per host (the default quota is 5000 per day and region), ` +
+      `because it cannot go through OSS: ${problem}`;
     if (commands > MOST_WITHOUT_OSS) throw new AgentError(sentence);
     this.props.io.print(`Warning: ${sentence}`);
     return false;
@@ -54,7 +54,7 @@ export class LargeInputs {
     const internal = region === this.props.region ? '-internal' : '';
     await oss.write(key, data);
     try {
-      // The signature is an input, which is encrypted, since the cloud keeps all commands.
+      // The signature is passed as encrypted input, because the cloud stores the text of all commands.
       const lines = Object.entries(await oss.downloadHeaders(key)).map(
         ([name, value]) => `header = "${name}: ${value}"\n`,
       );
@@ -73,7 +73,7 @@ export class LargeInputs {
     return undefined;
   }
 
-  /** Asks the machine for the bucket of its images, whose name only Terraform's state has otherwise. */
+  /** Reads the image bucket's name from the machine. Otherwise it is only in the Terraform state. */
   private async bucketOf(machine: IMachine): Promise<string> {
     const command = `. ${HOST_DIRECTORY}/settings && echo "\${BUCKET:-}"`;
     const bucket =

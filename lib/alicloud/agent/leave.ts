@@ -18,10 +18,11 @@ interface MachineMember extends Member {
 }
 
 /**
- * Takes undeclared hosts and services out of the group while they still run. Then stops them for good.
+ * Removes hosts and services that are no longer declared from the group while they still run. Then stops and
+ * disables them.
  * @param machines the machines before the change, by host
  * @param before services of each host before the change
- * @throws AgentError when something cannot go without loss; nothing is stopped then
+ * @throws AgentError if a removal would lose data; nothing is stopped then
  */
 export async function leave(
   assistant: CloudAssistant,
@@ -75,7 +76,7 @@ export async function leave(
   ]);
 }
 
-/** Refuses before any service ends that the one which stays would look for its data elsewhere. */
+/** Fails before any service stops if the remaining service would look for its data in another folder. */
 async function assertNoNewMain(machine: Machine, { hosts }: MachineAgentGroup, name: string): Promise<void> {
   const [main] = hosts.filter((host) => host.name === name).map(mainServiceOf);
   if (main === undefined) return;
@@ -109,7 +110,7 @@ async function stop(machine: Machine, command: string): Promise<void> {
   const { code, stderr } = await machine.exec(command, { limitSeconds: STOP_SECONDS });
   if (code === 0) return;
   throw new AgentError(
-    `${machine.name} keeps its machine, which does not end its work: ${lastLine(stderr)}\n` +
-      'End what is in the way, or stop the machine in the console, and deploy again',
+    `cannot release ${machine.name}, because its services did not stop or its data disk is still in use: ${lastLine(stderr)}\n` +
+      'Stop the process that blocks it, or stop the machine in the ECS console, then deploy again',
   );
 }

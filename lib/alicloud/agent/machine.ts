@@ -8,11 +8,11 @@ import { seal, Sealed } from '../../machine/agent/sealing';
 import { ISOLATE_CLIENT } from '../../core/node/docker-client';
 import { nodeScript } from '../../core/node/script';
 
-/** Most input bytes in one command. They are Base64-encoded twice: in the script, and with it. */
+/** Maximum input bytes per command. They are Base64-encoded twice: inside the script, and with the script. */
 const PART_BYTES = 8192;
-/** Most characters of ASCII that fit into an answer of `ecs-run.sh`, however little they shrink. */
+/** Maximum ASCII characters in one response of `ecs-run.sh`, even if they do not compress. */
 const PAGE = 12_000;
-/** Parts that are on their way together. The cloud throttles callers of hundreds of commands. */
+/** Number of parts sent concurrently. The cloud throttles callers that send hundreds of commands. */
 const PARTS_AT_ONCE = 8;
 const FOLDER = '/run/brokers-agent';
 const SHORT_SECONDS = 60;
@@ -21,7 +21,7 @@ const PUBLIC_KEY = /^-----BEGIN PUBLIC KEY-----$[^-]+^-----END PUBLIC KEY-----$/
 /** What `ecs-input.sh` prints instead of a result when the machine has rebooted since it sent its key. */
 const NO_KEY = 'no key';
 
-/** A shell command, and how it is run. */
+/** A shell command and its options. */
 interface Order {
   readonly command: string;
   readonly seconds: number;
@@ -40,8 +40,8 @@ export class Machine implements IMachine {
   ) {}
 
   /**
-   * Waits until the machine runs and its agent of Cloud Assistant answers.
-   * @returns whether it does, within `seconds`
+   * Waits until the machine is running and its Cloud Assistant agent responds.
+   * @returns whether that happened within `seconds`
    */
   public async answers(seconds: number): Promise<boolean> {
     const deadline = Date.now() + seconds * 1000;
@@ -52,7 +52,9 @@ export class Machine implements IMachine {
     return true;
   }
 
-  /** Whether the instance runs. Cloud Assistant cannot tell: it stays online two minutes after a stop. */
+  /**
+   * Whether the instance is running. Cloud Assistant still reports it online for two minutes after a stop.
+   */
   public runs(): Promise<boolean> {
     return this.assistant.isRunning(this.instanceId);
   }
@@ -95,7 +97,7 @@ export class Machine implements IMachine {
       if (status === 'Timeout') return { code: TIMED_OUT, stdout: '', stderr: late(title, limitSeconds) };
       if (status !== 'Success')
         throw new AgentError(
-          `Cloud Assistant does not run a command: ${problem || `${status}: ${output.trim()}`}`,
+          `Cloud Assistant could not run a command: ${problem || `${status}: ${output.trim()}`}`,
         );
       const result = resultOf(output, isConfidential ? sealed?.open : undefined);
       return result.code === TIMED_OUT
@@ -112,15 +114,15 @@ export class Machine implements IMachine {
     const first = await this.exec(page(0, command), options);
     let { stdout } = first;
     for (let start = PAGE; stdout.length === start; start += PAGE)
-      stdout += await must(this, page(start), 'the answer of a command is not whole');
+      stdout += await must(this, page(start), 'the output of a command is incomplete');
     return { ...first, stdout };
   }
 
   private publicKey(): Promise<string> {
-    this.key ??= this.run('make a key for what follows', nodeScript('machine-key').text, SHORT_SECONDS).then(
+    this.key ??= this.run('create an encryption key', nodeScript('machine-key').text, SHORT_SECONDS).then(
       ({ status, output, problem }) => {
         if (status === 'Success') return output;
-        throw new AgentError(`the machine makes no key with openssl: ${problem || output.trim()}`);
+        throw new AgentError(`the machine could not create a key with openssl: ${problem || output.trim()}`);
       },
     );
     return this.key;
@@ -151,7 +153,7 @@ export class Machine implements IMachine {
           SHORT_SECONDS,
         );
         if (status !== 'Success')
-          throw new AgentError(`the machine does not take files: ${problem || output.trim()}`);
+          throw new AgentError(`cannot send files to the machine: ${problem || output.trim()}`);
       }
     };
     await Promise.all(Array.from({ length: PARTS_AT_ONCE }, sendParts));
@@ -173,10 +175,10 @@ function resultOf(output: string, open = (answer: Buffer) => answer): CommandRes
     );
     return { code: Number(code), stdout, stderr };
   } catch {
-    throw new AgentError(`the answer of a command is not whole: ${output.slice(0, 200)}`);
+    throw new AgentError(`the output of a command is incomplete: ${output.slice(0, 200)}`);
   }
 }
 
 function late(title: string, seconds: number): string {
-  return `"${title}" has not ended after ${seconds} s`;
+  return `"${title}" timed out after ${seconds} s`;
 }

@@ -36,7 +36,7 @@ import { foundMachines } from './status';
 import { noteDeployed, noteDissolved } from './run-notes';
 import { taggedUntilDone } from './unfinished';
 
-/** Actions that get the values of their request. */
+/** Actions that receive the resolved values of their request. */
 const DELIVERING = ['roll-out', 'resume', 'set-up', 'renew'];
 
 async function main(action: string | undefined): Promise<void> {
@@ -124,7 +124,7 @@ async function rollOutMachines(
       const placed = placedHost(api, group, host, machine);
       try {
         if (await labelled(host.name, () => new Instance(api, machine.instanceId).start()))
-          IO.print(`${host.name}: its machine is started`);
+          IO.print(`${host.name}: started its machine`);
         await awaitFirstBoot(machine, group.scripts.firstBoot, IO);
         return placed;
       } catch (error) {
@@ -143,7 +143,7 @@ async function rollOutMachines(
       // Comes last, since a roll-out may bring services or a new system disk.
       await sideBySide(reached, ({ name, disk }) => labelled(name, () => disk.install(diskAge)));
     };
-    // New machines start their services at the first boot, before anything tells them of the cluster.
+    // New machines start their services at first boot, before they are given the cluster id.
     const stopUnrecorded = async (): Promise<void> => {
       await sideBySide(hosts, ({ name, instanceId }) =>
         stopMachine(new Machine(assistant, name, instanceId), { forGood: true }),

@@ -10,19 +10,19 @@ import { endpointIn, publicEndpointFix } from './oss-endpoint';
 
 const ALGORITHM = 'OSS4-HMAC-SHA256';
 const UNSIGNED = 'UNSIGNED-PAYLOAD';
-/** How long a connection may be silent. */
+/** How long a connection may be idle. */
 const SILENCE_MILLISECONDS = 120_000;
 const PROBE_MILLISECONDS = 8000;
 const PAUSES_MILLISECONDS = [500, 2000, 8000];
-/** Refusals that another try may overcome. */
+/** Error codes that are worth a retry. */
 const PASSING = ['RequestTimeout', 'InvalidDigest'];
 const ARCHITECTURE = 'x-oss-meta-architecture';
 
 type Headers = Readonly<Record<string, string>>;
 
-/** Says where a bucket is. */
+/** The location of a bucket. */
 export interface BucketAddress {
-  /** Is empty for a request to OSS itself. */
+  /** Empty for a request to OSS itself. */
   readonly bucket: string;
   readonly region: string;
   /** An endpoint of OSS, or a domain of the bucket. @default the provider's */
@@ -46,11 +46,11 @@ export interface ObjectFile {
   readonly sha256: string;
   /** The verified architecture of the image in the file. OSS keeps it. */
   readonly architecture: string;
-  /** Gets the number of bytes that are on their way. */
+  /** Called with the number of bytes sent so far. */
   readonly onProgress: (sent: number) => void;
 }
 
-/** Says what a request sends, or where its answer goes. */
+/** The body of a request, or the file for its response. */
 interface Transfer {
   readonly file?: ObjectFile;
   readonly bytes?: Buffer;
@@ -81,18 +81,18 @@ export class OssApi {
   }
 
   /**
-   * Resolves to the metadata of an object, or to nothing if it is missing.
-   * @throws AgentError with the way out when OSS refuses
+   * Resolves to the metadata of an object, or to undefined if it is missing.
+   * @throws AgentError with the fix if OSS rejects the request
    */
   public async find(key: string): Promise<Pick<Answer, 'architecture'> | undefined> {
-    // The answer to HEAD has no body that could name a refusal.
+    // A HEAD response has no body, and so no error code.
     const answer = await this.patiently(() => this.send('GET', key, { range: 'bytes=0-0' }));
     if (answer.code === 'NoSuchKey') return undefined;
     this.assertDone(answer);
     return answer;
   }
 
-  /** Asks once for an object, or without a bucket for the list of buckets. Does not throw for a refusal. */
+  /** Requests an object once, or the list of buckets if there is no bucket. Does not throw on errors. */
   public async probe(key = ''): Promise<Pick<Answer, 'status' | 'code'> & { readonly host: string }> {
     const headers = key === '' ? {} : { range: 'bytes=0-0' };
     return {
@@ -101,7 +101,7 @@ export class OssApi {
     };
   }
 
-  /** Stores bytes with their checksums. @throws AgentError with the fix when OSS refuses */
+  /** Stores bytes with their checksums. @throws AgentError with the fix if OSS rejects the request */
   public async write(key: string, bytes: Buffer): Promise<void> {
     const headers = {
       'content-length': String(bytes.length),
@@ -111,7 +111,7 @@ export class OssApi {
     this.assertDone(await this.patiently(() => this.send('PUT', key, headers, { bytes })));
   }
 
-  /** @throws AgentError with the fix when OSS refuses */
+  /** @throws AgentError with the fix if OSS rejects the request */
   public async remove(key: string): Promise<void> {
     this.assertDone(await this.patiently(() => this.send('DELETE', key, {})));
   }
@@ -121,12 +121,12 @@ export class OssApi {
     return signed({ ...this.address, method: 'GET', key, headers: {} }, await this.keys(), new Date());
   }
 
-  /** Writes an object to the file `path`. @throws AgentError with the fix when OSS refuses */
+  /** Writes an object to the file `path`. @throws AgentError with the fix if OSS rejects the request */
   public async download(key: string, path: string): Promise<void> {
     this.assertDone(await this.patiently(() => this.send('GET', key, {}, { saveTo: path })));
   }
 
-  /** @throws AgentError with the way out when OSS refuses */
+  /** @throws AgentError with the fix if OSS rejects the request */
   public async put(key: string, file: ObjectFile): Promise<void> {
     const headers = {
       'content-length': String(file.bytes),
@@ -159,7 +159,7 @@ export class OssApi {
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         request.on('response', resolve).on('error', reject);
-        request.on('timeout', () => request.destroy(new Error('the connection is silent')));
+        request.on('timeout', () => request.destroy(new Error('the connection timed out')));
         if (content === undefined) request.end(bytes);
         content?.on('error', reject).pipe(request);
         content?.on('data', () => file?.onProgress(content.bytesRead));
@@ -193,7 +193,7 @@ export class OssApi {
       NoSuchBucket: `Create it in ${region}, or leave out imageBucket`,
     };
     throw new AgentError(
-      `bucket ${bucket} takes no uploads at ${this.url.host}: ${code || `HTTP ${status}`}. ${advice[code] ?? message}`,
+      `cannot upload to bucket ${bucket} at ${this.url.host}: ${code || `HTTP ${status}`}. ${advice[code] ?? message}`,
     );
   }
 }
@@ -204,7 +204,7 @@ export function bucketUrl({ bucket, region, endpoint }: BucketAddress, variables
   const address = named.includes('://') ? named : `https://${named}`;
   if (!URL.canParse(address))
     throw new AgentError(
-      `the endpoint of OSS must be a host, got "${named}": write e.g. oss-${region}.aliyuncs.com`,
+      `the OSS endpoint must be a host name, got "${named}": write e.g. oss-${region}.aliyuncs.com`,
     );
   const { protocol, host, hostname, origin } = new URL(address);
   if (bucket === '') return new URL(origin);
@@ -213,7 +213,7 @@ export function bucketUrl({ bucket, region, endpoint }: BucketAddress, variables
   return new URL(isOfBucket ? origin : `${protocol}//${bucket}.${host}`);
 }
 
-/** Adds a signature of version 4 to headers in lower case. The key must need no escaping. */
+/** Adds a version 4 signature to lower-case headers. The key must not need escaping. */
 export function signed(
   request: BucketAddress & { readonly method: string; readonly key: string; readonly headers: Headers },
   { accessKeyId = '', accessKeySecret = '', securityToken = '' }: OssKeys,

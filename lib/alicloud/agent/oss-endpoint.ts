@@ -1,9 +1,9 @@
-/** Chooses the endpoint of OSS, and explains the refusal of the public one. */
+/** Chooses the OSS endpoint, and explains what to do if OSS rejects the public one. */
 
 /** Matches the endpoint of one region, and finds that region. */
 const REGIONAL = /(?:^|\/\/)oss-((?!accelerate)[a-z0-9-]+?)(?:-internal)?\.aliyuncs\.com/;
 
-/** Tells whether `region` is in the Chinese mainland. */
+/** Returns whether `region` is in the Chinese mainland. */
 export function isMainland(region: string): boolean {
   return /^cn-(?!hongkong$)/.test(region);
 }
@@ -14,7 +14,7 @@ export function endpointIn(variables: NodeJS.ProcessEnv, region: string): string
   return (REGIONAL.exec(named ?? '')?.[1] ?? region) === region ? named : undefined;
 }
 
-/** Says what an account can do that OSS refuses at the public endpoint of `region`. */
+/** Returns the fix for an account that OSS rejects at the public endpoint of `region`. */
 export function publicEndpointFix(region: string): string {
   return (
     'create a bucket in cn-hongkong, set imageBucket to its name and region, and add a natGateway; ' +

@@ -9,7 +9,7 @@ import { MachineService } from '../../machine/agent/machine-service';
 import { MachineAgentGroup, MachineAgentHost } from './request';
 import { IO } from '../../rollout/agent/console';
 
-/** Presents a host and its machine to the rules of the roll-out. */
+/** Adapts a host and its machine to the interface of the roll-out rules. */
 export function placedHost(
   api: IEcsApi,
   { scripts }: MachineAgentGroup,

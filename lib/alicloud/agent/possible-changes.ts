@@ -25,11 +25,11 @@ interface Offers {
 }
 
 /**
- * Asks the cloud about the changes that would stop machines, while all of them run.
- * A spot instance gets another type only by a replacement, and each deploy replaces one machine.
- * So once a machine has the declared type, the other spot instances keep theirs and the deploy goes on.
+ * Checks with the cloud that the changes which stop machines are possible, before any machine stops.
+ * A spot instance can change type only by replacement, and each deploy replaces one machine. So once one
+ * machine has the declared type, the other spot instances keep theirs and the deploy continues.
  * @returns `hosts` with the instance types that they can have
- * @throws AgentError for a change that the cloud would refuse
+ * @throws AgentError for a change that the cloud would reject
  */
 export async function withPossibleChanges<Host extends ChangedMachine>(
   api: IEcsApi,
@@ -47,8 +47,8 @@ export async function withPossibleChanges<Host extends ChangedMachine>(
       possible.push(host);
     } else if (found.isSpot) {
       const sentence =
-        `${name} is a spot instance, which keeps its type ${found.type}, got ${instance.type}: deploy with ` +
-        'deletionProtection: false, then replace one machine a deploy by -replace';
+        `${name} is a spot instance, so its type cannot change from ${found.type} to ${instance.type}: deploy with ` +
+        'deletionProtection: false, then replace one machine per deploy with -replace';
       if (!all.some(({ type }) => type === instance.type)) throw new AgentError(sentence);
       io.print(sentence);
       possible.push({ ...host, instance: { ...instance, type: found.type } });
@@ -74,7 +74,7 @@ async function assertOffered(api: IEcsApi, host: ChangedMachine, found: FoundIns
   const reason =
     offer === undefined ? `the cloud offers no change from ${found.type} to it` : 'it is sold out';
   throw new AgentError(
-    `${host.name} cannot become an ${type} in its zone, since ${reason}: name another instanceType`,
+    `${host.name} cannot change to ${type} in its zone, because ${reason}: choose another instanceType`,
   );
 }
 
@@ -86,12 +86,12 @@ async function assertKeyPair(api: IEcsApi, host: ChangedMachine, found: FoundIns
   };
   if (answer.TotalCount !== 0) return;
   throw new AgentError(
-    `${host.name} cannot get the key pair ${keyPair}, since its region has none of that name: create it, or ` +
-      'name another keyPair',
+    `${host.name} cannot use the key pair ${keyPair}, which does not exist in its region: create it, or ` +
+      'choose another keyPair',
   );
 }
 
-/** Returns an empty answer to a refused question, since the credentials need not allow it. */
+/** Returns an empty response if the request fails, because the credentials need not allow it. */
 async function answerIfAllowed(api: IEcsApi, action: string, parameters: Parameters): Promise<unknown> {
   try {
     return await api.request(action, parameters);

@@ -17,12 +17,12 @@ import { hasLeft, isDissolved } from './run-notes';
 import { IO } from '../../rollout/agent/console';
 
 /**
- * How long to wait for other hosts in brief trouble.
- * A longer wait would not help: a machine replaced in the same run serves only after the later roll-out.
+ * How long to wait for other hosts to recover from a brief problem. A longer wait would not help: a machine
+ * replaced in the same run becomes healthy only in the later roll-out.
  */
 export const OTHERS_SECONDS = 60;
 
-/** Contents of `BROKERS_RELEASED`: a machine that is to go. */
+/** Contents of `BROKERS_RELEASED`: a machine that is about to be deleted. */
 export interface ReleasedMachine {
   readonly host: string;
   readonly instance: string;
@@ -33,9 +33,9 @@ export interface ReleasedMachine {
 }
 
 /**
- * Ends a machine's work before Terraform takes anything from it. An undeclared host first leaves its group.
- * A host that gets a new machine is drained and stopped as in a roll-out, while the others serve.
- * Stops nothing when the whole group is destroyed, or the machine is off.
+ * Stops a machine's services before Terraform removes any of its resources. A host that is no longer declared
+ * first leaves its group. A host that gets a new machine is drained and stopped as in a roll-out, while the
+ * others are healthy. Stops nothing if the whole group is destroyed or the machine is off.
  * @throws AgentError with the reason why the machine must stay; it is unchanged
  */
 export async function release(
@@ -50,11 +50,11 @@ export async function release(
   const found = await findInstances(api, { SecurityGroupId: firewall });
   const own = found.get(host);
   const isDeclared = group.hosts.some(({ name }) => name === host);
-  // A declared host may get only another disk, which a subscription allows.
+  // For a declared host, only the disk may be being replaced, which a subscription allows.
   if (own !== undefined) assertDeletable(host, own, isDeclared || forceDelete);
-  // A machine may have been silent while its host left.
+  // The machine may have been unreachable while its host was removed from the group.
   if (!isDeclared && hasLeft(group.name, instance)) return stopMachine(machine, { forGood: true });
-  // Terraform releases machines side by side, and each must see that the others have stopped.
+  // Terraform releases machines in parallel, and each release must see which others have stopped.
   await instanceLock(assistant, group.name, idsOf(found)).hold({ isSerial: true }, () =>
     isDeclared
       ? standDown(api, assistant, group, machine, found)
@@ -62,7 +62,7 @@ export async function release(
   );
 }
 
-/** Takes out a host that the `leave` step missed, e.g. after a deploy failed while the group grew. */
+/** Removes a host that the `leave` step missed, e.g. after a deploy failed while the group grew. */
 async function takeOutUndeclared(
   assistant: CloudAssistant,
   group: MachineAgentGroup,
@@ -76,7 +76,7 @@ async function takeOutUndeclared(
   await leave(assistant, group, machines, { [host]: services });
 }
 
-/** Stops the services of a host as a roll-out would, and takes its disk out of use. */
+/** Stops the services of a host as a roll-out would, and unmounts its disk. */
 async function standDown(
   api: IEcsApi,
   assistant: CloudAssistant,
@@ -97,10 +97,10 @@ async function standDown(
   } catch (error) {
     if (!(error instanceof RollOutError)) throw error;
     throw new AgentError(
-      `${error.message}\n${machine.name} keeps its machine: deploy until all hosts serve, then replace one machine a deploy`,
+      `${error.message}\n${machine.name} keeps its machine: deploy until all hosts are healthy, then replace one machine per deploy`,
     );
   }
   await run.group.plannedStops?.leaveStopped([machine.name], 'restart');
-  IO.print(`${machine.name}: stops, since its machine is replaced`);
+  IO.print(`${machine.name}: stopping, because its machine is being replaced`);
   await stopMachine(machine, { forGood: false });
 }

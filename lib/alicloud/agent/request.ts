@@ -32,7 +32,7 @@ export interface MachineAgentGroup extends DeclaredGroup<MachineAgentHost> {
   readonly scripts: {
     readonly firstBoot: string;
     readonly update: string;
-    /** Is there for a group whose data disks have snapshots. */
+    /** Set only for a group whose data disks have snapshots. */
     readonly diskAge?: string;
   };
 }

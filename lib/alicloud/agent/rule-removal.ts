@@ -4,7 +4,7 @@ import { IEcsApi } from './ecs-api';
 /** Description prefix that keeps a rule although no construct of the group's stack declares it. */
 export const DECLARED_ELSEWHERE = 'declared elsewhere';
 
-/** Refusals for a rule that is not there. */
+/** Error codes for a rule that does not exist. */
 const GONE = /InvalidSecurityGroupRuleId\.NotFound|InvalidSecurityGroupRule\.RuleNotExist/;
 
 /** A rule from `DescribeSecurityGroupAttribute`. Fields that do not apply are empty or missing. */
@@ -46,7 +46,9 @@ export async function removeUndeclaredRules(
   const rules = Permissions?.Permission ?? [];
   const missing = declared.find((id) => !rules.some((rule) => rule.SecurityGroupRuleId === id));
   if (missing !== undefined)
-    return [`no rule is removed, since ${securityGroupId} lacks ${missing}, which is declared: deploy again`];
+    return [
+      `no rules were removed, because the declared rule ${missing} is missing from ${securityGroupId}: deploy again`,
+    ];
   const undeclared = rules.filter(
     ({ SecurityGroupRuleId: id, Description = '' }) =>
       !declared.includes(id) && !Description.startsWith(DECLARED_ELSEWHERE),

@@ -1,25 +1,25 @@
 import { appendFileSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Longest that a run of Terraform goes on after it has written a note. */
+/** How long a Terraform run may continue after it has written a marker file. */
 const LONGEST_HOURS = 6;
 
-/** Returns the path of a note between agents. A Terraform run starts all agents in the same folder. */
+/** Returns the path of a marker file. Agents share these, since Terraform starts all in one folder. */
 function noteOf(kind: string, group: string): string {
   return join(process.env['TF_DATA_DIR'] ?? '.terraform', `brokers-${kind}-${group}`);
 }
 
-/** Notes that all of `group` is destroyed in this run. */
+/** Records that all of `group` is destroyed in this run. */
 export function noteDissolved(group: string): void {
   writeFileSync(noteOf('dissolved', group), '');
 }
 
-/** Notes that the host on `instance` has left `group`, and is stopped. */
+/** Records that the host on `instance` has left `group`, and is stopped. */
 export function noteLeft(group: string, instance: string): void {
   appendFileSync(noteOf('left', group), `${instance}\n`);
 }
 
-/** Removes the notes of `noteDissolved` and `noteLeft`, since the group is being deployed. */
+/** Removes both marker files of `group`, because it is being deployed. */
 export function noteDeployed(group: string): void {
   for (const kind of ['dissolved', 'left']) rmSync(noteOf(kind, group), { force: true });
 }

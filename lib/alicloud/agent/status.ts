@@ -10,8 +10,8 @@ import { MachineAgentHost, MachineAgentGroup } from './request';
 import { UNKNOWN } from '../../rollout/agent/request';
 
 /**
- * Finds the machines of a group by their tags, and says why the other hosts take no commands.
- * @throws AgentError when the cloud does not answer
+ * Finds the machines of a group by their tags, and reports why the other hosts are unreachable.
+ * @throws AgentError if the cloud does not answer
  */
 export async function foundMachines(
   api: IEcsApi,
@@ -27,7 +27,7 @@ export async function foundMachines(
         return down(host, `its machine is ${found.status.toLowerCase()}: deploy`);
       const machine = new Machine(assistant, host.name, found.id);
       if (await machine.answers(0)) return placedHost(api, group, host, machine);
-      return down(host, 'its agent of Cloud Assistant does not answer: look at its console');
+      return down(host, 'the Cloud Assistant agent does not respond: check the machine in the ECS console');
     }),
   );
   const reached = asked.filter((each) => 'services' in each);
@@ -35,7 +35,7 @@ export async function foundMachines(
   return { reached, gone, instanceIds: idsOf(instances) };
 }
 
-/** Returns the search for instances by those of `tags` that are known without Terraform. */
+/** Returns an instance filter for those `tags` that are known without Terraform. */
 export function byTags(tags: MachineAgentGroup['tags']): Parameters {
   return { Tag: tags.filter((tag) => !tag.join().includes(UNKNOWN)).map(([Key, Value]) => ({ Key, Value })) };
 }

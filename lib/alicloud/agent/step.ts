@@ -32,7 +32,7 @@ export async function logIn(
   const largeInputs = new LargeInputs({
     region,
     variables,
-    // The standard output of some commands is their answer.
+    // Some commands print their result on standard output.
     io: { print: console.error },
     open: (bucket) =>
       new OssApi({ ...bucket, ...defined({ endpoint }) }, () => credential.getCredential(), variables),

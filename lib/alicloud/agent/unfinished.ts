@@ -1,8 +1,8 @@
 import { IEcsApi } from './ecs-api';
 
 /**
- * Tags the machines of a group whose roll-out is unfinished.
- * Terraform records a resource before its provisioner ends. After a kill, only this tag tells the next plan.
+ * Tags the machines of a group whose roll-out is unfinished. Terraform records a resource before its
+ * provisioner ends, so after a kill this tag is the only sign for the next plan.
  */
 export const UNFINISHED_TAG = 'cdktf-brokers.roll-out';
 
@@ -12,8 +12,8 @@ interface TagList {
 
 /**
  * Tags `instances`, runs the roll-out `work`, and removes the tag on success.
- * @param work is told whether an earlier roll-out did not come to its end
- * @throws AgentError when the cloud takes no tag, and whatever `work` throws
+ * @param work receives whether an earlier roll-out was left unfinished
+ * @throws AgentError if tagging fails, and whatever `work` throws
  */
 export async function taggedUntilDone(
   api: IEcsApi,

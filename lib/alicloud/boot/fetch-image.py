@@ -2,7 +2,7 @@
 # fetch-image BUCKET[@REGION] IMAGE | KEY --output FILE
 # Downloads the archive of an image from OSS with the instance's RAM role, checks it, and loads it.
 # With --output, saves any object instead. A bucket in another region is reached through the internet.
-# The caller tries again after a failure. Needs only Python 3.6.
+# The caller retries after a failure. Needs only Python 3.6.
 import argparse
 import hashlib
 import hmac
@@ -63,7 +63,7 @@ def download(path: str, file: IO[bytes]) -> None:
     connection.request("GET", path, headers=signed(f"/{bucket}{path}", other or region, keys))
     response = connection.getresponse()
     if response.status != 200:
-        # The rest of a refusal may quote the token.
+        # The rest of an error response may quote the token.
         codes = re.findall(r"<Code>([\w.]+)<", response.read().decode(errors="replace"))
         code = codes[0] if codes else f"HTTP {response.status}"
         raise OSError(f"{code}: {ADVICE.get(code, 'OSS refuses')}")

@@ -8,11 +8,11 @@ export const ALARM_RULE = 'alicloud_cloud_monitor_service_metric_alarm_rule';
 const PERIOD_SECONDS = 60;
 const REPEAT_SECONDS = 3 * 3600;
 
-/** Says when an alarm fires. The names are those of "PutResourceMetricRule" in CloudMonitor's API. */
+/** When an alarm fires. The names are those of "PutResourceMetricRule" in CloudMonitor's API. */
 export interface AlarmCondition {
   readonly namespace: string;
   readonly metric: string;
-  /** The cloud refuses one that the metric lacks. */
+  /** The cloud rejects a statistic that the metric does not have. */
   readonly statistics: 'Average' | 'Minimum' | 'Maximum';
   readonly operator: 'LessThanThreshold' | 'GreaterThanOrEqualToThreshold';
   readonly threshold: number;
@@ -21,7 +21,9 @@ export interface AlarmCondition {
   readonly firesWithoutData: boolean;
 }
 
-/** A machine that is off has no metrics, and no use of the processor is below 0. Needs no agent. */
+/**
+ * Fires only on missing data: a stopped machine has no metrics, and CPU use is never below 0. Needs no agent.
+ */
 export const MACHINE_DOWN: AlarmCondition = {
   namespace: 'acs_ecs_dashboard',
   metric: 'CPUUtilization',
@@ -32,7 +34,7 @@ export const MACHINE_DOWN: AlarmCondition = {
   firesWithoutData: true,
 };
 
-/** Waits longer than a roll-out usually keeps one server after the other out. */
+/** Waits longer than a roll-out usually takes to restart the servers one after the other. */
 const UNHEALTHY = {
   operator: 'GreaterThanOrEqualToThreshold',
   threshold: 1,
@@ -56,13 +58,13 @@ export const NETWORK_SERVER_UNHEALTHY: AlarmCondition = {
 
 /** Settings of an `AlarmRule`. */
 export interface AlarmRuleProps {
-  /** Stands in each message. */
+  /** Appears in each notification. */
   readonly name: string;
   readonly condition: AlarmCondition;
   /** Id of the machine or the load balancer. */
   readonly instanceId: string;
   readonly contactGroups: readonly string[];
-  /** The alarm begins after this, and ends before it. @default only after its machine */
+  /** The alarm is created after this, and deleted before it. @default only after its machine */
   readonly after?: ITerraformDependable;
 }
 

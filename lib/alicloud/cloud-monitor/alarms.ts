@@ -31,17 +31,17 @@ export interface CloudMonitorAlarmsProps {
   readonly servers?: IServers;
   /** Names of contact groups that exist in CloudMonitor. @default none */
   readonly contactGroups?: readonly string[];
-  /** Contacts to make, in a group of their own. Add new ones at the end. @default none */
+  /** Contacts to create, in a group of their own. Add new ones at the end. @default none */
   readonly contacts?: readonly CloudMonitorContact[];
   /** Language of the messages to `contacts`: English or Chinese. @default 'en' */
   readonly language?: 'en' | 'zh';
   /** Name of the group of `contacts`, unique in the account. @default `<stack>-<construct id>` */
   readonly name?: string;
-  /** Further arguments for all alarms. @default none */
+  /** Additional provider arguments for all alarms. @default none */
   readonly overrides?: Overrides<'alicloud_cloud_monitor_service_metric_alarm_rule'>;
 }
 
-/** A `Monitoring` or a cluster, a pair of proxies, or a load balancer. */
+/** A `Monitoring`, a cluster, an HAProxy pair, or a load balancer. */
 export type CloudMonitorTarget =
   | { readonly nodes: readonly HostAlias[]; readonly ready: ITerraformDependable }
   | { readonly hosts: readonly HostAlias[]; readonly ready: ITerraformDependable }
@@ -71,7 +71,7 @@ export class CloudMonitorAlarms extends Construct {
     if (contactGroups.length + contacts.length === 0)
       throw new ValidationError(
         this,
-        'alarms must reach somebody, got nobody: set contactGroups or contacts',
+        'alarms need at least one recipient, got none: set contactGroups or contacts',
       );
     for (const group of contactGroups) this.#assertGroupName(group);
     this.#props = props;
@@ -108,7 +108,7 @@ export class CloudMonitorAlarms extends Construct {
       const got = Construct.isConstruct(given) ? given.node.path : kindOf(given);
       throw new ValidationError(
         this,
-        `watch takes clusters, pairs and load balancers, got ${got}: leave it out`,
+        `watch accepts clusters, HAProxy pairs and load balancers, got ${got}: leave it out`,
       );
     }
     const { servers } = this.#props;
@@ -134,7 +134,7 @@ export class CloudMonitorAlarms extends Construct {
     return rule;
   }
 
-  /** The cloud takes all groups in one text, with commas between them. */
+  /** The cloud expects all groups in one comma-separated string. */
   #assertGroupName(group: unknown): void {
     assertIdentifiers(this, { contactGroups: group });
     if (typeof group === 'string' && /^[^,]+$/.test(group)) return;

@@ -1,4 +1,4 @@
-// The package's root loads these bindings on first use. Most stacks make no contacts.
+// The package root loads these bindings on first use. Most stacks create no contacts.
 import { cmsAlarmContact, cmsAlarmContactGroup } from '@cdktf/provider-alicloud';
 import { Construct } from 'constructs';
 import { ErrorSubject, ValidationError } from '../../core/model/errors';
@@ -14,7 +14,7 @@ const FORMS = {
   phone: { form: /^\+?\d[\d-]{4,19}$/, example: '13800000000' },
 };
 
-/** Somebody whom CloudMonitor tells, in at least one way. */
+/** A recipient of CloudMonitor alarms. Set at least one channel. */
 export interface CloudMonitorContact {
   /** Gets alarms after its owner has followed the link in a first mail. @default none */
   readonly email?: string;
@@ -25,9 +25,9 @@ export interface CloudMonitorContact {
 }
 
 /**
- * Makes the contacts `NAME-1` and so on, and their group `name`.
+ * Creates the contacts `NAME-1` and so on, and their group `name`.
  * @returns the group's name as a token
- * @throws ValidationError for a name that the cloud refuses, and for a contact that nothing reaches
+ * @throws ValidationError for a name that the cloud rejects, and for a contact without a channel
  */
 export function createContactGroup(
   scope: Construct,

@@ -10,7 +10,7 @@ import { argumentsOf, ProviderArguments } from './provider-arguments';
 /** Arguments whose change makes the provider stop all machines at once; see `alicloud_instance`. */
 const STOPPING = ['cpu_options', 'enable_high_density_mode'];
 
-/** Arguments that the provider sends only at creation, yet plans to change for ever. */
+/** Arguments that the provider sends only at creation, except for which it would plan a change every time. */
 const OF_CREATION = ['spot_duration'];
 
 /** The JSON of values that the provider treats as absent. */
@@ -23,7 +23,7 @@ interface Setting {
   /** Name within the block. */
   readonly member?: string;
   readonly value: OverrideValue;
-  /** Whether a change would replace the resource, stop a machine, or never arrive. */
+  /** Whether a change would replace the resource, stop a machine, or never take effect. */
   readonly disrupts: boolean;
 }
 
@@ -41,8 +41,8 @@ export function overridesFor<Type extends string>(
 }
 
 /**
- * Sets checked overrides on the resources among `constructs`, and skips all other constructs.
- * Terraform ignores a change that would disrupt an existing resource, and each plan warns of the difference.
+ * Sets checked overrides on the resources among `constructs`, and skips all other constructs. Terraform
+ * ignores a change that would disrupt an existing resource, and each plan warns about the difference.
  */
 export function applyOverrides(
   overrides: Overrides<string> | undefined,
@@ -116,8 +116,8 @@ function assertionOf(resource: TerraformResource, setting: Setting, local: strin
   return {
     condition: `\${${present} == ${wanted} || (${present} == "null" && contains(${ZEROS}, ${wanted}))}`,
     errorMessage:
-      `${address} keeps ${pathOf(setting)} \${${present}}, since \${${wanted}} reaches new resources only: ` +
-      'replace the resource, one machine a deploy, or take the override back',
+      `${address} keeps ${pathOf(setting)} \${${present}}, because \${${wanted}} applies only to new resources: ` +
+      'replace the resource, one machine per deploy, or revert the override',
   };
 }
 
@@ -125,7 +125,7 @@ function pathOf({ name, member }: Setting): string {
   return member === undefined ? name : `${name}.${member}`;
 }
 
-/** Escapes every text in `value`, and keeps tokens. */
+/** Escapes every string in `value`, and keeps tokens. */
 function asText(value: unknown): unknown {
   if (typeof value === 'string') return terraformText(value);
   if (Array.isArray(value)) return value.map(asText);

@@ -40,7 +40,7 @@ export function assertOverrides(
     if (!types.includes(type)) {
       throw new ValidationError(
         subject,
-        `${option} must name resource types that are made here, got "${type}": ${wayToType(type, types)}`,
+        `${option} must name resource types that this construct creates, got "${type}": ${wayToType(type, types)}`,
       );
     }
     new ArgumentChecks(subject, type, `${option}.${type}`).assertBlock('', argumentsOf(type), given);
@@ -48,7 +48,7 @@ export function assertOverrides(
 }
 
 function wayToType(given: string, types: readonly string[]): string {
-  if (given === 'alicloud_security_group_rule') return 'declare rules by connections.allowFrom';
+  if (given === 'alicloud_security_group_rule') return 'declare rules with connections.allowFrom';
   const owner = types.find((type) => Object.hasOwn(argumentsOf(type), given));
   if (owner !== undefined) return `write { ${owner}: { ${given}: … } }`;
   const meant = nearest(given, types) ?? types.find((type) => type === `alicloud_${given}`);
@@ -85,14 +85,15 @@ class ArgumentChecks {
         name.replace(/(?<=[a-z\d])[A-Z]/g, (letter) => `_${letter}`),
         names,
       );
-      const way = meant === undefined ? `see the provider's page of ${this.type}` : `did you mean ${meant}?`;
-      this.refuse(path, `is no argument of the provider: ${way}`);
+      const way =
+        meant === undefined ? `see the provider's documentation of ${this.type}` : `did you mean ${meant}?`;
+      this.refuse(path, `is not an argument of the provider: ${way}`);
     }
     if (isCurrent(argument)) return argument;
     return this.refuse(
       path,
       argument.deprecated === true || argument.removed === true
-        ? `is deprecated: use what the provider's page of ${this.type} names instead`
+        ? `is deprecated: see the provider's documentation of ${this.type} for its replacement`
         : 'is set by the cloud: leave it out',
     );
   }
@@ -117,7 +118,9 @@ class ArgumentChecks {
   }
 }
 
-/** Tells whether the provider takes the argument, and keeps it. A former name could set a reserved value. */
+/**
+ * Returns whether the argument is settable and not deprecated. A deprecated alias could set a reserved value.
+ */
 function isCurrent({ optional, required, deprecated, removed }: ProviderArgument): boolean {
   return (optional === true || required === true) && deprecated !== true && removed !== true;
 }

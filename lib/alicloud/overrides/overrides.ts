@@ -1,6 +1,6 @@
 import { IResolvable } from 'cdktf';
 
-/** The value of an argument. Text stays text: pass a token for what Terraform should evaluate. */
+/** The value of an argument. Strings are literal: pass a token for what Terraform should evaluate. */
 export type OverrideValue =
   | string
   | number
@@ -15,12 +15,18 @@ export interface ResourceArguments {
 }
 
 /**
- * Arguments for the resources that a construct makes, by resource type, e.g.
- * `{ alicloud_instance: { instance_charge_type: 'PrePaid', period: 12 } }`.
- * An argument that would replace a resource or stop a machine reaches new resources only.
- * Each plan then warns of the resources that differ.
- * The construct throws a `ValidationError` for an unknown type or argument, a value of another kind, and an
- * argument that the library depends on.
+ * Provider arguments for the resources that a construct creates, by resource type, e.g.
+ * `{ alicloud_instance: { instance_charge_type: 'PrePaid', period: 12 } }`. An override applies to every
+ * resource of its type in the construct. Write a nested block as an object.
+ *
+ * An argument that changes in place applies to all resources at once. One that would replace a resource or
+ * stop a machine affects new resources only, and each plan warns about the resources that differ. A removed
+ * override usually keeps its last value, so set the previous value instead. Removing one never replaces or
+ * stops a machine or data disk.
+ *
+ * The construct throws a `ValidationError` for an unknown type, an unknown or deprecated argument, a value of
+ * the wrong type, `lifecycle`, and an argument that the library depends on. It knows the arguments of
+ * provider 1.289. Set a newer one with cdktf's `addOverride`, which has none of these checks.
  */
 export type Overrides<ResourceType extends string> = Readonly<
   Partial<Record<ResourceType, ResourceArguments>>

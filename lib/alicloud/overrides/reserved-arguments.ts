@@ -1,4 +1,4 @@
-/** The way out for each argument that no override may set. Several names share one, with blanks between. */
+/** The fix for each argument that no override may set. A key may hold several names, separated by spaces. */
 type Ways = Readonly<Record<string, string>>;
 
 const FIXED = 'leave it out, since the library depends on it';
@@ -165,8 +165,8 @@ const RESERVED: Readonly<Record<string, Ways>> = {
 const META = 'lifecycle count for_each depends_on provisioner connection';
 
 /**
- * Returns the way out if no override may set an argument.
- * @param path the argument's name, after the names of its blocks and a dot each
+ * Returns the fix if no override may set an argument.
+ * @param path the argument's name, prefixed with the names of its blocks and dots
  */
 export function wayAround(type: string, path: string): string | undefined {
   const ways = { ...OF_ALL, [META]: FIXED, provider: 'call useProvider', ...RESERVED[type] };

@@ -2,9 +2,13 @@ import { MachinePoolProps } from '../../machine/pool/pool-props';
 import { EcsPlatformProps } from '../ecs-platform-props';
 import { MachineOptions } from '../machine';
 
-/** The machines of a `SharedEcsPlatform`. All are alike. */
+/** The machines of a `SharedEcsPlatform`. All are identical. */
 export interface SharedMachineOptions extends Omit<MachineOptions, 'snapshots' | 'overrides' | 'ramRole'> {
-  /** 1 to 9. No group can have more hosts. @default 3 */
+  /**
+   * 1 to 9. No group can have more hosts. Lowering it deletes the last machines after their hosts have left,
+   * and is rejected while `deletionProtection` is on.
+   * @default 3
+   */
   readonly count?: number;
 }
 
@@ -29,15 +33,18 @@ export interface SharedEcsPlatformProps
       | 'tags'
     >,
     Pick<MachinePoolProps, 'systemUpdates' | 'sidecarPorts'> {
-  /** Another `instanceType` reboots one machine at a time, as soon as all groups on it allow that. */
+  /**
+   * A new `instanceType` reboots one machine at a time after the roll-outs, when all groups on it allow that.
+   * So does a new `keyPair` or `engine`. Deploy such a change before the hosts or images that need it.
+   */
   readonly machines: SharedMachineOptions;
   /**
-   * Names the machines `NAME-1`, `NAME-2` and so on, and begins the names of units and folders.
-   * It never changes.
+   * Names the machines `NAME-1`, `NAME-2` and so on, and prefixes the names of units and folders. It cannot
+   * be changed.
    * @default `<stack>-<construct id>`
    */
   readonly name?: string;
-  /** Name of a key pair for SSH. Another one reboots one machine at a time. @default none */
+  /** Name of a key pair for SSH. A change reboots one machine at a time. @default none */
   readonly keyPair?: string;
   /**
    * Name of the RAM role of the machines, which all their services share.
@@ -45,8 +52,8 @@ export interface SharedEcsPlatformProps
    */
   readonly ramRole?: string;
   /**
-   * Former machines, e.g. `prod-ecs-5`, whose data disks are deleted with them.
-   * @default none: their disks stay in the cloud, and leave the state
+   * Removed machines, e.g. `prod-ecs-5`, whose data disks are deleted with them.
+   * @default none: their disks stay in the cloud, and are dropped from the state
    */
   readonly deleteDisks?: readonly string[];
 }

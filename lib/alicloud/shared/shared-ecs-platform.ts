@@ -32,15 +32,36 @@ import { SharedMachines } from './shared-machines';
 import { SharedSteps } from './shared-steps';
 
 /**
- * Runs the hosts of all groups on a few ECS instances, which are spread over the zones of a network.
- * Host n of a group runs on machine n, unless the group's `addresses` choose machines.
+ * Runs the hosts of all groups on a few ECS instances, which are spread over the zones of a network. Host n
+ * of a group runs on machine n, unless the group sets `addresses`, chosen from this platform's.
+ *
+ * - Synth rejects two hosts of a group on one machine, port conflicts, and more memory than the instance type
+ *   has. A deploy rejects moving a host with data to another machine.
+ * - A service is the unit `NAME.HOST.SERVICE`, with its data in `/var/lib/brokers/data/NAME/HOST/SERVICE`. A
+ *   removed host's data stays, in folders named `HOST.SERVICE.left-TIME`. So does the data of a removed
+ *   group; removing one is rejected while `deletionProtection` is on.
+ * - A port that `connections` opens is open on every machine, and every service can use the role of
+ *   `Backup.oss`. Both load balancers accept the platform as `servers`, but no service on its machines can be
+ *   a client of a classic one.
+ * - A machine stops only when every group on it allows that, also for `cdktf-brokers reboot` and
+ *   `systemUpdates`. A deploy starts a stopped machine, and fails while one is unreachable. A new
+ *   `machineImage` affects new machines only.
+ *
+ * These features of `EcsPlatform` are not supported:
+ * - `floatingAddress`: use a load balancer, also in front of a `HaproxyPair`.
+ * - Service secrets from KMS or OOS: use `Secret.generate` or `Secret.fromVariable`.
+ * - `snapshots`: use `Backup.oss`.
+ * - `renewSystemDisks`: use Terraform's `-replace`.
+ * - `password`: use `keyPair`.
+ * - `overrides` (and so subscriptions and spot instances), `rollOut` and `mayStop`: use an `EcsPlatform` in
+ *   the same network.
  */
 export class SharedEcsPlatform extends Construct implements IPlatform, ITopologySource {
   /** Where clients reach the hosts. */
   public readonly advertisedAddresses: AdvertisedAddresses;
   /** Hosts of several groups have one address. */
   public readonly sharesMachines = true;
-  /** A pair has no floating address. */
+  /** An HAProxy pair gets no virtual IP. */
   public readonly choosesFloatingAddress = false;
   /** The addresses of the machines, in their order. */
   public readonly addresses: readonly string[];
@@ -58,7 +79,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     if (new.target === SharedEcsPlatform) assertOptions(this, props, OPTIONS.SharedEcsPlatformProps);
     // The pool keeps the label of the updates, so no user data has it.
     const { name = defaultName(this, id), systemUpdates: _, ...platform } = props;
-    // No group has a capital in its name.
+    // No group has a capital letter in its name.
     const supply = new MachineSupply(this, platform, 'Agent');
     const machines = new SharedMachines(this, 'Instances', {
       name,
@@ -108,16 +129,16 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     this.advertisedAddresses = pool.advertisedAddresses;
   }
 
-  /** Gives each host of a group the address of another machine. */
+  /** Gives each host of a group the address of a different machine. */
   public reserveAddresses(request: AddressRequest | RoleAddressRequest): readonly string[] {
     return this.#pool.reserveAddresses(request);
   }
 
-  /** Refuses, since a floating address lives in one zone. @throws ValidationError always */
+  /** Not supported, because a virtual IP belongs to one zone. @throws ValidationError always */
   public reserveFloatingAddress(group: string): FloatingAddress {
     throw new ValidationError(
       this,
-      `shared machines have no floating address, got one for ${group}: leave out floatingAddress, and put a LoadBalancer or a NetworkLoadBalancer in front`,
+      `shared machines do not support a virtual IP, got one for ${group}: leave out floatingAddress, and put a LoadBalancer or a NetworkLoadBalancer in front`,
     );
   }
 
@@ -145,7 +166,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
     this.#supply.roles.allowAccess(access);
   }
 
-  /** Tells whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
+  /** Returns whether the machines of `other` are in this VPC, a peered one, or one of `connectedNetworks`. */
   public reaches(other: IPlatform): boolean {
     return this.#supply.reaches(other);
   }

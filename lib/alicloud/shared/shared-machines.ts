@@ -42,7 +42,7 @@ export interface SharedMachinesProps {
 /** Machines that boot with Docker and no service, each with a data disk, behind one firewall. */
 export class SharedMachines extends Construct {
   public readonly all: readonly SharedMachine[];
-  /** An instance may be in few security groups, so all groups of hosts share this one. */
+  /** An instance can be in only a few security groups, so all groups of hosts share this one. */
   public readonly firewall: SecurityGroup;
   public readonly bucket: ImageBucket | undefined;
   /** Names that machines have or may have had. */
@@ -85,7 +85,7 @@ export class SharedMachines extends Construct {
         const { length } = supply.plans;
         throw new ValidationError(
           scope,
-          `machines are spread over ${Math.min(zoneSpread, count)} zones, the network has ${length}: name more zones, or set machines.zoneSpread to ${length}`,
+          `machines are spread over ${Math.min(zoneSpread, count)} zones, but the network has ${length}: add zones, or set machines.zoneSpread to ${length}`,
         );
       }
       const alias = { name: own, address: plan.addresses.host(name, index + 1) };
@@ -96,7 +96,7 @@ export class SharedMachines extends Construct {
     this.keepName();
   }
 
-  /** Stands for all machines in what they have alike. */
+  /** The first machine, which represents what all have in common. */
   public get first(): SharedMachine {
     const [first] = this.all;
     if (first === undefined) throw new Error(`${this.props.name} has no machine`);
@@ -117,7 +117,7 @@ export class SharedMachines extends Construct {
     return this.props.supply.images.nameFor(software, architectureOf(instanceType, imageId));
   }
 
-  /** Has a machine fetch the images of its hosts while it boots. */
+  /** Makes a machine fetch the images of its hosts while it boots. */
   private bootOf(alias: HostAlias, scripts: PackedScripts): EcsMachineProps['boot'] {
     const imageOf = (service: ServiceSpec): string => this.imageOf(service);
     const images = (): readonly string[] =>
@@ -132,10 +132,10 @@ export class SharedMachines extends Construct {
     return { imageOf, images, host, scripts, unitPrefix: `${this.props.name}.` };
   }
 
-  /** Refuses a plan with another name, which would replace all machines and their disks at once. */
+  /** Rejects a plan with another name, which would replace all machines and their disks at once. */
   private keepName(): void {
     const { name } = this.props;
-    const errorMessage = `shared machines keep their name, got ${name}: set name to \${self.input} again`;
+    const errorMessage = `the name of shared machines cannot change, got ${name}: set name to \${self.input} again`;
     new TerraformData(this, 'name', {
       input: name,
       lifecycle: {
@@ -150,7 +150,7 @@ function assertMachines(subject: ErrorSubject, { name, platform: { machines } }:
   if (!NAME.test(name)) {
     throw new ValidationError(
       subject,
-      `name must be 2 to 60 of a-z, 0-9 and single inner hyphens, a letter first, got "${describeValue(name)}": set name to e.g. messaging`,
+      `name must be 2 to 60 lower-case letters, digits and single hyphens, starting with a letter and not ending in a hyphen, got "${describeValue(name)}": set name to e.g. messaging`,
     );
   }
   assertOptions(subject, machines, OPTIONS.SharedMachineOptions, 'machines');

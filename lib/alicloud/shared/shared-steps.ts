@@ -24,7 +24,7 @@ export interface SharedStepsProps {
   readonly machines: SharedMachines;
   readonly pool: MachinePool;
   readonly agent: AgentProgram;
-  /** Is asked at synth. */
+  /** Called at synth. */
   readonly access: () => CloudAccess;
 }
 
@@ -94,9 +94,9 @@ export class SharedSteps extends Construct {
   }
 
   /**
-   * Creates the resource that is replaced when machines, hosts or services come or go.
-   * Its end takes undeclared ones out of their groups, before Terraform removes a machine or a way in.
-   * It runs nothing at creation, so nothing taints it.
+   * Creates the resource that is replaced when machines, hosts or services are added or removed. Its destroy
+   * step removes undeclared ones from their groups, before Terraform deletes a machine, listener or firewall
+   * rule. It runs nothing at creation, so nothing taints it.
    */
   private createHosts(after: readonly ITerraformDependable[]): TerraformData {
     const { machines, pool, agent } = this.props;
@@ -132,7 +132,7 @@ export class SharedSteps extends Construct {
         ),
       ],
     });
-    // The memberships depend on all other ways in.
+    // The memberships depend on all other ingress resources.
     dependAtSynth(hosts, () =>
       WaysIn.of(this).from([...pool.advertisedAddresses.snapshot().values()].map(({ address }) => address)),
     );

@@ -5,7 +5,7 @@ import { nodeScript } from '../../core/node/script';
 import { IMachine, MachineCommandOptions } from './machine';
 
 export const DELIVERY_SECONDS = 600;
-/** Packages may download over a slow line. */
+/** Packages may download over a slow link. */
 export const UPDATE_SECONDS = 3600;
 
 /** Returns the output of a shell command. @throws AgentError with `failure` and its last line */
@@ -25,7 +25,7 @@ export function commandLine(...args: readonly string[]): string {
   return args.map(shellWord).join(' ');
 }
 
-/** Turns the text of a shell script into a command that runs it with `words`. */
+/** Turns the text of a shell script into a command that runs it with the given arguments. */
 export function withWords(script: string, ...words: readonly string[]): string {
   return `set -- ${commandLine(...words)}\n${script}`;
 }
@@ -40,7 +40,7 @@ export async function deliver(machine: IMachine, copies: readonly Copy[]): Promi
   await must(
     machine,
     'tar --extract --no-overwrite-dir --keep-directory-symlink --directory=/ --file=-',
-    'files cannot be put in place',
+    'cannot install files',
     {
       input: await archiveOf(copies),
       limitSeconds: DELIVERY_SECONDS,
@@ -54,7 +54,7 @@ export async function update(
   script: string,
   action: 'download' | 'install',
 ): Promise<void> {
-  await must(machine, withWords(script, action), `updates of the system: ${action} fails`, {
+  await must(machine, withWords(script, action), `cannot ${action} the system updates`, {
     limitSeconds: UPDATE_SECONDS,
   });
 }

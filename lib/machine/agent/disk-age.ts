@@ -4,7 +4,7 @@ import { MachineHost } from './machine-host';
 
 const GUARD = `${HOST_DIRECTORY}/disk-age`;
 
-/** The guard of a machine against a data disk that was rolled back. */
+/** Protects a machine against a data disk that was rolled back to a snapshot. */
 export class DiskAge implements IDiskControl {
   public constructor(private readonly host: MachineHost) {}
 
@@ -13,7 +13,7 @@ export class DiskAge implements IDiskControl {
     const put = `cat >${GUARD}.new && chmod 755 ${GUARD}.new && sync ${GUARD}.new && mv ${GUARD}.new ${GUARD}`;
     await this.host.require(
       `${put} && ${GUARD} install`,
-      'its data disk cannot be watched',
+      'cannot install the rollback check for its data disk',
       undefined,
       script,
     );

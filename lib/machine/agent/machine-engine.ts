@@ -6,11 +6,11 @@ import { defined } from '../../core/model/options';
 import { FailurePattern } from '../../core/model/service';
 import { shellWord } from '../../core/node/container-options';
 
-/** Lines of the unit's clean-up commands that found nothing. They are only left out of a reason. */
+/** Output of the unit's clean-up commands when they find nothing. It is left out of error messages. */
 const UNIT_ASIDE = /^tail: |No such container/;
 /** Exit codes by which `docker run` says that the container has not started. */
 const REFUSALS = [125, 126, 127];
-/** How long a busy engine may take to refuse a container. The unit is active meanwhile. */
+/** How long a busy Docker engine may take to fail a container's start. The unit is active meanwhile. */
 const REFUSAL_SECONDS = 10;
 /** States of a unit whose container runs, or is about to. */
 const AT_WORK: readonly string[] = ['active', 'reloading'];
@@ -60,7 +60,7 @@ export class MachineEngine extends Engine {
     if (code !== 0) throw new AgentError(`${container} cannot be started: ${stderr.trim()}`);
   }
 
-  /** Reads the journal, since a container's own log goes with it. */
+  /** Reads the journal, because a container's own log is deleted with it. */
   public override async logOf(
     container: string,
     { sinceSeconds, lines }: LogQuery,
@@ -73,14 +73,14 @@ export class MachineEngine extends Engine {
     const script = `exec ${commandLine(...words)}\n`;
     const { code, stdout, stderr } = await this.machine.exec('sh', { input: script, isConfidential: true });
     if (code !== 0) throw new AgentError(`the log of ${container} cannot be read: ${stderr.trim()}`);
-    // A long answer loses its beginning, and a message may have several lines.
+    // Long output is truncated at the beginning, and a message may have several lines.
     return stdout.split('\n').filter((line) => /^\d{4}-\d\d-\d\dT/.test(line));
   }
 
   /**
-   * Explains from the journal why the unit of `container` is down or keeps restarting.
-   * Returns undefined while the unit runs.
-   * @throws AgentError when the machine does not tell
+   * Explains from the journal why the unit of `container` is down or keeps restarting. Returns undefined
+   * while the unit runs.
+   * @throws AgentError if the unit's state cannot be read
    */
   public override async whyDown(
     container: string,
@@ -95,7 +95,7 @@ export class MachineEngine extends Engine {
     const restarts = state.get('NRestarts') ?? '0';
     if (AT_WORK.includes(state.get('ActiveState') ?? '')) {
       const reason = restarts === '0' ? undefined : (failedStartIn(log, failures) ?? refusal(log, state));
-      return reason === undefined ? undefined : `${unit} ends again and again: ${reason}`;
+      return reason === undefined ? undefined : `${unit} keeps restarting: ${reason}`;
     }
     const words = reasonIn(log, failures) ?? lastWords(log);
     const status = `${state.get('ActiveState') ?? 'gone'}, ${state.get('SubState') ?? ''}`;
@@ -116,7 +116,7 @@ export class MachineEngine extends Engine {
   }
 }
 
-/** Finds the engine's last refusal of the container, if the current start may still be refused too. */
+/** Finds Docker's last error in starting the container, if the current start may still fail too. */
 function refusal(log: string, state: ReadonlyMap<string, string>): string | undefined {
   if (!REFUSALS.includes(Number(state.get('LastStatus')))) return undefined;
   return Number(state.get('UpSeconds')) > REFUSAL_SECONDS ? undefined : lastWords(log);

@@ -17,20 +17,20 @@ import { ContainerSettings } from '../../core/node/container-options';
 const KERNEL = '/etc/sysctl.d/90-brokers.conf';
 /** Lists of secrets that the machine fetches. */
 const FETCHES = /^\/opt\/brokers\/host\/secrets(?:-(.+))?\.json$/;
-/** A first boot may pull an image of hundreds of MB over a slow line, several times. */
+/** A first boot may pull an image of hundreds of MB over a slow link, several times. */
 export const BOOTSTRAP_SECONDS = 3600;
 
-/** The machine that one host has to itself, apart from its services. */
+/** A machine that runs a single host. Manages the machine itself, not its services. */
 export class MachineHost extends UnitHost {
   private prepared: Promise<void> | undefined;
   private readonly own: readonly Copy[];
-  /** Files of the services that this roll-out has made so far. A new system disk loses them. */
+  /** Service files that this roll-out has delivered so far. A new system disk loses them. */
   private readonly renewed: Copy[] = [];
   /** Changes to the machine itself that are still to be made. */
   private pending: readonly string[] = [];
   /** Names of the services that run. */
   private readonly running = new Set<string>();
-  /** Checks of images, which services share, by their request as JSON. */
+  /** Image checks by their request as JSON, so that services can share them. */
   private readonly imageChecks = new Map<string, Promise<void>>();
 
   public constructor(
@@ -44,9 +44,9 @@ export class MachineHost extends UnitHost {
   }
 
   /**
-   * Downloads missing images and system updates while all containers still run.
-   * Skips images if the engine's settings change, since only the new settings may trust the registry.
-   * @throws AgentError when a download fails
+   * Downloads missing images and system updates while all containers still run. Skips images if the Docker
+   * settings change, because only the new settings may trust the registry.
+   * @throws AgentError if a download fails
    */
   public override prepare(): Promise<void> {
     this.prepared ??= this.prepareNow();
@@ -55,7 +55,7 @@ export class MachineHost extends UnitHost {
 
   /**
    * Checks an image once, if the machine has it.
-   * @throws AgentError naming all that the image lacks
+   * @throws AgentError naming everything that is missing from the image
    */
   public override checkImage(image: NeededImage): Promise<void> {
     const key = JSON.stringify(image);
@@ -68,7 +68,7 @@ export class MachineHost extends UnitHost {
     return 'its unit fetches the image at each start, and npx cdktf-brokers logs shows why that fails';
   }
 
-  /** Notes whether a service runs, as a roll-out finds it. */
+  /** Records whether the roll-out found a service running. */
   public override note(service: string, runs: boolean): void {
     if (runs) this.running.add(service);
     else this.running.delete(service);
@@ -86,12 +86,12 @@ export class MachineHost extends UnitHost {
       await assertMountsReturn(this.machine, backupFoldersOf(this.host.services));
       await update(this.machine, this.updateScript, 'download');
     }
-    if (names.includes('image') && !names.includes('engine')) await this.bootstrap('an image cannot be had');
+    if (names.includes('image') && !names.includes('engine')) await this.bootstrap('cannot fetch an image');
   }
 
   /**
-   * Engine and machine changes come with the first running service, since the whole host may stop then.
-   * If no service runs, they come with the first service.
+   * Docker and machine changes are applied with the first running service, because the whole host may stop
+   * then. If no service runs, they are applied with the first service.
    */
   protected async renewStopped(service: string, copies: readonly Copy[]): Promise<void> {
     const whole = this.running.has(service) || this.running.size === 0;
@@ -104,7 +104,7 @@ export class MachineHost extends UnitHost {
     this.renewed.push(...copies, ...stopping);
     if (!lost) await deliver(this.machine, [...copies, ...stopping]);
     if (pending.length > 0) await this.renewMachine(pending);
-    // A new system disk has only the user data. That lacks some scripts, and services that are too large.
+    // A new system disk has only the user data, which omits some scripts and any oversized services.
     if (lost) await deliver(this.machine, this.renewed);
     await this.bootstrap('the service cannot be started');
   }
@@ -117,7 +117,7 @@ export class MachineHost extends UnitHost {
     if (updates) {
       await this.stop(
         this.host.services.map(({ name }) => name),
-        'the services do not stop',
+        'the services did not stop',
       );
       await update(this.machine, this.updateScript, 'install');
     }
@@ -166,7 +166,7 @@ export class MachineHost extends UnitHost {
     const quiet = this.own.filter(({ to }) => paths.includes(to));
     if (quiet.length > 0) await deliver(this.machine, quiet);
     if (paths.some((path) => path.startsWith(UNITS)))
-      await this.require('systemctl daemon-reload', 'systemd does not read its units');
+      await this.require('systemctl daemon-reload', 'systemd could not reload its units');
     // Not fatal: a kernel without one of the settings works.
     if (paths.includes(KERNEL)) await this.machine.exec(`sysctl --quiet --load ${KERNEL}`);
     for (const { to } of quiet) {

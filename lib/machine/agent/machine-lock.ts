@@ -7,7 +7,7 @@ const LIMIT = { limitSeconds: 20 };
 
 /** Stores the entries of a lock on one machine. A reboot removes them, until the next renewal. */
 export class MachineStore implements ILockStore {
-  /** @param answers spares a machine that is off the wait for a command */
+  /** @param answers whether the machine is reachable; avoids waiting for one that is off */
   public constructor(
     private readonly machine: IMachine,
     private readonly answers = (): Promise<boolean> => Promise.resolve(true),

@@ -13,7 +13,7 @@ import { MachineAgentService } from './machine';
 /** Added to a service's stop timeout. */
 const RESTART_MARGIN_SECONDS = 120;
 
-/** One service on one host: the container that a unit of systemd makes anew at each start. */
+/** One service on one host: a container that a systemd unit recreates at each start. */
 export class MachineService extends ContainerService {
   public readonly data: DataFolder | undefined;
   private readonly unit: string;
@@ -51,7 +51,7 @@ export class MachineService extends ContainerService {
     const status = await super.status(without);
     if (status.problem === undefined || status.since !== undefined) return status;
     const { name } = this.service.image;
-    // The exit code is the same for a missing image and a stopped engine.
+    // The exit code is the same for a missing image and a stopped Docker engine.
     const isMissing =
       (await this.engine.run(['image', 'inspect', '--format={{.Id}}', name])).code !== 0 &&
       (await this.engine.run(['version'])).code === 0;

@@ -10,7 +10,7 @@ export interface MachineCommandOptions {
   readonly limitSeconds?: number;
   /** Whether the output may hold secrets too. Needs `input`. @default false */
   readonly isConfidential?: boolean;
-  /** Whether a long output must arrive whole. It must be ASCII, and hold no secret. @default false */
+  /** Whether long output must not be truncated. It must be ASCII, and hold no secret. @default false */
   readonly isWhole?: boolean;
 }
 
@@ -20,20 +20,20 @@ export interface IMachine {
   readonly name: string;
   /**
    * Runs a shell command as root. Never throws for the exit code, which is 124 after a timeout.
-   * @throws AgentError when the machine does not take it
+   * @throws AgentError if the command cannot be sent
    */
   exec(command: string, options?: MachineCommandOptions): Promise<CommandResult>;
-  /** Tells a machine that does not answer from one that is off or gone. */
+  /** Distinguishes a running but unreachable machine from one that is off or deleted. */
   runs(): Promise<boolean>;
   /** Runs a shell command at this terminal, and returns its exit code. @default no input reaches it */
   attach?(command: string, hasTerminal: boolean): Promise<number>;
 }
 
-/** The traits of a machine that only its provider can change, such as its size. */
+/** The properties of a machine that only its provider can change, such as its size. */
 export interface IHardware {
-  /** Names the traits that differ from the declared ones. `system disk` means that all files get lost. */
+  /** Lists the properties that differ from the declared ones. `system disk` means that all files are lost. */
   differing(): Promise<readonly string[]>;
-  /** Reboots the machine with the declared traits, and waits for its boot. */
+  /** Reboots the machine with the declared properties, and waits for its boot. */
   renew(): Promise<void>;
 }
 

@@ -6,10 +6,10 @@ import { must, scriptCommand } from './commands';
 import { IMachine } from './machine';
 
 const IN_MEMORY = ['tmpfs', 'ramfs'];
-/** Begins the folders that the library itself mounts into every container. */
+/** Matches the folders that the library itself mounts into every container. */
 const OWN_FOLDER = /^\/(?:etc|opt)\/brokers(?:\/|$)/;
 
-/** A folder that a boot would take away. */
+/** A folder that would be missing after a reboot. */
 export interface MountProblem {
   readonly text: string;
   readonly fix: string;
@@ -38,10 +38,10 @@ export async function assertMountsReturn(machine: IMachine, folders: readonly st
   const problems = await mountProblems(machine, folders);
   if (problems.length === 0) return;
   const reasons = problems.map(({ text, fix }) => `  ${text}: ${fix}`);
-  throw new AgentError([`${machine.name} is not rebooted:`, ...reasons].join('\n'));
+  throw new AgentError([`${machine.name} was not rebooted:`, ...reasons].join('\n'));
 }
 
-/** Judges the output of `machine-mounts`. */
+/** Evaluates the output of `machine-mounts`. */
 export function mountProblemsIn(output: string): readonly MountProblem[] {
   return output.split('\n').flatMap((line) => {
     const [folder = '', point, type = '', atBoot = ''] = line.split('\t');

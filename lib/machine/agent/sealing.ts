@@ -11,7 +11,7 @@ import { gzipSync } from 'node:zlib';
 /** Iterations of `openssl enc -pbkdf2`, its default. */
 const ITERATIONS = 10_000;
 
-/** A text that only the machine with the private key reads. */
+/** Data that only the machine with the private key can decrypt. */
 export interface Sealed {
   /** The password of `data`, encrypted with the machine's public key, in Base64. */
   readonly password: string;

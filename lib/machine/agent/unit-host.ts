@@ -10,7 +10,7 @@ import { IMachine } from './machine';
 export const UNITS = '/etc/systemd/system/';
 export const unitPath = (container: string): string => `${UNITS}${container}.service`;
 
-/** Traits of a machine that differ from what is declared, and whose change stops containers. */
+/** Properties of a machine that differ from the declared ones, and whose change stops containers. */
 export interface MachineDifference {
   /** Names of the differing container settings by service, e.g. `image` or `memoryMiB`. */
   readonly settings: ReadonlyMap<string, readonly string[]>;
@@ -19,7 +19,7 @@ export interface MachineDifference {
 /** A host whose services are units of systemd. Only one that owns its machine has the optional steps. */
 export abstract class UnitHost {
   private difference: Promise<MachineDifference> | undefined;
-  /** Services are made in turns: they share the machine. */
+  /** Services are replaced one at a time, because they share the machine. */
   private readonly turns = new Turns();
 
   protected constructor(public readonly machine: IMachine) {}
@@ -29,7 +29,7 @@ export abstract class UnitHost {
   public note?(service: string, runs: boolean): void;
   public introduce?(): Promise<void>;
 
-  /** Is told that the image of a service is missing. Returns the fix. */
+  /** Called when the image of a service is missing. Returns the fix. */
   public abstract reportMissingImage(): string;
 
   /** Delivers the files that need no stop, and returns the remaining differences. Runs once. */
@@ -40,11 +40,11 @@ export abstract class UnitHost {
 
   /**
    * Stops a container, installs `copies` and its unit, and starts it.
-   * @throws AgentError when the start fails or the cloud refuses a change; tries to start the unit first
+   * @throws AgentError when the start fails or the cloud rejects a change; tries to start the unit first
    */
   public renew(container: string, copies: readonly Copy[]): Promise<void> {
     return this.turns.take(async () => {
-      await this.stop([container], 'the service does not stop');
+      await this.stop([container], 'the service did not stop');
       try {
         await this.renewStopped(container, copies);
       } catch (error) {
@@ -74,7 +74,7 @@ export abstract class UnitHost {
     );
   }
 
-  /** Lists the paths of the `files` that the machine lacks, or has with another text. */
+  /** Lists the paths of the `files` that are missing on the machine, or have different contents. */
   protected async differing(files: readonly Pick<Copy, 'to' | 'text'>[]): Promise<readonly string[]> {
     const paths = await must(
       this.machine,

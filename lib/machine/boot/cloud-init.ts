@@ -4,7 +4,7 @@ import { defined } from '../../core/model/options';
 /** How the content of a file is written in the document. */
 export type CloudInitEncoding = 'b64' | 'gz+b64';
 
-/** One file that cloud-init writes at the first boot; it makes missing folders. */
+/** One file that cloud-init writes at the first boot. It creates missing folders. */
 export interface CloudInitFile {
   /** Absolute path. */
   readonly path: string;
@@ -31,7 +31,7 @@ export interface CloudInitDocument {
 /** The cloud's limit before encoding; see "Customize instance configurations with user data". */
 export const USER_DATA_LIMIT_BYTES = 32 * 1024;
 
-/** Characters that YAML 1.1 refuses or takes for the end of a line, and JSON leaves as they are. */
+/** Characters that YAML 1.1 rejects or treats as line breaks, and that JSON does not escape. */
 const UNREADABLE = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
 /**
@@ -76,7 +76,7 @@ export interface UserDataPart {
 }
 
 /**
- * Refuses user data that the platform would refuse.
+ * Rejects user data that exceeds the platform's limit.
  * @param total size in bytes before the platform's own Base64
  * @throws ValidationError naming the three biggest parts
  */

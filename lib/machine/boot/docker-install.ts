@@ -31,7 +31,7 @@ const APT: Partial<Record<MachineOs, AptRelease>> = {
   'ubuntu-24.04': { family: 'ubuntu', codename: 'noble', packages: ['docker.io'] },
 };
 
-/** Scripts that define shell functions, and the call of one of them that installs the engine. */
+/** Scripts that define shell functions, and the call of one of them that installs Docker. */
 interface Installation {
   readonly scripts: readonly string[];
   readonly call: readonly string[];
@@ -57,14 +57,14 @@ function installationOf(subject: ErrorSubject, os: MachineOs, source: DockerSour
     if (release !== undefined) return { scripts: ['docker-apt'], call: ['apt_install', ...release.packages] };
     throw new ValidationError(
       subject,
-      `${os} has no Docker engine among its packages: install it from a mirror, or use an image that has it`,
+      `${os} has no Docker package: install it from a mirror, or use an image that has it`,
     );
   }
   const { url } = source;
   if (!/^https?:\/\/[\w.-]+(:\d+)?(\/[\w.-]+)*$/.test(url)) {
     throw new ValidationError(
       subject,
-      `the Docker mirror must be an address without a slash at its end, got ${url}: ` +
+      `the Docker mirror must be a URL without a trailing slash, got ${url}: ` +
         'write e.g. http://mirrors.cloud.aliyuncs.com/docker-ce/linux',
     );
   }

@@ -10,10 +10,7 @@ export interface EngineSettings {
    * @default 10
    */
   readonly logFileMiB?: number;
-  /**
-   * Log files kept of a container, the current one included.
-   * @default 5
-   */
+  /** Number of log files kept per container, including the current one. @default 5 */
   readonly logFiles?: number;
   /**
    * Mirrors of Docker Hub, e.g. `https://mirror.example.com`. Images that name a registry skip them.
@@ -27,7 +24,7 @@ export interface EngineSettings {
   readonly insecureRegistries?: readonly string[];
 }
 
-/** Option names of `EngineSettings`, to refuse misspelt ones. */
+/** Option names of `EngineSettings`, to reject misspelt ones. */
 export const ENGINE_SETTINGS: OptionNames<EngineSettings> = OPTIONS.EngineSettings;
 
 /**

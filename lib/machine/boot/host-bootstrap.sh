@@ -33,7 +33,7 @@ log_in() {
 }
 
 # Pulls an image. `docker pull` has one exit code for all failures, so the state of the registry decides.
-# A registry that is up gets three tries: it refuses the name or the login, or the disk is full.
+# A reachable registry gets three tries: it rejects the name or the credentials, or the disk is full.
 pull_image() {
   [ -z "${BUCKET:-}" ] || { timeout 1800 "$here/python" "$here/fetch-image" "$BUCKET" "$1"; return; }
   timeout 1800 docker pull --quiet "$1" >/dev/null && return

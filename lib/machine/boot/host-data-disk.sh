@@ -53,7 +53,7 @@ exec 9>/run/brokers-data-disk.lock
 flock 9
 if mountpoint -q "$target"; then
   ! is_current || exit 0
-  # A container that still has the former disk keeps it until it ends.
+  # A container that still has the previous disk keeps it until it exits.
   umount --lazy "$target"
 fi
 mkdir -p "$target"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Holds the services of a machine whose data disk was rolled back to a snapshot.
+# Blocks the services of a machine whose data disk was rolled back to a snapshot.
 # Writes the time to both disks each minute, so a data disk that is behind the system disk has lost data.
 #   install   puts the check before each service, and begins to write the time
 #   check     fails while the disk is older

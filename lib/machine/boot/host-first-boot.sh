@@ -31,7 +31,7 @@ until [ -e "$here/booted" ]; do
       ;;
   esac
   [ "$(date +%s)" -lt "$deadline" ] || fail "it goes on after 3600 s: see /var/log/cloud-init-output.log"
-  # Asking cloud-init costs a machine that boots more than looking for the mark.
+  # On a booting machine, checking for the marker file is cheaper than querying cloud-init.
   for _ in 1 2 3 4 5; do
     [ ! -e "$here/booted" ] || exit 0
     sleep 1

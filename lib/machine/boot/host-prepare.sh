@@ -8,7 +8,7 @@ data=/var/lib/brokers/data
 # Sets VOLUMES, a list of names. That of a service which is not main is SERVICE/NAME.
 . "$here/settings"
 
-# systemd restarts the service a second after a failure, but a refusal lasts until somebody acts.
+# systemd restarts the service a second after a failure, but a denied request fails until somebody acts.
 # So the pause before each try doubles, up to five minutes.
 pause_file=/run/brokers-prepare${1:+-$1}.pause
 end() {

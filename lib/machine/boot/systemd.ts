@@ -28,7 +28,7 @@ export interface ContainerUnit {
 
 /**
  * Renders a systemd unit that runs a container in the host's network.
- * The unit restarts the container whenever it ends, and stops it cleanly together with the engine.
+ * The unit restarts the container whenever it ends, and stops it cleanly together with Docker.
  * Each start creates a new container. Its data survives in its folders, and its output in the journal.
  */
 export function renderContainerUnit(unit: ContainerUnit): string {
@@ -59,12 +59,12 @@ export function renderContainerUnit(unit: ContainerUnit): string {
     'RestartSec=1',
     'TimeoutStartSec=infinity',
     `TimeoutStopSec=${stop + 15}`,
-    // The engine's log goes away with the container, so the journal keeps all output, without a rate limit.
+    // Docker's log goes away with the container, so the journal keeps all output, without a rate limit.
     `SyslogIdentifier=${name}`,
     'LogRateLimitIntervalSec=0',
     '',
     '[Install]',
-    // Stopping the engine or its socket stops this service, so starting them must start it again.
+    // Stopping Docker or its socket stops this service, so starting them must start it again.
     'WantedBy=multi-user.target docker.service docker.socket',
     '',
   ].join('\n');

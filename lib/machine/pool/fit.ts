@@ -1,4 +1,4 @@
-/** Tells at synth whether hosts fit on one machine. */
+/** Checks at synth whether hosts fit on one machine. */
 import { HostSpec } from '../../core/model/host';
 import { overlap, portText } from '../agent/pool/request';
 import { memoryOf } from '../../core/model/services';
@@ -20,7 +20,7 @@ export function portProblems(address: string, hosts: readonly HostSpec[]): reado
       const ports = new Map(both.map((port) => [port.from, `${portText(port)} (${port.name})`]));
       const way = both.every(({ from }) => from >= first && from < first + blocks * size)
         ? 'set sidecarPorts for the newer group'
-        : 'give one of the groups other machines by addresses, or other ports if it has an option for them';
+        : 'move one of the groups to other machines with addresses, or change its ports if it has an option for that';
       return `hosts of one machine must listen on different ports, got ${[...ports.values()].join(', ')} for both ${one.name} and ${other.name} on ${address}: ${way}`;
     }),
   );
@@ -36,6 +36,6 @@ export function memoryProblems(
   if (given <= hasMiB) return [];
   const shares = hosts.map(({ name, services }) => `${name} ${memoryOf(services)}`).join(', ');
   return [
-    `hosts must fit the ${hasMiB} MiB of ${address}, got ${given} (${shares}): use less memoryMiB, or other machines by addresses`,
+    `hosts must fit the ${hasMiB} MiB of ${address}, got ${given} (${shares}): lower memoryMiB, or choose other machines with addresses`,
   ];
 }

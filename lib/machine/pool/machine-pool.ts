@@ -25,14 +25,14 @@ import { assertPoolProps, MachinePoolProps } from './pool-props';
 import { PoolSteps } from './pool-steps';
 import { UnitProvision } from './pooled-host';
 
-/** The parts in which the platforms of pools differ. Its functions are asked at synth, too. */
+/** The parts in which the platforms of pools differ. Its functions are called at synth, too. */
 export interface PoolProvision extends UnitProvision {
   /** In a fixed order. */
   readonly machines: readonly (PoolMachine & { readonly memoryMiB?: number })[];
   readonly agent: AgentProgram;
-  /** Makes the firewall around the hosts of a group. */
+  /** Creates the firewall around the hosts of a group. */
   readonly firewallOf: (group: GroupSpec) => ISecurityGroup;
-  /** Tells the agent how to reach the machines. */
+  /** How the agent reaches the machines. */
   readonly access: () => unknown;
   /** Adds to the request of each group. @default nothing */
   readonly addedToGroups?: () => object;
@@ -67,7 +67,7 @@ export class MachinePool implements IPlatform {
     const machines = provision.machines.map(({ address, login }) => ({ address, login }));
     const key = shortDigest([name, ...machines.map(({ address }) => address)].join(' '));
     this.settings = { name, stack, machines, dataDirectory, key };
-    // No group has a capital in its name.
+    // No group has a capital letter in its name.
     this.steps = new PoolSteps(platform, 'Machines', {
       ...provision,
       pool: this.settings,
@@ -94,14 +94,14 @@ export class MachinePool implements IPlatform {
     if (addresses === undefined) return all.slice(0, count);
     if (addresses.length !== count)
       refuse(
-        `addresses of ${group} must name one address a host, got ${addresses.length} for ${count} hosts`,
+        `addresses of ${group} must list one address per host, got ${addresses.length} for ${count} hosts`,
       );
     for (const [index, address] of addresses.entries()) {
       if (!all.includes(address))
         refuse(
           `addresses of ${group} must be those of machines, got ${describeValue(address)}: use ${all.join(', ')}`,
         );
-      if (addresses.indexOf(address) !== index) refuse(`${rule}, got ${address} twice: name another`);
+      if (addresses.indexOf(address) !== index) refuse(`${rule}, got ${address} twice: choose another`);
     }
     return addresses;
   }
@@ -111,16 +111,16 @@ export class MachinePool implements IPlatform {
     if (!isHostAddress(address) || taken.includes(address)) {
       throw new ValidationError(
         this.platform,
-        `floatingAddress of ${group} must be an IPv4 address for hosts that no machine or other pair has, got "${describeValue(address)}": ` +
-          "name a free one of the machines' network, or leave it out",
+        `floatingAddress of ${group} must be an IPv4 host address that no machine or other HAProxy pair uses, got "${describeValue(address)}": ` +
+          "choose a free address in the machines' network, or leave it out",
       );
     }
     this.floating.set(group, address);
-    // The machine's own address has brought the route to its network.
+    // The machine's own address already provides the route to its network.
     return { address, prefixLength: 32 };
   }
 
-  /** Goes by the name alone, so that another group moves no port. */
+  /** Depends only on the name, so that adding a group changes no port. */
   public sidecarPortOf(group: string): number {
     const { first, blocks, size } = SIDECAR_PORTS;
     const given = new Map(Object.entries(this.props.sidecarPorts ?? {})).get(group);
@@ -154,13 +154,13 @@ export class MachinePool implements IPlatform {
       floatingAddress: this.floating.get(name),
     });
     steps.update?.addDependency(group.ready);
-    // A destroy that is refused must keep the generated secrets in the state.
+    // A destroy that fails must keep the generated secrets in the state.
     dependAtSynth(steps.removal, () => [group.secrets]);
     this.groups.push(group);
     return group;
   }
 
-  /** Describes all hosts for a picture, each in the area of its machine's address. */
+  /** Describes all hosts for a diagram, each in the area of its machine's address. */
   public describeHosts(areaOf: (address: string) => string): readonly TopologyHost[] {
     return this.groups.flatMap(({ node, spec: { name, hosts } }) =>
       hosts.map((host) =>
@@ -188,7 +188,7 @@ export class MachinePool implements IPlatform {
     if (shared === undefined) return;
     throw new ValidationError(
       this.platform,
-      `a folder belongs to one machine, got volume ${shared.name}, which the hosts of ${name} share: let each keep its own data`,
+      `machines cannot share a folder, got shared volume ${shared.name} of ${name}: let each host keep its own data`,
     );
   }
 

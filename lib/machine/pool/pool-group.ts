@@ -28,7 +28,7 @@ export interface PoolGroupProps {
   readonly after: readonly ITerraformDependable[];
   readonly pool: PoolSettings;
   readonly home: ServiceHome;
-  /** Tells the agent how to reach the machines. Is asked at synth. */
+  /** How the agent reaches the machines. Called at synth. */
   readonly access: () => unknown;
   /** See `PoolProvision.addedToGroups`. */
   readonly added: (() => object) | undefined;
@@ -105,7 +105,7 @@ export class PoolGroup extends Construct implements IPlacedGroup {
     this.props.admit(this.spec);
   }
 
-  /** Describes the group without all that a roll-out delivers. */
+  /** Describes the group without the files, scripts, secrets and units that a roll-out delivers. */
   public outline(): PooledGroup {
     const { operator: _, backup: __, hosts, ...group } = this.declared();
     return {

@@ -7,13 +7,18 @@ import { SIDECAR_PORTS } from './fit';
 /** Settings of every platform whose groups share machines. */
 export interface MachinePoolProps {
   /**
-   * Names the deployment on its machines, and begins the names of its units and folders. It never changes.
+   * Names the deployment on its machines, and prefixes the names of its units and folders. It cannot be
+   * changed. Stacks that share machines need different names. Their ports and memory then count in each
+   * other's checks, and their groups in a reboot.
    * @default the id of the stack
    */
   readonly name?: string;
-  /** Folder of all data, on each machine. It never changes. @default '/var/lib/brokers/data' */
+  /**
+   * Folder for all data on each machine. Set it before the first deploy; it cannot be changed.
+   * @default '/var/lib/brokers/data'
+   */
   readonly dataDirectory?: string;
-  /** With `delete`, a destroy deletes the data too. No deploy does. @default 'retain' */
+  /** With `delete`, a destroy also deletes the data. A deploy never does. @default 'retain' */
   readonly removalPolicy?: RemovalPolicy;
   /**
    * A label for the state of system updates, e.g. `2026-12`. When it changes, one machine at a time installs
@@ -22,7 +27,7 @@ export interface MachinePoolProps {
    */
   readonly systemUpdates?: string;
   /**
-   * The first of four ports for the exporters and backups of a group, by its name.
+   * The first of four ports for a group's exporters and backups, by group name. Set it if two groups clash.
    * @default derived from the name, from 21000 to 24999
    */
   readonly sidecarPorts?: Readonly<Record<string, number>>;
@@ -34,7 +39,7 @@ const FORMS = {
   systemUpdates: [/^\w[\w.-]*$/, 'letters, digits and . _ -', '2026-12'],
 } as const;
 
-/** @throws ValidationError for a value that a unit or a shell would not take as it is */
+/** @throws ValidationError for a value that would need escaping in a unit or a shell */
 export function assertPoolProps(subject: ErrorSubject, props: MachinePoolProps): void {
   for (const [option, [form, rule, example]] of Object.entries(FORMS)) {
     const value = props[option as keyof typeof FORMS];
@@ -47,7 +52,7 @@ export function assertPoolProps(subject: ErrorSubject, props: MachinePoolProps):
   if (/^\/(?:(?:etc|opt)\/brokers|tmp|run|dev)(?:\/|$)/.test(props.dataDirectory ?? '')) {
     throw new ValidationError(
       subject,
-      `dataDirectory must outlast a reboot and a destroy, got ${props.dataDirectory ?? ''}: write e.g. /data/brokers`,
+      `dataDirectory must survive a reboot and a destroy, got ${props.dataDirectory ?? ''}: write e.g. /data/brokers`,
     );
   }
   removalOf(subject, props);

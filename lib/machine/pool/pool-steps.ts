@@ -9,7 +9,7 @@ import { STEPS } from '../agent/pool/due';
 import { hostsAt, PoolRequest, PoolSettings, portText, servicesAt } from '../agent/pool/request';
 import { triggerWhileDue } from './due-trigger';
 
-/** Settings of `PoolSteps`. Its functions are asked at synth. */
+/** Settings of `PoolSteps`. Its functions are called at synth. */
 export interface PoolStepsProps {
   readonly pool: PoolSettings;
   readonly agent: AgentProgram;
@@ -23,7 +23,7 @@ export interface PoolStepsProps {
 
 /** The resources that run the agent for all machines of a pool. None needs a provider. */
 export class PoolSteps extends Construct {
-  /** Id of the state, a token. The machines keep it, and refuse any other state. */
+  /** Id of the state, a token. The machines store it, and reject deploys from any other state. */
   public readonly state: string;
   public readonly request: RequestFile<undefined>;
   /** Removes the deployment in a destroy. Runs nothing at creation, so nothing taints it. */

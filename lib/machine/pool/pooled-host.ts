@@ -19,13 +19,13 @@ export interface UnitProvision {
   readonly imageOf: (service: ServiceSpec) => string;
   /** Command of a machine that must succeed before each start of a service. @default none */
   readonly beforeStart?: readonly string[];
-  /** Returns the command of a machine that brings a removed image of the deployment `name` back. */
+  /** Returns the machine's command that restores a removed image of the deployment `name`. */
   readonly restoreImage: (image: string, name: string) => readonly string[];
-  /** Options of `docker run` that limit the log. @default the engine's settings limit it */
+  /** Options of `docker run` that limit the log. @default Docker's settings limit it */
   readonly logOptions?: readonly string[];
 }
 
-/** Says how the services of a pool run. */
+/** How the services of a pool run. */
 export type ServiceHome = UnitProvision & Pick<PoolSettings, 'name' | 'dataDirectory'>;
 
 /** Describes a host for the agent. Each service has a unit and folders of its own. */

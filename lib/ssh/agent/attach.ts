@@ -6,7 +6,7 @@ import { DRAIN_MILLISECONDS } from './process';
 
 /** Passes on the bytes that follow a marker. */
 export class AfterMarker extends Transform {
-  /** All that has arrived, until the marker does. */
+  /** Buffers everything that arrives before the marker. */
   public held: Buffer | undefined = Buffer.alloc(0);
 
   public constructor(private readonly marker: string) {
@@ -33,7 +33,7 @@ export async function attachSsh(args: readonly string[], marker: string): Promis
   const child = spawn('ssh', args, { stdio: ['inherit', 'pipe', 'pipe'] });
   const [stdout, stderr] = [new AfterMarker(marker), new AfterMarker(marker)];
   const copy = (from: NodeJS.ReadableStream, filter: AfterMarker, to: Writable): Promise<void> =>
-    // A reader such as `head` may close its pipe early. The exit code of `ssh` tells of that.
+    // A reader such as `head` may close its pipe early. The exit code of `ssh` reports that.
     pipeline(from, filter, to, { end: false }).catch(() => undefined);
   const errors = copy(child.stderr, stderr, process.stderr);
   await Promise.all([once(child, 'exit'), copy(child.stdout, stdout, process.stdout)]);

@@ -12,7 +12,7 @@ import { SshAccess } from './request';
 /** The exit code of `ssh` for its own failures. Any other is that of the command. */
 export const OF_SSH = 255;
 const CONNECT_SECONDS = 15;
-/** These win over the user's configuration. */
+/** These take precedence over the user's configuration. */
 const OPTIONS = {
   BatchMode: 'yes',
   StrictHostKeyChecking: 'yes',
@@ -28,14 +28,15 @@ const OPTIONS = {
 const PERSIST_SECONDS = 10;
 /** macOS allows a socket 104 bytes, of which `ssh` takes 17. */
 const MOST_SOCKET_BYTES = 86;
-/** Shows on standard error that the login shell has started our command. What follows is from `sudo`. */
+/** Printed on standard error once the login shell has started our command. What follows is from `sudo`. */
 const LOGGED_IN = '@brokers-login';
 /**
- * All that the login shell gets to read, but for a path. Inside single quotes, fish reads backslashes, and
- * csh exclamation marks and line breaks, so it has none of them. `exec` skips the shell's exit hooks.
+ * The only text that the login shell parses, apart from a path. Inside single quotes, fish interprets
+ * backslashes, and csh exclamation marks and line breaks, so it has none. `exec` skips the shell's exit
+ * hooks.
  */
 const ROOT_SHELL = `exec /bin/sh -c 'echo ${LOGGED_IN} >&2; test "$(id -u)" = 0 || exec sudo -n sh "$@"; exec sh "$@"' sh`;
-/** Only its words tell why `ssh` has failed. Unknown words count as a refusal, which stops everything. */
+/** `ssh` reports its reason only as text. Any other text counts as a failed login, which stops everything. */
 const SILENCE = /timed out|No route to host|Connection refused|is unreachable|Host is down|not responding/i;
 
 /** OpenSSH's client for one machine. All processes of this user share one connection to it. */
@@ -50,7 +51,7 @@ export class SshClient {
   ) {
     const parts = parseLogin(login);
     if (parts === undefined)
-      throw new AgentError(`a machine's record has a bad login: ${JSON.stringify(login)}`);
+      throw new AgentError(`the deployment record has an invalid login: ${JSON.stringify(login)}`);
     const { destination, port } = parts;
     this.target = [
       ...(config === undefined ? [] : ['-F', config]),
@@ -95,16 +96,16 @@ export class SshClient {
     }
   }
 
-  /** Explains why `ssh` has ended before its command began. */
+  /** Explains why `ssh` exited before its command started. */
   public failure(code: number, stderr: string): Unreachable {
     const [ofLogin = '', ofSudo] = stderr.split(`${LOGGED_IN}\n`);
-    const said = lastLine(ofSudo ?? ofLogin).replace(/\.$/, '') || `ssh has ended with ${code}`;
+    const said = lastLine(ofSudo ?? ofLogin).replace(/\.$/, '') || `ssh exited with ${code}`;
     const byHand = ['ssh', ...this.target].map(shellWord).join(' ');
     const refusal = (reason: string, cure: string): Unreachable => new Unreachable(reason, cure, false);
     if (code !== OF_SSH) {
       if (ofSudo === undefined)
         return refusal(
-          `its login shell runs no command (${said})`,
+          `its login shell does not run commands (${said})`,
           `check the user's shell and its start-up files: ${byHand} true must succeed`,
         );
       return refusal(
@@ -124,11 +125,11 @@ export class SshClient {
       return refusal('its host key is not known', `run ${byHand} once, and compare the fingerprint`);
     if (stderr.includes('Permission denied ('))
       return refusal(
-        `it takes none of your keys (${said})`,
+        `it accepts none of your keys (${said})`,
         'load the key with ssh-add, or install it with ssh-copy-id',
       );
     const silence = stderr.split('\n').find((line) => SILENCE.test(line));
-    if (silence === undefined) return refusal(`it takes no login (${said})`, `try ${byHand}`);
+    if (silence === undefined) return refusal(`the login failed (${said})`, `try ${byHand}`);
     return new Unreachable(
       `it does not answer (${silence.trim()})`,
       'start it, or put another machine in its place',
@@ -137,7 +138,7 @@ export class SshClient {
   }
 }
 
-/** Returns nothing where no connection can be shared. Each process then has its own. */
+/** Returns undefined if connections cannot be shared. Each process then has its own. */
 function socketFor(target: readonly string[]): string | undefined {
   const folder = join(homedir(), NOTES_FOLDER, 'ssh');
   const path = join(folder, shortDigest(target.join(' ')));

@@ -4,7 +4,7 @@ import { homeOf, portText, servicesAt } from '../../machine/agent/pool/request';
 import { Server } from './check/server';
 import { OpenPort, SshRequest } from './request';
 
-/** Words the rules of a machine for `ssh-firewall`. There are none without a firewall that it knows. */
+/** Formats a machine's rules for `ssh-firewall`. There are none without a supported firewall. */
 export function rulesFor({ rules }: SshRequest, { address, facts }: Server): readonly string[] {
   return facts.firewalls.flatMap((firewall) =>
     rules
@@ -21,12 +21,12 @@ export function rulesFor({ rules }: SshRequest, { address, facts }: Server): rea
   );
 }
 
-/** Adds the `rules` that the machine's firewall lacks. */
+/** Adds the `rules` that are missing from the machine's firewall. */
 export function openPorts(request: SshRequest, reached: Reached, rules: readonly string[]): Promise<unknown> {
   return run(request, reached, 'open', rules);
 }
 
-/** Removes the rules that the deployment has added, but for `kept`. */
+/** Removes the rules that the deployment has added, except `kept`. */
 export function closePorts(request: SshRequest, reached: Reached, kept: readonly string[]): Promise<unknown> {
   return run(request, reached, 'close', kept);
 }
@@ -39,7 +39,7 @@ function run(
 ): Promise<string> {
   const list = `${homeOf(reached.own?.name ?? request.pool.name)}/firewall.rules`;
   const command = withWords(request.scripts.firewall, action, list, ...rules);
-  return must(reached.machine, command, `${reached.login}: its firewall refuses a rule`, {
+  return must(reached.machine, command, `${reached.login}: its firewall rejected a rule`, {
     limitSeconds: DELIVERY_SECONDS,
   });
 }
@@ -64,7 +64,7 @@ export function portsNotice({ pool, groups, rules }: Pick<SshRequest, 'pool' | '
   return ['A firewall must let these ports through:', ...lines].join('\n');
 }
 
-/** Words ports in rising order, each once. */
+/** Formats ports in ascending order, without duplicates. */
 export function portsText(ports: readonly Pick<OpenPort, 'protocol' | 'from' | 'to'>[]): string {
   return [...new Set([...ports].sort((one, other) => one.from - other.from).map(portText))].join(', ');
 }

@@ -15,7 +15,7 @@ const SENT = '/etc/brokers/sent-images';
 const TRANSFER_SECONDS = 4 * 3600;
 const PROGRESS_MILLISECONDS = 10_000;
 
-/** Lists the images that the hosts of a machine run, and that it lacks. */
+/** Lists the images that a machine's hosts need, and that are missing on it. */
 export async function missingImages(
   { images, groups }: SshRequest,
   { machine, address }: Reached,
@@ -37,17 +37,17 @@ export async function sendImages(
   if (missing.length === 0) return;
   const { path, names } = await archives.of(missing, architecture);
   const { size } = statSync(path);
-  io.print(`${machine.name}: gets ${Object.keys(names).join(', ')} (${Math.ceil(size / 1e6)} MB)`);
+  io.print(`${machine.name}: receiving ${Object.keys(names).join(', ')} (${Math.ceil(size / 1e6)} MB)`);
   const command = scriptCommand('ssh-load-images', SENT, ...Object.entries(names).flat());
   let file: { readonly bytesRead: number } = { bytesRead: 0 };
   const progress = setInterval(() => {
     const percent = Math.floor((100 * file.bytesRead) / size);
-    io.print(`${machine.name}: ${percent < 100 ? `has ${percent} % of` : 'unpacks'} its images`);
+    io.print(`${machine.name}: ${percent < 100 ? `received ${percent} % of` : 'unpacking'} its images`);
   }, PROGRESS_MILLISECONDS);
   try {
     const read = () => (file = createReadStream(path, { highWaterMark: 1024 * 1024 }));
     const { code, stderr } = await machine.feed(command, read, TRANSFER_SECONDS);
-    if (code !== 0) throw new AgentError(`its engine does not take the images: ${engineReason(stderr)}`);
+    if (code !== 0) throw new AgentError(`Docker could not load the images: ${engineReason(stderr)}`);
   } finally {
     clearInterval(progress);
   }

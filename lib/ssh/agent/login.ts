@@ -1,4 +1,4 @@
-/** Begins with no hyphen, and has nothing that a shell reads. A bastion's user may contain `@`. */
+/** Allows no leading hyphen and no shell metacharacters. A bastion's user name may contain `@`. */
 const LOGIN = /^(?<destination>(?:\w[\w.@-]*@)?(?<host>\w[\w.-]*))(?::(?<port>[1-9]\d{0,4}))?$/;
 
 /** The parts of `[USER@]HOST[:PORT]`. */
@@ -9,7 +9,7 @@ export interface Login {
   readonly port: string | undefined;
 }
 
-/** Returns nothing for a text of another form. */
+/** Returns undefined for a string of any other form. */
 export function parseLogin(text: string): Login | undefined {
   const { destination, host, port } = LOGIN.exec(text)?.groups ?? {};
   if (destination === undefined || host === undefined || Number(port) > 65_535) return undefined;

@@ -23,7 +23,7 @@ import { SshRequest } from './request';
 import { removeUnusedArchives, saveImages } from './saved-images';
 import { SshMachine } from './ssh-machine';
 
-/** Checks servers that others have set up, and gives them what the roll-outs need. */
+/** Checks existing servers, and installs what the roll-outs need. */
 export class Preparation implements IPreparation {
   private readonly findings: Finding[] = [];
 
@@ -40,8 +40,8 @@ export class Preparation implements IPreparation {
     const isFit = !this.findings.some(hasFailed);
     if (isFit) await this.tryImages(servers.filter(({ offer }) => offer === undefined));
     this.pool.io.print(this.tableOf(this.findings));
-    if (awaitsRules) this.pool.io.print('The deploy tries the network, once it has opened the ports.');
-    if (!isFit) this.pool.io.print('The images are tried once nothing else fails.');
+    if (awaitsRules) this.pool.io.print('The deploy will test the network after it has opened the ports.');
+    if (!isFit) this.pool.io.print('The images will be tested once all other checks pass.');
     this.printPorts();
     const { length } = this.findings.filter(hasFailed);
     if (length > 0) throw new AgentError(`${length} ${length === 1 ? 'check has' : 'checks have'} failed`);
@@ -52,17 +52,17 @@ export class Preparation implements IPreparation {
     const servers = await this.examineAll(former, state);
     const guarded = this.withRules(servers);
     if (guarded.length === 0) await this.tryNetwork(servers);
-    this.assertFit('No machine is changed.');
+    this.assertFit('No machine was changed.');
     await sideBySide(servers, (server) => claim(pool, request, server, state));
     if (guarded.length > 0) {
       await sideBySide(guarded, (server) => openPorts(request, server, rulesFor(request, server)));
       await this.tryNetwork(servers);
-      this.assertFit('No service is changed.');
+      this.assertFit('No service was changed.');
     }
     await sideBySide(servers, (server) => writeExclusions(pool.settings.name, server));
     await sideBySide(servers, (server) => this.provideDocker(server));
     await this.tryImages(servers);
-    this.assertFit('No service is changed.');
+    this.assertFit('No service was changed.');
     await sideBySide(servers, (server) => this.keepImages(server));
     if (this.troubles.length > 0) pool.io.print(this.tableOf(this.troubles));
     if (former === undefined) this.printPorts();
@@ -75,7 +75,7 @@ export class Preparation implements IPreparation {
     return this.findings.filter(({ verdict }) => verdict !== 'ok');
   }
 
-  /** @param state is absent for the command, which fails for any machine that is away */
+  /** @param state unset for the `check` command, which fails for any unreachable machine */
   private async examineAll(
     former: DeploymentRecord | undefined,
     state: string | undefined,
@@ -104,7 +104,7 @@ export class Preparation implements IPreparation {
     return problem.isSilent && former !== undefined && runsSame(former.groups, this.request.groups, address);
   }
 
-  /** Lists the servers whose rules are set. A firewall that is off keeps those that it has. */
+  /** Lists the servers whose firewall rules the deploy manages. An inactive firewall keeps its rules. */
   private withRules(servers: readonly Server[]): readonly Server[] {
     return servers.filter(({ facts }) => this.request.opensPorts && facts.firewalls.length > 0);
   }
@@ -117,7 +117,7 @@ export class Preparation implements IPreparation {
   private async provideDocker({ machine, login, offer }: Server): Promise<void> {
     if (offer === undefined) return;
     const { packages } = offer;
-    this.pool.io.print(`${login}: installs ${packages.join(', ')}`);
+    this.pool.io.print(`${login}: installing ${packages.join(', ')}`);
     const command = withWords(this.request.scripts.docker, 'install', ...packages);
     await must(machine, command, `${login}: Docker cannot be installed`, { limitSeconds: UPDATE_SECONDS });
   }

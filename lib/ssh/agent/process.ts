@@ -1,7 +1,7 @@
 import { ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { AgentError } from '../../rollout/agent/engine';
 
-/** The shared connection may keep a pipe open after the end of the process that began it. */
+/** The shared connection may keep a pipe open after the process that started it has exited. */
 export const DRAIN_MILLISECONDS = 1000;
 
 /** A running `ssh`. */
@@ -15,7 +15,7 @@ export function startSsh(words: readonly string[]): SshProcess {
   const child = spawn('ssh', words);
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
-  // The exit code tells of a closed pipe.
+  // The exit code reports a closed pipe.
   child.stdin.on('error', () => undefined);
   child.on('exit', () =>
     setTimeout(() => {
@@ -24,7 +24,7 @@ export function startSsh(words: readonly string[]): SshProcess {
   );
   const ended: SshProcess['ended'] = new Promise((resolve, reject) => {
     child.on('error', () => {
-      reject(new AgentError('the ssh command was not found: install the client of OpenSSH on this machine'));
+      reject(new AgentError('the ssh command was not found: install the OpenSSH client on this computer'));
     });
     child.on('close', (code) => {
       resolve({ code, stderr });

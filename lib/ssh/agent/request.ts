@@ -2,7 +2,7 @@ import { PortSpec } from '../../core/model/service';
 import { CarriedImage } from '../../images/wanted-image';
 import { PoolRequest } from '../../machine/agent/pool/request';
 
-/** Tells the agent how to reach the machines. */
+/** How the agent reaches the machines. */
 export interface SshAccess {
   /** Absolute path of the file for `ssh -F`. @default the user's */
   readonly config?: string;

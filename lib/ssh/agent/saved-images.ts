@@ -12,7 +12,7 @@ export function archivesFolder(name: string): string {
   return `/var/lib/brokers/images/${name}`;
 }
 
-/** Returns the command by which a unit loads `image` if the engine does not have it. */
+/** Returns the command by which a unit loads `image` if Docker does not have it. */
 export function loadCommand(name: string, image: string): readonly string[] {
   return ['/bin/sh', '-c', LOAD, image, archiveOf(name, image)];
 }

@@ -10,12 +10,12 @@ import { OF_SSH, SshClient } from './client';
 import { SshProcess, startSsh } from './process';
 
 const OPEN_SECONDS = 90;
-/** Is added to the time limit of a command, for a machine that fails to answer at all. */
+/** Added to a command's time limit, in case the machine does not respond at all. */
 const ANSWER_SECONDS = 120;
 /** Begins each answer. A login may print other lines. */
 const TAG = '@brokers';
 
-/** A command that may be sent more than once, and runs once in a boot. */
+/** A command that may be sent more than once, but runs only once per boot. */
 export interface Job extends MachineCommandOptions {
   readonly id: string;
   readonly command: string;
@@ -24,8 +24,8 @@ export interface Job extends MachineCommandOptions {
 }
 
 /**
- * One shell of root on a machine, which runs any number of commands side by side.
- * Input is sealed, since `sudo` and bastions may record sessions.
+ * One root shell on a machine, which runs any number of commands in parallel. Input is encrypted, because
+ * `sudo` and bastions may record sessions.
  */
 export class Session {
   /** @throws Unreachable */
@@ -40,7 +40,7 @@ export class Session {
     if (greeting === undefined) {
       const [{ code, stderr }, reason] = await Promise.all([session.ssh.ended, unfit]);
       throw reason
-        ? new Unreachable(reason.join(' '), 'mend that', false)
+        ? new Unreachable(reason.join(' '), 'fix this on the machine', false)
         : client.failure(code ?? OF_SSH, stderr);
     }
     session.key = Buffer.from(greeting.join(''), 'base64').toString();
@@ -63,14 +63,14 @@ export class Session {
     });
   }
 
-  /** Resolves to nothing when the connection ends first. */
+  /** Resolves to undefined if the connection ends first. */
   public async run(job: Job): Promise<CommandResult | undefined> {
     const { id, command, limitSeconds = LIMIT_SECONDS, isConfidential = false } = job;
     const sealed = this.sealedInput(job);
     const open = isConfidential ? sealed?.open : undefined;
     const input = [sealed?.password ?? '', sealed?.data.toString('base64') ?? ''];
     const words = [id, String(limitSeconds), command, ...input, open ? 'sealed' : 'plain'];
-    // The shell runs nothing of a group that lacks its end.
+    // The braces keep the shell from running a truncated command.
     const text = `{ job ${commandLine(...words)}; } </dev/null &\n`;
     const answer = await this.ask(id, text, limitSeconds + ANSWER_SECONDS);
     if (answer === undefined) return undefined;
@@ -81,7 +81,7 @@ export class Session {
     });
     const code = Number(answer[0]);
     const late =
-      code === TIMED_OUT && stderr.trim() === '' ? `a command has not ended after ${limitSeconds} s` : '';
+      code === TIMED_OUT && stderr.trim() === '' ? `a command timed out after ${limitSeconds} s` : '';
     return { code, stdout, stderr: stderr + late };
   }
 
@@ -92,7 +92,8 @@ export class Session {
   private sealedInput(job: Job): Sealed | undefined {
     const { key } = this;
     if (job.input === undefined) return undefined;
-    if (key === '') throw new AgentError('the machine makes no key: install openssl there');
+    if (key === '')
+      throw new AgentError('the machine could not create an encryption key: install openssl on it');
     // A machine has another key after each boot.
     if (job.sent?.key !== key) job.sent = { key, sealed: seal(job.input, key) };
     return job.sent.sealed;

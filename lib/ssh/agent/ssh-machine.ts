@@ -11,14 +11,16 @@ import { OF_SSH, SshClient } from './client';
 import { startSsh } from './process';
 import { Session } from './session';
 
-/** How long a connection that was cut may take to come back. */
+/** How long to wait for a lost connection to come back. */
 const PATIENCE_SECONDS = 60;
 const RETRY_MILLISECONDS = 1000;
 const MOST_TRIES = 5;
-/** A session holds an input in the machine's memory. A larger one, such as a dump, flows past it. */
+/**
+ * A session holds its input in the machine's memory. Larger input, such as a dump, is streamed separately.
+ */
 const MOST_SEALED_BYTES = 16 * 1024 * 1024;
 
-/** A machine that is reached by SSH. Its commands go on when the connection is cut and comes back. */
+/** A machine that is reached by SSH. Its commands continue if the connection is lost and restored. */
 export class SshMachine implements IMachine {
   public readonly name: string;
   private session: Session | undefined;
@@ -38,7 +40,7 @@ export class SshMachine implements IMachine {
     return this.resuming((session) => session.run(job));
   }
 
-  /** Runs a repeatable command on a stream, which is not sealed. Begins again when the connection is cut. */
+  /** Runs an idempotent command on a stream, without extra encryption. Restarts if the connection is lost. */
   public feed(command: string, input: () => Readable, limitSeconds: number): Promise<CommandResult> {
     return this.resuming(async () => {
       const { path, marker } = await this.store('timeout', String(limitSeconds), 'sh', '-c', command);
@@ -60,7 +62,7 @@ export class SshMachine implements IMachine {
     return attachSsh(this.client.argumentsFor(path, hasTerminal), marker);
   }
 
-  /** Nobody tells a machine that is off from one that is cut off, whose services go on. */
+  /** Over SSH, a machine that is off looks the same as one that is cut off but still runs its services. */
   public runs(): Promise<boolean> {
     return Promise.resolve(true);
   }
@@ -73,11 +75,11 @@ export class SshMachine implements IMachine {
   private async store(...command: readonly string[]): Promise<{ path: string; marker: string }> {
     const [path, marker] = [`/run/brokers-agent/direct.${randomUUID()}`, `@brokers:${randomUUID()}:`];
     const input = `${ISOLATE_CLIENT}\n${scriptCommand('ssh-direct', marker, ...command)}`;
-    await must(this, `umask 077 && cat >${path}`, `${this.name} does not take a command`, { input });
+    await must(this, `umask 077 && cat >${path}`, `cannot send a command to ${this.name}`, { input });
     return { path, marker };
   }
 
-  /** @param attempt resolves to nothing when the connection is cut */
+  /** @param attempt resolves to undefined if the connection is lost */
   private async resuming(
     attempt: (session: Session) => Promise<CommandResult | undefined>,
   ): Promise<CommandResult> {
@@ -85,7 +87,7 @@ export class SshMachine implements IMachine {
       const result = await attempt(await this.connected());
       if (result !== undefined) return result;
     }
-    throw new AgentError(`the connection to ${this.name} was cut ${MOST_TRIES} times in one command`);
+    throw new AgentError(`the connection to ${this.name} was lost ${MOST_TRIES} times during one command`);
   }
 
   private connected(): Promise<Session> {
@@ -99,7 +101,7 @@ export class SshMachine implements IMachine {
     const { io } = this;
     const wasOpen = this.session !== undefined;
     this.session = undefined;
-    if (wasOpen) io.print(`${this.name}: the connection has ended, and is made again`);
+    if (wasOpen) io.print(`${this.name}: the connection was lost; reconnecting`);
     const deadline = io.now() + (wasOpen ? PATIENCE_SECONDS * 1000 : 0);
     for (;;) {
       try {

@@ -20,7 +20,7 @@ offered() {
 for manager in apt-get dnf yum ''; do ! command -v "$manager" >/dev/null || break; done
 [ -n "$manager" ] || exit 0
 if [ "$1" = find ]; then
-  # Fresh lists also prove that the sources answer.
+  # Refreshing the lists also proves that the sources are reachable.
   lists=$(mktemp -d)
   trap 'rm -rf "$lists"' EXIT
   chmod 755 "$lists"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints what the check needs to know of this machine, one fact a line. Changes nothing.
+# Prints what the check needs to know about this machine, one fact per line. Changes nothing.
 # $1: the folder for data, which may not exist yet
 # $2: the name of the deployment
 set -eu

@@ -8,7 +8,7 @@ set -eu
 # $1: has, add or remove
 with_ufw() {
   range=$(echo "$ports" | tr - :)
-  # These are the words in which ufw shows the rule.
+  # This is how ufw displays the rule.
   case $protocol:$source in
     vrrp:*) words="allow from $source proto vrrp" ;;
     *:0.0.0.0/0) words="allow $range/$protocol" ;;
@@ -30,7 +30,7 @@ with_firewalld() {
   if [ "$1" = has ]; then
     firewall-cmd --quiet --permanent --zone="$zone" --query-rich-rule="$words"
   else
-    # A reload would drop the rules that others have added for now.
+    # A reload would drop the runtime rules that others have added.
     firewall-cmd --zone="$zone" "--$1-rich-rule=$words" >/dev/null
     firewall-cmd --permanent --zone="$zone" "--$1-rich-rule=$words" >/dev/null
   fi
@@ -43,7 +43,7 @@ END
   if [ "$firewall" = ufw ]; then with_ufw "$1"; else with_firewalld "$1"; fi
 }
 
-# Tells whether the list of another deployment has the rule. A rule goes with its last user.
+# Checks whether another deployment's list has the rule. A rule is removed with its last user.
 is_shared() {
   grep -lsxF "$1" "${list%/*/*}"/*/"${list##*/}" | grep -qvxF "$list"
 }

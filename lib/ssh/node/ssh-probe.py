@@ -62,7 +62,7 @@ def ask(target: str, seconds: float) -> str:
     except ConnectionRefusedError:
         return "refused"
     except ConnectionResetError:
-        # A proxy accepts a stranger, and drops it at once.
+        # A proxy accepts an unknown client, and drops it at once.
         return "open"
     except OSError:
         return "silent"

@@ -12,7 +12,7 @@ const doing = ({ asked }: FakeApi): readonly string[] =>
 describe('an instance', () => {
   const image = { id: 'new', sizeGiB: 40, encrypted: true };
 
-  it('says what differs, and not of an image that is for new machines only', async () => {
+  it('reports what differs, except an image that is only for new machines', async () => {
     const instance = new Instance(instanceApi(), 'i-1');
     expect(await instance.differing({ type: TYPE })).toEqual([]);
     expect(await instance.differing({ type: 'ecs.g8i.xlarge', keyPair: 'other', image })).toEqual([
@@ -30,13 +30,13 @@ describe('an instance', () => {
     expect(await instance.differing({ type: 'ecs.g8i.xlarge' })).toEqual([]);
   });
 
-  it('gets another type by the action for subscriptions, where it is one', async () => {
+  it('changes type with the subscription action if it is a subscription', async () => {
     const api = instanceApi(undefined, 'PrePaid');
     await new Instance(api, 'i-1').renew({ type: 'ecs.g8i.xlarge' }, '');
     expect(doing(api)).toEqual(['StopInstance', 'ModifyPrepayInstanceSpec', 'StartInstance']);
   });
 
-  it('keeps its key pair on another system disk, which boots with the user data of now', async () => {
+  it('keeps its key pair on a new system disk, which boots with the current user data', async () => {
     const api = instanceApi();
     const instance = new Instance(api, 'i-1');
     await instance.renew({ type: TYPE, image }, 'dXNlciBkYXRh');
@@ -50,7 +50,7 @@ describe('an instance', () => {
     expect(await instance.differing({ type: TYPE, keyPair: 'ops', image })).toEqual([]);
   });
 
-  it('is stopped and started all the same where the cloud had taken a request whose answer was lost', async () => {
+  it('is still stopped and started if the response to an accepted request was lost', async () => {
     const taken = instanceApi();
     const twice = new FakeApi(async (action, parameters) => {
       const answer = await taken.request(action, parameters);
@@ -61,7 +61,7 @@ describe('an instance', () => {
     expect(doing(taken)).toEqual(['StopInstance', 'ModifyInstanceSpec', 'StartInstance']);
   });
 
-  it('is started again and again while the cloud is not done with its new disk', async () => {
+  it('retries the start while the cloud is still preparing its new disk', async () => {
     vi.useFakeTimers();
     const api = instanceApi();
     let refusals = 3;
@@ -78,7 +78,7 @@ describe('an instance', () => {
     vi.useRealTimers();
   });
 
-  it('tells that its key pair was not bound, which the cloud has in an answer without an error', async () => {
+  it('reports a key pair that was not attached, although the response has no error', async () => {
     const api = instanceApi();
     const failing = new FakeApi((action, parameters) =>
       action === 'AttachKeyPair'
@@ -120,7 +120,7 @@ describe('the tag of a roll-out', () => {
         : undefined,
     );
 
-  it('is there while that goes on, and stays when it fails', async () => {
+  it('is set during the roll-out, and stays if that fails', async () => {
     const api = tagged();
     await taggedUntilDone(api, ['i-1'], () => {
       expect(api.asked).toEqual(['ListTagResources', 'TagResources']);
@@ -134,7 +134,7 @@ describe('the tag of a roll-out', () => {
     expect(failing.asked).not.toContain('UntagResources');
   });
 
-  it('tells of an earlier one that did not come to its end', async () => {
+  it('reveals an earlier roll-out that did not finish', async () => {
     const told: boolean[] = [];
     for (const api of [tagged(UNFINISHED_TAG), tagged()])
       await taggedUntilDone(api, ['i-1'], (resumed) => Promise.resolve(void told.push(resumed)));
@@ -147,7 +147,7 @@ describe('the first boot of a machine', () => {
     vi.useRealTimers();
   });
 
-  it('is given up after ten minutes without an agent, with where to look', async () => {
+  it('times out after ten minutes without an agent, and says where to look', async () => {
     vi.useFakeTimers();
     const silent = new FakeApi(() => ({ InstanceCloudAssistantStatusSet: {} }));
     const machine = new Machine(new CloudAssistant(silent), 'app-1', 'i-1');
@@ -159,7 +159,7 @@ describe('the first boot of a machine', () => {
     await refused;
   });
 
-  /** An agent that counts as there, and ends each command with `result`. */
+  /** An agent that is reported as online, and ends each command with `result`. */
   const agent = (result: () => object): FakeApi =>
     new FakeApi((action) => {
       if (action === 'DescribeCloudAssistantStatus')
@@ -198,7 +198,7 @@ describe('the first boot of a machine', () => {
     else expect(await ended).toContain(refusal);
   });
 
-  it('is gone on with where its services do not run after it', async () => {
+  it('is continued by the roll-out if its services are not running', async () => {
     const said = 'first boot: it did not end well: see /var/log/cloud-init-output.log\n';
     const api = agent(() => ({
       InvocationStatus: 'Success',
@@ -216,7 +216,7 @@ describe('the first boot of a machine', () => {
 });
 
 describe('Cloud Assistant', () => {
-  /** One whose commands end as `results` say, one after the other. */
+  /** A Cloud Assistant whose commands end with `results`, in order. */
   const ending = (...results: readonly object[]): CloudAssistant => {
     const left = [...results];
     return new CloudAssistant(
@@ -241,7 +241,7 @@ describe('Cloud Assistant', () => {
     });
   });
 
-  it('leaves it to a script that has failed to say why', async () => {
+  it('lets a failed script report its own reason', async () => {
     const output = Buffer.from('no space left\n').toString('base64');
     const failed = {
       InvocationStatus: 'Failed',
@@ -256,13 +256,13 @@ describe('Cloud Assistant', () => {
     });
   });
 
-  it('runs a command again that an agent which was renewed did not take', async () => {
+  it('retries a command that an upgrading agent did not accept', async () => {
     const upgrading = { InvocationStatus: 'Failed', ErrorCode: 'ClientIsUpgrading' };
     const done = { InvocationStatus: 'Success', Output: '' };
     expect((await ending(upgrading, done).run('i-1', 'x', 'true', 5)).status).toBe('Success');
   });
 
-  it('takes no command that the cloud would refuse for its length', async () => {
+  it('rejects a command that is too long for the cloud', async () => {
     await expect(ending({}).run('i-1', 'long', 'x'.repeat(13_000), 5)).rejects.toThrow(
       'more than the cloud takes',
     );

@@ -132,7 +132,7 @@ describe('credentials of the agent', () => {
     expect(findCredentials(variables, REGION, identity)).toMatchObject(role);
   });
 
-  it('are the role of a profile, taken on with its keys', () => {
+  it('are the role of a profile, assumed with its keys', () => {
     const variables = { ALICLOUD_PROFILE: 'deployer', ALICLOUD_SHARED_CREDENTIALS_FILE: file };
     expect(findCredentials(variables, REGION)).toMatchObject({
       credentialsProvider: { accessKeyId: 'LTAI-deployer' },
@@ -142,12 +142,12 @@ describe('credentials of the agent', () => {
     });
   });
 
-  it('are keys as they are where only the environment names a role, which the provider leaves aside', async () => {
+  it('are the plain keys if only the environment names a role, which the provider ignores', async () => {
     const found = findCredentials({ ...keys, ALIBABA_CLOUD_ROLE_ARN: ROLE }, REGION);
     expect((await found.getCredentials()).accessKeyId).toBe('LTAI-keys');
   });
 
-  it('are missed with a sentence that says how to give them, whatever the CLI has without a name', async () => {
+  it('fail with instructions if missing, even if the CLI has a default profile', async () => {
     await expect(provenCredentials({ HOME: folder }, REGION)).rejects.toThrow(
       'there are no credentials of Alibaba Cloud: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY',
     );

@@ -6,14 +6,14 @@ import { findCredentials } from '../../../lib/alicloud/agent/credentials';
 import { endpointOf } from '../../../lib/alicloud/agent/cloud-api';
 import { EcsApi } from '../../../lib/alicloud/agent/ecs-api';
 
-/** What one request had. */
+/** The contents of one request. */
 interface Seen {
   readonly action: string;
   readonly credential: string;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-describe('the API of ECS', () => {
+describe('the ECS API', () => {
   const seen: Seen[] = [];
   const answers: { status: number; body: object | string }[] = [];
   let server: Server;
@@ -49,7 +49,7 @@ describe('the API of ECS', () => {
     return new EcsApi('cn-hangzhou', credential, { ECS_ENDPOINT: endpoint });
   }
 
-  it('is asked with the credentials of the provider, in the region', async () => {
+  it('is called with the credentials of the provider, in the region', async () => {
     expect(await api().request('RunCommand', { InstanceId: ['i-1', 'i-2'], Timeout: 5 })).toEqual({
       Done: true,
     });
@@ -69,7 +69,7 @@ describe('the API of ECS', () => {
     ]);
   });
 
-  it('is asked again when it has too many requests, and not when it refuses one', async () => {
+  it('is retried when throttled, but not when it rejects a request', async () => {
     answers.push({ status: 400, body: { Code: 'Throttling.User', Message: 'Request was denied.' } });
     expect(await api().request('DescribeInstances', {})).toEqual({ Done: true });
     expect(seen).toHaveLength(2);
@@ -86,7 +86,7 @@ describe('the API of ECS', () => {
     ['trouble of its own', 503, { Code: 'SystemBusy', Message: 'Try again later.' }],
     ['an earlier request that it is at', 400, { Code: 'IdempotentProcessing', Message: 'In progress.' }],
     ['something that is done to the instance', 403, { Code: 'InvalidOperation.Conflict', Message: 'Busy.' }],
-  ])('is asked again after %s', async (_, status, body) => {
+  ])('is retried after %s', async (_, status, body) => {
     answers.push({ status, body });
     expect(await api().request('StartInstance', {})).toEqual({ Done: true });
     expect(seen).toHaveLength(2);

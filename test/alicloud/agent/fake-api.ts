@@ -1,6 +1,6 @@
 import { IEcsApi, Parameters } from '../../../lib/alicloud/agent/ecs-api';
 
-/** An API that answers as `answers` say, by the action, and notes what it is asked. */
+/** An API that responds with `answers`, by action, and records its requests. */
 export class FakeApi implements IEcsApi {
   public readonly asked: string[] = [];
 
@@ -17,7 +17,7 @@ export class FakeApi implements IEcsApi {
 /** Type of the instance of `instanceApi`. */
 export const TYPE = 'ecs.g8i.large';
 
-/** An instance that takes what it is asked, but for another type where `refusal` says so. */
+/** An instance that accepts all requests, except a type change if `refusal` is set. */
 export function instanceApi(refusal?: Error, InstanceChargeType = 'PostPaid'): FakeApi {
   const now = {
     Status: 'Running',

@@ -61,7 +61,7 @@ class FullEngine extends Engine {
 
 let stored: { body: Buffer; readonly headers: IncomingHttpHeaders } | undefined;
 let asked: IncomingHttpHeaders;
-/** Answers that come before the right ones. */
+/** Responses that are sent before the correct ones. */
 let refusals: (readonly [method: string, status: number, code: string])[];
 let host: string;
 
@@ -90,7 +90,7 @@ beforeEach(() => {
 });
 afterAll(() => void server.close());
 
-/** Returns what the engine was asked. */
+/** Returns the commands that Docker received. */
 async function upload(saved = 'amd64'): Promise<readonly string[]> {
   const engine = new FullEngine(await archiveFor(saved));
   const oss = new OssApi(REQUEST, () => Promise.resolve(KEYS), { OSS_ENDPOINT: `http://${host}` });
@@ -98,7 +98,7 @@ async function upload(saved = 'amd64'): Promise<readonly string[]> {
   return engine.asked;
 }
 
-/** Runs the machine's program. `loaded` is what its engine has got. */
+/** Runs the machine's program. `loaded` is what Docker received. */
 async function fetchImage(): Promise<{ code: number; output: string; loaded: Buffer | undefined }> {
   const folder = mkdtempSync(join(tmpdir(), 'fetch-image-'));
   onTestFinished(() => {
@@ -128,7 +128,7 @@ describe('the upload of images', () => {
     expect(stored).toBeUndefined();
   });
 
-  it('keeps a right archive of an earlier release, without an engine', async () => {
+  it('keeps a correct archive of an earlier release, without Docker', async () => {
     stored = { body: gzipSync(await archiveFor('amd64')), headers: {} };
     expect(await upload()).toEqual([]);
   });
@@ -152,7 +152,7 @@ describe('the upload of images', () => {
     ['PublicEndpointForbidden', 'imageBucket.endpoint oss-cn-hangzhou-internal.aliyuncs.com'],
     ['AccessDenied', 'needs oss:GetObject and oss:PutObject'],
     ['NoSuchBucket', 'Create it in cn-hangzhou'],
-  ])('names the way out of %s', async (code, way) => {
+  ])('names the fix for %s', async (code, way) => {
     refusals = [['GET', 403, code]];
     await expect(upload()).rejects.toThrow(way);
   });
@@ -200,7 +200,7 @@ describe("a machine's download", () => {
     expect(output).toContain('differs from its checksum');
   });
 
-  it('names a refusal without the token', async () => {
+  it('reports an error without the token', async () => {
     refusals = [['GET', 403, 'AccessDenied']];
     const { output } = await fetchImage();
     expect(output).toContain("AccessDenied: allow the machine's RAM role oss:GetObject");

@@ -30,7 +30,7 @@ async function sent(commands: number, bucket: string, { variables = {}, code = 0
 }
 
 describe('an input', () => {
-  it('goes by commands while it is small', async () => {
+  it('is sent in commands if it is small', async () => {
     expect(await sent(16, 'images')).toBe('false');
   });
 
@@ -44,13 +44,13 @@ describe('an input', () => {
     );
   });
 
-  it('goes by commands, with their number, if the download fails', async () => {
+  it('is sent in commands, with a warning, if the download fails', async () => {
     expect(await sent(65, 'images', { code: 22 })).toMatch(
       /remove, Warning: the file takes 65 commands .*refused, false$/,
     );
   });
 
-  it('is refused without a bucket, if it would use up the quota', async () => {
+  it('is rejected without a bucket, if it would use up the quota', async () => {
     await expect(sent(5000, '')).rejects.toThrow(
       'set BROKERS_TRANSFER_BUCKET to the name of a bucket in cn-hangzhou',
     );

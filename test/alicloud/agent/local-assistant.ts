@@ -8,7 +8,7 @@ const BOX = '/run/brokers-agent';
 /** Bytes of an output that the cloud keeps, its last ones. */
 const KEPT = 24_576;
 
-/** Runs what it is asked to run on this machine, with a folder of its own for what lies in memory on an instance. */
+/** Runs commands on this computer, with its own folder in place of an instance's /run. */
 export class LocalAssistant extends CloudAssistant {
   /** Every command, as the cloud would keep it. */
   public readonly commands: { readonly name: string; readonly script: string; readonly output: string }[] =
@@ -37,7 +37,7 @@ export class LocalAssistant extends CloudAssistant {
     return Promise.resolve({ status: status === 0 ? 'Success' : 'Failed', output, problem: '' });
   }
 
-  /** Loses what lies in memory, as a boot does. */
+  /** Clears the in-memory files, as a reboot does. */
   public reboot(): void {
     rmSync(this.box, { recursive: true, force: true });
   }

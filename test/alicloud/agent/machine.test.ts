@@ -18,7 +18,7 @@ describe('a command on a machine', () => {
     assistant.reboot();
   });
 
-  it('gives its exit code and what it printed, each apart', async () => {
+  it('returns its exit code, standard output and standard error separately', async () => {
     expect(await machine.exec("echo out; echo 'err or' >&2; exit 7")).toEqual({
       code: 7,
       stdout: 'out\n',
@@ -39,7 +39,7 @@ describe('a command on a machine', () => {
     },
   );
 
-  it('gives the end of what the cloud would cut off, and its exit code all the same', async () => {
+  it('returns the end of output that the cloud would truncate, and still its exit code', async () => {
     const noise = 'head -c 150000 /dev/urandom | base64';
     const { code, stdout, stderr } = await machine.exec(
       `${noise}; echo the end; ${noise} >&2; echo why >&2; exit 3`,
@@ -49,7 +49,7 @@ describe('a command on a machine', () => {
     expect(stderr).toMatch(/^[^]{2500,}\nwhy\n$/);
   });
 
-  it('is ended when its time is over, and says so', async () => {
+  it('is killed after its timeout, and reports that', async () => {
     const late = await machine.exec('sleep 30', { limitSeconds: 1 });
     expect(late.code).toBe(124);
     expect(late.stderr).toContain('"sleep 30" has not ended after 1 s');
@@ -67,7 +67,7 @@ describe('a command on a machine', () => {
     expect(readdirSync(assistant.box)).toEqual(['key']);
   });
 
-  it('answers in confidence, so that the cloud keeps no password that it prints', async () => {
+  it('encrypts its output, so that the cloud stores no password that it prints', async () => {
     const kept = vi.spyOn(assistant, 'run');
     const input = `echo '${SECRET}'; echo why >&2; exit 4`;
     expect(await machine.exec('sh', { input, isConfidential: true })).toEqual({
@@ -83,7 +83,7 @@ describe('a command on a machine', () => {
     ]);
   });
 
-  it('takes more input than one command has room for, in parts', async () => {
+  it('receives a large input in parts', async () => {
     const input = randomBytes(40_000);
     const { stdout } = await machine.exec('sha256sum; ls "$(dirname "$(dirname "$PWD")")" >/dev/null', {
       input,
@@ -96,13 +96,13 @@ describe('a command on a machine', () => {
     expect(readdirSync(assistant.box)).toEqual(['key']);
   });
 
-  it('goes on with a new key after a boot, which loses the old one', async () => {
+  it('continues with a new key after a reboot', async () => {
     await machine.exec('cat', { input: 'before' });
     assistant.reboot();
     expect((await machine.exec('cat', { input: 'after' })).stdout).toBe('after');
   });
 
-  it('fails with what the machine says when it takes none', async () => {
+  it('fails with the error of the machine if that cannot run it', async () => {
     assistant.run = () => Promise.resolve({ status: 'Failed', output: 'no space left\n', problem: '' });
     await expect(machine.exec('true')).rejects.toThrow(
       'Cloud Assistant does not run a command: Failed: no space left',

@@ -17,7 +17,7 @@ function offers(statuses: Readonly<Record<string, string>>): object {
 describe('a change that stops machines', () => {
   let printed: string[];
 
-  /** Returns the types that the machines get. @param answer to the further question; by default a refusal */
+  /** Returns the types that the machines get. @param answer to the follow-up request; by default an error */
   async function change(instance: DeclaredInstance, machines: readonly object[], answer?: object) {
     printed = [];
     const Instance = machines.map((each, index) => ({
@@ -37,7 +37,7 @@ describe('a change that stops machines', () => {
     return possible.map((host) => host.instance.type);
   }
 
-  it('is refused for spot instances, until one of them is replaced', async () => {
+  it('is rejected for spot instances, until one of them is replaced', async () => {
     await expect(change({ type: LARGER }, [SPOT, SPOT])).rejects.toThrow(
       /app-1 is a spot instance.* by -replace/,
     );
@@ -52,7 +52,7 @@ describe('a change that stops machines', () => {
     ['it is sold out', { type: LARGER }, SUBSCRIPTION, offers({ [LARGER]: 'SoldOut' })],
     ['the cloud offers no change', { type: LARGER }, {}, offers({ other: 'Available' })],
     ['its region has none of that name', { type: TYPE, keyPair: 'ops' }, {}, { TotalCount: 0 }],
-  ])('is refused when %s', async (reason, instance, machine, answer) => {
+  ])('is rejected when %s', async (reason, instance, machine, answer) => {
     await expect(change(instance, [machine], answer)).rejects.toThrow(`, since ${reason}`);
   });
 

@@ -17,7 +17,7 @@ const KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicKey.export
 const STOP = '# systemctl stop';
 const LEAVE = '# systemctl disable --now';
 
-/** Machines that run one container each; `refuses` are parts of commands that fail there, with what they say. */
+/** Machines that run one container each. `rejects` maps parts of commands that fail to their output. */
 class Machines extends CloudAssistant {
   public readonly asked: string[] = [];
   public readonly off: string[] = [];
@@ -72,7 +72,7 @@ const released = (number: number): ReleasedMachine => ({
   firewall: 'sg-1',
 });
 
-describe('a machine that Terraform is about to take', () => {
+describe('a machine that Terraform is about to delete', () => {
   const before = process.env['TF_DATA_DIR'];
   let machines: Machines;
   let folder: string;
@@ -108,12 +108,12 @@ describe('a machine that Terraform is about to take', () => {
     return release(api, machines, GROUP, { ...released(number), ...more });
   }
 
-  /** Commands but for questions whether somebody serves, and notes for the next start. */
+  /** The commands, without readiness checks and marker files for the next start. */
   const done = (): string[] => machines.asked.filter((command) => !/ready|--interactive/.test(command));
 
-  it('is drained and stopped while the others serve, when its host gets another one', async () => {
+  it('is drained and stopped while the others are healthy, when it is replaced', async () => {
     await end(1);
-    // A host that only misses another one serves, and has to wait for the others.
+    // A host whose only problem is a missing peer is healthy, and has to wait for the others.
     expect(machines.asked[0]).toBe('i-1: ready --without app-2');
     expect(machines.asked).toContainEqual(expect.stringMatching(/^i-2: ready/));
     expect(done()).toEqual(['i-1: may-stop', 'i-1: drain', `i-1: ${STOP}`]);
@@ -136,7 +136,7 @@ describe('a machine that Terraform is about to take', () => {
     expect(stopped).toBe(`i-3: ${LEAVE}`);
   });
 
-  it('leaves once, and again after a deploy that may have taken it back', async () => {
+  it('leaves once, and again after a deploy that may have added it back', async () => {
     const leaves = (): number => done().filter((command) => command.includes('leave')).length;
     await end(3);
     await end(3);
@@ -169,7 +169,7 @@ describe('a machine that Terraform is about to take', () => {
     );
   });
 
-  it('is asked nothing when it is off, or all of its group goes', async () => {
+  it('gets no command when it is off, or its whole group is destroyed', async () => {
     machines.off.push('i-1');
     await end(1);
     noteDissolved('app');

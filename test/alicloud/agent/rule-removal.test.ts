@@ -22,7 +22,7 @@ function apiWith(...rules: readonly object[]): { readonly api: FakeApi; readonly
 }
 
 describe('rules of a security group that no construct declares', () => {
-  it('are removed in both directions, but for those that are declared elsewhere', async () => {
+  it('are removed in both directions, except those that are declared elsewhere', async () => {
     const { api, removed } = apiWith(DECLARED, OPENED, CLOSED, KEPT);
     const lines = await removeUndeclaredRules(api, 'sg-9', ['sgr-declared']);
     expect(removed).toEqual([
@@ -35,7 +35,7 @@ describe('rules of a security group that no construct declares', () => {
     ]);
   });
 
-  it('stay where a declared one is missing, since the list is then not of what was deployed', async () => {
+  it('stay if a declared one is missing, because the list then does not match the deploy', async () => {
     const { api, removed } = apiWith(OPENED);
     expect(await removeUndeclaredRules(api, 'sg-9', ['sgr-declared'])).toEqual([
       'no rule is removed, since sg-9 lacks sgr-declared, which is declared: deploy again',

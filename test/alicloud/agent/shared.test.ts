@@ -20,7 +20,7 @@ function requestOf(address = '10.0.0.1', memoryMiB = 1024): PoolRequest {
   return { name: 'pool', pool: settings, access: {}, deletesData: false, groups };
 }
 
-/** Has two machines that tell their record, and fail for any other command. */
+/** Has two machines that return their record, and fail for any other command. */
 async function cloudWith(second: object = {}, count = 2): Promise<readonly [Pool, Instances]> {
   const Instance = machines.map(({ login }, index) => ({
     InstanceName: login,
@@ -49,7 +49,7 @@ describe('the agent of shared machines touches nothing', () => {
     );
   });
 
-  it('when the cloud would keep a former machine', async () => {
+  it('when the cloud would not delete a removed machine', async () => {
     const cloud = await cloudWith({ DeletionProtection: true }, 1);
     await expect(leavePool(...cloud, requestOf(), before)).rejects.toThrow('own-2 is protected');
   });
@@ -61,7 +61,7 @@ describe('the agent of shared machines touches nothing', () => {
     ).rejects.toThrow('no host serves on own-2');
   });
 
-  it('when hosts need a type that their machine is yet to get', async () => {
+  it('when hosts need a type that their machine does not have yet', async () => {
     const preparation = new Preparation(...(await cloudWith()), requestOf('10.0.0.1', 9000));
     await expect(preparation.prepare(record, 'state')).rejects.toThrow(
       'deploy the larger instanceType first',

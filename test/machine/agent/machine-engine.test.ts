@@ -7,7 +7,7 @@ import { LocalAssistant } from '../../alicloud/agent/local-assistant';
 
 const REFUSED = 'docker: Error response from daemon: error setting rlimit type 7: operation not permitted.';
 
-/** Tells this of the state of a unit. */
+/** A machine that reports this state for a unit. */
 class TellingMachine extends Machine {
   public constructor(
     private readonly stdout: string,
@@ -26,8 +26,8 @@ const whyDown = (state: object, ...log: readonly string[]): Promise<string | und
   return new MachineEngine(new TellingMachine(lines.join('\n'), log.join('\n'))).whyDown('app');
 };
 
-describe('a service whose container the engine refuses', () => {
-  it('is down also while the engine looks at the next one', async () => {
+describe('a service whose container Docker cannot start', () => {
+  it('is still down while Docker tries the next start', async () => {
     const state = {
       ActiveState: 'active',
       SubState: 'running',
@@ -69,7 +69,7 @@ describe('a service whose container the engine refuses', () => {
     },
   );
 
-  it('is told whatever empty lines its log has', async () => {
+  it('is reported despite empty lines in its log', async () => {
     const state = { ActiveState: 'activating', SubState: 'start-pre', NRestarts: 12, ExecMainStatus: 0 };
     const log = ['', 'a banner', '', REFUSED, '', "Run 'docker run --help' for more information"];
     expect(await whyDown({ ...state, UpSeconds: 2 }, ...log)).toBe(
@@ -77,7 +77,7 @@ describe('a service whose container the engine refuses', () => {
     );
   });
 
-  it('is told with the words of the engine alone', async () => {
+  it('is reported with only the message from Docker', async () => {
     const state = { ActiveState: 'activating', SubState: 'auto-restart', NRestarts: 12, ExecMainStatus: 125 };
     const start = ['Error response from daemon: No such container: app', REFUSED, "Run 'docker run --help'"];
     const log = ['it has served', 'it has ended', ...start, ...start, ...start];

@@ -9,7 +9,7 @@ import { LocalAssistant } from '../../alicloud/agent/local-assistant';
 const UPDATES = '/opt/brokers/host/updates';
 const KERNEL = '/etc/sysctl.d/90-brokers.conf';
 
-/** Notes what it is asked, and answers that it went well. */
+/** Records its commands, and reports success. */
 class NotingMachine extends Machine {
   /** Gives the paths that differ when files are compared. */
   public differing: readonly string[] = [];
@@ -62,7 +62,7 @@ describe('the machine of a host with two services', () => {
     host = new MachineHost(machine, hardware, declared, 'the update');
   }
 
-  it('is not stopped for a service that was down while the other runs, but with that one', async () => {
+  it('is stopped for a change only with the service that is running', async () => {
     start('ecs.g8i.xlarge');
     await host.compare();
     host.note('first', true);
@@ -88,7 +88,7 @@ describe('the machine of a host with two services', () => {
     expect(asked.filter((each) => each === 'StopInstance')).toHaveLength(1);
   });
 
-  it('starts a service again that was stopped for what cannot be done', async () => {
+  it('restarts a service that was stopped for a change that failed', async () => {
     start(TYPE);
     await host.compare();
     machine.failing = ['bootstrap'];
@@ -96,7 +96,7 @@ describe('the machine of a host with two services', () => {
     expect(asked.at(-1)).toBe('systemctl start first.service');
   });
 
-  it('makes its services anew when their disk is another one', async () => {
+  it('recreates its services when their disk was replaced', async () => {
     start(TYPE);
     machine.disk = 'changed\n';
     const { settings } = await host.compare();
@@ -105,7 +105,7 @@ describe('the machine of a host with two services', () => {
     expect(asked).not.toContain('StopInstance');
   });
 
-  it('has updates downloaded while all runs, and has them only after a boot', async () => {
+  it('downloads updates while all services run, and records them only after a reboot', async () => {
     start(TYPE);
     machine.differing = [UPDATES];
     await host.compare();

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { scriptCommand } from '../../../lib/machine/agent/commands';
 
-/** Validation refuses such a folder. The scripts must not rely on that. */
+/** Validation rejects such a folder. The scripts must not rely on that. */
 const DATA = "data of $HOME's *";
 let root: string;
 
@@ -72,7 +72,7 @@ describe('the removal of a deployment', () => {
     expect(existsSync(join(root, 'data/neighbour'))).toBe(true);
   });
 
-  it('refuses an empty name', () => {
+  it('rejects an empty name', () => {
     expect(run('pool-vacate', '', join(root, DATA), '.mark', 'delete-data').status).not.toBe(0);
     expect(list(DATA)).toEqual(['own', 'own-too']);
   });

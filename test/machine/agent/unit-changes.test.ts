@@ -31,7 +31,7 @@ describe('two units differ by', () => {
     expect(changes(FULL, settings, others)).toEqual(names);
   });
 
-  it('their image where there was none, which the machine may lack', () => {
+  it('their image if there was no unit, because the image may be missing', () => {
     expect(unitChanges('', renderContainerUnit(FULL), FULL.settings)).toEqual(['new', 'image']);
   });
 });
@@ -49,7 +49,7 @@ describe('a unit of an earlier release, which has no label,', () => {
     expect(unitChanges(unit.replace(' --user 0', ''), unit, FULL.settings)).toEqual([]);
   });
 
-  it('tells a new image from other changes', () => {
+  it('distinguishes a new image from other changes', () => {
     expect(changes(earlier, { memoryMiB: 512 })).toEqual(['unit']);
     expect(changes(earlier, { image: FULL.settings.image.slice(0, -2) })).toEqual(['image']);
   });
@@ -66,7 +66,7 @@ it('keeps the container of a unit that gets a log limit, an isolated client and 
   expect(unitChanges(before, after, FULL.settings)).toEqual([]);
 });
 
-it('tells of data that a container would look for in another folder', () => {
+it('reports data that a container would look for in another folder', () => {
   const alone = renderContainerUnit(FULL);
   const beside = { ...FULL.settings, volumes: { '/var/lib/brokers/data/app/data': '/var/lib/rabbitmq' } };
   expect(movedData(alone, beside)).toBe('/var/lib/brokers/data/data');

@@ -22,7 +22,7 @@ describe('renderCloudInit', () => {
     await expect(text).toMatchFileSnapshot('../../golden/cloud-init/typical.yaml');
   });
 
-  it('is told from other user data by its first line', () => {
+  it('is identified by its first line', () => {
     expect(render({})).toMatch(/^#cloud-config\n/);
   });
 
@@ -31,7 +31,7 @@ describe('renderCloudInit', () => {
     expect(parse(text, { version: '1.1' })).toMatchObject({ write_files: [{ permissions: '0644' }] });
   });
 
-  it('comes back from a parser of YAML 1.1 as it was, whatever the files and commands', () => {
+  it('survives a round trip through a YAML 1.1 parser, for any files and commands', () => {
     fc.assert(
       fc.property(anyCloudInit, (document) => {
         const text = renderCloudInit('app', document);
@@ -44,20 +44,20 @@ describe('renderCloudInit', () => {
     ['a relative path', [file('etc/x')], 'path of a file must be absolute, got etc/x: write /etc/x'],
     ['a file written twice', [file('/a'), file('/b'), file('/a')], 'file /a is written twice: remove one'],
   ];
-  it.each(refused)('refuses %s', (_, files, message) => {
+  it.each(refused)('rejects %s', (_, files, message) => {
     expect(() => render({ files })).toThrow(ValidationError);
     expect(() => render({ files })).toThrow(message);
   });
 });
 
 describe('assertUserDataSize', () => {
-  it('takes what the platform takes', () => {
+  it('accepts user data up to the limit', () => {
     expect(() => {
       assertUserDataSize('app', USER_DATA_LIMIT_BYTES, []);
     }).not.toThrow();
   });
 
-  it('names the three biggest parts of more, and those of one size in order', () => {
+  it('names the three biggest parts of oversized user data, in a stable order', () => {
     const parts = Object.entries({ d: 10, b: 100, c: 100, a: 20_000 });
     expect(() => {
       assertUserDataSize(

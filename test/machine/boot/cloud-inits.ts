@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { CloudInitDocument } from '../../../lib/machine/boot/cloud-init';
 
-/** Texts that a YAML writer has to quote, or to leave alone. */
+/** Strings that a YAML writer has to quote, or to leave alone. */
 const HARD = [
   '',
   '=',

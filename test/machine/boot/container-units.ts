@@ -1,6 +1,6 @@
 import { ContainerUnit } from '../../../lib/machine/boot/systemd';
 
-/** A unit with nothing that it could be without. */
+/** A minimal unit. */
 export const SMALL: ContainerUnit = {
   name: 'proxy',
   description: 'proxy 3.0 of proxy-1',
@@ -23,7 +23,7 @@ export const SMALL: ContainerUnit = {
   entryPoint: '/opt/brokers/unpack',
 };
 
-/** A unit with every option, and words that systemd would change if they were not quoted. */
+/** A unit with every option, and arguments that systemd would change if they were not quoted. */
 export const FULL: ContainerUnit = {
   ...SMALL,
   name: 'rabbitmq',

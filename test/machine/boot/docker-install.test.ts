@@ -22,7 +22,7 @@ describe('renderDockerInstall', () => {
   });
 
   it.each(['https://mirror.example.com', 'http://10.0.0.5:8080/docker-ce/linux'])(
-    'takes the mirror %s',
+    'accepts the mirror %s',
     (url) => {
       expect(renderDockerInstall('app', 'debian-12', { kind: 'mirror', url })).toContain(` ${url}/debian `);
     },
@@ -51,7 +51,7 @@ describe('renderDockerInstall', () => {
       `app: the Docker mirror must be an address without a slash at its end, got ${url}: write e.g. http`,
     ]),
   ];
-  it.each(refused)('refuses %s', (_, os, source, message) => {
+  it.each(refused)('rejects %s', (_, os, source, message) => {
     expect(() => renderDockerInstall('app', os, source)).toThrow(ValidationError);
     expect(() => renderDockerInstall('app', os, source)).toThrow(message);
   });

@@ -51,7 +51,7 @@ describe('renderEngineSettings', () => {
     ],
     [{ insecureRegistries: ['10.0.0.5:5000/brokers'] }, 'got 10.0.0.5:5000/brokers'],
   ];
-  it.each(refused)('refuses %j', (settings, message) => {
+  it.each(refused)('rejects %j', (settings, message) => {
     expect(() => renderEngineSettings('app', settings)).toThrow(ValidationError);
     expect(() => renderEngineSettings('app', settings)).toThrow(message);
   });

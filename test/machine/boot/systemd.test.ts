@@ -6,11 +6,11 @@ describe('renderContainerUnit', () => {
     await expect(renderContainerUnit(SMALL)).toMatchFileSnapshot('../../golden/systemd/small.service');
   });
 
-  it('renders every option, with the words that systemd would change in quotes', async () => {
+  it('renders every option, and quotes arguments that systemd would change', async () => {
     await expect(renderContainerUnit(FULL)).toMatchFileSnapshot('../../golden/systemd/every-option.service');
   });
 
-  it('leaves a container the time that it asks for before it is killed', () => {
+  it('gives a container its stop timeout before it is killed', () => {
     const unit = renderContainerUnit({ ...SMALL, settings: { ...SMALL.settings, stopTimeoutSeconds: 60 } });
     expect(unit).toContain(' --stop-timeout 60 ');
     expect(Number(/^TimeoutStopSec=(\d+)$/m.exec(unit)?.[1])).toBeGreaterThan(60);

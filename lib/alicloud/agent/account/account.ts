@@ -4,7 +4,7 @@ import { CloudApi, CloudError, Service } from '../cloud-api';
 import { BucketAddress, OssApi } from '../oss-api';
 import { AccountRequest, WantedMachine } from './request';
 
-/** An account as the checks see it, with what the stack wants of it. */
+/** A cloud account, and what the stack needs from it. */
 export interface Account {
   readonly request: AccountRequest;
   /** The stack's resources and data sources that use this account. */
@@ -16,8 +16,8 @@ export interface Account {
 }
 
 /**
- * Runs one check. If the cloud does not answer its question, the check only warns.
- * @param byHand tells how to check it in the console
+ * Runs one check. If the cloud API returns an error, the result is only a warning.
+ * @param byHand how to check it in the console instead
  */
 export async function checked(
   topic: string,
@@ -28,21 +28,21 @@ export async function checked(
   const verdicts = await check().catch((error: unknown) => {
     if (!(error instanceof CloudError)) throw error;
     const fix = isDenied(error)
-      ? 'to check it, allow that action; npx cdktf-brokers policy lists all'
+      ? 'allow that action to run this check; npx cdktf-brokers policy lists all actions'
       : 'try again later';
     return [warning(`not checked: ${shortReason(error)}`, byHand ?? fix)];
   });
   return verdicts.map((verdict) => ({ ...verdict, topic, machine: place }));
 }
 
-/** Tells whether the credentials lack a permission. Each service has its own code for that. */
+/** Returns whether the error means a missing permission. Each service has its own code for that. */
 export function isDenied({ code }: CloudError): boolean {
   return /Forbidden|NoPermission|NotAuthorized|AccessDenied/i.test(code);
 }
 
 /** Names the action and the cloud's code. The whole message would not fit into a table. */
 export function shortReason({ message, code }: CloudError): string {
-  return code === '' ? message : `${message.split(':', 1).join('')} is refused with ${code}`;
+  return code === '' ? message : `${message.split(':', 1).join('')} failed with ${code}`;
 }
 
 /** Lists each value of `pick` once, and leaves out undefined ones. */

@@ -16,7 +16,7 @@ import { priceTable } from './prices';
 import { ACCOUNT_VARIABLE, AccountRequest } from './request';
 import { unprotect } from './unprotect';
 
-/** Checks the account for a deploy, or does what a command asks of it. */
+/** Checks the account before a deploy, or runs the operation that a command requests. */
 export async function actOnAccount(
   variables: NodeJS.ProcessEnv,
   io: Pick<RollOutIo, 'print'>,
@@ -24,7 +24,7 @@ export async function actOnAccount(
   const request = JSON.parse(variable(variables, ACCOUNT_VARIABLE)) as AccountRequest;
   const operation = JSON.parse(variables[OPERATION_VARIABLE] ?? 'null') as AccountOperation | null;
   const given = await accountOf(request, variables).catch((error: unknown) => {
-    // The provider block may have keys, which no agent gets.
+    // The credentials may be in the provider block, which the agent cannot read.
     if (operation !== null || request.needsApi) throw error;
     io.print(`Warning: the account is not checked: ${problemOf(error)}`);
   });
@@ -77,7 +77,7 @@ function afterFailure(stack: string, failed: readonly Finding[]): readonly strin
   return [
     'This deploy has bought nothing. Fix the failures above, and deploy again.',
     `All findings: npx cdktf-brokers check ${stack}`,
-    `To give up a first deploy: npx cdktf-brokers discard ${stack}`,
+    `To abandon a first deploy: npx cdktf-brokers discard ${stack}`,
     `If a check is wrong, set ${IGNORED_VARIABLE}='${topics}'.`,
   ];
 }

@@ -49,7 +49,7 @@ function ossVerdict({ name, region }: WantedBucket, { status, code, host }: Prob
         'activate Object Storage Service in the console, which is free',
       );
     case 'PublicEndpointForbidden':
-      return failure(`refuses this account at ${host}`, publicEndpointFix(region));
+      return failure(`rejects this account at ${host}`, publicEndpointFix(region));
     case 'NoSuchBucket':
       // The stack may be about to create it.
       return warning(

@@ -16,14 +16,14 @@ export const IGNORED_VARIABLE = 'BROKERS_IGNORE_CHECKS';
 /** A later deploy may need none of these, so their failures only warn then. */
 const OF_FIRST_DEPLOY = 'permissions,OSS,Docker';
 
-/** What the checks have found. */
+/** The result of all checks. */
 export interface Outcome {
   readonly findings: readonly Finding[];
-  /** Is absent where the cloud takes no requests. */
+  /** Unset if the cloud API cannot be used. */
   readonly account?: Account;
 }
 
-/** Says how to check. */
+/** Options of the checks. */
 export interface CheckOptions {
   /** A deploy that buys no machine is not checked, so that no check can keep it from repairing a cluster. */
   readonly isDeploy: boolean;

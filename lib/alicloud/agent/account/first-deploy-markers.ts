@@ -1,6 +1,6 @@
-/** Keys in the `input` of the `terraform_data` that tell of a stack's first deploy. */
+/** Keys in the `input` of the `terraform_data` resources that record a stack's first deploy. */
 
 /** How many machines of a platform existed when its marker was created. */
 export const FOUND_MACHINES = 'foundMachines';
-/** All hosts of a group have served once. */
+/** All hosts of a group have been healthy at least once. */
 export const HAS_SERVED = 'hasServed';

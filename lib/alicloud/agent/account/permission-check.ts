@@ -23,7 +23,7 @@ export function permissionFindings(account: Account): Promise<readonly Finding[]
   });
 }
 
-/** Tells whether `statements` may allow `action` on some resource. Takes conditions for met. */
+/** Returns whether `statements` may allow `action` on some resource. Assumes that conditions are met. */
 export function mayAllow(statements: readonly Statement[], action: string): boolean {
   const names = ({ Action: patterns }: Partial<Statement>): boolean =>
     [patterns ?? []].flat().some((pattern) => {
@@ -60,7 +60,7 @@ function verdictOf({ resources, request }: Account, arn: string, statements: rea
   ];
   if (missing(first) !== '') return failure(`${caller} may not call ${missing(first)}`, fix);
   if (missing(later) !== '') return warning(`later changes may need ${missing(later)}`, fix);
-  return ok(`the policies of ${caller} have all actions`);
+  return ok(`the policies of ${caller} allow all required actions`);
 }
 
 async function statementsOf({ api }: Account, arn: string): Promise<readonly Statement[]> {

@@ -21,13 +21,13 @@ interface Price {
   readonly currency: string;
 }
 
-/** Equal resources, and how to ask for the price of one. */
+/** A kind of resource, and the request for its unit price. */
 interface Item {
   readonly title: string;
   readonly ask: () => Promise<Price | undefined>;
 }
 
-/** Returns a table of the monthly prices, and a line for each that it leaves out. */
+/** Returns a table of monthly prices, followed by notes on what it leaves out. */
 export async function priceTable(account: Account): Promise<string> {
   const items = itemsOf(account);
   const problems = new Set<string>();
@@ -48,7 +48,7 @@ export async function priceTable(account: Account): Promise<string> {
   );
   const total = priced.reduce((sum, { monthly }) => sum + monthly, 0);
   const table = [
-    ['COUNT', 'RESOURCE', 'A MONTH'],
+    ['COUNT', 'RESOURCE', 'PER MONTH'],
     ...rows.map(({ title, count, price }) => [
       String(count),
       title,
@@ -57,11 +57,7 @@ export async function priceTable(account: Account): Promise<string> {
     ...(priced.length === 0
       ? []
       : [
-          [
-            '',
-            priced.length < rows.length ? 'at least' : 'in all, about',
-            amount(total, priced[0]?.currency),
-          ],
+          ['', priced.length < rows.length ? 'at least' : 'total, about', amount(total, priced[0]?.currency)],
         ]),
   ];
   const width = (column: number): number => Math.max(...table.map((row) => row[column]?.length ?? 0));
@@ -134,7 +130,7 @@ async function ecsPrice({ api }: Account, parameters: Parameters): Promise<Price
   return price && { monthly: periods * price.TradePrice, currency: price.Currency };
 }
 
-/** Adds up the parts of the price that are by the hour. See "GetPrice" of the Cloud Control API. */
+/** Adds up the hourly parts of the price. See "GetPrice" of the Cloud Control API. */
 async function balancerPrice({ api, request }: Account, spec: unknown): Promise<Price | undefined> {
   const size = spec === undefined ? { InstanceChargeType: 'PayByCLCU' } : { LoadBalancerSpec: spec };
   const { price } = (await api('cloudcontrol').read(

@@ -1,4 +1,4 @@
-/** What a stack asks of a cloud account. Values that only Terraform knows are left out. */
+/** What a stack needs from a cloud account. Values that only Terraform knows are left out. */
 
 export const ACCOUNT_VARIABLE = 'BROKERS_ACCOUNT';
 
@@ -18,7 +18,7 @@ export interface WantedMachine {
   readonly dataDisk?: WantedDisk;
 }
 
-/** The bucket that a deploy fills. */
+/** The bucket that a deploy uploads to. */
 export interface WantedBucket {
   /** @default the deploy creates it */
   readonly name?: string;

@@ -27,7 +27,7 @@ interface Offers {
   };
 }
 
-/** An instance type, as "DescribeInstanceTypes" has it. */
+/** An instance type, as "DescribeInstanceTypes" returns it. */
 export interface Shape {
   readonly InstanceTypeId: string;
   readonly CpuCoreCount: number;

@@ -1,11 +1,11 @@
-/** Derives from a synthesised stack what its deploy, plan and destroy must be allowed. */
+/** Derives the permissions for deploy, plan and destroy from a synthesised stack. */
 import { StackResource } from '../../../rollout/status/stack-resources';
 import { AccountRequest } from '../account/request';
 import { BUCKET_FOLDER } from './machine-statements';
 import { Statement } from './policy-document';
 import { Actions, actions, OF_ARGUMENTS, OF_TYPES } from './resource-actions';
 
-/** What the agent of a roll-out calls, and the commands. */
+/** The actions that the roll-out agent and the commands call. */
 const ROLL_OUT = actions(
   'ecs',
   `RunCommand DescribeInvocationResults DescribeCloudAssistantStatus DescribeInstances ListTagResources
@@ -15,19 +15,19 @@ const ROLL_OUT = actions(
     RevokeSecurityGroup RevokeSecurityGroupEgress`,
 );
 const UPLOAD = actions('oss', 'GetObject PutObject', 'DeleteObject');
-/** What the checks read. Each only warns where it may not. */
+/** The actions that the checks call. A check only warns if its action is denied. */
 const CHECKS = actions(
   'ecs',
   `DescribeAccountAttributes DescribeAvailableResource DescribeImages DescribeInstanceTypes DescribePrice
     quotas:GetProductQuota cloudcontrol:GetPrice ram:GetPolicy ram:ListGroupsForUser ram:ListPoliciesForGroup
     ram:ListPoliciesForRole ram:ListPoliciesForUser`,
 ).first;
-/** The services that create a role of their own with their first resource. */
+/** The services that create a service-linked role with their first resource. */
 const LINKED_SERVICES = ['nat.aliyuncs.com', 'nlb.aliyuncs.com'];
 
 type Needs = Pick<AccountRequest, 'needsApi' | 'bucket'>;
 
-/** Tells whether a block belongs to the provider of Alibaba Cloud with this alias. */
+/** Returns whether a block belongs to the provider of Alibaba Cloud with this alias. */
 export function usesProvider({ type, values }: StackResource, alias: string | undefined): boolean {
   const provider = alias === undefined ? 'alicloud' : `alicloud.${alias}`;
   return isOfCloud(type) && (values['provider'] ?? 'alicloud') === provider;
@@ -126,7 +126,7 @@ function backendStatements({ values }: StackResource): readonly Statement[] {
   ];
 }
 
-/** Follows a reference to a role, and puts `*` in the place of what only Terraform knows. */
+/** Resolves a reference to a role, and replaces values that only Terraform knows with `*`. */
 function patternOf(value: unknown, blocks: readonly StackResource[]): string {
   if (typeof value !== 'string') return '*';
   const [, type, name] = /^\$\{(alicloud_ram_role\w*)\.([\w-]+)\.\w+\}$/.exec(value) ?? [];

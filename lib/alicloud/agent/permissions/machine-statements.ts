@@ -2,7 +2,7 @@
 import { RoleAccess } from '../../../core/savable';
 import { Statement } from './policy-document';
 
-/** All that this package puts into the bucket of images is in this folder. */
+/** The folder in the image bucket that holds everything this package uploads. */
 export const BUCKET_FOLDER = 'cdktf-brokers';
 /** The objects of a restic repository. */
 const OF_REPOSITORY = ['config', 'keys/*', 'index/*', 'snapshots/*', 'data/*', 'locks/*'];

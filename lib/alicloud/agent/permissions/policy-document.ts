@@ -7,10 +7,10 @@ export interface Statement {
   readonly Condition?: object;
 }
 
-/** Is beside the synthesised stack, and lists `RolePolicy`. */
+/** A file next to the synthesised stack, with a list of `RolePolicy`. */
 export const ROLE_POLICIES_FILE = 'role-policies.json';
 
-/** What a role that exists already must be allowed. */
+/** The permissions that an existing role needs. */
 export interface RolePolicy {
   readonly role: string;
   readonly statements: readonly Statement[];
@@ -20,10 +20,10 @@ export function policyDocument(statements: readonly Statement[]): string {
   return JSON.stringify({ Version: '1', Statement: statements });
 }
 
-/** The most characters of a custom policy. */
+/** Maximum length of a custom policy. */
 const MOST_CHARACTERS = 6144;
 
-/** Formats statements one a line, in as few policies as RAM's limit allows. */
+/** Formats one statement per line, in as few policies as RAM's size limit allows. */
 export function printedPolicies(statements: readonly Statement[]): readonly string[] {
   const print = (some: readonly Statement[]): string =>
     `{"Version":"1","Statement":[\n${some.map((each) => JSON.stringify(each)).join(',\n')}\n]}`;

@@ -2,9 +2,9 @@
 
 /** Actions such as `ecs:RunInstances`. */
 export interface Actions {
-  /** Those without which a first deploy fails. */
+  /** Actions that a first deploy needs. */
   readonly first: readonly string[];
-  /** Those of changes and of a destroy, and those that only some accounts need. */
+  /** Actions for later changes and a destroy, and actions that only some accounts need. */
   readonly later: readonly string[];
 }
 

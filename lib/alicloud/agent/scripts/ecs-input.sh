@@ -10,10 +10,10 @@ receive_input() {
   if [ "$4" = data ]; then
     echo "$5" | base64 -d >"$1/sealed"
   else
-    # By a pattern: the names of hundreds of parts would not fit a command.
+    # Uses a pattern, because the names of hundreds of parts would not fit into a command.
     cat "$5".* >"$1/sealed"
     rm -f "$5".*
   fi
-  echo "$3  $1/sealed" | sha256sum -c --status || { echo 'the input came incomplete' >&2 && exit 1; }
+  echo "$3  $1/sealed" | sha256sum -c --status || { echo 'the input is incomplete' >&2 && exit 1; }
   unseal "$1"
 }

@@ -17,7 +17,7 @@ umask 022
 limited "$seconds" sh -c "$command" <"$work/input" >"$work/out" 2>"$work/err"
 echo $?
 
-# Prints the file $1 in at most $2 characters. Keeps the end of a long output, which says the most.
+# Prints the file $1 in at most $2 characters. Keeps the end of long output, which is the most useful part.
 pack() {
   most=100000
   until

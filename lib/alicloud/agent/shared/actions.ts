@@ -17,13 +17,13 @@ import { renewMachines, setUpMachines } from './machines';
 import { Preparation } from './preparation';
 import { MACHINE_STEPS, SharedRequest } from './request';
 
-/** Does what Terraform or a command has started the agent of shared machines for. */
+/** Runs the action that Terraform or a command requests for shared machines. */
 export async function actOnShared(action: string | undefined, request: SharedRequest): Promise<void> {
   const { pool: settings, access } = request;
   const { name } = settings;
   if (action === 'dissolve') noteDissolved(name);
   if (action === 'set-up') noteDeployed(name);
-  // In a destroy, the services go with their machines.
+  // In a destroy, the services are deleted with their machines.
   if (action === 'dissolve' || action === 'remove' || (action === 'release' && isDissolved(name))) return;
   const { api, assistant } = await logIn(access, action);
   if (action === 'remove-rules') return removeRules(api, name);

@@ -6,11 +6,11 @@ import { FoundInstance, Instance } from '../instance';
 import { Machine } from '../machine';
 import { BareMachine } from './request';
 
-/** The instances of a pool, as an agent has found them at its start. */
+/** The instances of a pool, as the agent found them when it started. */
 export class Instances implements IPoolPlatform {
   /**
    * @param found by name
-   * @param declared traits that a restart brings. Other machines keep theirs
+   * @param declared the properties to apply at a restart. Machines that are not listed keep theirs
    */
   public constructor(
     public readonly api: IEcsApi,
@@ -28,7 +28,11 @@ export class Instances implements IPoolPlatform {
     if (status !== 'Running') throw new Unreachable(`is ${status.toLowerCase()}`, 'deploy', true);
     const machine = this.machine(login, id);
     if (await machine.answers(0)) return machine;
-    throw new Unreachable('its agent of Cloud Assistant does not answer', 'look at its console', true);
+    throw new Unreachable(
+      'the Cloud Assistant agent does not respond',
+      'check the machine in the ECS console',
+      true,
+    );
   }
 
   /** Starts the services again when the cloud does not stop the machine. */

@@ -1,4 +1,4 @@
-/** Ends the work of hosts and machines before Terraform takes anything from them. */
+/** Stops hosts and machines before Terraform removes any of their resources. */
 import { depart } from '../../../machine/agent/pool/departures';
 import { Pool } from '../../../machine/agent/pool/pool';
 import { residentsOf } from '../../../machine/agent/pool/reboot';
@@ -19,9 +19,10 @@ import { OTHERS_SECONDS, ReleasedMachine } from '../release';
 import { Instances } from './instances';
 
 /**
- * Takes undeclared hosts and services out of their groups, and out of the record. Asks no new machine.
+ * Removes hosts and services that are no longer declared from their groups and from the deployment record.
+ * Does not contact new machines.
  * @param before the machines of the last deploy, and the id of the state
- * @throws AgentError when something cannot go without loss, or its machine cannot be deleted
+ * @throws AgentError if a removal would lose data, or a machine cannot be deleted
  */
 export async function leavePool(
   { settings, io }: Pool,
@@ -41,7 +42,7 @@ export async function leavePool(
   const groups = remainderOf(former, request);
   if (former.machines.every(stays) && JSON.stringify(groups) === JSON.stringify(former.groups)) return;
   await depart(pool, request, former);
-  // A machine of a deploy that has failed may have no place for a record.
+  // After a failed deploy, a machine may not have the folder for the record.
   const { reached } = await pool.survey();
   const machines = pool.settings.machines.filter(
     ({ login }) => !reached.some((each) => each.login === login && each.own === undefined),
@@ -56,7 +57,7 @@ export function assertNoMove({ groups }: PoolRequest, former: DeploymentRecord |
     const next = declared.find((host) => host.name === name)?.address ?? address;
     if (hasData && next !== address)
       throw new AgentError(
-        `${name} has its data on ${address}, and would start empty on ${next}: take back that change of addresses`,
+        `${name} has its data on ${address}, and would start empty on ${next}: revert that change of addresses`,
       );
   }
 }
@@ -74,8 +75,8 @@ function remainderOf(former: DeploymentRecord, { groups }: PoolRequest): readonl
 }
 
 /**
- * Stops the hosts of a machine through the gates of all their groups, and takes its disk out of use.
- * Stops nothing on a machine that does not answer.
+ * Stops the hosts of a machine once all their groups pass the safety checks, and unmounts its disk. Stops
+ * nothing on an unreachable machine.
  * @throws AgentError with the reason why the machine must stay
  */
 export async function releaseMachine(
@@ -87,16 +88,16 @@ export async function releaseMachine(
   const found = instances.found.get(name);
   if (found === undefined || !(await machine.answers(0))) return;
   const declared = pool.settings.machines.filter(({ login }) => login === name);
-  // A declared machine may get only another disk, which a subscription allows.
+  // For a declared machine, only the disk may be being replaced, which a subscription allows.
   assertDeletable(name, found, declared.length > 0);
   // The hosts of an undeclared machine have left.
   const [target] = (await pool.survey(declared)).reached;
   if (target?.own?.record !== undefined) {
     const { reached, away } = await pool.survey(target.own.record.machines);
-    const advice = `${name} is not replaced: deploy until all hosts serve, then replace one machine a deploy`;
+    const advice = `${name} was not replaced: deploy until all hosts are healthy, then replace one machine per deploy`;
     const absent = [...away, ...reached.filter(({ own }) => own?.record === undefined)];
     if (absent.length > 0)
-      throw new AgentError(`no host serves on ${absent.map(({ login }) => login).join(', ')}\n${advice}`);
+      throw new AgentError(`no healthy host on ${absent.map(({ login }) => login).join(', ')}\n${advice}`);
     const residents = residentsOf(target, reached).map(({ host, group }) => ({
       host,
       group: { ...group, readyTimeoutSeconds: OTHERS_SECONDS },
@@ -105,7 +106,7 @@ export async function releaseMachine(
       throw error instanceof RollOutError ? new AgentError(`${error.message}\n${advice}`) : error;
     });
     for (const { host, group } of residents) await group.plannedStops?.leaveStopped([host], 'restart');
-    pool.io.print(`${name}: stops its hosts, since it is replaced`);
+    pool.io.print(`${name}: stopping its hosts, because the machine is being replaced`);
   }
   await stopMachine(machine, { forGood: false }, [`${pool.settings.name}.*.service`]);
 }

@@ -11,7 +11,7 @@ import { withPossibleChanges } from '../possible-changes';
 import { Instances } from './instances';
 import { MachinesRequest } from './request';
 
-/** Keeps the engine's settings until the machine may stop. */
+/** Holds the new Docker daemon settings until the machine can be stopped. */
 const DECLARED_ENGINE = `${HOST_DIRECTORY}/daemon.json.declared`;
 
 /**
@@ -33,26 +33,27 @@ export async function setUpMachines(
     const { name, instanceId } = declared;
     const machine = instances.machine(name, instanceId);
     if (await labelled(name, () => new Instance(instances.api, instanceId).start()))
-      io.print(`${name}: is started`);
+      io.print(`${name}: started`);
     await awaitFirstBoot(machine, firstBoot, io);
     const files = ownFiles(declared).map((file) =>
       file.to === ENGINE_SETTINGS ? { ...file, to: DECLARED_ENGINE } : file,
     );
     await labelled(name, () => deliver(machine, files));
-    await must(machine, script, `${name} lacks its engine, an image or its data disk`, {
+    await must(machine, script, `cannot set up Docker, an image or the data disk on ${name}`, {
       limitSeconds: BOOTSTRAP_SECONDS,
     });
   });
 }
 
 /**
- * Reboots each machine in turn whose type, key pair or engine's settings differ, as its groups allow.
- * @throws RollOutError at the first that must not stop, and for a change that the cloud would refuse
+ * Reboots the machines whose type, key pair or Docker settings differ, one at a time and when their groups
+ * allow it.
+ * @throws RollOutError at the first machine that must not stop, or for a change that the cloud would reject
  */
 export async function renewMachines(pool: Pool, { api }: Instances, request: MachinesRequest): Promise<void> {
   const machines = await withPossibleChanges(api, request.machines, pool.io);
   const { reached, away } = await pool.survey();
-  assertNoneAway(away, 'No machine is changed while another is away');
+  assertNoneAway(away, 'Machines cannot be changed while one of them is unreachable');
   for (const { name, instanceId, instance } of machines) {
     for (const target of reached.filter(({ login }) => login === name)) {
       const { code } = await target.machine.exec(`cmp ${DECLARED_ENGINE} ${ENGINE_SETTINGS}`);
@@ -61,7 +62,7 @@ export async function renewMachines(pool: Pool, { api }: Instances, request: Mac
         ...(code === 0 ? [] : ['engine']),
       ];
       if (changes.length === 0) continue;
-      pool.io.print(`${name}: changes its ${changes.join(', ')}`);
+      pool.io.print(`${name}: changing its ${changes.join(', ')}`);
       await reboot(pool, target, reached, `cp ${DECLARED_ENGINE} ${ENGINE_SETTINGS}`);
     }
   }

@@ -11,7 +11,7 @@ import { memoryOfType } from '../../../machine/machine-memory';
 import { Instances } from './instances';
 import { assertNoMove } from './leave';
 
-/** Checks and claims instances that have their engine, images and disks. */
+/** Checks and claims instances that already have Docker, their images and their disks. */
 export class Preparation implements IPreparation {
   public constructor(
     private readonly pool: Pool,
@@ -22,7 +22,7 @@ export class Preparation implements IPreparation {
   public async check(former: DeploymentRecord | undefined): Promise<void> {
     for (const { login, address } of await this.fitMachines(former, undefined)) {
       const hosts = hostsAt(this.request.groups, address).map(({ name }) => name);
-      this.pool.io.print(`${login}: answers on ${address}, for ${hosts.join(', ') || 'no host'}`);
+      this.pool.io.print(`${login}: reachable at ${address}, for ${hosts.join(', ') || 'no host'}`);
     }
   }
 
@@ -59,7 +59,7 @@ export class Preparation implements IPreparation {
     return reached;
   }
 
-  /** Goes by the present type, since a machine gets another one only after the roll-outs. */
+  /** Uses the current type, because a machine changes type only after the roll-outs. */
   private assertMemory({ login, address, own }: Reached): void {
     const type = this.instances.found.get(login)?.type ?? '';
     const has = memoryOfType(type) ?? Infinity;
@@ -68,7 +68,7 @@ export class Preparation implements IPreparation {
     const given = sumOf(this.request.groups);
     if (given <= Math.max(has, sumOf(own?.record?.groups))) return;
     throw new AgentError(
-      `is still an ${type} with ${has} MiB, and its hosts would get ${given}: deploy the larger instanceType first, and the hosts after that`,
+      `is still an ${type} with ${has} MiB, but its hosts need ${given} MiB: deploy the larger instanceType first, and the hosts after that`,
     );
   }
 }

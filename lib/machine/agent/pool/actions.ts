@@ -15,7 +15,9 @@ import { formerRecord, warnOfKeptData } from './tenancy';
 export interface IPreparation {
   /** Prints whether the machines can run the groups. @throws AgentError when they cannot */
   check(former: DeploymentRecord | undefined): Promise<void>;
-  /** Checks and claims the machines, brings engine and images, ends former hosts, and writes the record. */
+  /**
+   * Checks and claims the machines, installs Docker and images, stops removed hosts, and writes the record.
+   */
   prepare(former: DeploymentRecord | undefined, state: string): Promise<void>;
 }
 
@@ -24,7 +26,7 @@ export function poolRequestOf(action: string | undefined): GroupRequest | PoolRe
   return readRequest(process.env, action === 'roll-out' || action === 'resume') as GroupRequest;
 }
 
-/** Does what Terraform or a command has started the agent of a pool for. */
+/** Runs the action that Terraform or a command requests for a pool. */
 export async function actOnPool(
   action: string | undefined,
   request: GroupRequest | PoolRequest,
@@ -77,7 +79,8 @@ async function tend(pool: Pool, preparation: IPreparation): Promise<void> {
         .hold({ command: 'reboot', isMachineWide: true }, () => rebootMachines(pool, operation.address));
     case 'owner': {
       const owner = (await pool.survey()).reached.find(({ own }) => own !== undefined)?.own?.owner;
-      if (owner === undefined) throw new AgentError(`no machine that answers has ${pool.settings.name}`);
+      if (owner === undefined)
+        throw new AgentError(`${pool.settings.name} is not deployed on any reachable machine`);
       console.log(JSON.stringify(owner));
     }
   }

@@ -1,4 +1,4 @@
-/** Ends the hosts, services and machines that a deployment has, and its code has not. */
+/** Removes the hosts, services and machines that are deployed but no longer in the code. */
 import { Member, takeOut } from '../../../rollout/agent/leave';
 import { PlannedStops } from '../../../rollout/agent/planned-stops';
 import { sideBySide } from '../../../rollout/rules/targets';
@@ -12,8 +12,8 @@ import { DeploymentRecord, PooledGroup, PooledHost, PoolMachine, PoolRequest, se
 import { Objection } from './tenancy';
 
 /**
- * Objects to each host that would start empty on another machine while the one with its data lives.
- * That is what another order of the machines would do.
+ * Reports each host that would start empty on another machine while the machine with its data is still
+ * running. Reordering `machines` has that effect.
  */
 export async function moveObjections(
   pool: Pool,
@@ -39,12 +39,12 @@ export async function moveObjections(
     const hasData =
       'machine' in old &&
       (await old.machine.exec(commandLine('test', '-e', `${dataDirectory}/${name}/${host.name}`))).code !== 1;
-    // A name may lead to the new machine by now.
+    // A host name may now resolve to the new machine.
     const isAsked =
       'machine' in old && !declared.reached.some((each) => each !== old && each.boot === old.boot);
     const lives = hasData || (!isAsked && (await isHeard(host, declared.reached)));
     const text = `${host.name} has its data here, and would start empty on ${addresses.get(host.name) ?? ''}`;
-    const cure = 'keep each machine at its place in the list. To replace this one, shut it down first';
+    const cure = 'keep each machine at its position in the list. To replace this one, shut it down first';
     return lives ? [{ machine: old.login, text, cure }] : [];
   });
   return objections.flat();
@@ -59,9 +59,9 @@ async function isHeard({ address, services }: PooledHost, others: readonly Reach
 }
 
 /**
- * Takes undeclared hosts and services out of their groups while they run. Then removes their units and files.
- * All data stays.
- * @throws AgentError when something cannot go without loss; nothing is removed then
+ * Removes hosts and services that are no longer declared from their groups while they still run. Then removes
+ * their units and files. All data stays.
+ * @throws AgentError if a removal would lose data; nothing is removed then
  */
 export async function depart(
   pool: Pool,
@@ -89,10 +89,12 @@ export async function depart(
   const { reached, away } = await pool.survey(dropped);
   await sideBySide(reached, (each) => vacate(pool, each, false));
   for (const { login } of away)
-    pool.io.print(`${login}: is given up. Wipe it before it returns, or it starts its former hosts again`);
+    pool.io.print(
+      `${login}: unreachable, and no longer managed. Wipe it before it rejoins the network, or it will start its old hosts again`,
+    );
 }
 
-/** Lists the machines that have left the code. Leaves out a login that leads elsewhere by now. */
+/** Lists the machines that were removed from the code, except where the login now reaches another machine. */
 async function droppedMachines(pool: Pool, former: DeploymentRecord): Promise<readonly PoolMachine[]> {
   const { machines } = pool.settings;
   const { reached } = await pool.survey([...machines, ...former.machines]);
@@ -114,7 +116,7 @@ async function leave(
   const declared = (host: string): PooledHost | undefined => group.hosts.find(({ name }) => name === host);
   const members = before.hosts.flatMap(({ name: host, address }): Member[] => {
     const found = [...survey.reached, ...survey.away].find((each) => each.address === address);
-    // A deploy may have failed before it made this host.
+    // A deploy may have failed before it created this host.
     if (found === undefined || ('units' in found && !found.units.some((unit) => unit.split('.')[1] === host)))
       return [];
     const engine = new MachineEngine('machine' in found ? found.machine : refusing(found));

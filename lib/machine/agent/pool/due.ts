@@ -1,6 +1,6 @@
 /**
- * Notes on the computer that deploys that a step has work left. Without a provider, a plan sees no machine.
- * It sees these files.
+ * Marker files on the deploying computer, which record that a step has work left. Without a provider, a plan
+ * cannot see the machines, but it can see these files.
  */
 import { addNote, removeNote } from '../../../rollout/agent/notes';
 import { PoolSettings } from './request';
@@ -8,12 +8,12 @@ import { PoolSettings } from './request';
 /** Names the steps of the pool itself. Other steps have the name of their group, which has no dot. */
 export const STEPS = { prepare: 'pool.prepare', update: 'pool.update' } as const;
 
-/** Names the note of a step. */
+/** Returns the name of a step's marker file. */
 export function dueNote({ key }: PoolSettings, step: string): string {
   return `due/${key}-${step}`;
 }
 
-/** Makes the next plan repeat `step`. Returns a function that takes this back. */
+/** Makes the next plan repeat `step`. Returns a function that undoes this. */
 export function noteDue(pool: PoolSettings, step: string): () => void {
   addNote(dueNote(pool, step));
   return () => {

@@ -11,13 +11,13 @@ import { assertNoneAway, Pool, Reached, Survey } from './pool';
 import { homeOf, PooledGroup, PoolMachine, runsSame, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
-/** The mark of a group while its roll-out lasts. Afterwards the mark is the id of that roll-out. */
+/** A group's mark during its roll-out. Afterwards the mark is the id of that roll-out. */
 const UNFINISHED = 'unfinished';
 
 /**
- * Rolls a group out, unless the roll-out `id` has come to its end before.
+ * Rolls out a group, unless the roll-out `id` has already finished.
  * @param state id of the state that is applied
- * @throws RollOutError; nothing is touched when a machine refuses the login, or is not prepared
+ * @throws RollOutError; nothing is changed if a login fails or a machine is not prepared
  */
 export async function rollOutGroup(pool: Pool, group: PooledGroup, state: string, id: string): Promise<void> {
   if ((await surveyOf(pool, group)).reached.some(({ marks }) => marks.get(group.name) === id)) return;
@@ -44,16 +44,16 @@ async function rollOutLocked(pool: Pool, group: PooledGroup, state: string, id: 
   const { io } = pool;
   await deployCluster(group, { group: control, io }, (usable) => rollOut(usable, io));
   await sideBySide(reached, async (each) => {
-    // A power cut must not take back units and files.
+    // Units and files must survive a power cut.
     const flush = `sync --file-system ${homeOf(pool.settings.name)} /opt/brokers`;
-    await must(each.machine, flush, `${each.login} does not write its files`, {
+    await must(each.machine, flush, `cannot flush files to disk on ${each.login}`, {
       limitSeconds: DELIVERY_SECONDS,
     });
     await pool.mark(each, group.name, id);
   });
 }
 
-/** Finds the hosts of a group for a command. Tells the next plan of units and images that are missing. */
+/** Finds the hosts of a group for a command. Marks missing units and images for the next plan. */
 export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundHosts> {
   const survey = await surveyOf(pool, group);
   const lacking = survey.reached.filter(({ address, units }) =>
@@ -68,7 +68,7 @@ export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundH
         ({ address, units }) =>
           !servicesAt([group], address).some(({ container }) => units.includes(container)),
       )
-      .map(({ address, login }) => [address, `is not on ${login}: deploy`] as const),
+      .map(({ address, login }) => [address, `is not installed on ${login}: deploy`] as const),
   ]);
   const gone = group.hosts.flatMap(({ name: host, address, services }) => {
     const problem = problems.get(address);
@@ -84,7 +84,7 @@ export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundH
   };
 }
 
-/** Presents the hosts of `group` to the rules of the roll-out. */
+/** Adapts the hosts of `group` to the interface of the roll-out rules. */
 export function hostsOf(
   group: PooledGroup,
   { reached, away }: Survey,
@@ -112,7 +112,10 @@ function machinesOf({ settings }: Pool, { hosts }: PooledGroup): readonly PoolMa
   return settings.machines.filter(({ address }) => hosts.some((host) => host.address === address));
 }
 
-/** Finds a machine that lacks its part of `group`. One that was away may have an older record of the rest. */
+/**
+ * Finds a machine that is missing its part of `group`. One that was unreachable may have an older record of
+ * the other machines.
+ */
 function unprepared(reached: readonly Reached[], group: PooledGroup, state: string): Reached | undefined {
   const recorded = ({ own }: Reached): readonly PooledGroup[] =>
     own?.owner === state ? (own.record?.groups.filter(({ name }) => name === group.name) ?? []) : [];

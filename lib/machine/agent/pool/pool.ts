@@ -8,9 +8,9 @@ import { IMachine } from '../machine';
 import { MachineStore } from '../machine-lock';
 import { DeploymentRecord, homeOf, PooledGroup, PoolMachine, PoolSettings } from './request';
 
-/** Tells why a machine takes no commands. */
+/** The reason why a machine cannot run commands. */
 export class Unreachable extends AgentError {
-  /** @param isSilent whether it may be off. Otherwise it answers, and refuses or is refused */
+  /** @param isSilent whether the machine may be off. Otherwise it responds, but the login fails */
   public constructor(
     public readonly reason: string,
     public readonly cure: string,
@@ -26,7 +26,7 @@ export interface IPoolPlatform {
   reach(machine: PoolMachine): Promise<IMachine>;
   /** Brings back removed images before a roll-out. @default each unit fetches its own */
   provideImages?(group: PooledGroup, machines: readonly Reached[]): Promise<void>;
-  /** Removes what the platform has added for the deployment, whose services have ended. */
+  /** Removes what the platform added for the deployment, after its services have stopped. */
   release?(machine: Reached): Promise<void>;
   /** Stops and starts a machine from outside. @default it reboots itself */
   restart?(machine: Reached): Promise<void>;
@@ -35,9 +35,9 @@ export interface IPoolPlatform {
 /** A deployment as one machine knows it. */
 export interface Tenant {
   readonly name: string;
-  /** Id of the state that has made it. */
+  /** Id of the Terraform state that created it. */
   readonly owner: string;
-  /** Is absent until its first deploy has prepared the machines. */
+  /** Unset until its first deploy has prepared the machines. */
   readonly record?: DeploymentRecord;
 }
 
@@ -54,7 +54,7 @@ export interface Reached extends PoolMachine {
   readonly marks: ReadonlyMap<string, string>;
 }
 
-/** A machine that takes no commands. */
+/** A machine that cannot run commands. */
 export interface Away extends PoolMachine {
   readonly problem: Unreachable;
 }
@@ -75,7 +75,7 @@ export class Pool {
     public readonly io: RollOutIo,
   ) {}
 
-  /** Reaches `machines` side by side, and reads what is on them. Asks each only once. */
+  /** Connects to `machines` in parallel, and reads what is deployed on them. Reads each only once. */
   public async survey(machines = this.settings.machines): Promise<Survey> {
     const visits = await Promise.all(
       machines.map((machine) => {
@@ -106,10 +106,10 @@ export class Pool {
     };
   }
 
-  /** Keeps a word on a machine. A link needs no room on a full disk. */
+  /** Stores a value on a machine as a symbolic link, which works even on a full disk. */
   public async mark({ machine }: Reached, name: string, value: string): Promise<void> {
     const command = commandLine('ln', '-sfn', '--', value, `${homeOf(this.settings.name)}/${name}.mark`);
-    await must(machine, command, `${machine.name} takes no note`);
+    await must(machine, command, `cannot write a marker file on ${machine.name}`);
   }
 
   private async visit({ address, login }: PoolMachine): Promise<Reached | Away> {
@@ -125,7 +125,7 @@ export class Pool {
     const { name } = this.settings;
     const script = scriptCommand('pool-read', name);
     const lines = linesBy(
-      await must(machine, script, `${machine.name} does not tell what it runs`, { isWhole: true }),
+      await must(machine, script, `cannot read what is deployed on ${machine.name}`, { isWhole: true }),
     );
     const tenants = lines('tenant').map(([tenant = '', owner = '', packed = '']): Tenant => {
       if (packed === '') return { name: tenant, owner };
@@ -146,7 +146,10 @@ export class Pool {
   }
 }
 
-/** Returns nothing for a damaged record. Its names of hosts go into commands on other machines. */
+/**
+ * Returns undefined for a damaged record. Host names are validated, since commands on other machines use
+ * them.
+ */
 function recordIn(packed: string): DeploymentRecord | undefined {
   try {
     const record = JSON.parse(String(gunzipSync(Buffer.from(packed, 'base64')))) as DeploymentRecord;
@@ -158,7 +161,7 @@ function recordIn(packed: string): DeploymentRecord | undefined {
   }
 }
 
-/** Returns a function that lists the other words of each line of `text` that begins with a key. */
+/** Returns a function that, for a key, lists the remaining fields of each line that begins with it. */
 export function linesBy(text: string): (key: string) => readonly (readonly string[])[] {
   const lines = text.split('\n').map((line) => line.trim().split(/ +/));
   return (key) => lines.filter(([first]) => first === key).map((words) => words.slice(1));

@@ -10,7 +10,7 @@ import { assertNoneAway, Pool, Reached } from './pool';
 import { lastingFolders, PooledGroup, PoolRequest, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
-/** A server with much memory takes minutes to test it. */
+/** A server with a lot of memory takes minutes for its self-test. */
 const BOOT_SECONDS = 900;
 const POLL_MILLISECONDS = 1000;
 const BOOT_ID_PATH = '/proc/sys/kernel/random/boot_id';
@@ -18,12 +18,12 @@ const BOOT_ID_PATH = '/proc/sys/kernel/random/boot_id';
 /** Reboots the machine with `address`, or all in turn. @throws RollOutError at one that must not stop */
 export async function rebootMachines(pool: Pool, address: string | undefined): Promise<void> {
   const { reached, away } = await pool.survey();
-  assertNoneAway(away, 'No machine is rebooted while another is away');
+  assertNoneAway(away, 'Machines cannot be rebooted while one of them is unreachable');
   const chosen = reached.filter((each) => each.address === (address ?? each.address));
   const foreign = chosen.find(({ own }) => own?.record === undefined);
   if (foreign !== undefined)
     throw new AgentError(`${foreign.login} does not run ${pool.settings.name}: deploy first`);
-  // The command ends with the machine that it runs on.
+  // Reboot this computer last, because that ends the command.
   chosen.sort((one, other) => Number(isThisComputer(one)) - Number(isThisComputer(other)));
   await assertAllReturn(chosen);
   for (const each of chosen) await reboot(pool, each, reached);
@@ -33,16 +33,16 @@ export async function rebootMachines(pool: Pool, address: string | undefined): P
 export async function updateMachines(pool: Pool, { updates }: PoolRequest): Promise<void> {
   if (updates === undefined) return;
   const { reached, away } = await pool.survey();
-  assertNoneAway(away, 'No machine is updated while another is away');
+  assertNoneAway(away, 'Machines cannot be updated while one of them is unreachable');
   const due = reached.filter(({ marks }) => marks.get(STEPS.update) !== updates.label);
   const own = due.find(isThisComputer);
   if (own !== undefined)
     throw new AgentError(
-      `${own.login} would reboot while it deploys: deploy systemUpdates from another computer`,
+      `${own.login} is running this deploy, so it cannot reboot: deploy systemUpdates from another computer`,
     );
   await assertAllReturn(due);
   for (const each of due) {
-    pool.io.print(`${each.login}: downloads its updates`);
+    pool.io.print(`${each.login}: downloading updates`);
     await labelled(each.login, () => update(each.machine, updates.script, 'download'));
     await reboot(pool, each, reached, withWords(updates.script, 'install'));
     await pool.mark(each, STEPS.update, updates.label);
@@ -66,8 +66,8 @@ export async function reboot(
   const rebootedBy = pool.platform.restart === undefined ? 'self' : 'outside';
   const command = scriptCommand('pool-reboot', boot, rebootedBy, meanwhile, ...units);
   const outage = async (): Promise<void> => {
-    pool.io.print(`${login}: reboots, with ${residents.map(({ host }) => host).join(', ') || 'no host'}`);
-    await must(machine, command, `${login} is not rebooted`, { limitSeconds: UPDATE_SECONDS });
+    pool.io.print(`${login}: rebooting, with ${residents.map(({ host }) => host).join(', ') || 'no host'}`);
+    await must(machine, command, `${login} was not rebooted`, { limitSeconds: UPDATE_SECONDS });
     await pool.platform.restart?.(target);
     await awaitBoot(pool, target);
   };
@@ -75,7 +75,7 @@ export async function reboot(
   const notes = (target.own?.record?.groups ?? []).map(({ name }) => noteDue(pool.settings, name));
   await withoutMachine(residents, pool.io, outage);
   for (const takeBack of notes) takeBack();
-  pool.io.print(`${login}: is back, and its hosts serve`);
+  pool.io.print(`${login}: is back, and its hosts are healthy`);
 }
 
 /** Lists the hosts on `target`, each with its group. @throws AgentError for a host that is not on `all` */
@@ -90,7 +90,7 @@ export function residentsOf(
   );
 }
 
-/** Asks all machines before the first one reboots. Counts the folders of other deployments too. */
+/** Checks all machines before the first one reboots. Includes the folders of other deployments. */
 async function assertAllReturn(machines: readonly Reached[]): Promise<void> {
   await sideBySide(machines, ({ machine, address, own, others }) => {
     const records = [own, ...others].flatMap((tenant) => tenant?.record ?? []);
@@ -110,7 +110,7 @@ function groupsOn({ own, others }: Reached): readonly PooledGroup[] {
   return [own, ...others].flatMap((tenant) => tenant?.record?.groups ?? []);
 }
 
-/** Takes each host from the record of its own machine, so that no machine words the commands of another. */
+/** Takes each host from its own machine's record, so that no machine controls the commands run on another. */
 function controlOf(group: PooledGroup, all: readonly Reached[]): ReturnType<typeof groupControlOf> {
   const found = group.hosts.map(({ name, address, services }) => {
     for (const reached of all.filter((each) => each.address === address)) {
@@ -120,7 +120,7 @@ function controlOf(group: PooledGroup, all: readonly Reached[]): ReturnType<type
       }
     }
     throw new AgentError(
-      `${name} of stack ${group.stack} cannot be asked on ${address}: add that machine to machines, or deploy that stack`,
+      `${name} of stack ${group.stack} cannot be checked on ${address}: add that machine to machines, or deploy that stack`,
     );
   });
   return groupControlOf(
@@ -139,5 +139,5 @@ async function awaitBoot({ io }: Pool, { machine, login, boot }: Reached): Promi
       if (!(error instanceof AgentError)) throw error;
     }
   }
-  throw new AgentError(`${login} is not back after ${BOOT_SECONDS} s: look at its console`);
+  throw new AgentError(`${login} is not back after ${BOOT_SECONDS} s: check its console`);
 }

@@ -10,7 +10,7 @@ const LIMIT = { limitSeconds: DELIVERY_SECONDS };
 interface Staying {
   /** Folders of services. */
   readonly kept: readonly string[];
-  /** Groups that go on. Their former services must not come back with old data, so that gets another name. */
+  /** Groups that remain. The data of their removed services is renamed, so that it is never reused. */
   readonly groups: readonly string[];
 }
 
@@ -22,7 +22,7 @@ export async function removeServices(
 ): Promise<void> {
   const { name, dataDirectory } = pool.settings;
   const script = scriptCommand('pool-remove-services', name, dataDirectory, kept.join(' '), groups.join(' '));
-  const told = await must(machine, script, `${login}: former services cannot be removed`, LIMIT);
+  const told = await must(machine, script, `${login}: cannot remove old services`, LIMIT);
   for (const line of told.split('\n').filter(Boolean)) pool.io.print(`${login}: ${line}`);
 }
 
@@ -38,7 +38,7 @@ export async function vacate(pool: Pool, reached: Reached, deletesData: boolean)
 
 /**
  * Removes the deployment of `state` from all its machines.
- * @throws AgentError for a machine that takes no commands; nothing is removed then
+ * @throws AgentError if a machine is unreachable; nothing is removed then
  */
 export async function removePool(pool: Pool, { deletesData }: PoolRequest, state: string): Promise<void> {
   const known = [...((await formerRecord(pool, state))?.machines ?? []), ...pool.settings.machines];
@@ -46,11 +46,11 @@ export async function removePool(pool: Pool, { deletesData }: PoolRequest, state
   const { reached, away } = await pool.survey(machines);
   assertNoneAway(
     away.filter((each) => !isGivenUp(each)),
-    `Nothing is removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${away.map(({ address }) => address).join()}`,
+    `Nothing was removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${away.map(({ address }) => address).join()}`,
   );
   const removed = await sideBySide(reached, async (each) => {
     const tenants = [each.own ?? [], each.others].flat();
-    // The code may have another name by now.
+    // The name in the code may have changed since the deploy.
     const own = tenants.find(({ owner }) => owner === state);
     if (own === undefined) return [];
     const deployed = new Pool({ ...(own.record ?? pool.settings), name: own.name }, pool.platform, pool.io);
@@ -69,20 +69,21 @@ export async function removePool(pool: Pool, { deletesData }: PoolRequest, state
 
 function nothingRemoved({ settings: { name, stack } }: Pool, reached: readonly Reached[]): string {
   const others = reached.filter(({ own }) => own !== undefined).map(({ login }) => login);
-  const nothing = 'Warning: nothing is removed, since no machine has a deployment of this state.';
+  const nothing =
+    'Warning: nothing was removed, because no machine has a deployment from this Terraform state.';
   if (others.length === 0) return nothing;
   return (
-    `${nothing} ${name} of another state stays on ${others.join(', ')}. To remove it, destroy from there, ` +
+    `${nothing} ${name} on ${others.join(', ')} was deployed from another state. To remove it, destroy with that state, ` +
     `or run npx cdktf-brokers adopt ${stack} and destroy again`
   );
 }
 
-/** Says what the removal of `groups` means for a later deploy on their data. */
+/** Warns that a later deploy on the data of `groups` will generate new passwords. */
 export function warnOfPasswords({ io }: Pool, groups: readonly PooledGroup[]): void {
   const names = groups.filter(({ hosts }) => hosts.some(({ hasData }) => hasData)).map(({ name }) => name);
   if (names.length === 0) return;
   io.print(
     `Warning: the data of ${[...new Set(names)].join(', ')} stays, but the generated passwords do not. ` +
-      'A later deploy on this data generates others, which all clients then need',
+      'A later deploy on this data generates new passwords, which all clients then need',
   );
 }

@@ -10,7 +10,7 @@ import { backupFoldersOf } from '../mounts';
 export interface PoolMachine {
   /** The IPv4 address of all hosts on it. */
   readonly address: string;
-  /** Tells its platform the way there. */
+  /** How the platform connects to it. */
   readonly login: string;
 }
 
@@ -20,7 +20,7 @@ export interface PooledService extends MachineAgentService {
   readonly container: string;
   /** Text of its unit. */
   readonly unit: string;
-  /** All that it listens on. A port without an audience is for its own host. */
+  /** All ports that it listens on. A port without an audience is only for its own host. */
   readonly ports: readonly (Omit<PortSpec, 'audience'> & Partial<Pick<PortSpec, 'audience'>>)[];
 }
 
@@ -45,7 +45,7 @@ export interface PoolSettings {
   readonly stack: string;
   readonly machines: readonly PoolMachine[];
   readonly dataDirectory: string;
-  /** Tells this pool's notes from those of others on the computer that deploys. */
+  /** Distinguishes this pool's marker files from those of other pools on the deploying computer. */
   readonly key: string;
 }
 
@@ -55,7 +55,7 @@ export interface GroupRequest<Access = unknown> extends PooledGroup {
   readonly access: Access;
 }
 
-/** The request of the pool itself. Its groups lack files, scripts, secrets and units. */
+/** The request of the pool itself. Its groups omit files, scripts, secrets and units. */
 export interface PoolRequest<Access = unknown> extends Pick<
   GroupRequest<Access>,
   'name' | 'pool' | 'access'
@@ -66,13 +66,13 @@ export interface PoolRequest<Access = unknown> extends Pick<
   readonly updates?: { readonly label: string; readonly script: string };
 }
 
-/** Tells what a deployment has on all its machines. Each of them keeps a copy. */
+/** What a deployment has on all its machines. Each machine keeps a copy. */
 export interface DeploymentRecord extends PoolSettings, Pick<PoolRequest, 'groups'> {
-  /** Grows with each record, so that the newest copy is known. */
+  /** Increases with each record, to identify the newest copy. */
   readonly serial: number;
 }
 
-/** Names the file that tells the data folder of a deployment from a folder of somebody else. */
+/** The marker file that distinguishes a deployment's data folder from somebody else's folder. */
 export const DATA_MARK = '.cdktf-brokers';
 
 /** Returns the folder with the record and the configuration of the deployment `name`. */
@@ -100,7 +100,7 @@ export function lastingFolders(
   return [...(hasData ? [`${dataDirectory}/${name}`] : []), ...backupFoldersOf(servicesAt(groups, address))];
 }
 
-/** Tells whether the machine with `address` has the same services and images in both lists of groups. */
+/** Returns whether the machine with `address` has the same services and images in both lists of groups. */
 export function runsSame(
   one: readonly PooledGroup[],
   other: readonly PooledGroup[],
@@ -114,13 +114,13 @@ export function runsSame(
   return shapeOf(one) === shapeOf(other);
 }
 
-/** Words a port or a range, e.g. `5672`, `35672-35682` or `VRRP`. */
+/** Formats a port or a range, e.g. `5672`, `35672-35682` or `VRRP`. */
 export function portText({ protocol, from, to }: Ports): string {
   if (protocol === 'vrrp') return 'VRRP';
   return `${from}${to === from ? '' : `-${to}`}${protocol === 'udp' ? '/udp' : ''}`;
 }
 
-/** Tells whether two programs cannot both listen. VRRP has no ports. */
+/** Returns whether two programs cannot both listen. VRRP has no ports. */
 export function overlap(one: Ports, other: Ports): boolean {
   return (
     one.protocol === other.protocol && one.protocol !== 'vrrp' && one.from <= other.to && other.from <= one.to

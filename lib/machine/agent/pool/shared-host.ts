@@ -12,15 +12,15 @@ import { MachineDifference, UnitHost, unitPath } from '../unit-host';
 import { PooledHost, PooledService } from './request';
 
 /**
- * Presents a host of a pool to the rules of the roll-out.
- * @param onMissingImage is called when a status finds an image missing
+ * Adapts a host of a pool to the interface of the roll-out rules.
+ * @param onMissingImage called when `status` finds an image missing
  */
 export function sharedHost(machine: IMachine, host: PooledHost, onMissingImage?: () => void): ContainerHost {
   const shared = new SharedHost(machine, host, onMissingImage);
   return { name: host.name, services: host.services.map((service) => new MachineService(shared, service)) };
 }
 
-/** A host that has only its units and their folders. The pool has brought engine and images. */
+/** A host that owns only its units and their folders. The pool provides Docker and the images. */
 class SharedHost extends UnitHost {
   public constructor(
     machine: IMachine,
@@ -47,7 +47,7 @@ class SharedHost extends UnitHost {
       const changed = unitChanges(before, unit.text, service.settings);
       if (differs(unit) && changed.length === 0) {
         await deliver(this.machine, [unit]);
-        await this.require('systemctl daemon-reload', 'systemd does not read its units');
+        await this.require('systemctl daemon-reload', 'systemd could not reload its units');
       }
       return [service.name, changed] as const;
     });
@@ -66,7 +66,9 @@ class SharedHost extends UnitHost {
     );
   }
 
-  /** Writes the addresses of the other hosts at once, since one that has moved cannot serve before. */
+  /**
+   * Writes the other hosts' addresses immediately, because a host that has moved is not healthy before that.
+   */
   private async tellNames(service: PooledService): Promise<void> {
     await deliver(this.machine, namesOf(service));
     // A container that is down reads them at its start.

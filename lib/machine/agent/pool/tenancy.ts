@@ -1,4 +1,4 @@
-/** Keeps on each machine who owns a deployment, and what it has. */
+/** Records on each machine which Terraform state owns a deployment, and what the deployment contains. */
 import { shellWord } from '../../../core/node/container-options';
 import { sideBySide } from '../../../rollout/rules/targets';
 import { commandLine, must, scriptCommand } from '../commands';
@@ -6,7 +6,7 @@ import { STEPS } from './due';
 import { Pool, Reached } from './pool';
 import { DATA_MARK, DeploymentRecord, homeOf, PoolMachine, PoolRequest } from './request';
 
-/** Tells why a deploy must not go on. */
+/** A reason why a deploy must not continue. */
 export interface Objection {
   /** Login of the machine. */
   readonly machine: string;
@@ -33,7 +33,7 @@ export async function formerRecord(
   return (await newestOf()) ?? newestOf(first);
 }
 
-/** Objects where the deployment is another state's, or its services would lose sight of their data. */
+/** Reports if another state owns the deployment, or if its services would no longer find their data. */
 export async function tenancyObjections(
   { settings: { name, dataDirectory } }: Pool,
   { login, machine, own, others }: Reached,
@@ -42,8 +42,8 @@ export async function tenancyObjections(
   const objection = (text: string, cure: string): Objection[] => [{ machine: login, text, cure }];
   if (own !== undefined && own.owner !== (state ?? own.owner)) {
     return objection(
-      `another state has deployed ${name} here`,
-      'deploy from there, or give this platform another name. After a lost state, or a change of the ' +
+      `${name} was deployed here from another Terraform state`,
+      'deploy with that state, or give this platform another name. After a lost state, or a change of the ' +
         "platform's construct id, run npx cdktf-brokers adopt",
     );
   }
@@ -65,7 +65,7 @@ export async function tenancyObjections(
   );
 }
 
-/** Marks the deployment as that of `state` on a machine that lacks it. That machine counts as up to date. */
+/** Records `state` as the deployment's owner on a new machine. That machine counts as up to date. */
 export async function claim(
   pool: Pool,
   { updates }: PoolRequest,
@@ -79,7 +79,7 @@ export async function claim(
   if (updates !== undefined) await pool.mark(reached, STEPS.update, updates.label);
 }
 
-/** Warns of each group that is new to the state, and starts on data from before a destroy or a removal. */
+/** Warns about each group that is new to the state, and starts on data from before a destroy or a removal. */
 export async function warnOfKeptData(
   pool: Pool,
   { groups }: PoolRequest,
@@ -122,7 +122,7 @@ export async function writeRecord(
       must(
         machine,
         `cat >${path}.new && sync ${path}.new && mv ${path}.new ${path}`,
-        `${login} takes no record`,
+        `cannot write the deployment record on ${login}`,
         {
           input,
         },

@@ -7,7 +7,7 @@ mkdir -p "$box"
 [ -f "$box/key" ] || {
   new=$(mktemp "$box/key.XXXXXX")
   openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out "$new" 2>/dev/null
-  # The agent of another group may have been quicker.
+  # The agent of another group may have created the key first.
   ln "$new" "$box/key" 2>/dev/null || :
   rm "$new"
 }

@@ -13,7 +13,7 @@ if [ "$1" = remove ]; then
   for id; do rm -f "lock.$id"; done
   exit
 fi
-# Nobody reads half an entry.
+# Writes atomically, so that nobody reads a partial entry.
 echo "$4" >"new-lock.$3.$$"
 mv "new-lock.$3.$$" "lock.$3"
 now=$(stat -c %Y "lock.$3")

@@ -36,7 +36,7 @@ at_boot() {
     echo autofs
   elif [ "$1" = /var/lib/brokers/data ] && [ -x /opt/brokers/host/data-disk ]; then
     echo unit
-  # The host of a system container makes its mounts before systemd starts.
+  # The host of a system container sets up its mounts before systemd starts.
   elif systemd-detect-virt --quiet --container && [ "${mounted:-0}" -gt 0 ] &&
     [ "$mounted" -le "$(property local-fs.target ActiveEnterTimestampMonotonic)" ]; then
     echo container

@@ -6,7 +6,7 @@ container=$1 unit=$1.service
 # How long the reason of a failure still counts after the service has restarted.
 recent_seconds=60
 
-# Asks once: a unit that restarts may be in another state at the next question.
+# Queries only once: a restarting unit may be in another state at the next query.
 shown=$(systemctl show "$unit" --property=ActiveState,SubState,NRestarts,ExecMainStatus,ExecMainStartTimestampMonotonic) || exit
 echo "$shown"
 value() { echo "$shown" | sed -n "s/^$1=//p"; }
@@ -20,7 +20,7 @@ state=$(value ActiveState)
 set --
 # Skips the current run. It has not failed, but may log alerts about other hosts.
 if [ "$state" = active ]; then
-  # The journal refuses an end before the beginning.
+  # journalctl rejects an end time that is before the start time.
   [ "$seconds" -lt "$recent_seconds" ] || exit 0
   set -- "--since=-${recent_seconds}s" "--until=-${seconds}s"
   # A new start resets the unit's exit code. The journal keeps that of the last failed run.

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Stops units, and reboots. Is one command, so that an agent that is killed leaves no service stopped.
+# Stops units, and reboots. It is a single command, so that a killed agent leaves no service stopped.
 # $1: the boot id that the agent has seen. Nothing happens in another boot.
 # $2: "self", or "outside" where the platform restarts the machine
 # $3: a shell command that runs while the units are stopped

@@ -17,7 +17,7 @@ container_of() {
   echo "$1" | tr / .
 }
 
-# A service's folder of programs comes first and goes last, so an interrupted run is found again.
+# A service's program folder is created first and removed last, so an interrupted run is detected.
 cd /opt/brokers/services 2>/dev/null || exit 0
 
 set --
@@ -45,7 +45,7 @@ for folder in "$name"/*/*; do
       data=$aside
       ;;
     esac
-    echo "$service has ended, and its data is in $data"
+    echo "$service was removed, and its data is in $data"
   fi
   rm -rf "${homes:?}/$folder" "$folder"
   [ -n "$(find "$name/$host" -mindepth 1 -type d -print -quit)" ] || rm -f "$name/$host/check-data"

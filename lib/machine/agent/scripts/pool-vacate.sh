@@ -10,7 +10,7 @@ data=${2:?}/$name
 
 [ "$4" != delete-data ] || rm -rf "$data"
 rm -rf "/opt/brokers/services/$name"
-# The record goes last, so an interrupted run is found again.
+# The record is removed last, so an interrupted run is detected.
 rm -rf "/etc/brokers/services/$name"
 [ "$(ls -A "$data" 2>/dev/null)" != "$3" ] || rm "$data/$3" || :
 rmdir "$data" /etc/brokers/services /opt/brokers/services /etc/brokers /opt/brokers 2>/dev/null || :

@@ -1,18 +1,20 @@
-/** Judges the Docker engine that a server has, or that a deploy would install. */
+/** Checks the Docker engine that a server has, or that a deploy would install. */
 import { failure, ok, Verdict, warning } from '../../../rollout/agent/findings';
 import { installCommands } from './docker-commands';
 import type { Server } from './server';
 
-/** Earlier engines block `clone3`, so programs of current images start no threads. */
+/** Earlier versions block `clone3`, so programs in current images cannot start threads. */
 const LEAST_DOCKER = '20.10.10';
 
-/** An engine in the package sources of a server. */
+/** A Docker package in a server's package sources. */
 export interface DockerOffer {
   readonly version: string;
   readonly packages: readonly string[];
 }
 
-/** Reads the answer of `ssh-docker find`. Returns the first engine that is new enough, or else the first. */
+/**
+ * Parses the output of `ssh-docker find`. Returns the first package that is new enough, or else the first.
+ */
 export function offerIn(text: string): DockerOffer | undefined {
   const offers = text
     .split('\n')
@@ -37,7 +39,7 @@ export function docker({ facts, offer }: Server): readonly Verdict[] {
     const packages = offer.packages.join(', ');
     return isTooOld(offer.version)
       ? install(`is missing, and the package ${packages} has Docker ${offer.version}, which is too old`)
-      : [ok(`the deploy installs ${packages} (Docker ${offer.version}), and then tries the images`)];
+      : [ok(`the deploy installs ${packages} (Docker ${offer.version}), and then tests the images`)];
   }
   if (version === 'podman') return install('the docker command runs Podman, which is not supported');
   if (version === 'silent') {
@@ -57,7 +59,7 @@ export function docker({ facts, offer }: Server): readonly Verdict[] {
   ];
 }
 
-/** Warns of containers that an earlier release has started, and of a journal that loses their output. */
+/** Warns about containers that an earlier release started, and about a journal that loses their output. */
 export function logs({ facts: { unlimitedLogs, journal } }: Server): readonly Verdict[] {
   const hosts = new Set(unlimitedLogs.map((container) => container.split('.')[1]));
   const restarts = [...hosts].map((host = '') => `npx cdktf-brokers restart ${host}`);

@@ -1,4 +1,4 @@
-/** The commands that install Docker CE on a server whose own package sources have no usable engine. */
+/** The commands that install Docker CE on a server whose package sources have no usable version. */
 import type { Facts } from './server';
 
 const DOCKER_SITE = 'https://download.docker.com';
@@ -24,7 +24,7 @@ const DERIVATIVES: ReadonlyMap<string, Derivative> = new Map([
 
 type System = Pick<Facts, 'families' | 'release' | 'architecture' | 'docker'>;
 
-/** Returns a sentence, followed by one command a line where the system is known. */
+/** Returns a sentence, followed by one command per line if the system is known. */
 export function installCommands(system: System, leastVersion: string): string {
   const { families, release, architecture, docker } = system;
   const [id = ''] = families.map((family) => family.toLowerCase());

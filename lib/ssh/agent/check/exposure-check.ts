@@ -5,7 +5,7 @@ import { SshRequest } from '../request';
 import { Verdict, warning } from '../../../rollout/agent/findings';
 import type { Server } from './server';
 
-/** Warns of each interface with such an address, unless the deploy's own firewall rules protect it. */
+/** Warns about each interface with such an address, unless the deploy's own firewall rules protect it. */
 export function exposure(server: Server, { groups, opensPorts }: SshRequest): readonly Verdict[] {
   const { address: own, facts } = server;
   if (opensPorts && facts.firewalls.length > 0 && !facts.admitsAll) return [];
@@ -23,7 +23,7 @@ export function exposure(server: Server, { groups, opensPorts }: SshRequest): re
     const addresses = others.flatMap(([address, each]) => (each === name ? [address] : [])).join(', ');
     return warning(
       `ports ${portsText(ports)} can be reached on ${name} (${addresses}), which is not in machines`,
-      `block them there, or turn on ufw or firewalld with a default that denies, and set openPorts: true`,
+      `block them there, or enable ufw or firewalld with a default-deny policy and set openPorts: true`,
     );
   });
 }

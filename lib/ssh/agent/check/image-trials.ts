@@ -3,7 +3,7 @@ import { containerOptions } from '../../../core/node/container-options';
 import { LOG_OPTIONS, sharedMachineOptions, UNIT_OPTIONS } from '../../../core/node/unit-options';
 import { hostsAt, PooledGroup } from '../../../machine/agent/pool/request';
 
-/** Java fails first where an engine or a kernel is too old for an image. */
+/** Java is the first program to fail if Docker or the kernel is too old for an image. */
 const STARTING_JAVA = { 'a Java that starts': '! command -v java || java -Xmx16m -version' };
 /** Options that need the service's files. A volume would also create its folder. */
 const LEFT_OUT = /^--(?:volume|env|health-.*|stop-timeout)$/;

@@ -1,4 +1,4 @@
-/** Judges one machine by what it has told. */
+/** Evaluates the facts that one machine has reported. */
 import { DATA_MARK, hostsAt, overlap, PooledGroup, servicesAt } from '../../../machine/agent/pool/request';
 import { portsText } from '../firewall';
 import { SshRequest } from '../request';
@@ -9,9 +9,9 @@ import { Server } from './server';
 import { updates } from './updates-check';
 
 const KNOWN_FAMILIES = ['debian', 'ubuntu', 'rhel', 'centos', 'fedora'];
-/** Kafka and RocketMQ write segments of 1 GiB. An engine unpacks an image beside its archive. */
+/** Kafka and RocketMQ write segments of 1 GiB. Docker unpacks an image next to its archive. */
 const LEAST_MIB = { data: 2048, image: 1024, files: 32 };
-/** RocketMQ deletes messages early from here on. */
+/** Above this disk usage, RocketMQ deletes messages early. */
 const FULL_PERCENT = 85;
 const CLOCK_SECONDS = { warning: 1, failure: 30 };
 const LEAST_MAP_COUNT = 262_144;
@@ -46,7 +46,7 @@ export function machineFindings(
   return [...found(needs), ...found(resources).map((finding) => mildUnlessGrowing(finding, server, request))];
 }
 
-/** Turns a failure into a warning on a machine that gets nothing new, since the deploy may be the cure. */
+/** Turns a failure into a warning on a machine that gets nothing new, because the deploy may be the fix. */
 export function mildUnlessGrowing(finding: Finding, server: Server, { groups }: SshRequest): Finding {
   const grows =
     server.missing.length > 0 ||
@@ -70,8 +70,8 @@ function orElse(verdicts: readonly Verdict[], text: string): readonly Verdict[] 
 
 const login: Check = (server, _, all) => {
   const first = all.find(({ boot }) => boot === server.boot) ?? server;
-  if (first === server) return [ok('answers with its known host key, and grants root')];
-  return [failure(`is the same machine as ${first.login}`, 'name each machine once')];
+  if (first === server) return [ok('the host key is known, and the user can become root')];
+  return [failure(`is the same machine as ${first.login}`, 'list each machine only once')];
 };
 
 const address: Check = ({ address: own, login: given, facts }, { groups }) => {
@@ -89,17 +89,18 @@ const address: Check = ({ address: own, login: given, facts }, { groups }) => {
         ),
     );
   if (has.includes(own) || facts.lacks.includes('ip')) return names;
-  const cure = `name the one that the others reach, e.g. { login: '${given}', address: '${has[0] ?? ''}' }`;
-  return [failure(`has not ${own}, but ${has.join(', ')}`, cure), ...names];
+  const cure = `set the address that the other machines can reach, e.g. { login: '${given}', address: '${has[0] ?? ''}' }`;
+  return [failure(`no interface has ${own}; its addresses are ${has.join(', ')}`, cure), ...names];
 };
 
 const system: Check = ({ facts: { system: name, families, architecture, lacks } }) => {
-  const text = `${name || 'a system without a name'} on ${architecture}`;
-  if (lacks.length > 0) return [failure(`${text} lacks ${lacks.join(', ')}`, 'install that')];
+  const text = `${name || 'an unnamed system'} on ${architecture}`;
+  if (lacks.length > 0)
+    return [failure(`${text} is missing ${lacks.join(', ')}`, 'install the missing programs')];
   if (families.some((family) => KNOWN_FAMILIES.includes(family))) return [ok(text)];
   return [
     warning(
-      `${text} is not known, and has all that is needed`,
+      `${text} is an untested system, but has all required programs`,
       'run npx cdktf-brokers drill after the deploy',
     ),
   ];
@@ -110,7 +111,7 @@ const ports: Check = ({ address: own, facts, others }, { groups, pool }) => {
   const foreign = facts.listeners.filter(
     ({ holder }) => !tenants.some((name) => holder.startsWith(`container ${name}.`)),
   );
-  // The services of another stack count while they are stopped, too.
+  // Another stack's services count even while they are stopped.
   const holders = [
     ...foreign.map(({ protocol, port, holder }) => ({
       holder: `the ${holder}`,
@@ -124,15 +125,15 @@ const ports: Check = ({ address: own, facts, others }, { groups, pool }) => {
     ),
   ];
   const texts = hostsAt(groups, own).flatMap(({ name, services }) => {
-    // Software takes any free port of a range.
+    // The software can use any free port of a range.
     const wanted = services.flatMap((service) => service.ports).filter(({ from, to }) => from === to);
     return holders.flatMap(({ holder, held }) => {
       const taken = wanted.filter((port) => held.some((each) => overlap(port, each)));
-      return taken.length === 0 ? [] : `${name} needs ${portsText(taken)}, which ${holder} has`;
+      return taken.length === 0 ? [] : `${name} needs ${portsText(taken)}, which ${holder} uses`;
     });
   });
   return orElse(
-    [...new Set(texts)].map((text) => failure(text, 'end that, or choose other ports or other machines')),
+    [...new Set(texts)].map((text) => failure(text, 'stop it, or choose other ports or other machines')),
     'all are free',
   );
 };
@@ -141,7 +142,10 @@ const firewall: Check = ({ facts: { firewalls } }, { opensPorts }) => {
   if (!opensPorts) return [];
   if (firewalls.length > 0) return [ok(`the deploy adds rules to ${firewalls.join(' and ')}`)];
   return [
-    warning('neither ufw nor firewalld is on, so no rule is added', 'turn one on, or leave out openPorts'),
+    warning(
+      'neither ufw nor firewalld is active, so no rules are added',
+      'enable one, or leave out openPorts',
+    ),
   ];
 };
 
@@ -151,7 +155,12 @@ const kernel: Check = ({ facts: { kernel: has } }) => {
     ...(has.overcommit === 1 ? [] : ['vm.overcommit_memory=1']),
   ];
   if (settings.length === 0) return [];
-  return [warning('may refuse memory to a large server', `set ${settings.join(' and ')} in /etc/sysctl.d`)];
+  return [
+    warning(
+      'its settings may cause large memory allocations to fail',
+      `set ${settings.join(' and ')} in /etc/sysctl.d`,
+    ),
+  ];
 };
 
 const stacks: Check = ({ others, address: own }) =>
@@ -160,12 +169,14 @@ const stacks: Check = ({ others, address: own }) =>
     return hosts.length === 0 ? [] : [ok(`${name} runs ${hosts.join(', ')} here`)];
   });
 
-/** Looks at data that no record tells of: that of strangers, and that which a destroy has kept. */
+/** Checks data that no record mentions: other people's files, and data that a destroy has kept. */
 const data: Check = (server, { groups, pool }, all) => {
   const { kept } = server.facts;
   const folder = `${pool.dataDirectory}/${pool.name}`;
   if (server.own === undefined && !kept.includes(DATA_MARK) && kept.some((entry) => entry !== 'lost+found'))
-    return [failure(`${folder} has files of somebody else`, 'set another name or dataDirectory')];
+    return [
+      failure(`${folder} contains files that belong to something else`, 'set another name or dataDirectory'),
+    ];
   const recorded = hostsAt(deployed(server), server.address).map(({ name }) => name);
   return groups
     .flatMap(({ hosts }) => hosts)
@@ -176,20 +187,23 @@ const data: Check = (server, { groups, pool }, all) => {
     .map((host) =>
       failure(
         `${host.name} has left its data here, and would start empty on ${host.address}`,
-        `list the machines in their former order, or move ${folder}/${host.name} away`,
+        `list the machines in their previous order, or move ${folder}/${host.name} away`,
       ),
     );
 };
 
 const clock: Check = ({ ahead }, _, all) => {
-  // This computer's clock decides between two machines.
+  // With only two machines, this computer's clock breaks the tie.
   const clocks = [...all.map((each) => each.ahead), ...(all.length === 2 ? [{ least: 0, most: 0 }] : [])];
   const middle = clocks.sort((one, other) => one.least - other.least)[Math.floor(clocks.length / 2)] ?? ahead;
   const off = Math.max(ahead.least - middle.most, middle.least - ahead.most);
   const cure = 'timedatectl set-ntp true, or install chrony';
   if (off > CLOCK_SECONDS.warning)
     return [
-      (off > CLOCK_SECONDS.failure ? failure : warning)(`is ${Math.round(off)} s off the others`, cure),
+      (off > CLOCK_SECONDS.failure ? failure : warning)(
+        `is ${Math.round(off)} s off the other machines`,
+        cure,
+      ),
     ];
   const fromHere = Math.max(ahead.least, -ahead.most);
   if (fromHere > CLOCK_SECONDS.failure)
@@ -204,8 +218,8 @@ const memory: Check = (server, { groups }) => {
     server.others.flatMap(({ record }) => record?.groups ?? []),
     server,
   );
-  const text = `its hosts get ${own} of ${totalMiB} MiB${others === 0 ? '' : `, those of other stacks ${others}`}`;
-  const cure = 'use less memoryMiB, or other machines by addresses';
+  const text = `its hosts get ${own} of ${totalMiB} MiB${others === 0 ? '' : `, and other stacks get ${others}`}`;
+  const cure = 'lower memoryMiB, or choose other machines with addresses';
   if (own + others > totalMiB) return [failure(text, cure)];
   const isTight = own - memoryOf(deployed(server), server) > availableMiB;
   if (isTight) return [warning(`${text}, and only ${availableMiB} are available`, cure)];
@@ -216,7 +230,7 @@ const memory: Check = (server, { groups }) => {
     ),
   );
   if (unbounded.length === 0) return [ok(text)];
-  const whole = `${text}, and ${unbounded.map(({ name }) => name).join(', ')} may take all`;
+  const whole = `${text}, and ${unbounded.map(({ name }) => name).join(', ')} may use all of it`;
   return [keeping.length > 1 || others > 0 ? warning(whole, 'set memoryMiB') : ok(whole)];
 };
 
@@ -227,7 +241,10 @@ const disk: Check = ({ facts: { disks }, missing, address: own }, { groups }) =>
     files: LEAST_MIB.files,
   };
   const troubles = disks.flatMap(({ use, freeMiB, percent, folder }) => {
-    const [needed = 0, cure] = [needs[use], use === 'data' ? 'make room, or set dataDirectory' : 'make room'];
+    const [needed = 0, cure] = [
+      needs[use],
+      use === 'data' ? 'free some space, or set dataDirectory' : 'free some space',
+    ];
     if (freeMiB < needed) return failure(`${folder} has ${freeMiB} MiB free, and needs ${needed}`, cure);
     return use === 'data' && percent >= FULL_PERCENT
       ? warning(`the disk of ${folder} is ${percent} % full`, cure)

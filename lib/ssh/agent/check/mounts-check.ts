@@ -4,8 +4,9 @@ import { failure, Finding, ok, Verdict, warning } from '../../../rollout/agent/f
 import type { Server } from './server';
 
 /**
- * @param isDeploy whether a deploy asks. It only warns on a machine that already runs the deployment, since
- *   the deploy may be needed to end an outage. Its roll-out does not start a host without its disk.
+ * @param isDeploy whether the check is part of a deploy. It then only warns on a machine that already runs
+ *   the deployment, because the deploy may be needed to end an outage. Its roll-out does not start a host
+ *   without its disk.
  */
 export function mountFindings(server: Server, isDeploy: boolean): readonly Finding[] {
   const { login: machine, address, own, mounts, facts } = server;
@@ -20,7 +21,7 @@ export function mountFindings(server: Server, isDeploy: boolean): readonly Findi
     const names = gone.map(({ name }) => name).join(', ');
     verdicts.push(
       verdictOf(
-        `${record.dataDirectory}/${record.name} has no data of ${names}`,
+        `${record.dataDirectory}/${record.name} has no data for ${names}`,
         'mount its disk. If the data is lost, run npx cdktf-brokers status and follow its advice',
       ),
     );

@@ -10,13 +10,13 @@ import { deployed, mildUnlessGrowing } from './machine-checks';
 import { Server } from './server';
 
 const ANSWER_SECONDS = 4;
-/** A neighbour that has an address tells so at once. */
+/** A neighbour that holds an address replies immediately. */
 const NEIGHBOUR_SECONDS = 1;
-/** The kernel takes a borrowed address away after this long, also when the agent is killed. */
+/** The kernel removes the temporary address after this time, even if the agent is killed. */
 const BORROWED_SECONDS = 20;
 const WITHOUT = 'leave out floatingAddress, and give clients the addresses of both proxies';
 
-/** Tries the ways between machines with listeners that last for seconds. */
+/** Tests the connections between machines with short-lived listeners. */
 export class NetworkCheck {
   private readonly able: readonly Server[];
   private readonly rules: readonly OpenPort[];
@@ -32,7 +32,7 @@ export class NetworkCheck {
         ({ protocol, address, source }) =>
           protocol !== 'udp' && indexOf(address) >= 0 && indexOf(source) >= 0,
       )
-      // A firewall would take the other direction of VRRP for an answer.
+      // A firewall would treat VRRP in the other direction as a reply.
       .filter(({ protocol, address, source }) => protocol === 'tcp' || indexOf(source) < indexOf(address));
   }
 
@@ -55,7 +55,7 @@ export class NetworkCheck {
   private async waysFrom(server: Server): Promise<readonly Finding[]> {
     const found = (verdict: Verdict): Finding => ({ ...verdict, topic: 'network', machine: server.login });
     if (!this.able.includes(server))
-      return [found(warning('is not tried without Python', 'install python3'))];
+      return [found(warning('cannot be tested without Python', 'install python3'))];
     const own = this.rules.filter(({ source }) => source === server.address);
     const targetOf = ({ address, from }: OpenPort): string => `${address}:${from}`;
     const answers = linesBy(await this.probe(server, 'ask', ANSWER_SECONDS, ...own.map(targetOf)));
@@ -68,24 +68,24 @@ export class NetworkCheck {
       const ports = closed.filter(({ address }) => address === other.address);
       if (ports.length === 0) return [];
       const cures = [
-        `open that in the firewalls on the way${this.request.opensPorts ? '' : ', or set openPorts: true'}`,
+        `open these ports in all firewalls between the machines${this.request.opensPorts ? '' : ', or set openPorts: true'}`,
         ...(ports.some(({ protocol }) => protocol === 'vrrp')
           ? [`VRRP is IP protocol 112. Without it, ${WITHOUT}`]
           : []),
       ];
       const finding = found(
-        failure(`does not reach ${portsText(ports)} of ${other.address}`, cures.join('. ')),
+        failure(`cannot reach ${portsText(ports)} on ${other.address}`, cures.join('. ')),
       );
       const ofTarget = mildUnlessGrowing(finding, other, this.request);
       return hasFailed(ofTarget) ? ofTarget : mildUnlessGrowing(finding, server, this.request);
     });
   }
 
-  /** Checks that nobody has a new floating address, and that the network leads it to a machine. */
+  /** Checks that a new VIP is unused, and that the network routes it to a machine. */
   private async floating({ floatingAddress: floating, hosts }: PooledGroup): Promise<readonly Finding[]> {
     if (floating === undefined) return [];
     if (this.servers.flatMap(deployed).some(({ floatingAddress }) => floatingAddress === floating)) return [];
-    // The pair may still hold it after a change that has failed.
+    // The HAProxy pair may still hold it after a failed change.
     const proxies = hosts.flatMap(({ services }) => services.map(({ container }) => container));
     const holds = ({ facts, units }: Server): boolean =>
       facts.interfaces.has(floating) && units.some((unit) => proxies.includes(unit));
@@ -97,7 +97,7 @@ export class NetworkCheck {
       this.able.find(({ address }) => address === own),
     );
     if (way === undefined || holder === undefined || asker === undefined) return [];
-    const found = (verdict: Verdict): Finding[] => [{ ...verdict, topic: 'floating', machine: holder.login }];
+    const found = (verdict: Verdict): Finding[] => [{ ...verdict, topic: 'VIP', machine: holder.login }];
     const answers = async (seconds: number): Promise<boolean> => {
       await asker.machine.exec(`ip neighbour flush to ${shellWord(floating)}`);
       return !(await this.probe(asker, 'ask', seconds, `${floating}:${way.from}`)).includes('silent');
@@ -106,25 +106,30 @@ export class NetworkCheck {
       (await asker.machine.exec(`ip neighbour show to ${shellWord(floating)} nud reachable`)).stdout !== '';
     if ((await answers(NEIGHBOUR_SECONDS)) || (await isNeighbour()))
       return found(
-        failure(`a machine or a router answers for ${floating}`, `name a free address, or ${WITHOUT}`),
+        failure(`a machine or a router answers for ${floating}`, `choose a free address, or ${WITHOUT}`),
       );
     const borrowed = `${shellWord(floating)}/32 dev ${shellWord(holder.facts.interfaces.get(holder.address) ?? '')}`;
     const lifetime = `valid_lft ${BORROWED_SECONDS} preferred_lft ${BORROWED_SECONDS}`;
     await must(
       holder.machine,
       `ip address add ${borrowed} ${lifetime}`,
-      `${holder.login} cannot take ${floating}`,
+      `cannot assign ${floating} to ${holder.login}`,
     );
     const passes = await answers(ANSWER_SECONDS).finally(() =>
       holder.machine.exec(`ip address del ${borrowed}`),
     );
-    if (passes) return found(ok(`${floating} is free, and the network passes it`));
+    if (passes) return found(ok(`${floating} is free, and the network routes it`));
     return found(
-      failure(`the network does not lead ${floating} here`, `name an address of this network, or ${WITHOUT}`),
+      failure(
+        `the network does not route ${floating} to this machine`,
+        `choose an address in this network, or ${WITHOUT}`,
+      ),
     );
   }
 
-  /** Whether a service has the port already. Nothing else may listen there, even while that is down. */
+  /**
+   * Whether a service already owns the port. Nothing else may listen on it, even while that service is down.
+   */
   private isInUse(rule: OpenPort): boolean {
     return this.able
       .filter(({ address }) => address === rule.address)
@@ -134,6 +139,6 @@ export class NetworkCheck {
 
   private probe({ machine, login, facts }: Server, ...words: readonly (string | number)[]): Promise<string> {
     const command = [facts.python, '-I', '-c', this.request.scripts.probe, ...words.map(String)];
-    return must(machine, command.map(shellWord).join(' '), `${login} cannot try the network`);
+    return must(machine, command.map(shellWord).join(' '), `cannot test the network from ${login}`);
   }
 }

@@ -8,27 +8,27 @@ import { SshRequest } from '../request';
 import { DockerOffer, offerIn } from './docker-check';
 import { SettingFacts, settingFactsIn } from './setting-facts';
 
-/** Docker's names of processors, where those of the kernel differ. */
+/** Docker's names of CPU architectures, where the kernel's differ. */
 const ARCHITECTURES: Readonly<Record<string, string>> = {
   x86_64: 'amd64',
   aarch64: 'arm64',
   loongarch64: 'loong64',
 };
 
-/** The answer of `ssh-facts`. */
+/** The output of `ssh-facts`. */
 export interface Facts extends SettingFacts {
   readonly system: string;
   /** Ids of the system, and of those that it is like. */
   readonly families: readonly string[];
   readonly architecture: string;
   readonly lacks: readonly string[];
-  /** Path of Python, or an empty text. */
+  /** Path of Python, or an empty string. */
   readonly python: string;
   readonly memory: { readonly totalMiB: number; readonly availableMiB: number };
   readonly kernel: { readonly maxMapCount: number; readonly overcommit: number };
-  /** Lines of `/etc/hosts` as words. */
+  /** Lines of `/etc/hosts`, split into fields. */
   readonly names: readonly (readonly string[])[];
-  /** The engine's version, `podman`, or `silent` and the path of its client. Is empty without Docker. */
+  /** Docker's version, `podman`, or `silent` and the path of its client. Empty without Docker. */
   readonly docker: readonly string[];
   readonly disks: readonly {
     readonly use: string;
@@ -45,22 +45,22 @@ export interface Facts extends SettingFacts {
     readonly port: number;
     readonly holder: string;
   }[];
-  /** Those of ufw and firewalld that are on. */
+  /** Which of ufw and firewalld are active. */
   readonly firewalls: readonly string[];
 }
 
-/** A machine with all that the check has asked it. */
+/** A machine, and the facts that the check has gathered about it. */
 export interface Server extends Reached {
   readonly facts: Facts;
   /** Seconds by which its clock is ahead of this computer's, at least and at most. */
   readonly ahead: { readonly least: number; readonly most: number };
   readonly missing: readonly CarriedImage[];
   readonly mounts: readonly MountProblem[];
-  /** The engine that a deploy would install, if it has none. */
+  /** The Docker package that a deploy would install, if Docker is missing. */
   readonly offer: DockerOffer | undefined;
 }
 
-/** Asks a machine. Changes nothing. */
+/** Gathers the facts about a machine. Changes nothing. */
 export async function examine(request: SshRequest, reached: Reached): Promise<Server> {
   const { machine, login } = reached;
   const { scripts, pool } = request;

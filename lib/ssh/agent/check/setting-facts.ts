@@ -1,14 +1,14 @@
 import { linesBy } from '../../../machine/agent/pool/pool';
 
-/** The part of the answer of `ssh-facts` that tells how a server is configured. */
+/** The part of the output of `ssh-facts` that describes a server's configuration. */
 export interface SettingFacts {
   /** `VERSION_ID` of the system. */
   readonly release: string;
-  /** Whether the engine has `userns-remap`. */
+  /** Whether Docker has `userns-remap`. */
   readonly remapsUsers: boolean;
   /** Running containers of the deployment whose log has no size limit. */
   readonly unlimitedLogs: readonly string[];
-  /** `volatile` or `none`. Is absent for a journal that survives a reboot. */
+  /** `volatile` or `none`. Unset for a journal that survives a reboot. */
   readonly journal: string | undefined;
   /** Programs that reboot the machine by themselves. */
   readonly rebooters: readonly string[];
@@ -18,7 +18,7 @@ export interface SettingFacts {
   readonly ipv6Interfaces: ReadonlyMap<string, string>;
   /** Bridges that lead only to containers and virtual machines. */
   readonly localBridges: readonly string[];
-  /** Whether a firewall that is on accepts whatever no rule refuses. */
+  /** Whether an active firewall accepts traffic by default. */
   readonly admitsAll: boolean;
 }
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Removes the sent images that no container has, and takes them off the list.
+# Removes the sent images that no container uses, and drops them from the list.
 # $1: the list of images that any deployment has sent
 # Further arguments: the images that stay
 list=$1

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Ends the listener of the network check, unless its process id belongs to another program by now.
+# Stops the listener of the network check, unless its process id now belongs to another program.
 # $1: that id
 set -eu
 
