@@ -8,13 +8,13 @@ import { AgentProgram } from '../rollout/delivery/agent-program';
 import { ACCOUNT_VARIABLE, AccountRequest, WantedDisk, WantedMachine } from './agent/account/request';
 import { ProviderIdentity } from './agent/credentials';
 import { EcsSettings } from './ecs-platform-props';
-import { noteFoundMachines } from './first-deploy';
+import { markFoundMachines } from './first-deploy';
 import { HostMachine } from './host-machine';
 import { ImageBucket } from './image-bucket';
 import { Disk } from './machine';
 import { PresentMachines } from './present-machines';
 import { providerIdentity } from './provider-identity';
-import { PurchaseOrder, refusable } from './purchase-order';
+import { PurchaseOrder, rejectable } from './purchase-order';
 
 /** Settings of an `AccountCheck`. */
 export interface AccountCheckProps {
@@ -79,7 +79,7 @@ export class AccountCheck extends Construct {
 
   public add(machine: CheckedMachine, present: PresentMachines): void {
     this.machines.push(machine);
-    if (this.machines.length === 1) refusable(noteFoundMachines(this, present));
+    if (this.machines.length === 1) rejectable(markFoundMachines(this, present));
   }
 
   private request(): AccountRequest {

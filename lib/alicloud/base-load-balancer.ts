@@ -22,7 +22,7 @@ import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
 import { defaultName } from './resource-name';
 import { assertAddresses } from './servers-by-address';
-import { WaysIn } from './ways-in';
+import { IngressRegistry } from './ingress-registry';
 
 /** Weight of every server. A change would replace the attachment, and take the server out meanwhile. */
 const WEIGHT = 100;
@@ -214,7 +214,7 @@ export abstract class BaseLoadBalancer<Props extends BaseLoadBalancerProps> exte
         });
         applyOverrides(overrides, [attachment]);
         // The attachment depends on all listeners, and so on their groups and access lists.
-        WaysIn.of(this).add({ to: instanceId ?? address, parts: [attachment, ...firewalls] });
+        IngressRegistry.of(this).add({ to: instanceId ?? address, parts: [attachment, ...firewalls] });
       }
     }
     return last;

@@ -2,7 +2,7 @@ import { EcsDisk } from '@cdktf/provider-alicloud/lib/ecs-disk';
 import { Construct } from 'constructs';
 import { defined } from '../core/model/options';
 import { addSnapshots } from './disk-snapshots';
-import { dataDiskId } from './former-disks';
+import { dataDiskId } from './removed-disks';
 import { HostMachine } from './host-machine';
 import { REPLACING_DISK } from './machine-changes';
 import { billable } from './purchase-order';

@@ -24,8 +24,8 @@ import { ShownContainer, shownGroup } from '../rollout/delivery/shown-group';
 import { shownOnce } from '../rollout/delivery/shown-texts';
 import { createDeploymentSet, createMachine } from './ecs-machine';
 import { EcsPlatformProps } from './ecs-platform-props';
-import { noteServed } from './first-deploy';
-import { keepDisks } from './former-disks';
+import { markHealthy } from './first-deploy';
+import { keepDisks } from './removed-disks';
 import { HaVip } from './havip';
 import { HostMachine } from './host-machine';
 import { ImageBucket } from './image-bucket';
@@ -38,7 +38,7 @@ import { PackedScripts } from './packed-scripts';
 import { PresentMachines } from './present-machines';
 import { SecurityGroup } from './security-group';
 import { UndeclaredRules } from './undeclared-rules';
-import { resourcesOf, WaysIn } from './ways-in';
+import { resourcesOf, IngressRegistry } from './ingress-registry';
 
 /** Settings that an `EcsGroup` gets from its platform. */
 export interface EcsGroupProps extends Pick<
@@ -78,7 +78,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
   );
   private readonly present: PresentMachines;
   private readonly machines: RolledMachine[] = [];
-  private readonly ways: ITerraformDependable[] = [];
+  private readonly entries: ITerraformDependable[] = [];
 
   public constructor(
     scope: Construct,
@@ -119,7 +119,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     const ready = this.createReady(group, members);
     new SecretConditions(this, 'secret-conditions', ready, () => secretsOf(props.spec().hosts));
     this.ready = ready;
-    noteServed(this, ready);
+    markHealthy(this, ready);
     this.node.addValidation({
       validate: () => {
         for (const host of props.spec().hosts)
@@ -129,8 +129,8 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     });
   }
 
-  public comeAfter(wayIn: ITerraformDependable): void {
-    this.ways.push(wayIn);
+  public comeAfter(ingress: ITerraformDependable): void {
+    this.entries.push(ingress);
   }
 
   public servicesChanged(): void {
@@ -192,9 +192,9 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
         machines: this.machines,
         shown,
         firewall: firewall.securityGroupId,
-        advertisedWays: () => [
-          ...WaysIn.of(this).from(this.advertisedAddresses()),
-          ...resourcesOf(this.ways),
+        advertisedIngress: () => [
+          ...IngressRegistry.of(this).from(this.advertisedAddresses()),
+          ...resourcesOf(this.entries),
         ],
       });
       new UndeclaredRules(this, 'rules', { ...rollOut, request, name: spec().name, firewall, after: ready });
@@ -284,7 +284,7 @@ export class EcsGroup extends Construct implements IPlacedGroup, ITopologySource
     });
     for (const { host, instanceId } of this.machines)
       havip.attach(host, instanceId, this.machineOf(host).vswitch);
-    WaysIn.of(this).add({ from: address, parts: [firewall] });
+    IngressRegistry.of(this).add({ from: address, parts: [firewall] });
     return havip.ready;
   }
 

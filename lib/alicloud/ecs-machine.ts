@@ -25,7 +25,7 @@ import { billable } from './purchase-order';
 import { SecurityGroup } from './security-group';
 import { tagsOf } from './tags';
 import { UserData, UserDataProps } from './user-data';
-import { resourcesOf, WaysIn } from './ways-in';
+import { resourcesOf, IngressRegistry } from './ingress-registry';
 
 /** Settings of one machine. */
 export interface EcsMachineProps {
@@ -152,17 +152,17 @@ export function createMachine(scope: Construct, host: HostAlias, props: EcsMachi
   applyOverrides(machine.overrides, [instance, disk, role, diskAttachment]);
   // Each read of `id` gives another token, and front ends are found by this one.
   const instanceId = instance.id;
-  const waysIn = (): readonly TerraformResource[] => [
+  const ingress = (): readonly TerraformResource[] => [
     ...resourcesOf([role, ...firewalls]),
-    ...WaysIn.of(scope).to([instanceId, host.address]),
+    ...IngressRegistry.of(scope).to([instanceId, host.address]),
   ];
   // A new broker starts at its first boot, without a roll-out, but not without its disk.
-  if (diskAttachment !== undefined) dependAtSynth(diskAttachment, waysIn);
+  if (diskAttachment !== undefined) dependAtSynth(diskAttachment, ingress);
   return {
     host: host.name,
     instance,
     instanceId,
-    waysIn,
+    ingress,
     hasPayment: payment['instance_charge_type'] !== undefined,
     instanceTraits: traitsOf(machine, props.platform),
     userData,

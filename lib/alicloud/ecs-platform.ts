@@ -18,7 +18,7 @@ import {
 import { guardPlatform } from '../core/terraform/guards';
 import { EcsGroup } from './ecs-group';
 import { EcsPlatformProps } from './ecs-platform-props';
-import { assertFormerHosts, possibleHosts } from './former-disks';
+import { assertRemovedHosts, possibleHosts } from './removed-disks';
 import { HostMachine } from './host-machine';
 import { MACHINE_TYPES } from './machine';
 import { MachineChoice } from './machine-choice';
@@ -243,7 +243,7 @@ export class EcsPlatform extends Construct implements IPlatform, ITopologySource
   private assertDeleteDisks(): void {
     const present = this.groups.flatMap((group) => group.hostNames);
     const possible = this.groups.flatMap(({ node: { id } }) => possibleHosts(id, this.addressed.has(id)));
-    assertFormerHosts(this, this.props.deleteDisks ?? [], present, possible);
+    assertRemovedHosts(this, this.props.deleteDisks ?? [], present, possible);
   }
 
   #assertServices(spec: GroupSpec): void {

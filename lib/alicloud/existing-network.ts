@@ -105,12 +105,12 @@ function real(vswitch: string, attribute: string): string {
 
 /** Takes the declared vSwitch and the id of its VPC as expressions. */
 function conditionsOf(vswitch: string, vpc: string): Postcondition[] {
-  const is = (attribute: string, declared: string, words: string, way: string): Postcondition => {
+  const is = (attribute: string, declared: string, words: string, fix: string): Postcondition => {
     const present = real(vswitch, attribute);
     return {
       // A vSwitch that is missing has a message of its own.
       condition: `\${${present} == ${declared} || contains([${present}, ${declared}], "")}`,
-      errorMessage: `vSwitch \${${vswitch}.id} ${words} \${${present}}, got \${${declared}}: ${way}`,
+      errorMessage: `vSwitch \${${vswitch}.id} ${words} \${${present}}, got \${${declared}}: ${fix}`,
     };
   };
   return [

@@ -9,14 +9,14 @@ import { keptWhen } from '../core/terraform/removal-guard';
 import { assertVswitchAddress } from './cidr';
 import { IVswitch } from './network';
 import { defaultName, resourceName } from './resource-name';
-import { refusable } from './purchase-order';
+import { rejectable } from './purchase-order';
 import { tagsOf } from './tags';
 import { isUnresolved } from '../core/model/unresolved';
 import { OPTIONS } from './options.generated';
 import { applyOverrides } from './overrides/apply-overrides';
 import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
-import { WaysIn } from './ways-in';
+import { IngressRegistry } from './ingress-registry';
 
 /** The default quota of attachments. */
 const MOST_HOSTS = 2;
@@ -84,7 +84,7 @@ abstract class HaVipHosts extends Construct implements IHaVip {
     });
     applyOverrides(this.overrides, [attachment]);
     this.attachments.push(attachment);
-    WaysIn.of(this).add({ from: this.address, to: instanceId, parts: [attachment] });
+    IngressRegistry.of(this).add({ from: this.address, to: instanceId, parts: [attachment] });
   }
 
   public get ready(): ITerraformDependable | undefined {
@@ -149,7 +149,7 @@ export class HaVip extends HaVipHosts {
       ...tagsOf(this, tags),
       ...keptWhen(deletionProtection),
     });
-    applyOverrides(overrides, [refusable(this.resource)]);
+    applyOverrides(overrides, [rejectable(this.resource)]);
     this.haVipId = this.resource.id;
     this.address = address ?? this.resource.ipAddress;
   }

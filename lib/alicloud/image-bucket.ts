@@ -22,7 +22,7 @@ import { BUCKET_NAME } from './oss-backend';
 import { applyOverrides } from './overrides/apply-overrides';
 import { imageStatements } from './agent/permissions/machine-statements';
 import { policyDocument } from './agent/permissions/policy-document';
-import { refusable } from './purchase-order';
+import { rejectable } from './purchase-order';
 import { Attachment, attachPolicy, createRole } from './ram-role';
 import { assertRegion } from './region';
 import { tagsOf } from './tags';
@@ -91,7 +91,7 @@ export class ImageBucket extends Construct {
             policyName: name,
             policyDocument: policyDocument(imageStatements(this.name)),
           });
-    this.filled = refusable(this.createUpload(this.attach('reading', this.role)));
+    this.filled = rejectable(this.createUpload(this.attach('reading', this.role)));
     this.assertReachable();
     this.warnOfPublicEndpoint();
   }
@@ -133,7 +133,7 @@ export class ImageBucket extends Construct {
       lifecycle: { ignoreChanges: SET_ELSEWHERE.filter((each) => declared[each] === undefined) },
     });
     applyOverrides(overrides, [bucket]);
-    return refusable(bucket).id;
+    return rejectable(bucket).id;
   }
 
   private attach(id: string, roleName: string): Attachment | undefined {

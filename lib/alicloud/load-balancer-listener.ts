@@ -133,10 +133,10 @@ export class LoadBalancerListener {
     const targetPort = options.targetPort ?? target.tls?.amqpPort ?? amqpPortOf(target);
     const listener = LoadBalancerListener.amqp(target, { ...options, name, targetPort });
     if (targetPort === target.tls?.amqpPort) return listener;
-    const way = target.tls === undefined ? 'set their option tls' : 'leave out targetPort';
+    const fix = target.tls === undefined ? 'set their option tls' : 'leave out targetPort';
     throw new ValidationError(
       `listener ${name}`,
-      `the brokers must accept AMQP over TLS, got port ${targetPort}: ${way}`,
+      `the brokers must accept AMQP over TLS, got port ${targetPort}: ${fix}`,
     );
   }
 

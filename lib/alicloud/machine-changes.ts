@@ -54,11 +54,11 @@ export function machineLifecycle(
   overrides: ResourceArguments,
 ): TerraformResourceLifecycle {
   const mayStop = platform.mayStop === name;
-  const way =
+  const fix =
     'revert the change that moves it (network, zones, their order, zoneSpread, addresses, or a group inserted before it), or ' +
     'deploy another stack';
-  const place = `machine ${name} is in zone \${self.availability_zone} and cannot move to ${zone}: ${way}`;
-  const addressed = `machine ${name} keeps address \${self.private_ip} and cannot change to ${address}: ${way}`;
+  const place = `machine ${name} is in zone \${self.availability_zone} and cannot move to ${zone}: ${fix}`;
+  const addressed = `machine ${name} keeps address \${self.private_ip} and cannot change to ${address}: ${fix}`;
   return {
     ignoreChanges: [
       ...OF_FIRST_BOOT,
@@ -80,12 +80,12 @@ export function machineLifecycle(
 export function warnOfPendingChanges(scope: Construct, id: string, machines: readonly RolledMachine[]): void {
   const rules = machines.flatMap(({ host, instance, instanceTraits: { type, keyPair } }) => {
     const address = `${instance.terraformResourceType}.${instance.friendlyUniqueId}`;
-    const way = `this stops it, so deploy with mayStop: ${host}, and wait until all hosts are healthy before the next one`;
+    const fix = `this stops it, so deploy with mayStop: ${host}, and wait until all hosts are healthy before the next one`;
     const pending = (attribute: string, value: string, change: string): Assertion =>
       equal(
         `${address}.${attribute}`,
         value,
-        `machine ${host} still has to ${change} ${terraformText(value)}: ${way}`,
+        `machine ${host} still has to ${change} ${terraformText(value)}: ${fix}`,
       );
     return [
       pending('instance_type', type, 'change to instance type'),

@@ -16,10 +16,10 @@ export interface MemberMachine {
   readonly instance: Instance;
   /** Whether overrides set its billing method, so that it may be a subscription. */
   readonly hasPayment: boolean;
-  /** Depends on `waysIn`. */
+  /** Depends on `ingress`. */
   readonly diskAttachment?: EcsDiskAttachment;
   /** Lists the host's role, firewall rules and front end memberships. Call it only at synth. */
-  readonly waysIn: () => readonly TerraformResource[];
+  readonly ingress: () => readonly TerraformResource[];
 }
 
 /** Settings of the `MachineMemberships` of a group. */
@@ -89,7 +89,7 @@ export class MachineMemberships extends Construct {
       triggersReplace: { instance: instance?.id ?? '', ...defined({ disk: diskAttachment?.id }) },
       ...this.onRelease('release', name, instance),
     });
-    if (machine !== undefined && diskAttachment === undefined) dependAtSynth(membership, machine.waysIn);
+    if (machine !== undefined && diskAttachment === undefined) dependAtSynth(membership, machine.ingress);
     return membership;
   }
 

@@ -47,7 +47,7 @@ export interface MachineRollOutProps extends Omit<MachineMembershipsProps, 'requ
   /** Resources that must exist before the roll-out. */
   readonly after: readonly ITerraformDependable[];
   /** Lists the resources behind the addresses and names that the hosts advertise. Call it only at synth. */
-  readonly advertisedWays: () => readonly TerraformResource[];
+  readonly advertisedIngress: () => readonly TerraformResource[];
   readonly region: string;
   readonly platform: Pick<EcsSettings, 'imageBucket'>;
   readonly tags: Readonly<Record<string, string>>;
@@ -79,7 +79,7 @@ export class MachineRollOut extends Construct {
       role: () => this.role(),
     });
     const hosts = this.createHosts([...members, ...memberships.all]);
-    dependAtSynth(hosts, props.advertisedWays);
+    dependAtSynth(hosts, props.advertisedIngress);
     const steps = [digest, hosts];
     const follows = [
       ...steps.map(({ address }) => `${address}.id`),

@@ -12,7 +12,7 @@ export function assertCredentials(stack: TerraformStack, variables: NodeJS.Proce
     VARIABLES[setting].some((name) => (variables[name] ?? '').trim() !== '');
   if ((has('accessKey') && has('secretKey')) || has('profile') || has('ecsRoleName') || has('credentialsUri'))
     return;
-  const lacking = stack.node
+  const incomplete = stack.node
     .findAll()
     .filter(isAlicloudProvider)
     .some((own) =>
@@ -25,7 +25,7 @@ export function assertCredentials(stack: TerraformStack, variables: NodeJS.Proce
         own.assumeRoleWithOidcInput,
       ].every((source) => source === undefined),
     );
-  if (!lacking) return;
+  if (!incomplete) return;
   if (!has('accessKey') && !has('secretKey')) throw new ValidationError(stack, NO_CREDENTIALS);
   const [missing] = VARIABLES[has('accessKey') ? 'secretKey' : 'accessKey'];
   throw new ValidationError(stack, `Alibaba Cloud credentials need both keys, got one: set ${missing}`);

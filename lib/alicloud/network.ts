@@ -330,11 +330,11 @@ function known(text: string): readonly string[] {
 
 function assertOneRegion(subject: ErrorSubject, zones: readonly string[]): void {
   const [first = ''] = zones;
-  const stranger = zones.find((zone) => regionOfZone(subject, zone) !== regionOfZone(subject, first));
-  if (stranger === undefined) return;
+  const other = zones.find((zone) => regionOfZone(subject, zone) !== regionOfZone(subject, first));
+  if (other === undefined) return;
   throw new ValidationError(
     subject,
-    `zones must be in one region, got ${first} and ${stranger}: create one network per region`,
+    `zones must be in one region, got ${first} and ${other}: create one network per region`,
   );
 }
 

@@ -1,7 +1,7 @@
 import { DataAlicloudInstances } from '@cdktf/provider-alicloud/lib/data-alicloud-instances';
 import { Lazy, Precondition, TerraformLocal } from 'cdktf';
 import { Construct } from 'constructs';
-import { dataDiskId } from './former-disks';
+import { dataDiskId } from './removed-disks';
 import { Disk } from './machine';
 
 /** No group can have this id, since host names have no capitals. */

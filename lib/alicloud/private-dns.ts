@@ -15,7 +15,7 @@ import { OPTIONS } from './options.generated';
 import { applyOverrides } from './overrides/apply-overrides';
 import { assertOverrides } from './overrides/override-checks';
 import { Overrides } from './overrides/overrides';
-import { WaysIn } from './ways-in';
+import { IngressRegistry } from './ingress-registry';
 
 const LABEL = '[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?';
 const RECORD_FORM = new RegExp(`^${LABEL}(?:\\.${LABEL})*$`);
@@ -127,7 +127,7 @@ abstract class PrivateDnsRecords extends Construct implements IPrivateDns, ITopo
     });
     applyOverrides(this.overrides, [record]);
     const attachments = this.node.children.filter(({ node }) => node.id === ATTACHMENT_ID);
-    WaysIn.of(this).add({ from: full, to: value, parts: [record, ...attachments] });
+    IngressRegistry.of(this).add({ from: full, to: value, parts: [record, ...attachments] });
     return full;
   }
 }

@@ -15,7 +15,7 @@ export class PurchaseOrder {
   }
 
   private readonly checks: TerraformResource[] = [];
-  private readonly refusable: TerraformResource[] = [];
+  private readonly rejectable: TerraformResource[] = [];
 
   public addCheck(check: TerraformResource): void {
     this.checks.push(check);
@@ -25,13 +25,13 @@ export class PurchaseOrder {
     dependAtSynth(resource, () => this.checks);
   }
 
-  public addRefusable(resource: TerraformResource): void {
-    this.refusable.push(resource);
+  public addRejectable(resource: TerraformResource): void {
+    this.rejectable.push(resource);
     this.addAfterChecks(resource);
   }
 
   public addBillable(resource: TerraformResource): void {
-    dependAtSynth(resource, () => [...this.checks, ...this.refusable]);
+    dependAtSynth(resource, () => [...this.checks, ...this.rejectable]);
   }
 }
 
@@ -42,7 +42,7 @@ export function billable<Resource extends TerraformResource>(resource: Resource)
 }
 
 /** Marks and returns a free resource that the cloud may reject in a way that no check can predict. */
-export function refusable<Resource extends TerraformResource>(resource: Resource): Resource {
-  PurchaseOrder.of(resource).addRefusable(resource);
+export function rejectable<Resource extends TerraformResource>(resource: Resource): Resource {
+  PurchaseOrder.of(resource).addRejectable(resource);
   return resource;
 }

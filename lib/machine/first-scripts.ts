@@ -47,8 +47,8 @@ function withoutUnusedModules(scripts: readonly ScriptSpec[]): readonly ScriptSp
 }
 
 /** Finds the scripts that `words` name, and all scripts that they run or read in turn. */
-function reached(scripts: readonly ScriptSpec[], words: readonly string[]): ReadonlySet<ScriptSpec> {
-  const named = scripts.filter(({ name }) => words.includes(`${SCRIPTS_DIRECTORY}/${name}`));
+function reached(scripts: readonly ScriptSpec[], args: readonly string[]): ReadonlySet<ScriptSpec> {
+  const named = scripts.filter(({ name }) => args.includes(`${SCRIPTS_DIRECTORY}/${name}`));
   return withDependencies(named, scripts, pathSegmentsIn);
 }
 

@@ -21,7 +21,7 @@ function refused(build: Parameters<typeof resourcesOf>[0], message: string): voi
 
 describe('tags', () => {
   const wrong: [Record<string, string>, string][] = [
-    [many(21), 'tags must be at most 20, got 21: leave some out'],
+    [many(21), 'at most 20 tags are allowed, got 21: leave some out'],
     [{ '': 'x' }, 'keys of tags must have 1 to 128 characters'],
     [{ ['k'.repeat(129)]: 'x' }, 'keys of tags must have 1 to 128 characters'],
     [{ 'aliyun-team': 'x' }, 'not begin with aliyun or acs:'],
@@ -105,10 +105,30 @@ describe('an image', () => {
   const X64 = broker({ instanceType: 'ecs.g8i.large' });
 
   it.each([
-    ['ubuntu_24_04_x64_20G_alibase_20260615.vhd', 'debian-12', X64, 'the image must hold debian-12'],
-    ['debian_12_6_x64_20G_alibase_20240819.vhd', 'debian-13', X64, 'the image must hold debian-13'],
-    ['ubuntu_22_04_x64_20G_alibase_20240819.vhd', 'ubuntu-24.04', X64, 'the image must hold ubuntu-24.04'],
-    ['aliyun_2_1903_x64_20G_alibase_20240628.vhd', 'alinux-3', X64, 'the image must hold alinux-3'],
+    [
+      'ubuntu_24_04_x64_20G_alibase_20260615.vhd',
+      'debian-12',
+      X64,
+      'the image must contain the declared system debian-12',
+    ],
+    [
+      'debian_12_6_x64_20G_alibase_20240819.vhd',
+      'debian-13',
+      X64,
+      'the image must contain the declared system debian-13',
+    ],
+    [
+      'ubuntu_22_04_x64_20G_alibase_20240819.vhd',
+      'ubuntu-24.04',
+      X64,
+      'the image must contain the declared system ubuntu-24.04',
+    ],
+    [
+      'aliyun_2_1903_x64_20G_alibase_20240628.vhd',
+      'alinux-3',
+      X64,
+      'the image must contain the declared system alinux-3',
+    ],
     ['aliyun_3_arm64_20G_alibase_20240819.vhd', 'alinux-3', X64, 'ecs.g8i.large needs an image for x64'],
     ['debian_12_6_x64_20G_alibase_20240819.vhd', 'debian-12', ARM, 'ecs.g8y.large needs an image for arm64'],
   ] as const)('%s as %s is rejected, as it would not boot or not be set up', (id, os, machines, message) => {

@@ -128,7 +128,7 @@ describe('bad input for alarms of CloudMonitor', () => {
   };
 
   it.each<[CloudMonitorAlarmsProps, string]>([
-    [{}, 'alarms must reach somebody, got nobody: set contactGroups or contacts'],
+    [{}, 'alarms need at least one recipient, got none: set contactGroups or contacts'],
     [{ contactGroups: ['a,b'] }, 'contactGroups must be names without a comma, got "a,b"'],
     [{ contactGroups: ['${file("x")}'] }, 'contactGroups must have no ${ or %{'],
     [{ contacts: [{}] }, 'contacts[0] must have email, phone or dingTalkUrl, got none'],
@@ -151,7 +151,7 @@ describe('bad input for alarms of CloudMonitor', () => {
   it('is rejected where something has no machine', () => {
     const group = { nodes: [{ name: 'elsewhere-1', address: '10.9.0.1' }], ready: { fqn: 'a.b' } };
     expect(refusalOf({ contactGroups: ['ops'] }, 'orders')).toContain(
-      'watch takes clusters, pairs and load balancers',
+      'watch accepts clusters, HAProxy pairs and load balancers',
     );
     expect(refusalOf({ contactGroups: ['ops'] }, group)).toContain('set servers to its EcsPlatform');
     stackOf((stack) => {

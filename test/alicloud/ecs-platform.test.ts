@@ -64,7 +64,7 @@ describe('a broker', () => {
             condition: expression(
               'length\\(local\\.ecs_rabbitmq_rabbitmq-1-user-data_document_\\w+\\) <= 32768',
             ),
-            error_message: 'the user data of rabbitmq-1 is larger than the 32 KiB that an instance takes',
+            error_message: 'the user data of rabbitmq-1 is larger than the 32 KiB that ECS allows',
           },
           // What becomes of them: test/e2e/alicloud-changes.test.ts.
           ...[40, 100].map(

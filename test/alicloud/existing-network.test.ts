@@ -27,7 +27,7 @@ describe('a network from its vSwitches', () => {
 
   it.each<[object, string]>([
     [{}, 'vswitches must be a list, got nothing'],
-    [{ vswitches: [] }, 'vswitches must have at least one, got none'],
+    [{ vswitches: [] }, 'at least one vSwitch is required in vswitches, got none'],
     [{ vswitches: ['vsw-a'] }, 'vswitches[0] must have an id, a zone and a range, got vsw-a'],
     [{ vswitches: [{ ...FIRST, cidr: undefined }] }, 'vswitches[0].cidr must be a text, got nothing'],
     [{ vswitches: [FIRST], vpcID: 'vpc-1' }, 'there is no such option, got "vpcID": did you mean vpcId?'],

@@ -105,7 +105,7 @@ describe('a virtual IP', () => {
     'rejects the address %s',
     (address) => {
       expect(() => havip({ address })).toThrow(
-        `stack/vip: address must be in the vSwitch's 10.0.0.0/24, without its first and its last three, got ${address}`,
+        `stack/vip: address must be in the vSwitch's 10.0.0.0/24, excluding its first and its last three addresses, got ${address}`,
       );
     },
   );
@@ -133,6 +133,6 @@ describe('a virtual IP', () => {
     const attach = (vip: HaVip): void => {
       for (const number of [1, 2, 3]) vip.attach(`proxy-${number}`, `i-${number}`, VSWITCH);
     };
-    expect(() => havip({}, attach)).toThrow('a floating address has at most 2 hosts, got proxy-3 as well');
+    expect(() => havip({}, attach)).toThrow('a HaVip can have at most 2 hosts, got proxy-3 as well');
   });
 });

@@ -102,12 +102,12 @@ describe('brokers that accept only TLS', () => {
   it.each<[LoadBalancerListenerOptions, string]>([
     [
       { targetPort: 5672 },
-      'targetPort must be open, got plain port 5672 of brokers that speak TLS only: leave it out, or use 5671',
+      'targetPort must be open, got plain port 5672 of brokers that accept only TLS: leave it out, or use 5671',
     ],
     [{ healthCheck: { kind: 'http', port: 15_672 } }, 'healthCheck.port must be open, got plain port 15672'],
     [
       { healthCheck: { kind: 'http', port: 15_671 } },
-      'healthCheck.kind http needs a plain port, got 15671, which speaks TLS',
+      'healthCheck.kind http needs a plain port, got 15671, which uses TLS',
     ],
   ])('reject %j, which would leave no node healthy', (options, message) => {
     expect(() => LoadBalancerListener.amqp(target(true), options)).toThrow(`listener amqp: ${message}`);
@@ -173,7 +173,7 @@ describe('brokers with both TLS and plain ports', () => {
 
 it('a listener for TLS is rejected for brokers without it', () => {
   expect(() => LoadBalancerListener.amqps({ nodes: [] })).toThrow(
-    'listener amqps: the brokers must speak AMQP over TLS, got port 5672: give them the option tls',
+    'listener amqps: the brokers must accept AMQP over TLS, got port 5672: set their option tls',
   );
 });
 
@@ -189,7 +189,7 @@ describe('existing brokers', () => {
         (stack) => new Kind(stack, 'front', { ...FRONT, listeners: listenersTo(stack, 'mq.example.com') }),
       ),
     ).toThrow(
-      'nodes of listener amqp must have IPv4 addresses, since a load balancer resolves no names, got mq.example.com',
+      'nodes of listener amqp must have IPv4 addresses, because a load balancer does not resolve names, got mq.example.com',
     );
   });
 

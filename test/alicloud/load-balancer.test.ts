@@ -47,7 +47,9 @@ describe('a load balancer', () => {
         new LoadBalancer(stack, 'lb', { ...front, listeners: [LoadBalancerListener.amqp(target)] });
         target.proxyProtocol = true;
       }),
-    ).toThrow(/listener amqp does not send the PROXY protocol, which a HaproxyPair made its brokers expect/);
+    ).toThrow(
+      /listener amqp does not send the PROXY protocol, but a HaproxyPair makes its brokers require it/,
+    );
   });
 
   it('accepts zones, an address, a size, a name and tags', () => {
@@ -272,7 +274,7 @@ describe('a load balancer', () => {
   });
 
   it.each<[string, Options, string]>([
-    ['no listener', { of: () => [] }, 'listeners must have at least one, got none'],
+    ['no listener', { of: () => [] }, 'at least one listener is required, got none'],
     [
       'two listeners of one name',
       { of: (target) => [LoadBalancerListener.amqp(target), LoadBalancerListener.amqp(target, { port: 1 })] },
@@ -285,7 +287,7 @@ describe('a load balancer', () => {
       },
       'listeners must differ in their port, got 5672 twice: give one another port',
     ],
-    ['nobody', { allowFrom: [] }, 'allowFrom must say who may use listener amqp, got nobody'],
+    ['nobody', { allowFrom: [] }, 'allowFrom must list who may use listener amqp, got an empty list'],
     [
       'a security group as peer',
       { allowFrom: [Peer.securityGroup('sg-1')] },
@@ -302,13 +304,13 @@ describe('a load balancer', () => {
       'slaveZone must differ from the master zone, got cn-hangzhou-h',
     ],
     [
-      'a slave zone that is none',
+      'a slave zone that is invalid',
       { slaveZone: 'hangzhou' },
       'zone must be a region and a letter, got "hangzhou"',
     ],
     ['an address elsewhere', { address: '10.0.1.9' }, "address must be in the vSwitch's 10.0.0.0/24"],
     ['a long name', { name: 'a'.repeat(76) }, 'at most 80 characters together with the name of a listener'],
-    ['a bad name', { name: 'a b' }, 'name must be letters, digits, . _ and -, a letter first'],
+    ['a bad name', { name: 'a b' }, 'name must start with a letter, contain only letters'],
   ])('rejects %s', (_, options, message) => {
     expect(() => loadBalancer(options)).toThrow(message);
   });
@@ -324,7 +326,7 @@ describe('a listener', () => {
     expect(LoadBalancerListener.management(target)).toMatchObject({ port: 15_672 });
     expect(LoadBalancerListener.management(other)).toMatchObject({ port: 8080 });
     expect(() => LoadBalancerListener.amqp({ ...target, heartbeatSeconds: 1000 })).toThrow(
-      'heartbeatSeconds must be from 1 to below the idle limit of 900 s, got 1000',
+      'heartbeatSeconds must be at least 1 and less than the idle timeout of 900 s, got 1000',
     );
   });
 
@@ -340,12 +342,15 @@ describe('a listener', () => {
   });
 
   it.each([
-    [{ heartbeatSeconds: 900 }, 'heartbeatSeconds must be from 1 to below the idle limit of 900 s, got 900'],
+    [
+      { heartbeatSeconds: 900 },
+      'heartbeatSeconds must be at least 1 and less than the idle timeout of 900 s, got 900',
+    ],
     [
       { heartbeatSeconds: 0 },
-      'got 0: the load balancer forgets healthy idle connections; lower the heartbeat',
+      'got 0: the load balancer would drop healthy idle connections; lower the heartbeat',
     ],
-    [{ idleTimeoutSeconds: 60 }, 'below the idle limit of 60 s, got 60'],
+    [{ idleTimeoutSeconds: 60 }, 'less than the idle timeout of 60 s, got 60'],
     [{ idleTimeoutSeconds: 901 }, 'idleTimeoutSeconds must be a whole number from 10 to 900, got 901'],
     [{ idleTimeoutSeconds: 9 }, 'got 9'],
     [{ port: 0 }, 'port must be a whole number from 1 to 65535, got 0'],

@@ -35,5 +35,5 @@ it('is enough for a broker with all of it, and for no more', () => {
       });
     });
   expect(build(8192)).not.toThrow();
-  expect(build(8193)).toThrow('rabbitmq-1 gives its services 8193 MiB of memory, and ecs.g8i.large has 8192');
+  expect(build(8193)).toThrow('rabbitmq-1 gives its services 8193 MiB of memory, but ecs.g8i.large has 8192');
 });

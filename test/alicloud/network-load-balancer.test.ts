@@ -236,8 +236,8 @@ describe('a network load balancer', () => {
   });
 
   it.each<[string, Options, string]>([
-    ['no listener', { of: () => [] }, 'listeners must have at least one, got none'],
-    ['nobody', { allowFrom: [] }, 'allowFrom must say who may use listener amqp, got nobody'],
+    ['no listener', { of: () => [] }, 'at least one listener is required, got none'],
+    ['nobody', { allowFrom: [] }, 'allowFrom must list who may use listener amqp, got an empty list'],
     [
       'a security group as peer',
       { allowFrom: [Peer.securityGroup('sg-1')] },
@@ -252,23 +252,23 @@ describe('a network load balancer', () => {
     [
       'an unknown zone',
       { zones: ['cn-hangzhou-x'] },
-      'zones must be of the network, got cn-hangzhou-x: use some of',
+      'zones must belong to the network, got cn-hangzhou-x: use some of',
     ],
     [
       'an address in an unknown zone',
       { addresses: { 'cn-hangzhou-x': '10.0.0.10' } },
-      'zones must be of the network, got cn-hangzhou-x: use some of',
+      'zones must belong to the network, got cn-hangzhou-x: use some of',
     ],
     [
       'an address elsewhere',
       { addresses: { 'cn-hangzhou-i': '10.0.0.10' } },
       "address must be in the vSwitch's 10.0.1.0/24",
     ],
-    ['a bad name', { name: '-a' }, 'name must be letters, digits, . _ and -, a letter first'],
+    ['a bad name', { name: '-a' }, 'name must start with a letter, contain only letters'],
     [
       'a heartbeat above its idle limit',
       { of: (target) => [LoadBalancerListener.amqp(target, { heartbeatSeconds: 1000 })] },
-      'below the idle limit of 900 s, got 1000',
+      'less than the idle timeout of 900 s, got 1000',
     ],
   ])('rejects %s', (_, options, message) => {
     expect(() => loadBalancer(options)).toThrow(message);

@@ -94,11 +94,11 @@ describe('a peering', () => {
 
   it.each([
     [
-      'an account that is none',
+      'an account that is invalid',
       { toAccountId: 'acme' },
       'toAccountId must be the number of an account, got acme',
     ],
-    ['no bandwidth', { bandwidthMbps: 0 }, 'bandwidthMbps must be a whole number from 1, got 0'],
+    ['no bandwidth', { bandwidthMbps: 0 }, 'bandwidthMbps must be a whole number of at least 1, got 0'],
   ])('rejects %s', (_, props, message) => {
     expect(() =>
       resourcesOf((stack) => {

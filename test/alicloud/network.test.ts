@@ -92,13 +92,17 @@ describe('a network', () => {
     [
       "the cloud's own addresses",
       { cidr: '100.0.0.0/8' },
-      "cidr overlaps 100.64.0.0/10, kept for the cloud's own services, got 100.0.0.0/8",
+      "cidr overlaps 100.64.0.0/10, which is reserved for the cloud's own services, got 100.0.0.0/8",
     ],
-    ['multicast', { cidr: '232.0.0.0/8' }, 'cidr overlaps 224.0.0.0/3, kept for multicast and later use'],
+    [
+      'multicast',
+      { cidr: '232.0.0.0/8' },
+      'cidr overlaps 224.0.0.0/3, which is reserved for multicast and later use',
+    ],
     [
       'no network at all',
       { cidr: '0.0.0.0/8' },
-      'cidr overlaps 0.0.0.0/8, kept for hosts without an address',
+      'cidr overlaps 0.0.0.0/8, which is reserved for hosts without an address',
     ],
     [
       'a zone without addresses',
@@ -113,7 +117,7 @@ describe('a network', () => {
     [
       'zones of two regions',
       { zones: ['us-west-1a', 'us-east-1a'] },
-      'zones must be of one region, got us-west-1a and us-east-1a',
+      'zones must be in one region, got us-west-1a and us-east-1a',
     ],
     ['a region as zone', { zones: ['cn-hangzhou'] }, 'zone must be a region and a letter, got "cn-hangzhou"'],
     [
@@ -229,7 +233,7 @@ describe('an existing network', () => {
   });
 
   it.each([
-    ['10.0.0.0/16', [], 'network vpc-1: vswitches must have at least one, got none'],
+    ['10.0.0.0/16', [], 'network vpc-1: at least one vSwitch is required in vswitches, got none'],
     ['10.0.0.0/16', ['10.1.0.0/24'], "vSwitches must be inside the VPC's 10.0.0.0/16, got 10.1.0.0/24"],
     [
       '10.0.0.0/16',
@@ -282,7 +286,7 @@ describe('an existing network', () => {
       { ...vswitch('vsw-2', '10.0.1.0/24'), zone: 'cn-beijing-a' },
     ];
     expect(() => Network.fromAttributes({ vpcId: 'vpc-1', cidr: '10.0.0.0/16', vswitches })).toThrow(
-      'network vpc-1: zones must be of one region, got cn-hangzhou-h and cn-beijing-a: make a network a region',
+      'network vpc-1: zones must be in one region, got cn-hangzhou-h and cn-beijing-a: create one network per region',
     );
   });
 

@@ -78,10 +78,13 @@ describe('a state in OSS', () => {
 
   const roleArn = 'acs:ram::1:role/state';
   it.each<[Partial<OssStateProps>, string]>([
-    [{ bucket: 'Brokers' }, 'bucket must be 3 to 63 of a-z, 0-9 and inner hyphens, got "Brokers"'],
+    [
+      { bucket: 'Brokers' },
+      'bucket must be 3 to 63 lower-case letters, digits and hyphens, with no hyphen at either end, got "Brokers"',
+    ],
     [{ bucket: 'ab' }, 'got "ab"'],
     [{ region: 'hangzhou' }, 'region must look like cn-hangzhou or us-west-1, got "hangzhou"'],
-    [{ prefix: '/prod' }, 'prefix must be a folder without a slash at its ends, got "/prod"'],
+    [{ prefix: '/prod' }, 'prefix must be a folder without a leading or trailing slash, got "/prod"'],
     [{ prefix: './prod' }, 'got "./prod"'],
     [{ prefix: 'prod/' }, 'got "prod/"'],
     [{ prefix: '' }, 'got ""'],

@@ -14,7 +14,7 @@ import {
   SecurityGroup,
 } from '../../lib/alicloud';
 import { argumentsOf } from '../../lib/alicloud/overrides/provider-arguments';
-import { wayAround } from '../../lib/alicloud/overrides/reserved-arguments';
+import { fixForReserved } from '../../lib/alicloud/overrides/reserved-arguments';
 import { Peer } from '../../lib/core/connections/peer';
 import { interruptionOf } from '../../simulator/lib';
 import { frontOf, networkOf } from './brokers';
@@ -129,7 +129,7 @@ describe('overrides', () => {
         .flatMap(([name, value]) =>
           name === 'health_check' ? Object.keys(value as object).map((inner) => `${name}.${inner}`) : [name],
         )
-        .filter((name) => name !== '//' && wayAround(type, name) === undefined)
+        .filter((name) => name !== '//' && fixForReserved(type, name) === undefined)
         .map((name) => `${type.replace('alicloud_', '')}.${name}`),
     );
     expect([...new Set(free)].sort()).toEqual([
@@ -221,7 +221,7 @@ describe('overrides', () => {
     // The provider keeps the value of a computed argument that is left out.
     const reset = Object.entries(argumentsOf(type))
       .filter(([name, traits]) => traits.forceNew === true || interruptionOf(type, [name]) !== undefined)
-      .filter(([name, traits]) => !('computed' in traits) && wayAround(type, name) === undefined)
+      .filter(([name, traits]) => !('computed' in traits) && fixForReserved(type, name) === undefined)
       .map(([name]) => name);
     expect(reset).not.toEqual([]);
     expect(ignored).toEqual(expect.arrayContaining(reset));
@@ -236,7 +236,9 @@ describe('overrides', () => {
     const swallowed = made.flatMap(([type, { lifecycle = {} }]) =>
       ((lifecycle as { ignore_changes?: string[] }).ignore_changes ?? [])
         .map((name) => name.replace(/\[.*/, ''))
-        .filter((name) => wayAround(type, name) === undefined && argumentsOf(type)[name]?.forceNew !== true),
+        .filter(
+          (name) => fixForReserved(type, name) === undefined && argumentsOf(type)[name]?.forceNew !== true,
+        ),
     );
     expect([...new Set(swallowed)]).toEqual([
       // This one stops a machine, and so has a warning too.
@@ -257,7 +259,7 @@ describe('an override is rejected', () => {
     [{ alicloud_instances: {} }, 'got "alicloud_instances": did you mean alicloud_instance?'],
     [{ instance: {} }, 'got "instance": did you mean alicloud_instance?'],
     [{ alicloud_slb_listener: {} }, 'got "alicloud_slb_listener": use one of alicloud_instance, '],
-    [{ alicloud_security_group_rule: {} }, 'declare rules by connections.allowFrom'],
+    [{ alicloud_security_group_rule: {} }, 'declare rules with connections.allowFrom'],
     [
       { alicloud_instance: 'PrePaid' },
       'overrides.alicloud_instance must be an object, e.g. { name: value }, got a text',
@@ -268,15 +270,15 @@ describe('an override is rejected', () => {
   });
 
   it.each<[object, string]>([
-    [{ spot_stratgy: 'x' }, 'spot_stratgy is no argument of the provider: did you mean spot_strategy?'],
+    [{ spot_stratgy: 'x' }, 'spot_stratgy is not an argument of the provider: did you mean spot_strategy?'],
     [
       { internetMaxBandwidthOut: 5 },
-      'internetMaxBandwidthOut is no argument of the provider: did you mean internet_max_bandwidth_out?',
+      'internetMaxBandwidthOut is not an argument of the provider: did you mean internet_max_bandwidth_out?',
     ],
-    [{ constructor: 1 }, "constructor is no argument of the provider: see the provider's page"],
+    [{ constructor: 1 }, "constructor is not an argument of the provider: see the provider's documentation"],
     [
       { cpu_options: { cores_count: 1 } },
-      'cpu_options.cores_count is no argument of the provider: did you mean core_count?',
+      'cpu_options.cores_count is not an argument of the provider: did you mean core_count?',
     ],
     [{ instance_type: 'ecs.g8i.xlarge' }, 'instance_type cannot be overridden: use the option instanceType'],
     [{ security_groups: ['sg-1'] }, 'security_groups cannot be overridden: use the option securityGroups'],
@@ -309,7 +311,7 @@ describe('an override is rejected', () => {
   it('for a NAT gateway that is not created', () => {
     const props = { cidr: '10.0.0.0/16', zones: ZONES, overrides: { alicloud_nat_gateway: {} } };
     expect(() => stackOf((stack) => new Network(stack, 'network', props))).toThrow(
-      'must name resource types that are made here, got "alicloud_nat_gateway": use one of alicloud_vpc, alicloud_vswitch',
+      'must name resource types that this construct creates, got "alicloud_nat_gateway": use one of alicloud_vpc, alicloud_vswitch',
     );
   });
 
@@ -325,7 +327,7 @@ describe('an override is rejected', () => {
           ),
       ),
     ).toThrow(
-      'listeners.amqp.overrides must name resource types that are made here, got "alicloud_nlb_listener": did you mean alicloud_slb_listener?',
+      'listeners.amqp.overrides must name resource types that this construct creates, got "alicloud_nlb_listener": did you mean alicloud_slb_listener?',
     );
   });
 });

@@ -110,9 +110,9 @@ describe('private names', () => {
   });
 
   it.each<[string, Partial<PrivateDnsProps>, string]>([
-    ['a zone of one part', { zoneName: 'internal' }, 'zoneName must be labels of a-z, 0-9 and inner hyphens'],
+    ['a zone of one part', { zoneName: 'internal' }, 'zoneName must be a lower-case DNS name'],
     ['a zone with a dot at its end', { zoneName: 'brokers.internal.' }, 'got "brokers.internal."'],
-    ['no network', { networks: [] }, 'networks must have at least one, got none'],
+    ['no network', { networks: [] }, 'at least one network is required in networks, got none'],
     ['a short time', { ttlSeconds: 4 }, 'ttlSeconds must be a whole number from 5 to 86400, got 4'],
     ['a long time', { ttlSeconds: 86_401 }, 'got 86401'],
   ])('reject %s', (_, props, message) => {
@@ -121,9 +121,17 @@ describe('private names', () => {
 
   it.each<[string, (zone: IPrivateDns) => unknown, string]>([
     ['capitals', (zone) => zone.addRecord('AMQP', '10.0.0.9'), 'got "AMQP": write e.g. amqp'],
-    ['a long label', (zone) => zone.addRecord('a'.repeat(64), '10.0.0.9'), 'record must be labels'],
-    ['a long name', (zone) => zone.addRecord('aa.'.repeat(80) + 'aa', '10.0.0.9'), 'record must be labels'],
-    ['a wildcard', (zone) => zone.addAlias('*', 'a.example'), 'record must be labels'],
+    [
+      'a long label',
+      (zone) => zone.addRecord('a'.repeat(64), '10.0.0.9'),
+      'record must be a lower-case DNS name',
+    ],
+    [
+      'a long name',
+      (zone) => zone.addRecord('aa.'.repeat(80) + 'aa', '10.0.0.9'),
+      'record must be a lower-case DNS name',
+    ],
+    ['a wildcard', (zone) => zone.addAlias('*', 'a.example'), 'record must be a lower-case DNS name'],
     [
       'a name for an address',
       (zone) => zone.addRecord('amqp', 'a.example'),
@@ -142,7 +150,7 @@ describe('private names', () => {
     [
       'a name twice',
       (zone) => [zone.addRecord('amqp', '10.0.0.9'), zone.addAlias('amqp', 'a.example')],
-      'record amqp is added twice: give one another name',
+      'record amqp is added twice: rename one of them',
     ],
   ])('reject %s', (_, add, message) => {
     expect(() => dns({}, add)).toThrow(message);

@@ -249,8 +249,11 @@ describe('the machine of a host', () => {
   });
 
   it.each<[string, string | undefined]>([
-    ['ap', 'machines.ap is for no group and no kind of software here: did you mean machines.app?'],
-    ['stored', 'machines.stored is for no group and no kind of software here: did you mean machines.store?'],
+    ['ap', 'machines.ap matches no group or kind of software on this platform: did you mean machines.app?'],
+    [
+      'stored',
+      'machines.stored matches no group or kind of software on this platform: did you mean machines.store?',
+    ],
     ['other-group', undefined],
   ])('is not found under %s, with a warning if that looks like a typo', (key, warning) => {
     let made: EcsPlatform | undefined;

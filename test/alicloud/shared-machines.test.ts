@@ -123,7 +123,7 @@ describe('shared machines on ECS', () => {
     [{ machines: { instanceType, count: 4, zoneSpread: 4 } }, /set machines.zoneSpread to 3/],
     [{ machines: { instanceType, snapshots: {} } }, /no such option, got "machines.snapshots"/],
     [{ rollOut: false }, /no such option, got "rollOut"/],
-    [{ deleteDisks: ['stack-shared-3'] }, /stack-shared-3, which stays/],
+    [{ deleteDisks: ['stack-shared-3'] }, /stack-shared-3, which is still declared/],
   ])('reject %j', (props, message) => {
     expect(() => shared(props)).toThrow(message);
   });
@@ -138,7 +138,7 @@ describe('shared machines on ECS', () => {
       ({ stack, platform }) => new brokers.ZooKeeperEnsemble(stack, 'locks', { platform, memoryMiB: 8000 }),
     ],
     [
-      /no floating address/,
+      /do not support a virtual IP/,
       ({ stack, platform, cache }) =>
         new brokers.HaproxyPair(stack, 'front', {
           platform,

@@ -210,7 +210,7 @@ describe('a secret', () => {
           innerPassword: Secret.fromOosParameter('cookie'),
         });
       });
-    expect(build).toThrow(/is fetched by the machine with its RAM role, and it has none: set ramRole/);
+    expect(build).toThrow(/is fetched by the machine with its RAM role, but it has none: set ramRole/);
   });
 });
 

@@ -113,7 +113,7 @@ describe('a new machine of a watched group', () => {
 describe('watching machines', () => {
   it('is rejected without a roll-out', () => {
     expect(() => stackOf((stack) => watched(stack, { rollOut: false }))).toThrow(
-      'watching rabbitmq needs a roll-out, which brings exporters to machines that run: leave out rollOut: false',
+      'watching rabbitmq needs a roll-out, which installs exporters on running machines: leave out rollOut: false',
     );
   });
 
@@ -129,7 +129,7 @@ describe('watching machines', () => {
       new RabbitMqCluster(stack, 'rabbitmq', { platform: platformOf(stack), hosts: 1, memoryMiB: 8192 });
     expect(Object.keys(resourcesOf(build))).toContain('alicloud_instance.ecs/rabbitmq/rabbitmq-1');
     expect(() => userDataSizes(stackOf((stack) => build(stack).exposeMetrics(SCRAPER)))).toThrow(
-      /rabbitmq-1 gives its services 82\d\d MiB of memory, and ecs.g8i.large has 8192/,
+      /rabbitmq-1 gives its services 82\d\d MiB of memory, but ecs.g8i.large has 8192/,
     );
   });
 });

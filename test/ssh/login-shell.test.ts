@@ -37,7 +37,7 @@ it.each([
   ['@brokers-login\nsudo: sorry, you must have a tty to run sudo\n', 'add Defaults:USER !requiretty'],
   [
     'fish: Unknown command\n',
-    "its login shell runs no command (fish: Unknown command): check the user's shell",
+    "its login shell does not run commands (fish: Unknown command): check the user's shell",
   ],
 ])('explains the failed login %j', (stderr, message) => {
   expect(client.failure(1, stderr).message).toContain(message);

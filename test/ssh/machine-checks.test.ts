@@ -2,7 +2,7 @@ import { tableOf } from '../../lib/rollout/agent/findings';
 import { factsIn, Server } from '../../lib/ssh/agent/check/server';
 import { FACTS, findingsOf, groups, serverWith, service } from './server-fixture';
 
-function troublesOf(server: Server): string[] {
+function problemsOf(server: Server): string[] {
   return findingsOf(server).flatMap(({ topic, verdict }) => (verdict === 'ok' ? [] : `${topic} ${verdict}`));
 }
 
@@ -27,23 +27,23 @@ describe('the check of a machine', () => {
     ['name 127', 'kept mnesia\nname 127', ['data FAILED']],
     ['name 127', 'kept other-1\nkept .cdktf-brokers\nname 127', []],
     ['memory 1', 'memory 0', ['kernel warning']],
-  ])('with "%s" as "%s" finds %j', (usual, other, troubles) => {
+  ])('with "%s" as "%s" finds %j', (usual, other, problems) => {
     expect(FACTS).toContain(usual);
-    expect(troublesOf(serverWith(FACTS.replace(usual, other)))).toEqual(troubles);
+    expect(problemsOf(serverWith(FACTS.replace(usual, other)))).toEqual(problems);
   });
 
   it.each([
     [{ least: -20, most: 20 }, []],
     [{ least: 5, most: 6 }, ['clock warning']],
     [{ least: -100, most: -99 }, ['clock FAILED']],
-  ])('with a clock that is ahead by %j finds %j', (ahead, troubles) => {
-    expect(troublesOf(serverWith(FACTS, { ahead }))).toEqual(troubles);
+  ])('with a clock that is ahead by %j finds %j', (ahead, problems) => {
+    expect(problemsOf(serverWith(FACTS, { ahead }))).toEqual(problems);
   });
 
   it('lets a deploy reach a full machine that gets nothing new', () => {
     const full = FACTS.replace('51200 10', '0 100');
-    expect(troublesOf(serverWith(full))).toEqual(['disk FAILED']);
-    expect(troublesOf(serverWith(full, { units: [service.container], own: { record: { groups } } }))).toEqual(
+    expect(problemsOf(serverWith(full))).toEqual(['disk FAILED']);
+    expect(problemsOf(serverWith(full, { units: [service.container], own: { record: { groups } } }))).toEqual(
       ['disk warning'],
     );
   });
@@ -61,7 +61,7 @@ describe('the check of a machine', () => {
       topic: 'disk',
       verdict: 'FAILED',
       text: 'full',
-      cure: 'make room:\nrm x',
+      fix: 'make room:\nrm x',
     } as const;
     expect(tableOf([...findings, full], 2).split('\n')).toEqual([
       'CHECK  MACHINE  RESULT  FINDING',

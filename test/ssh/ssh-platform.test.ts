@@ -90,14 +90,14 @@ describe('SshPlatform', () => {
     [{ machines: ['-oProxyCommand=x@10.0.0.11'] }, 'must be [USER@]HOST[:PORT]'],
     [{ machines: ['10.0.0.11:70000'] }, 'must be [USER@]HOST[:PORT]'],
     [{ machines: ['ops@mq-a'] }, "write e.g. { login: 'ops@mq-a', address: '10.0.0.11' }"],
-    [{ machines: ['127.0.0.1:2201'] }, 'needs the IPv4 address at which the others reach it'],
-    [{ machines: ['224.0.0.18'] }, 'needs the IPv4 address at which the others reach it'],
+    [{ machines: ['127.0.0.1:2201'] }, 'needs the IPv4 address at which the other machines reach it'],
+    [{ machines: ['224.0.0.18'] }, 'needs the IPv4 address at which the other machines reach it'],
     [{ sshConfig: '' }, 'sshConfig must be the path of a file'],
     [{ machines: [{ login: 'a', adress: '10.0.0.11' }] }, 'adress'],
     [{ machines: MACHINES.slice(1) }, 'needs a machine of its own, got 3 hosts on 2'],
     [{ name: 'a.b' }, 'name must be'],
     [{ dataDirectory: '/data/../etc' }, 'dataDirectory must be an absolute path'],
-    [{ dataDirectory: '/opt/brokers/services' }, 'dataDirectory must outlast'],
+    [{ dataDirectory: '/opt/brokers/services' }, 'dataDirectory must survive'],
     [{ removalPolicy: 'destroy' }, 'removalPolicy must be'],
     [{ systemUpdates: '$(date)' }, 'systemUpdates must be'],
     [{ sidecarPorts: { cahce: 30_000 } }, 'sidecarPorts must name groups, got cahce'],
@@ -119,7 +119,7 @@ describe('SshPlatform', () => {
 
   it.each(['10.0.0.13', '127.0.0.1', '0.0.0.0', '224.0.0.18'])('rejects the virtual IP %s', (address) => {
     expect(() => placed().platform.reserveFloatingAddress('front', address)).toThrow(
-      `that no machine or other pair has, got "${address}"`,
+      `that no machine or other HAProxy pair uses, got "${address}"`,
     );
   });
 

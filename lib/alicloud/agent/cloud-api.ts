@@ -9,15 +9,15 @@ const UNREACHED = /Timeout|ECONN|ENOTFOUND|EAI_AGAIN|EPIPE|socket hang up/i;
  * Temporary cloud errors, throttling, and conflicts with an earlier request.
  * Also matches the answer of a gateway, which is not JSON.
  */
-const REFUSED_FOR_NOW =
+const TEMPORARY_ERROR =
   /Throttling|ServiceUnavailable|InternalError|SystemBusy|IdempotentProcessing|InstanceNotReady|InvalidOperation\.Conflict|Unexpected (token|end of JSON)|not valid JSON/i;
 /** How long to retry temporary errors. An instance can change its type only once in five minutes. */
-const PATIENCE_MILLISECONDS = 120_000;
-const PATIENCE_BY_ACTION: Readonly<Record<string, number>> = { ModifyInstanceSpec: 360_000 };
+const RETRY_MILLISECONDS = 120_000;
+const RETRY_MILLISECONDS_BY_ACTION: Readonly<Record<string, number>> = { ModifyInstanceSpec: 360_000 };
 const PAUSE_MILLISECONDS = { first: 500, longest: 8000 };
 
 /** A check makes several requests in a row, and must end within a minute. */
-const HURRIED_MILLISECONDS = 8000;
+const FAST_MILLISECONDS = 8000;
 
 /** The API version and regional endpoint of each service. */
 const SERVICES = {
@@ -45,7 +45,7 @@ export interface CloudLogin {
   readonly credential: Credential;
   readonly variables: NodeJS.ProcessEnv;
   /** Gives up after seconds instead of minutes. @default false */
-  readonly isHurried?: boolean;
+  readonly failsFast?: boolean;
 }
 
 /** A request that the cloud rejected or did not answer. */
@@ -71,7 +71,7 @@ export class CloudApi {
     service: Service,
     private readonly login: CloudLogin,
   ) {
-    const { region, credential, variables, isHurried } = login;
+    const { region, credential, variables, failsFast } = login;
     const name = service.toUpperCase();
     const named = variables[`ALIBABA_CLOUD_ENDPOINT_${name}`] ?? variables[`${name}_ENDPOINT`];
     const proxy = variables['HTTPS_PROXY'] ?? variables['https_proxy'] ?? '';
@@ -81,7 +81,7 @@ export class CloudApi {
     const [version, hostOf] = SERVICES[service];
     this.version = version;
     const endpoint = host === '' ? hostOf(region) : host;
-    const readTimeout = isHurried === true ? HURRIED_MILLISECONDS : 60_000;
+    const readTimeout = failsFast === true ? FAST_MILLISECONDS : 60_000;
     this.client = new OpenApi(
       new $OpenApiUtil.Config({ credential, endpoint, protocol, regionId: region, readTimeout }),
     );
@@ -91,27 +91,27 @@ export class CloudApi {
   public request(action: string, parameters: Parameters): Promise<unknown> {
     // Parameters go in the body. A URL has a length limit, and shows up in SDK errors and logs.
     const body = OpenApiUtil.query({ RegionId: this.login.region, ...parameters });
-    return this.patiently(action, { pathname: '/', method: 'POST', style: 'RPC' }, { body });
+    return this.withRetries(action, { pathname: '/', method: 'POST', style: 'RPC' }, { body });
   }
 
   /** Like `request`, for an API whose actions are URL paths. */
   public read(action: string, pathname: string, query: Readonly<Record<string, string>>): Promise<unknown> {
-    return this.patiently(action, { pathname, method: 'GET', style: 'ROA' }, { query });
+    return this.withRetries(action, { pathname, method: 'GET', style: 'ROA' }, { query });
   }
 
-  private async patiently(action: string, form: object, content: object): Promise<unknown> {
-    const patience =
-      this.login.isHurried === true
-        ? HURRIED_MILLISECONDS
-        : (PATIENCE_BY_ACTION[action] ?? PATIENCE_MILLISECONDS);
-    const deadline = Date.now() + patience;
+  private async withRetries(action: string, form: object, content: object): Promise<unknown> {
+    const timeout =
+      this.login.failsFast === true
+        ? FAST_MILLISECONDS
+        : (RETRY_MILLISECONDS_BY_ACTION[action] ?? RETRY_MILLISECONDS);
+    const deadline = Date.now() + timeout;
     for (let wait = PAUSE_MILLISECONDS.first; ; wait = Math.min(2 * wait, PAUSE_MILLISECONDS.longest)) {
       try {
         return await this.ask(action, form, content);
       } catch (error) {
         const reason = reasonOf(error);
         const unreached = UNREACHED.test(reason);
-        const passes = unreached || isServerError(error) || REFUSED_FOR_NOW.test(reason);
+        const passes = unreached || isServerError(error) || TEMPORARY_ERROR.test(reason);
         if (!passes || Date.now() + wait > deadline) {
           const { code = '' } = unreached ? {} : (error as { readonly code?: string });
           throw new CloudError(`${action}: ${reason}${unreached ? this.hint : ''}`, code);

@@ -4,17 +4,17 @@ import { IEcsApi } from './ecs-api';
 import { LargeInputs } from './large-inputs';
 
 /** States of an execution that has not ended yet. */
-const GOING_ON: readonly string[] = ['Pending', 'Running', 'Scheduled', 'Stopping'];
+const IN_PROGRESS: readonly string[] = ['Pending', 'Running', 'Scheduled', 'Stopping'];
 /** Extra time after a command's limit, in which the cloud must report the end. */
 const MARGIN_SECONDS = 60;
 const POLL_MILLISECONDS = { first: 200, longest: 2000 };
 /** Temporary reasons for not running a command: Cloud Assistant is booting, upgrading or too busy. */
-const PASSING =
+const TEMPORARY =
   /^(ClientNotRunning|ClientNotResponse|ClientIsUpgrading|DeliveryTimeout|TaskConcurrencyLimit)/;
 /** How long to retry temporary failures on a machine that has booted. */
-const PATIENCE_SECONDS = 120;
+const RETRY_SECONDS = 120;
 /** Longest command in Base64 characters. This is the cloud's previous limit; it now takes 24 KB. */
-export const MOST_CONTENT = 16_384;
+export const MAX_CONTENT = 16_384;
 
 /** An execution that has ended. */
 export interface Execution {
@@ -27,8 +27,8 @@ export interface Execution {
 }
 
 /** Whether Cloud Assistant rejected a command for a temporary reason. */
-export function isPassing({ problem }: Execution): boolean {
-  return PASSING.test(problem);
+export function isTemporaryFailure({ problem }: Execution): boolean {
+  return TEMPORARY.test(problem);
 }
 
 interface Results {
@@ -89,17 +89,17 @@ export class CloudAssistant {
     name: string,
     script: string,
     seconds: number,
-    patienceSeconds = PATIENCE_SECONDS,
+    retrySeconds = RETRY_SECONDS,
   ): Promise<Execution> {
     const content = Buffer.from(script).toString('base64');
-    if (content.length > MOST_CONTENT)
+    if (content.length > MAX_CONTENT)
       throw new Error(
         `command "${name}" has ${content.length} characters, more than Cloud Assistant accepts`,
       );
-    const deadline = Date.now() + patienceSeconds * 1000;
+    const deadline = Date.now() + retrySeconds * 1000;
     for (;;) {
       const execution = await this.runOnce(instanceId, name, content, seconds);
-      if (!isPassing(execution) || Date.now() > deadline) return execution;
+      if (!isTemporaryFailure(execution) || Date.now() > deadline) return execution;
       await pause(POLL_MILLISECONDS.longest);
     }
   }
@@ -134,7 +134,7 @@ export class CloudAssistant {
       })) as Results;
       const [result] = answer.Invocation?.InvocationResults?.InvocationResult ?? [];
       const status = result?.InvocationStatus ?? 'Pending';
-      if (!GOING_ON.includes(status)) {
+      if (!IN_PROGRESS.includes(status)) {
         const output = Buffer.from(result?.Output ?? '', 'base64').toString('utf8');
         // The script's own output explains its exit code.
         const ran = result?.ErrorCode === 'ExitCodeNonzero';

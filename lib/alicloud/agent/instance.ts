@@ -6,7 +6,7 @@ import { IEcsApi, Parameters } from './ecs-api';
 const CHANGE_SECONDS = 900;
 const POLL_MILLISECONDS = 2000;
 /** How long the cloud may reject to stop or start a busy instance, e.g. after a new system disk. */
-const REFUSAL_SECONDS = 300;
+const BUSY_SECONDS = 300;
 /** The transitional status that leads to each final status. */
 const UNDER_WAY: Readonly<Record<string, string>> = { Running: 'Starting', Stopped: 'Stopping' };
 
@@ -122,7 +122,7 @@ export class Instance {
     const { Status } = await this.describe();
     if (Status === 'Running') return false;
     if (Status === 'Stopping') await this.until('Stopped', (now) => now.Status === 'Stopped');
-    await this.turn('StartInstance', {}, 'Running');
+    await this.changeStatus('StartInstance', {}, 'Running');
     return true;
   }
 
@@ -143,16 +143,16 @@ export class Instance {
    */
   public async renew(declared: DeclaredInstance, userData: string): Promise<void> {
     try {
-      await this.turn('StopInstance', { StoppedMode: 'KeepCharging' }, 'Stopped');
+      await this.changeStatus('StopInstance', { StoppedMode: 'KeepCharging' }, 'Stopped');
       await this.change(declared, userData);
     } finally {
-      await this.turn('StartInstance', {}, 'Running');
+      await this.changeStatus('StartInstance', {}, 'Running');
     }
   }
 
   /** Stops or starts the instance, and waits until it has `status`. */
-  private async turn(action: string, parameters: Parameters, status: string): Promise<void> {
-    const deadline = Date.now() + REFUSAL_SECONDS * 1000;
+  private async changeStatus(action: string, parameters: Parameters, status: string): Promise<void> {
+    const deadline = Date.now() + BUSY_SECONDS * 1000;
     while (!(await this.isTaken(action, parameters, status, Date.now() > deadline)))
       await pause(POLL_MILLISECONDS);
     await this.until(status, ({ Status }) => Status === status);

@@ -9,7 +9,7 @@ import { Machine } from './machine';
 import { scriptCommand } from '../../machine/agent/commands';
 import { MachineEngine } from '../../machine/agent/machine-engine';
 import { MachineAgentGroup, PlacedMachine } from './request';
-import { noteLeft } from './run-notes';
+import { markLeft } from './run-markers';
 
 const STOP_SECONDS = 600;
 
@@ -41,12 +41,12 @@ export async function leave(
     }),
   );
   const memberOf = (host: string): MachineMember[] => members.filter((member) => member.host === host);
-  const former = Object.entries(before).flatMap(([host, services]) => {
+  const previous = Object.entries(before).flatMap(([host, services]) => {
     const ended = services.filter((service) => declared.get(host)?.includes(service) !== true);
     return ended.length === 0 ? [] : memberOf(host).map((member) => ({ ...member, ended }));
   });
-  const gone = former.filter(({ host }) => !declared.has(host));
-  const reduced = former.filter(({ host }) => declared.has(host));
+  const gone = previous.filter(({ host }) => !declared.has(host));
+  const reduced = previous.filter(({ host }) => declared.has(host));
   for (const { host, machine, isUnreachable } of reduced)
     if (isUnreachable !== true) await assertNoNewMain(machine, group, host);
   const staying = hosts.flatMap(({ name, services }) =>
@@ -62,7 +62,7 @@ export async function leave(
   await Promise.all([
     ...gone.map(async ({ machine }) => {
       await stopMachine(machine, { forGood: true });
-      noteLeft(group.name, machine.instanceId);
+      markLeft(group.name, machine.instanceId);
     }),
     ...reduced.map(({ machine, ended }) =>
       stop(

@@ -1,9 +1,9 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { AgentError, CommandResult, LIMIT_SECONDS, TIMED_OUT, pause } from '../../rollout/agent/engine';
-import { must, scriptCommand, withWords } from '../../machine/agent/commands';
+import { must, scriptCommand, withArguments } from '../../machine/agent/commands';
 import { IMachine, MachineCommandOptions } from '../../machine/agent/machine';
-import { CloudAssistant, Execution, MOST_CONTENT } from './cloud-assistant';
+import { CloudAssistant, Execution, MAX_CONTENT } from './cloud-assistant';
 import { seal, Sealed } from '../../machine/agent/sealing';
 import { ISOLATE_CLIENT } from '../../core/node/docker-client';
 import { nodeScript } from '../../core/node/script';
@@ -22,7 +22,7 @@ const PUBLIC_KEY = /^-----BEGIN PUBLIC KEY-----$[^-]+^-----END PUBLIC KEY-----$/
 const NO_KEY = 'no key';
 
 /** A shell command and its options. */
-interface Order {
+interface ShellCommand {
   readonly command: string;
   readonly seconds: number;
   readonly isConfidential: boolean;
@@ -59,9 +59,9 @@ export class Machine implements IMachine {
     return this.assistant.isRunning(this.instanceId);
   }
 
-  /** Runs a script that needs only a shell. Waits up to `patienceSeconds` for the machine to accept it. */
-  public run(title: string, script: string, seconds: number, patienceSeconds?: number): Promise<Execution> {
-    return this.assistant.run(this.instanceId, `cdktf-brokers: ${title}`, script, seconds, patienceSeconds);
+  /** Runs a script that needs only a shell. Waits up to `retrySeconds` for the machine to accept it. */
+  public run(title: string, script: string, seconds: number, retrySeconds?: number): Promise<Execution> {
+    return this.assistant.run(this.instanceId, `cdktf-brokers: ${title}`, script, seconds, retrySeconds);
   }
 
   /** Runs a script like `run`. On success, the same command fetches the key for later inputs. */
@@ -69,13 +69,13 @@ export class Machine implements IMachine {
     title: string,
     script: string,
     seconds: number,
-    patienceSeconds: number,
+    retrySeconds: number,
   ): Promise<Execution> {
     const execution = await this.run(
       title,
       content(['ecs-first-command'], script, nodeScript('machine-key').text),
       seconds,
-      patienceSeconds,
+      retrySeconds,
     );
     const [key] = PUBLIC_KEY.exec(execution.output) ?? [];
     this.key = key === undefined ? undefined : Promise.resolve(key);
@@ -129,7 +129,10 @@ export class Machine implements IMachine {
   }
 
   /** Builds the script for a command and its input. Sends a large input ahead in parts. */
-  private async scriptOf({ command, seconds, isConfidential }: Order, sealed?: Sealed): Promise<string> {
+  private async scriptOf(
+    { command, seconds, isConfidential }: ShellCommand,
+    sealed?: Sealed,
+  ): Promise<string> {
     const args = [String(seconds), command, isConfidential ? 'sealed' : 'plain'];
     const scripts = ['machine-time-limit', 'ecs-run'];
     if (sealed === undefined) return content(scripts, ...args);
@@ -137,7 +140,7 @@ export class Machine implements IMachine {
     const withInput = (...source: readonly string[]): string =>
       content(['machine-sealing', 'ecs-input', ...scripts], ...args, sealed.password, digest, ...source);
     const within = withInput('data', sealed.data.toString('base64'));
-    if (Buffer.from(within).toString('base64').length <= MOST_CONTENT) return within;
+    if (Buffer.from(within).toString('base64').length <= MAX_CONTENT) return within;
     const prefix = `${FOLDER}/${randomUUID()}`;
     const count = Math.ceil(sealed.data.length / PART_BYTES);
     if (await this.assistant.largeInputs?.send(this, sealed.data, `${prefix}.whole`, count))
@@ -164,7 +167,7 @@ export class Machine implements IMachine {
 /** Joins `scripts` into one for Cloud Assistant, which picks the interpreter by the first line. */
 function content(scripts: readonly string[], ...args: readonly string[]): string {
   const text = scripts.map((name) => nodeScript(name).text).join('');
-  return ['#!/bin/sh', ISOLATE_CLIENT, withWords(text, ...args)].join('\n');
+  return ['#!/bin/sh', ISOLATE_CLIENT, withArguments(text, ...args)].join('\n');
 }
 
 function resultOf(output: string, open = (answer: Buffer) => answer): CommandResult {

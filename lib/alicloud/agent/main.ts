@@ -33,7 +33,7 @@ import { actOnShared } from './shared/actions';
 import { SharedRequest } from './shared/request';
 import { logIn, removeRules, stored } from './step';
 import { foundMachines } from './status';
-import { noteDeployed, noteDissolved } from './run-notes';
+import { clearMarkers, markDissolved } from './run-markers';
 import { taggedUntilDone } from './unfinished';
 
 /** Actions that receive the resolved values of their request. */
@@ -58,7 +58,7 @@ async function main(action: string | undefined): Promise<void> {
 
 async function act(action: string | undefined, group: MachineAgentGroup): Promise<void> {
   if (action === 'dissolve') {
-    noteDissolved(group.name);
+    markDissolved(group.name);
     return;
   }
   const { api, assistant } = await logIn(group, action);
@@ -94,10 +94,10 @@ async function act(action: string | undefined, group: MachineAgentGroup): Promis
         (host) => [host, several[host] ?? names] as const,
       );
       const machines = stored('BROKERS_MACHINES') as Record<string, PlacedMachine>;
-      const isFormer = (host: string): boolean => !group.hosts.some(({ name }) => name === host);
+      const isRemoved = (host: string): boolean => !group.hosts.some(({ name }) => name === host);
       await assertAllDeletable(
         api,
-        Object.entries(machines).filter(([host]) => isFormer(host)),
+        Object.entries(machines).filter(([host]) => isRemoved(host)),
       );
       return lockOn(Object.values(machines)).hold({}, () =>
         leave(assistant, group, machines, Object.fromEntries(before)),
@@ -115,7 +115,7 @@ async function rollOutMachines(
   assistant: CloudAssistant,
   group: MachineAgentGroup,
 ): Promise<void> {
-  noteDeployed(group.name);
+  clearMarkers(group.name);
   const hosts = await withPossibleChanges(api, group.hosts, IO);
   const instances = hosts.map(({ instanceId }) => instanceId);
   await taggedUntilDone(api, instances, async (resumed) => {

@@ -15,7 +15,7 @@ const SILENCE_MILLISECONDS = 120_000;
 const PROBE_MILLISECONDS = 8000;
 const PAUSES_MILLISECONDS = [500, 2000, 8000];
 /** Error codes that are worth a retry. */
-const PASSING = ['RequestTimeout', 'InvalidDigest'];
+const TEMPORARY = ['RequestTimeout', 'InvalidDigest'];
 const ARCHITECTURE = 'x-oss-meta-architecture';
 
 type Headers = Readonly<Record<string, string>>;
@@ -86,7 +86,7 @@ export class OssApi {
    */
   public async find(key: string): Promise<Pick<Answer, 'architecture'> | undefined> {
     // A HEAD response has no body, and so no error code.
-    const answer = await this.patiently(() => this.send('GET', key, { range: 'bytes=0-0' }));
+    const answer = await this.withRetries(() => this.send('GET', key, { range: 'bytes=0-0' }));
     if (answer.code === 'NoSuchKey') return undefined;
     this.assertDone(answer);
     return answer;
@@ -108,12 +108,12 @@ export class OssApi {
       'content-md5': createHash('md5').update(bytes).digest('base64'),
       'x-oss-meta-sha256': createHash('sha256').update(bytes).digest('hex'),
     };
-    this.assertDone(await this.patiently(() => this.send('PUT', key, headers, { bytes })));
+    this.assertDone(await this.withRetries(() => this.send('PUT', key, headers, { bytes })));
   }
 
   /** @throws AgentError with the fix if OSS rejects the request */
   public async remove(key: string): Promise<void> {
-    this.assertDone(await this.patiently(() => this.send('DELETE', key, {})));
+    this.assertDone(await this.withRetries(() => this.send('DELETE', key, {})));
   }
 
   /** Returns the headers with which anybody can download one object, for the next 15 minutes. */
@@ -123,7 +123,7 @@ export class OssApi {
 
   /** Writes an object to the file `path`. @throws AgentError with the fix if OSS rejects the request */
   public async download(key: string, path: string): Promise<void> {
-    this.assertDone(await this.patiently(() => this.send('GET', key, {}, { saveTo: path })));
+    this.assertDone(await this.withRetries(() => this.send('GET', key, {}, { saveTo: path })));
   }
 
   /** @throws AgentError with the fix if OSS rejects the request */
@@ -134,13 +134,13 @@ export class OssApi {
       'x-oss-meta-sha256': file.sha256,
       [ARCHITECTURE]: file.architecture,
     };
-    this.assertDone(await this.patiently(() => this.send('PUT', key, headers, { file })));
+    this.assertDone(await this.withRetries(() => this.send('PUT', key, headers, { file })));
   }
 
-  private async patiently(ask: () => Promise<Answer>): Promise<Answer> {
+  private async withRetries(ask: () => Promise<Answer>): Promise<Answer> {
     for (const milliseconds of PAUSES_MILLISECONDS) {
       const answer = await ask();
-      if (answer.status > 0 && answer.status < 500 && !PASSING.includes(answer.code)) return answer;
+      if (answer.status > 0 && answer.status < 500 && !TEMPORARY.includes(answer.code)) return answer;
       await pause(milliseconds);
     }
     return ask();

@@ -13,7 +13,7 @@ import { leave, stopMachine } from './leave';
 import { Machine } from './machine';
 import { placedHost } from './placed-host';
 import { MachineAgentGroup } from './request';
-import { hasLeft, isDissolved } from './run-notes';
+import { hasLeft, isDissolved } from './run-markers';
 import { IO } from '../../rollout/agent/console';
 
 /**
@@ -57,7 +57,7 @@ export async function release(
   // Terraform releases machines in parallel, and each release must see which others have stopped.
   await instanceLock(assistant, group.name, idsOf(found)).hold({ isSerial: true }, () =>
     isDeclared
-      ? standDown(api, assistant, group, machine, found)
+      ? drainAndStop(api, assistant, group, machine, found)
       : takeOutUndeclared(assistant, group, machine, found),
   );
 }
@@ -77,7 +77,7 @@ async function takeOutUndeclared(
 }
 
 /** Stops the services of a host as a roll-out would, and unmounts its disk. */
-async function standDown(
+async function drainAndStop(
   api: IEcsApi,
   assistant: CloudAssistant,
   group: MachineAgentGroup,

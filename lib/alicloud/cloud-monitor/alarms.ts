@@ -14,7 +14,7 @@ import { applyOverrides } from '../overrides/apply-overrides';
 import { assertOverrides } from '../overrides/override-checks';
 import { Overrides } from '../overrides/overrides';
 import { defaultName } from '../resource-name';
-import { WaysIn } from '../ways-in';
+import { IngressRegistry } from '../ingress-registry';
 import {
   ALARM_RULE,
   AlarmRule,
@@ -124,7 +124,7 @@ export class CloudMonitorAlarms extends Construct {
         instanceId,
       });
       // Like a firewall rule, the alarm is deleted only after the host has left the machine.
-      WaysIn.of(this).add({ to: instanceId, parts: [rule] });
+      IngressRegistry.of(this).add({ to: instanceId, parts: [rule] });
     }
   }
 

@@ -6,7 +6,7 @@ import { assertKind } from '../../core/model/options';
 import { isUnresolved } from '../../core/model/unresolved';
 import { Overrides } from './overrides';
 import { argumentsOf, ProviderArgument, ProviderArguments } from './provider-arguments';
-import { wayAround } from './reserved-arguments';
+import { fixForReserved } from './reserved-arguments';
 
 const KINDS: Readonly<Record<ProviderArgument['type'], OptionKind>> = {
   String: TEXT,
@@ -40,14 +40,14 @@ export function assertOverrides(
     if (!types.includes(type)) {
       throw new ValidationError(
         subject,
-        `${option} must name resource types that this construct creates, got "${type}": ${wayToType(type, types)}`,
+        `${option} must name resource types that this construct creates, got "${type}": ${fixForType(type, types)}`,
       );
     }
     new ArgumentChecks(subject, type, `${option}.${type}`).assertBlock('', argumentsOf(type), given);
   }
 }
 
-function wayToType(given: string, types: readonly string[]): string {
+function fixForType(given: string, types: readonly string[]): string {
   if (given === 'alicloud_security_group_rule') return 'declare rules with connections.allowFrom';
   const owner = types.find((type) => Object.hasOwn(argumentsOf(type), given));
   if (owner !== undefined) return `write { ${owner}: { ${given}: … } }`;
@@ -66,13 +66,13 @@ class ArgumentChecks {
   public assertBlock(path: string, known: ProviderArguments, given: unknown): void {
     if (!OBJECT.matches(given) || isUnresolved(given)) {
       const got = OBJECT.matches(given) ? 'a token' : kindOf(given);
-      this.refuse(path, `must be ${OBJECT.what}, got ${got}`);
+      this.reject(path, `must be ${OBJECT.what}, got ${got}`);
     }
     for (const [name, value] of Object.entries(given as object)) {
       if (value === undefined) continue;
       const inner = path === '' ? name : `${path}.${name}`;
-      const way = wayAround(this.type, inner);
-      if (way !== undefined) this.refuse(inner, `cannot be overridden: ${way}`);
+      const fix = fixForReserved(this.type, inner);
+      if (fix !== undefined) this.reject(inner, `cannot be overridden: ${fix}`);
       this.assertValue(inner, this.argument(inner, name, known), value);
     }
   }
@@ -85,12 +85,12 @@ class ArgumentChecks {
         name.replace(/(?<=[a-z\d])[A-Z]/g, (letter) => `_${letter}`),
         names,
       );
-      const way =
+      const fix =
         meant === undefined ? `see the provider's documentation of ${this.type}` : `did you mean ${meant}?`;
-      this.refuse(path, `is not an argument of the provider: ${way}`);
+      this.reject(path, `is not an argument of the provider: ${fix}`);
     }
     if (isCurrent(argument)) return argument;
-    return this.refuse(
+    return this.reject(
       path,
       argument.deprecated === true || argument.removed === true
         ? `is deprecated: see the provider's documentation of ${this.type} for its replacement`
@@ -105,7 +105,7 @@ class ArgumentChecks {
     }
     if (Tokenization.isResolvable(value)) return;
     const kind = KINDS[type];
-    if (!kind.matches(value)) this.refuse(path, `must be ${kind.what}, got ${kindOf(value)}`);
+    if (!kind.matches(value)) this.reject(path, `must be ${kind.what}, got ${kindOf(value)}`);
     if (typeof value !== 'object' || value === null) return;
     for (const [key, member] of Object.entries(value)) {
       if (block === undefined) this.assertValue(`${path}.${key}`, elem ?? { type: 'String' }, member);
@@ -113,7 +113,7 @@ class ArgumentChecks {
     }
   }
 
-  private refuse(path: string, problem: string): never {
+  private reject(path: string, problem: string): never {
     throw new ValidationError(this.subject, `${this.option}${path === '' ? '' : '.'}${path} ${problem}`);
   }
 }

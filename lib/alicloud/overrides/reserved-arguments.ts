@@ -1,5 +1,5 @@
 /** The fix for each argument that no override may set. A key may hold several names, separated by spaces. */
-type Ways = Readonly<Record<string, string>>;
+type Fixes = Readonly<Record<string, string>>;
 
 const FIXED = 'leave it out, since the library depends on it';
 const NAME = 'use the option name';
@@ -12,9 +12,9 @@ const ALLOW_FROM = 'use the option allowFrom';
 const SERVERS = "use the option servers, and the listener's targetPort";
 const DISK_OUTLIVES = 'leave it out, since a data disk must outlive its machine';
 
-const OF_ALL: Ways = { 'id dry_run': FIXED, tags: 'use the option tags' };
+const OF_ALL: Fixes = { 'id dry_run': FIXED, tags: 'use the option tags' };
 
-const RESERVED: Readonly<Record<string, Ways>> = {
+const RESERVED: Readonly<Record<string, Fixes>> = {
   alicloud_instance: {
     'instance_name host_name': 'use the option name of the cluster or pair',
     instance_type: 'use the option instanceType',
@@ -168,7 +168,7 @@ const META = 'lifecycle count for_each depends_on provisioner connection';
  * Returns the fix if no override may set an argument.
  * @param path the argument's name, prefixed with the names of its blocks and dots
  */
-export function wayAround(type: string, path: string): string | undefined {
-  const ways = { ...OF_ALL, [META]: FIXED, provider: 'call useProvider', ...RESERVED[type] };
-  return Object.entries(ways).find(([names]) => names.split(' ').includes(path))?.[1];
+export function fixForReserved(type: string, path: string): string | undefined {
+  const fixes = { ...OF_ALL, [META]: FIXED, provider: 'call useProvider', ...RESERVED[type] };
+  return Object.entries(fixes).find(([names]) => names.split(' ').includes(path))?.[1];
 }

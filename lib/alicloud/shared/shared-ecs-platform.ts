@@ -21,7 +21,7 @@ import { MachinePool } from '../../machine/pool/machine-pool';
 import { pullCommand } from '../../machine/service-place';
 import { PoolGroup } from '../../machine/pool/pool-group';
 import { CloudAccess } from '../agent/shared/request';
-import { noteServed } from '../first-deploy';
+import { markHealthy } from '../first-deploy';
 import { withTokens } from '../machine-roll-out';
 import { MachineSupply } from '../machine-supply';
 import { networkAreas } from '../network';
@@ -178,7 +178,7 @@ export class SharedEcsPlatform extends Construct implements IPlatform, ITopology
   ): IPlacedGroup {
     const group = this.#pool.place(spec, after);
     this.#groups.push(group);
-    noteServed(group, group.ready);
+    markHealthy(group, group.ready);
     this.#steps.renew.addDependency(group.ready);
     RemovalGuard.of(this).add(group, 'group', this.#props.deletionProtection ?? true);
     return group;

@@ -10,7 +10,7 @@ import { describeValue } from '../../core/model/unresolved';
 import { TerraformData } from '../../core/terraform/terraform-data';
 import { ProviderIdentity } from '../agent/credentials';
 import { createDeploymentSet, createMachine, EcsMachine, EcsMachineProps } from '../ecs-machine';
-import { assertFormerHosts, keepDisks, possibleHosts } from '../former-disks';
+import { assertRemovedHosts, keepDisks, possibleHosts } from '../removed-disks';
 import { HostMachine } from '../host-machine';
 import { ImageBucket } from '../image-bucket';
 import { assertInstanceType, assertSecurityGroups } from '../machine';
@@ -62,7 +62,7 @@ export class SharedMachines extends Construct {
     const tags = supply.tags();
     this.possibleNames = possibleHosts(name, false);
     const names = this.possibleNames.slice(0, count);
-    assertFormerHosts(scope, deleteDisks, names, this.possibleNames);
+    assertRemovedHosts(scope, deleteDisks, names, this.possibleNames);
     keepDisks(this, this.possibleNames.slice(count), deleteDisks);
     this.bucket = supply.images.bucket(tags);
     this.firewall = new SecurityGroup(this, 'firewall', { network, name, tags });

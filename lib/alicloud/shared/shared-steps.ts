@@ -16,7 +16,7 @@ import { MachineMemberships } from '../machine-memberships';
 import { attribute, differencesOf, filesOf } from '../machine-roll-out';
 import { shownMachineFiles } from '../shown-machine';
 import { UndeclaredRules } from '../undeclared-rules';
-import { WaysIn } from '../ways-in';
+import { IngressRegistry } from '../ingress-registry';
 import { SharedMachines } from './shared-machines';
 
 /** Settings of `SharedSteps`. */
@@ -134,7 +134,9 @@ export class SharedSteps extends Construct {
     });
     // The memberships depend on all other ingress resources.
     dependAtSynth(hosts, () =>
-      WaysIn.of(this).from([...pool.advertisedAddresses.snapshot().values()].map(({ address }) => address)),
+      IngressRegistry.of(this).from(
+        [...pool.advertisedAddresses.snapshot().values()].map(({ address }) => address),
+      ),
     );
     return hosts;
   }

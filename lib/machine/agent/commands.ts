@@ -26,13 +26,13 @@ export function commandLine(...args: readonly string[]): string {
 }
 
 /** Turns the text of a shell script into a command that runs it with the given arguments. */
-export function withWords(script: string, ...words: readonly string[]): string {
-  return `set -- ${commandLine(...words)}\n${script}`;
+export function withArguments(script: string, ...args: readonly string[]): string {
+  return `set -- ${commandLine(...args)}\n${script}`;
 }
 
 /** Returns a command that runs `agent/scripts/<name>.sh`. Cloud Assistant lists it by its first line. */
 export function scriptCommand(name: string, ...args: readonly string[]): string {
-  return `# ${name}\n${withWords(nodeScript(name).text, ...args)}`;
+  return `# ${name}\n${withArguments(nodeScript(name).text, ...args)}`;
 }
 
 /** Writes files as root. Existing folders keep their modes, and links to folders stay. */
@@ -54,7 +54,7 @@ export async function update(
   script: string,
   action: 'download' | 'install',
 ): Promise<void> {
-  await must(machine, withWords(script, action), `cannot ${action} the system updates`, {
+  await must(machine, withArguments(script, action), `cannot ${action} the system updates`, {
     limitSeconds: UPDATE_SECONDS,
   });
 }

@@ -20,11 +20,11 @@ export class DiskAge implements IDiskControl {
   }
 
   public async rolledBackTo(): Promise<number | undefined> {
-    const told = await this.host.require(
+    const output = await this.host.require(
       `[ ! -x ${GUARD} ] || ${GUARD} older`,
       'its data disk cannot be read',
     );
-    return told.trim() === '' ? undefined : Number(told);
+    return output.trim() === '' ? undefined : Number(output);
   }
 
   public async accept(): Promise<void> {

@@ -9,9 +9,9 @@ import { shellWord } from '../../core/node/container-options';
 /** Output of the unit's clean-up commands when they find nothing. It is left out of error messages. */
 const UNIT_ASIDE = /^tail: |No such container/;
 /** Exit codes by which `docker run` says that the container has not started. */
-const REFUSALS = [125, 126, 127];
+const START_FAILURE_CODES = [125, 126, 127];
 /** How long a busy Docker engine may take to fail a container's start. The unit is active meanwhile. */
-const REFUSAL_SECONDS = 10;
+const START_FAILURE_SECONDS = 10;
 /** States of a unit whose container runs, or is about to. */
 const AT_WORK: readonly string[] = ['active', 'reloading'];
 
@@ -94,10 +94,11 @@ export class MachineEngine extends Engine {
     const state = new Map(stdout.split('\n').map((line) => line.split('=', 2) as [string, string]));
     const restarts = state.get('NRestarts') ?? '0';
     if (AT_WORK.includes(state.get('ActiveState') ?? '')) {
-      const reason = restarts === '0' ? undefined : (failedStartIn(log, failures) ?? refusal(log, state));
+      const reason =
+        restarts === '0' ? undefined : (failedStartIn(log, failures) ?? startFailure(log, state));
       return reason === undefined ? undefined : `${unit} keeps restarting: ${reason}`;
     }
-    const words = reasonIn(log, failures) ?? lastWords(log);
+    const words = reasonIn(log, failures) ?? lastLines(log);
     const status = `${state.get('ActiveState') ?? 'gone'}, ${state.get('SubState') ?? ''}`;
     return `${unit} does not run (${status}; exit code ${state.get('ExecMainStatus') ?? 'unknown'})${words === '' ? '' : `: ${words}`}`;
   }
@@ -117,13 +118,13 @@ export class MachineEngine extends Engine {
 }
 
 /** Finds Docker's last error in starting the container, if the current start may still fail too. */
-function refusal(log: string, state: ReadonlyMap<string, string>): string | undefined {
-  if (!REFUSALS.includes(Number(state.get('LastStatus')))) return undefined;
-  return Number(state.get('UpSeconds')) > REFUSAL_SECONDS ? undefined : lastWords(log);
+function startFailure(log: string, state: ReadonlyMap<string, string>): string | undefined {
+  if (!START_FAILURE_CODES.includes(Number(state.get('LastStatus')))) return undefined;
+  return Number(state.get('UpSeconds')) > START_FAILURE_SECONDS ? undefined : lastLines(log);
 }
 
 /** Returns the last lines of a log, without repeats and without noise from the unit's other commands. */
-function lastWords(log: string): string {
+function lastLines(log: string): string {
   const lines = log
     .split('\n')
     .filter((line) => line !== '' && !CLIENT_ASIDE.test(line) && !UNIT_ASIDE.test(line));

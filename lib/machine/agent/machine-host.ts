@@ -69,7 +69,7 @@ export class MachineHost extends UnitHost {
   }
 
   /** Records whether the roll-out found a service running. */
-  public override note(service: string, runs: boolean): void {
+  public override recordRunning(service: string, runs: boolean): void {
     if (runs) this.running.add(service);
     else this.running.delete(service);
   }

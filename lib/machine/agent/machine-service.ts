@@ -43,7 +43,7 @@ export class MachineService extends ContainerService {
     const state: ServiceState = differing.includes(NEW_UNIT)
       ? { presence: 'absent', settings: [], current: false, fullStop: [] }
       : await this.inspectRunning(differing);
-    this.host.note?.(this.name, state.presence === 'running');
+    this.host.recordRunning?.(this.name, state.presence === 'running');
     return state;
   }
 
@@ -61,10 +61,10 @@ export class MachineService extends ContainerService {
   }
 
   public override async check(): Promise<string> {
-    const told = await super.check();
+    const output = await super.check();
     await this.host.prepare?.();
     if (this.imageDiffers) await this.host.checkImage?.(this.service.image);
-    return told;
+    return output;
   }
 
   public override async put(): ReturnType<ContainerService['put']> {
@@ -90,6 +90,6 @@ export class MachineService extends ContainerService {
   public override async stop(): Promise<void> {
     const seconds = this.service.settings.stopTimeoutSeconds + RESTART_MARGIN_SECONDS;
     await this.host.require(`systemctl stop ${this.unit}`, 'the service cannot be stopped', seconds);
-    this.host.note?.(this.name, false);
+    this.host.recordRunning?.(this.name, false);
   }
 }

@@ -26,7 +26,7 @@ export abstract class UnitHost {
 
   public prepare?(): Promise<void>;
   public checkImage?(image: NeededImage): Promise<void>;
-  public note?(service: string, runs: boolean): void;
+  public recordRunning?(service: string, runs: boolean): void;
   public introduce?(): Promise<void>;
 
   /** Called when the image of a service is missing. Returns the fix. */

@@ -83,8 +83,8 @@ function runArguments({ name, settings, labelled, entryPoint, options = [] }: Co
 }
 
 /** Renders a command line; see "Command lines" in systemd.service(5) and "Specifiers" in systemd.unit(5). */
-function command(words: readonly string[]): string {
-  return words.map(word).join(' ');
+function command(args: readonly string[]): string {
+  return args.map(word).join(' ');
 }
 
 function word(text: string): string {

@@ -33,7 +33,7 @@ export class DestroyGuard extends TerraformData {
           when: 'destroy',
           interpreter: ['node', '-e'],
           command: PROGRAM,
-          environment: { REFUSAL: Lazy.stringValue({ produce: () => refusal(paths) }) },
+          environment: { REFUSAL: Lazy.stringValue({ produce: () => errorTemplate(paths) }) },
         },
       ],
     });
@@ -41,7 +41,7 @@ export class DestroyGuard extends TerraformData {
 }
 
 /** Returns a template that is empty while `paths` has all paths of the state. */
-function refusal(paths: readonly string[]): string {
+function errorTemplate(paths: readonly string[]): string {
   const text =
     'The state has the platform ${path}, and the code does not, so its hosts cannot be removed. ' +
     'Give the platform that construct path again, and repeat the destroy.';

@@ -18,10 +18,10 @@ export function portProblems(address: string, hosts: readonly HostSpec[]): reado
         .filter((port) => taken.some((each) => overlap(each, port)));
       if (both.length === 0) return [];
       const ports = new Map(both.map((port) => [port.from, `${portText(port)} (${port.name})`]));
-      const way = both.every(({ from }) => from >= first && from < first + blocks * size)
+      const fix = both.every(({ from }) => from >= first && from < first + blocks * size)
         ? 'set sidecarPorts for the newer group'
         : 'move one of the groups to other machines with addresses, or change its ports if it has an option for that';
-      return `hosts of one machine must listen on different ports, got ${[...ports.values()].join(', ')} for both ${one.name} and ${other.name} on ${address}: ${way}`;
+      return `hosts of one machine must listen on different ports, got ${[...ports.values()].join(', ')} for both ${one.name} and ${other.name} on ${address}: ${fix}`;
     }),
   );
 }

@@ -85,23 +85,23 @@ export class MachinePool implements IPlatform {
     addresses,
   }: AddressRequest | RoleAddressRequest): readonly string[] {
     const all = this.settings.machines.map(({ address }) => address);
-    const refuse = (text: string): never => {
+    const reject = (text: string): never => {
       throw new ValidationError(this.platform, text);
     };
     const rule = `each host of ${group} needs a machine of its own`;
     if (count > all.length)
-      refuse(`${rule}, got ${count} hosts on ${all.length}: add machines, or use fewer hosts`);
+      reject(`${rule}, got ${count} hosts on ${all.length}: add machines, or use fewer hosts`);
     if (addresses === undefined) return all.slice(0, count);
     if (addresses.length !== count)
-      refuse(
+      reject(
         `addresses of ${group} must list one address per host, got ${addresses.length} for ${count} hosts`,
       );
     for (const [index, address] of addresses.entries()) {
       if (!all.includes(address))
-        refuse(
+        reject(
           `addresses of ${group} must be those of machines, got ${describeValue(address)}: use ${all.join(', ')}`,
         );
-      if (addresses.indexOf(address) !== index) refuse(`${rule}, got ${address} twice: choose another`);
+      if (addresses.indexOf(address) !== index) reject(`${rule}, got ${address} twice: choose another`);
     }
     return addresses;
   }

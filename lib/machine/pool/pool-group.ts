@@ -97,8 +97,8 @@ export class PoolGroup extends Construct implements IPlacedGroup {
     return this.props.spec();
   }
 
-  public comeAfter(wayIn: ITerraformDependable): void {
-    if (wayIn instanceof TerraformResource) dependAtSynth(this.rollOut, () => [wayIn]);
+  public comeAfter(ingress: ITerraformDependable): void {
+    if (ingress instanceof TerraformResource) dependAtSynth(this.rollOut, () => [ingress]);
   }
 
   public servicesChanged(): void {

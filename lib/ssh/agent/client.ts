@@ -80,7 +80,7 @@ export class SshClient {
   }
 
   /** Runs `connect` while no other process does, since each would open a connection of its own. */
-  public async inTurn<Result>(connect: () => Promise<Result>): Promise<Result> {
+  public async withLock<Result>(connect: () => Promise<Result>): Promise<Result> {
     if (this.socket === undefined) return connect();
     const lock = `${this.socket}.lock`;
     const deadline = Date.now() + CONNECT_SECONDS * 1000;
@@ -101,14 +101,14 @@ export class SshClient {
     const [ofLogin = '', ofSudo] = stderr.split(`${LOGGED_IN}\n`);
     const said = lastLine(ofSudo ?? ofLogin).replace(/\.$/, '') || `ssh exited with ${code}`;
     const byHand = ['ssh', ...this.target].map(shellWord).join(' ');
-    const refusal = (reason: string, cure: string): Unreachable => new Unreachable(reason, cure, false);
+    const loginFailure = (reason: string, fix: string): Unreachable => new Unreachable(reason, fix, false);
     if (code !== OF_SSH) {
       if (ofSudo === undefined)
-        return refusal(
+        return loginFailure(
           `its login shell does not run commands (${said})`,
           `check the user's shell and its start-up files: ${byHand} true must succeed`,
         );
-      return refusal(
+      return loginFailure(
         `its user cannot become root (${said})`,
         ofSudo.includes('must have a tty')
           ? 'log in as root, or add Defaults:USER !requiretty with visudo'
@@ -116,20 +116,20 @@ export class SshClient {
       );
     }
     if (stderr.includes('HAS CHANGED')) {
-      return refusal(
+      return loginFailure(
         'its host key has changed',
         `find out why. If the machine is new, remove the old key with ssh-keygen -R, and run ${byHand}`,
       );
     }
     if (stderr.includes('Host key verification failed'))
-      return refusal('its host key is not known', `run ${byHand} once, and compare the fingerprint`);
+      return loginFailure('its host key is not known', `run ${byHand} once, and compare the fingerprint`);
     if (stderr.includes('Permission denied ('))
-      return refusal(
+      return loginFailure(
         `it accepts none of your keys (${said})`,
         'load the key with ssh-add, or install it with ssh-copy-id',
       );
     const silence = stderr.split('\n').find((line) => SILENCE.test(line));
-    if (silence === undefined) return refusal(`the login failed (${said})`, `try ${byHand}`);
+    if (silence === undefined) return loginFailure(`the login failed (${said})`, `try ${byHand}`);
     return new Unreachable(
       `it does not answer (${silence.trim()})`,
       'start it, or put another machine in its place',

@@ -1,4 +1,4 @@
-import { DELIVERY_SECONDS, must, withWords } from '../../machine/agent/commands';
+import { DELIVERY_SECONDS, must, withArguments } from '../../machine/agent/commands';
 import { Reached } from '../../machine/agent/pool/pool';
 import { homeOf, portText, servicesAt } from '../../machine/agent/pool/request';
 import { Server } from './check/server';
@@ -38,7 +38,7 @@ function run(
   rules: readonly string[],
 ): Promise<string> {
   const list = `${homeOf(reached.own?.name ?? request.pool.name)}/firewall.rules`;
-  const command = withWords(request.scripts.firewall, action, list, ...rules);
+  const command = withArguments(request.scripts.firewall, action, list, ...rules);
   return must(reached.machine, command, `${reached.login}: its firewall rejected a rule`, {
     limitSeconds: DELIVERY_SECONDS,
   });

@@ -1,9 +1,9 @@
 import { ImageArchives } from '../../images/archives';
-import { must, UPDATE_SECONDS, withWords } from '../../machine/agent/commands';
+import { must, UPDATE_SECONDS, withArguments } from '../../machine/agent/commands';
 import { MachineEngine } from '../../machine/agent/machine-engine';
 import { IPreparation } from '../../machine/agent/pool/actions';
 import { depart, moveObjections } from '../../machine/agent/pool/departures';
-import { Away, Pool } from '../../machine/agent/pool/pool';
+import { UnreachableMachine, Pool } from '../../machine/agent/pool/pool';
 import { DeploymentRecord, runsSame } from '../../machine/agent/pool/request';
 import { claim, tenancyObjections, writeRecord } from '../../machine/agent/pool/tenancy';
 import { AgentError } from '../../rollout/agent/engine';
@@ -12,7 +12,7 @@ import { RollOutError } from '../../rollout/rules/control';
 import { sideBySide } from '../../rollout/rules/targets';
 import { writeExclusions } from './additions';
 import { failure, Finding, hasFailed, ok, tableOf, warning } from '../../rollout/agent/findings';
-import { imageTrials } from './check/image-trials';
+import { imageTestRuns } from './check/image-test-runs';
 import { machineFindings } from './check/machine-checks';
 import { mountFindings } from './check/mounts-check';
 import { NetworkCheck } from './check/network-check';
@@ -33,9 +33,9 @@ export class Preparation implements IPreparation {
     private readonly machineOf: (login: string) => SshMachine,
   ) {}
 
-  public async check(former: DeploymentRecord | undefined): Promise<void> {
-    const servers = await this.examineAll(former, undefined);
-    const awaitsRules = this.withRules(servers).length > 0 && former === undefined;
+  public async check(previous: DeploymentRecord | undefined): Promise<void> {
+    const servers = await this.examineAll(previous, undefined);
+    const awaitsRules = this.withRules(servers).length > 0 && previous === undefined;
     if (!awaitsRules) await this.tryNetwork(servers);
     const isFit = !this.findings.some(hasFailed);
     if (isFit) await this.tryImages(servers.filter(({ offer }) => offer === undefined));
@@ -47,9 +47,9 @@ export class Preparation implements IPreparation {
     if (length > 0) throw new AgentError(`${length} ${length === 1 ? 'check has' : 'checks have'} failed`);
   }
 
-  public async prepare(former: DeploymentRecord | undefined, state: string): Promise<void> {
+  public async prepare(previous: DeploymentRecord | undefined, state: string): Promise<void> {
     const { pool, request } = this;
-    const servers = await this.examineAll(former, state);
+    const servers = await this.examineAll(previous, state);
     const guarded = this.withRules(servers);
     if (guarded.length === 0) await this.tryNetwork(servers);
     this.assertFit('No machine was changed.');
@@ -64,44 +64,46 @@ export class Preparation implements IPreparation {
     await this.tryImages(servers);
     this.assertFit('No service was changed.');
     await sideBySide(servers, (server) => this.keepImages(server));
-    if (this.troubles.length > 0) pool.io.print(this.tableOf(this.troubles));
-    if (former === undefined) this.printPorts();
-    await depart(pool, request, former);
+    if (this.problems.length > 0) pool.io.print(this.tableOf(this.problems));
+    if (previous === undefined) this.printPorts();
+    await depart(pool, request, previous);
     await sideBySide(guarded, (server) => closePorts(request, server, rulesFor(request, server)));
-    await writeRecord(pool, request, former);
+    await writeRecord(pool, request, previous);
   }
 
-  private get troubles(): readonly Finding[] {
+  private get problems(): readonly Finding[] {
     return this.findings.filter(({ verdict }) => verdict !== 'ok');
   }
 
   /** @param state unset for the `check` command, which fails for any unreachable machine */
   private async examineAll(
-    former: DeploymentRecord | undefined,
+    previous: DeploymentRecord | undefined,
     state: string | undefined,
   ): Promise<readonly Server[]> {
     const { pool, request } = this;
-    const { reached, away } = await pool.survey();
+    const { reached, unreachable } = await pool.survey();
     const servers = await sideBySide(reached, (each) => examine(request, each));
     const objections = [
       ...(await sideBySide(reached, (each) => tenancyObjections(pool, each, state))).flat(),
-      ...(await moveObjections(pool, request, former)),
+      ...(await moveObjections(pool, request, previous)),
     ];
     this.findings.push(
-      ...away.map((each) => {
-        const verdictOf = state !== undefined && this.canWait(each, former) ? warning : failure;
-        return { ...verdictOf(each.problem.reason, each.problem.cure), machine: each.login, topic: 'login' };
+      ...unreachable.map((each) => {
+        const verdictOf = state !== undefined && this.canWait(each, previous) ? warning : failure;
+        return { ...verdictOf(each.problem.reason, each.problem.fix), machine: each.login, topic: 'login' };
       }),
       ...servers.flatMap((server) => machineFindings(server, request, servers)),
       ...servers.flatMap((server) => mountFindings(server, state !== undefined)),
-      ...objections.map(({ machine, text, cure }) => ({ ...failure(text, cure), machine, topic: 'data' })),
+      ...objections.map(({ machine, text, fix }) => ({ ...failure(text, fix), machine, topic: 'data' })),
     );
     return servers;
   }
 
   /** Whether a machine is off and keeps its services. The other hosts then still get their changed files. */
-  private canWait({ address, problem }: Away, former: DeploymentRecord | undefined): boolean {
-    return problem.isSilent && former !== undefined && runsSame(former.groups, this.request.groups, address);
+  private canWait({ address, problem }: UnreachableMachine, previous: DeploymentRecord | undefined): boolean {
+    return (
+      problem.isSilent && previous !== undefined && runsSame(previous.groups, this.request.groups, address)
+    );
   }
 
   /** Lists the servers whose firewall rules the deploy manages. An inactive firewall keeps its rules. */
@@ -118,7 +120,7 @@ export class Preparation implements IPreparation {
     if (offer === undefined) return;
     const { packages } = offer;
     this.pool.io.print(`${login}: installing ${packages.join(', ')}`);
-    const command = withWords(this.request.scripts.docker, 'install', ...packages);
+    const command = withArguments(this.request.scripts.docker, 'install', ...packages);
     await must(machine, command, `${login}: Docker cannot be installed`, { limitSeconds: UPDATE_SECONDS });
   }
 
@@ -131,7 +133,7 @@ export class Preparation implements IPreparation {
       const found = { machine: login, topic: 'images' };
       try {
         await sendImages(machine, { missing, architecture }, archives, io);
-        await sideBySide(imageTrials(this.request.groups, address), ({ image, options }) =>
+        await sideBySide(imageTestRuns(this.request.groups, address), ({ image, options }) =>
           assertUsable(new MachineEngine(machine), image, options),
         );
         return { ...found, ...ok('all start, and have what their services need') };
@@ -164,7 +166,7 @@ export class Preparation implements IPreparation {
   private assertFit(outcome: string): void {
     if (this.findings.some(hasFailed))
       throw new AgentError(
-        `${this.tableOf(this.troubles)}\n${outcome} All findings: npx cdktf-brokers check ${this.request.pool.stack}`,
+        `${this.tableOf(this.problems)}\n${outcome} All findings: npx cdktf-brokers check ${this.request.pool.stack}`,
       );
   }
 

@@ -11,8 +11,8 @@ export interface SshProcess {
   readonly ended: Promise<{ readonly code: number | null; readonly stderr: string }>;
 }
 
-export function startSsh(words: readonly string[]): SshProcess {
-  const child = spawn('ssh', words);
+export function startSsh(args: readonly string[]): SshProcess {
+  const child = spawn('ssh', args);
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
   // The exit code reports a closed pipe.

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { ISOLATE_CLIENT } from '../../core/node/docker-client';
 import { nodeScript } from '../../core/node/script';
-import { commandLine, withWords } from '../../machine/agent/commands';
+import { commandLine, withArguments } from '../../machine/agent/commands';
 import { MachineCommandOptions } from '../../machine/agent/machine';
 import { Unreachable } from '../../machine/agent/pool/pool';
 import { seal, Sealed } from '../../machine/agent/sealing';
@@ -35,7 +35,7 @@ export class Session {
     const script = ['machine-sealing', 'machine-time-limit', 'ssh-session']
       .map((name) => nodeScript(name).text)
       .join('');
-    const prelude = `{ ${ISOLATE_CLIENT}\n${withWords(script, TAG, nodeScript('machine-key').text)}}\n`;
+    const prelude = `{ ${ISOLATE_CLIENT}\n${withArguments(script, TAG, nodeScript('machine-key').text)}}\n`;
     const greeting = await session.ask('key', prelude, OPEN_SECONDS);
     if (greeting === undefined) {
       const [{ code, stderr }, reason] = await Promise.all([session.ssh.ended, unfit]);

@@ -12,7 +12,7 @@ import { startSsh } from './process';
 import { Session } from './session';
 
 /** How long to wait for a lost connection to come back. */
-const PATIENCE_SECONDS = 60;
+const RECONNECT_SECONDS = 60;
 const RETRY_MILLISECONDS = 1000;
 const MOST_TRIES = 5;
 /**
@@ -102,10 +102,10 @@ export class SshMachine implements IMachine {
     const wasOpen = this.session !== undefined;
     this.session = undefined;
     if (wasOpen) io.print(`${this.name}: the connection was lost; reconnecting`);
-    const deadline = io.now() + (wasOpen ? PATIENCE_SECONDS * 1000 : 0);
+    const deadline = io.now() + (wasOpen ? RECONNECT_SECONDS * 1000 : 0);
     for (;;) {
       try {
-        this.session = await this.client.inTurn(() => Session.open(this.client));
+        this.session = await this.client.withLock(() => Session.open(this.client));
         return this.session;
       } catch (error) {
         if (!(error instanceof Unreachable) || io.now() >= deadline) throw error;

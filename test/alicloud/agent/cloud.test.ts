@@ -89,7 +89,7 @@ describe('an instance', () => {
         : api.request(action, parameters),
     );
     await expect(new Instance(failing, 'i-1').renew({ type: TYPE, keyPair: 'new' }, '')).rejects.toThrow(
-      'key pair new was not bound to instance i-1: InvalidKeyPairName.NotFound No such pair.',
+      'key pair new could not be attached to instance i-1: InvalidKeyPairName.NotFound No such pair.',
     );
     expect(doing(api).at(-1)).toBe('StartInstance');
   });
@@ -135,10 +135,10 @@ describe('the tag of a roll-out', () => {
   });
 
   it('reveals an earlier roll-out that did not finish', async () => {
-    const told: boolean[] = [];
+    const output: boolean[] = [];
     for (const api of [tagged(UNFINISHED_TAG), tagged()])
-      await taggedUntilDone(api, ['i-1'], (resumed) => Promise.resolve(void told.push(resumed)));
-    expect(told).toEqual([true, false]);
+      await taggedUntilDone(api, ['i-1'], (resumed) => Promise.resolve(void output.push(resumed)));
+    expect(output).toEqual([true, false]);
   });
 });
 
@@ -153,7 +153,7 @@ describe('the first boot of a machine', () => {
     const machine = new Machine(new CloudAssistant(silent), 'app-1', 'i-1');
     const io = { print: () => undefined, now: () => Date.now(), pause: () => Promise.resolve() };
     const refused = expect(awaitFirstBoot(machine, 'true', io)).rejects.toThrow(
-      'app-1: its agent of Cloud Assistant does not answer after 600 s: look at its console whether it has booted',
+      'app-1: the Cloud Assistant agent did not respond within 600 s: check in the ECS console that the machine has booted',
     );
     await vi.advanceTimersByTimeAsync(605_000);
     await refused;
@@ -174,11 +174,11 @@ describe('the first boot of a machine', () => {
     });
 
   it.each([
-    ['is waited for as long after a stop, when the cloud still counts its agent as there', 500, undefined],
+    ['has the same timeout after a stop, while the cloud still reports its agent as online', 500, undefined],
     [
-      'is given up after as long then',
+      'times out after the same time then',
       700,
-      'app-1: its agent of Cloud Assistant does not answer after 600 s',
+      'app-1: the Cloud Assistant agent did not respond within 600 s',
     ],
   ])('%s', async (_, seconds, refusal) => {
     vi.useFakeTimers();
@@ -211,7 +211,7 @@ describe('the first boot of a machine', () => {
       pause: () => Promise.resolve(),
     };
     await awaitFirstBoot(new Machine(new CloudAssistant(api), 'app-1', 'i-1'), 'true', io);
-    expect(printed).toEqual(['app-1: its first boot did not end well: the roll-out goes on from there']);
+    expect(printed).toEqual(['app-1: the first boot did not complete; the roll-out will finish the setup']);
   });
 });
 
@@ -264,7 +264,7 @@ describe('Cloud Assistant', () => {
 
   it('rejects a command that is too long for the cloud', async () => {
     await expect(ending({}).run('i-1', 'long', 'x'.repeat(13_000), 5)).rejects.toThrow(
-      'more than the cloud takes',
+      'more than Cloud Assistant accepts',
     );
   });
 });

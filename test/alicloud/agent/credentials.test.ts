@@ -149,7 +149,7 @@ describe('credentials of the agent', () => {
 
   it('fail with instructions if missing, even if the CLI has a default profile', async () => {
     await expect(provenCredentials({ HOME: folder }, REGION)).rejects.toThrow(
-      'there are no credentials of Alibaba Cloud: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY',
+      'no Alibaba Cloud credentials were found: set ALICLOUD_ACCESS_KEY and ALICLOUD_SECRET_KEY',
     );
   });
 });

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync } from 'node:fs';
-import { MOST_CONTENT } from '../../../lib/alicloud/agent/cloud-assistant';
+import { MAX_CONTENT } from '../../../lib/alicloud/agent/cloud-assistant';
 import { Machine } from '../../../lib/alicloud/agent/machine';
 import { LocalAssistant } from './local-assistant';
 import { shellWord } from '../../../lib/core/node/container-options';
@@ -52,7 +52,7 @@ describe('a command on a machine', () => {
   it('is killed after its timeout, and reports that', async () => {
     const late = await machine.exec('sleep 30', { limitSeconds: 1 });
     expect(late.code).toBe(124);
-    expect(late.stderr).toContain('"sleep 30" has not ended after 1 s');
+    expect(late.stderr).toContain('"sleep 30" timed out after 1 s');
   });
 
   it('keeps the exit code 125 of a command that ends in time', async () => {
@@ -92,7 +92,7 @@ describe('a command on a machine', () => {
     expect(stdout).toBe(`${createHash('sha256').update(input).digest('hex')}  -\n`);
     const sizes = assistant.commands.map(({ script }) => Buffer.from(script).toString('base64').length);
     expect(sizes.length).toBeGreaterThan(5);
-    expect(Math.max(...sizes)).toBeLessThanOrEqual(MOST_CONTENT);
+    expect(Math.max(...sizes)).toBeLessThanOrEqual(MAX_CONTENT);
     expect(readdirSync(assistant.box)).toEqual(['key']);
   });
 
@@ -105,7 +105,7 @@ describe('a command on a machine', () => {
   it('fails with the error of the machine if that cannot run it', async () => {
     assistant.run = () => Promise.resolve({ status: 'Failed', output: 'no space left\n', problem: '' });
     await expect(machine.exec('true')).rejects.toThrow(
-      'Cloud Assistant does not run a command: Failed: no space left',
+      'Cloud Assistant could not run a command: Failed: no space left',
     );
   });
 });

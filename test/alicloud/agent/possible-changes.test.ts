@@ -39,11 +39,11 @@ describe('a change that stops machines', () => {
 
   it('is rejected for spot instances, until one of them is replaced', async () => {
     await expect(change({ type: LARGER }, [SPOT, SPOT])).rejects.toThrow(
-      /app-1 is a spot instance.* by -replace/,
+      /app-1 is a spot instance.* with -replace/,
     );
     expect(await change({ type: LARGER }, [{ ...SPOT, InstanceType: LARGER }, SPOT])).toEqual([LARGER, TYPE]);
     expect(printed).toEqual([
-      expect.stringContaining(`app-2 is a spot instance, which keeps its type ${TYPE}`),
+      expect.stringContaining(`app-2 is a spot instance, so its type cannot change from ${TYPE}`),
     ]);
   });
 
@@ -51,7 +51,7 @@ describe('a change that stops machines', () => {
     ['it is sold out', { type: LARGER }, {}, offers({ [LARGER]: 'SoldOut' })],
     ['it is sold out', { type: LARGER }, SUBSCRIPTION, offers({ [LARGER]: 'SoldOut' })],
     ['the cloud offers no change', { type: LARGER }, {}, offers({ other: 'Available' })],
-    ['its region has none of that name', { type: TYPE, keyPair: 'ops' }, {}, { TotalCount: 0 }],
+    ['which does not exist in its region', { type: TYPE, keyPair: 'ops' }, {}, { TotalCount: 0 }],
   ])('is rejected when %s', async (reason, instance, machine, answer) => {
     await expect(change(instance, [machine], answer)).rejects.toThrow(`, since ${reason}`);
   });

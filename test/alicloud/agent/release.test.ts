@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { CloudAssistant, Execution } from '../../../lib/alicloud/agent/cloud-assistant';
 import { release, ReleasedMachine } from '../../../lib/alicloud/agent/release';
-import { noteDeployed, noteDissolved } from '../../../lib/alicloud/agent/run-notes';
+import { clearMarkers, markDissolved } from '../../../lib/alicloud/agent/run-markers';
 import { FakeApi } from './fake-api';
 import { MachineAgentGroup } from '../../../lib/alicloud/agent/request';
 import { AGENT_GROUP } from '../../docker/fake-engine';
@@ -36,7 +36,8 @@ class Machines extends CloudAssistant {
   }
 
   public override run(instance: string, name: string): Promise<Execution> {
-    if (name.includes('make a key')) return Promise.resolve({ status: 'Success', output: KEY, problem: '' });
+    if (name.includes('create an encryption key'))
+      return Promise.resolve({ status: 'Success', output: KEY, problem: '' });
     const command = name.replace('cdktf-brokers: ', '').replace('docker exec app ', '');
     if (!/^# machine-(unit-state|lock)$/.test(command)) this.asked.push(`${instance}: ${command}`);
     const reason = Object.entries(this.refuses).find(([start]) =>
@@ -124,7 +125,7 @@ describe('a machine that Terraform is about to delete', () => {
     await expect(end(1)).rejects.toThrow('app-1: must not stop: queue orders would lose its majority');
     isProtected = true;
     await expect(end(1)).rejects.toThrow(
-      'app-1 is protected against deletion: deploy with deletionProtection: false, and replace or remove its machine after that',
+      'app-1 is protected against deletion: deploy with deletionProtection: false, then replace or remove its machine',
     );
     expect(machines.asked.join()).not.toContain('systemctl stop');
   });
@@ -141,7 +142,7 @@ describe('a machine that Terraform is about to delete', () => {
     await end(3);
     await end(3);
     expect(leaves()).toBe(1);
-    noteDeployed('app');
+    clearMarkers('app');
     await end(3);
     expect(leaves()).toBe(2);
   });
@@ -165,17 +166,17 @@ describe('a machine that Terraform is about to delete', () => {
   it.each([1, 3])('stays when a service does not stop, or the disk is in use: host %i', async (host) => {
     machines.refuses = { [`i-${host} # systemctl`]: 'umount: target is busy' };
     await expect(end(host)).rejects.toThrow(
-      `app-${host} keeps its machine, which does not end its work: umount: target is busy`,
+      `cannot release app-${host}, because its services did not stop or its data disk is still in use: umount: target is busy`,
     );
   });
 
   it('gets no command when it is off, or its whole group is destroyed', async () => {
     machines.off.push('i-1');
     await end(1);
-    noteDissolved('app');
+    markDissolved('app');
     await end(2);
     expect(machines.asked).toEqual([]);
-    noteDeployed('app');
+    clearMarkers('app');
     await end(2);
     expect(machines.asked).not.toEqual([]);
   });

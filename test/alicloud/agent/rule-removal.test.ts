@@ -38,13 +38,13 @@ describe('rules of a security group that no construct declares', () => {
   it('stay if a declared one is missing, because the list then does not match the deploy', async () => {
     const { api, removed } = apiWith(OPENED);
     expect(await removeUndeclaredRules(api, 'sg-9', ['sgr-declared'])).toEqual([
-      'no rule is removed, since sg-9 lacks sgr-declared, which is declared: deploy again',
+      'no rules were removed, because the declared rule sgr-declared is missing from sg-9: deploy again',
     ]);
     expect(removed).toEqual([]);
   });
 
   it.each(['InvalidSecurityGroupRule.RuleNotExist', 'InvalidSecurityGroupRuleId.NotFound'])(
-    'are gone all the same when the cloud knows them no more: %s',
+    'count as removed when the cloud no longer knows them: %s',
     async (code) => {
       const { api } = apiWith(OPENED);
       const late = new FakeApi((action, parameters) => {

@@ -58,7 +58,7 @@ describe('the agent of shared machines touches nothing', () => {
     const cloud = await cloudWith({ Status: 'Stopped' });
     await expect(
       releaseMachine(...cloud, { host: 'own-1', instance: 'i-1', firewall: 'sg-1' }),
-    ).rejects.toThrow('no host serves on own-2');
+    ).rejects.toThrow('no healthy host on own-2');
   });
 
   it('when hosts need a type that their machine does not have yet', async () => {

@@ -8,7 +8,7 @@ import { LocalAssistant } from '../../alicloud/agent/local-assistant';
 const REFUSED = 'docker: Error response from daemon: error setting rlimit type 7: operation not permitted.';
 
 /** A machine that reports this state for a unit. */
-class TellingMachine extends Machine {
+class ReportingMachine extends Machine {
   public constructor(
     private readonly stdout: string,
     private readonly log: string,
@@ -23,7 +23,7 @@ class TellingMachine extends Machine {
 
 const whyDown = (state: object, ...log: readonly string[]): Promise<string | undefined> => {
   const lines = Object.entries(state).map(([name, value]) => `${name}=${String(value)}`);
-  return new MachineEngine(new TellingMachine(lines.join('\n'), log.join('\n'))).whyDown('app');
+  return new MachineEngine(new ReportingMachine(lines.join('\n'), log.join('\n'))).whyDown('app');
 };
 
 describe('a service whose container Docker cannot start', () => {
@@ -37,14 +37,14 @@ describe('a service whose container Docker cannot start', () => {
     };
     expect(await whyDown({ ...state, LastStatus: 137, UpSeconds: 2 }, REFUSED)).toBeUndefined();
     expect(await whyDown({ ...state, UpSeconds: 2 }, REFUSED)).toBe(
-      `app.service ends again and again: ${REFUSED}`,
+      `app.service keeps restarting: ${REFUSED}`,
     );
     expect(await whyDown({ ...state, UpSeconds: 30 }, REFUSED)).toBeUndefined();
     expect(await whyDown({ ...state, NRestarts: 0, UpSeconds: 2 }, REFUSED)).toBeUndefined();
   });
 
   it.each([1, 2, 3])(
-    'is told with its reason when the unit starts anew after %i answers of systemd',
+    'is reported with its reason when the unit restarts after %i answers of systemd',
     async (answers) => {
       const assistant = new LocalAssistant();
       const programs = {

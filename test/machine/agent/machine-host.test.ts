@@ -65,8 +65,8 @@ describe('the machine of a host with two services', () => {
   it('is stopped for a change only with the service that is running', async () => {
     start('ecs.g8i.xlarge');
     await host.compare();
-    host.note('first', true);
-    host.note('second', false);
+    host.recordRunning('first', true);
+    host.recordRunning('second', false);
     await host.renew('second', []);
     expect(asked).not.toContain('StopInstance');
     await host.renew('first', []);
@@ -109,7 +109,7 @@ describe('the machine of a host with two services', () => {
     start(TYPE);
     machine.differing = [UPDATES];
     await host.compare();
-    host.note('first', true);
+    host.recordRunning('first', true);
     await host.prepare();
     expect(asked.at(-1)).toBe('set -- download: the update');
     asked.length = 0;

@@ -33,7 +33,7 @@ describe('renderDockerInstall', () => {
       'the package of a system that has none',
       'alinux-3',
       { kind: 'distribution' },
-      'app: alinux-3 has no Docker engine among its packages: install it from a mirror, or use an image that has it',
+      'app: alinux-3 has no Docker package: install it from a mirror, or use an image that has it',
     ],
     ...[
       'mirror.example.com/docker-ce',
@@ -48,7 +48,7 @@ describe('renderDockerInstall', () => {
       `the mirror ${JSON.stringify(url)}`,
       'debian-13',
       { kind: 'mirror', url },
-      `app: the Docker mirror must be an address without a slash at its end, got ${url}: write e.g. http`,
+      `app: the Docker mirror must be a URL without a trailing slash, got ${url}: write e.g. http`,
     ]),
   ];
   it.each(refused)('rejects %s', (_, os, source, message) => {

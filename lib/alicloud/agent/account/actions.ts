@@ -67,7 +67,7 @@ async function accountOf(
   return {
     request,
     resources: blocks.filter((each) => usesProvider(each, request.provider)),
-    api: (service) => new CloudApi(service, { region, credential, variables, isHurried: true }),
+    api: (service) => new CloudApi(service, { region, credential, variables, failsFast: true }),
     oss: (address) => new OssApi(address, () => credential.getCredential(), variables),
   };
 }

@@ -8,7 +8,7 @@ import { OPERATION_VARIABLE } from '../../../rollout/operator/operation';
 import { findInstances } from '../instance';
 import { idsOf, instanceLock } from '../instance-lock';
 import { ReleasedMachine } from '../release';
-import { isDissolved, noteDeployed, noteDissolved } from '../run-notes';
+import { isDissolved, clearMarkers, markDissolved } from '../run-markers';
 import { byTags } from '../status';
 import { logIn, removeRules, stored } from '../step';
 import { Instances } from './instances';
@@ -21,8 +21,8 @@ import { MACHINE_STEPS, SharedRequest } from './request';
 export async function actOnShared(action: string | undefined, request: SharedRequest): Promise<void> {
   const { pool: settings, access } = request;
   const { name } = settings;
-  if (action === 'dissolve') noteDissolved(name);
-  if (action === 'set-up') noteDeployed(name);
+  if (action === 'dissolve') markDissolved(name);
+  if (action === 'set-up') clearMarkers(name);
   // In a destroy, the services are deleted with their machines.
   if (action === 'dissolve' || action === 'remove' || (action === 'release' && isDissolved(name))) return;
   const { api, assistant } = await logIn(access, action);

@@ -9,7 +9,7 @@ import {
   PoolRequest,
   servicesAt,
 } from '../../../machine/agent/pool/request';
-import { formerRecord, writeRecord } from '../../../machine/agent/pool/tenancy';
+import { previousRecord, writeRecord } from '../../../machine/agent/pool/tenancy';
 import { AgentError } from '../../../rollout/agent/engine';
 import { RollOutError } from '../../../rollout/rules/control';
 import { makeWay } from '../../../rollout/rules/machine-stop';
@@ -36,24 +36,24 @@ export async function leavePool(
     if (found !== undefined) assertDeletable(login, found, false);
   }
   const pool = new Pool({ ...settings, machines: before.machines.filter(stays) }, instances, io);
-  const former = await formerRecord(pool, before.state, before.machines);
-  if (former === undefined) return;
-  assertNoMove(request, former);
-  const groups = remainderOf(former, request);
-  if (former.machines.every(stays) && JSON.stringify(groups) === JSON.stringify(former.groups)) return;
-  await depart(pool, request, former);
+  const previous = await previousRecord(pool, before.state, before.machines);
+  if (previous === undefined) return;
+  assertNoMove(request, previous);
+  const groups = remainderOf(previous, request);
+  if (previous.machines.every(stays) && JSON.stringify(groups) === JSON.stringify(previous.groups)) return;
+  await depart(pool, request, previous);
   // After a failed deploy, a machine may not have the folder for the record.
   const { reached } = await pool.survey();
   const machines = pool.settings.machines.filter(
     ({ login }) => !reached.some((each) => each.login === login && each.own === undefined),
   );
-  await writeRecord(new Pool({ ...settings, machines }, instances, io), { ...request, groups }, former);
+  await writeRecord(new Pool({ ...settings, machines }, instances, io), { ...request, groups }, previous);
 }
 
 /** @throws AgentError for a host that would start on another machine than the one with its data */
-export function assertNoMove({ groups }: PoolRequest, former: DeploymentRecord | undefined): void {
+export function assertNoMove({ groups }: PoolRequest, previous: DeploymentRecord | undefined): void {
   const declared = groups.flatMap(({ hosts }) => hosts);
-  for (const { name, address, hasData } of former?.groups.flatMap(({ hosts }) => hosts) ?? []) {
+  for (const { name, address, hasData } of previous?.groups.flatMap(({ hosts }) => hosts) ?? []) {
     const next = declared.find((host) => host.name === name)?.address ?? address;
     if (hasData && next !== address)
       throw new AgentError(
@@ -63,8 +63,8 @@ export function assertNoMove({ groups }: PoolRequest, former: DeploymentRecord |
 }
 
 /** Keeps those groups, hosts and services of a record that are still declared in their place. */
-function remainderOf(former: DeploymentRecord, { groups }: PoolRequest): readonly PooledGroup[] {
-  return former.groups.flatMap((group) => {
+function remainderOf(previous: DeploymentRecord, { groups }: PoolRequest): readonly PooledGroup[] {
+  return previous.groups.flatMap((group) => {
     const hosts = group.hosts.flatMap((host) => {
       const declared = servicesAt(groups, host.address).map(({ container }) => container);
       const services = host.services.filter(({ container }) => declared.includes(container));
@@ -93,9 +93,9 @@ export async function releaseMachine(
   // The hosts of an undeclared machine have left.
   const [target] = (await pool.survey(declared)).reached;
   if (target?.own?.record !== undefined) {
-    const { reached, away } = await pool.survey(target.own.record.machines);
+    const { reached, unreachable } = await pool.survey(target.own.record.machines);
     const advice = `${name} was not replaced: deploy until all hosts are healthy, then replace one machine per deploy`;
-    const absent = [...away, ...reached.filter(({ own }) => own?.record === undefined)];
+    const absent = [...unreachable, ...reached.filter(({ own }) => own?.record === undefined)];
     if (absent.length > 0)
       throw new AgentError(`no healthy host on ${absent.map(({ login }) => login).join(', ')}\n${advice}`);
     const residents = residentsOf(target, reached).map(({ host, group }) => ({

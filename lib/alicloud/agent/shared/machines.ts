@@ -2,7 +2,7 @@
 import { ENGINE_SETTINGS, HOST_DIRECTORY } from '../../../core/node/machine-folders';
 import { deliver, must, scriptCommand } from '../../../machine/agent/commands';
 import { BOOTSTRAP_SECONDS, ownFiles } from '../../../machine/agent/machine-host';
-import { assertNoneAway, Pool } from '../../../machine/agent/pool/pool';
+import { assertAllReachable, Pool } from '../../../machine/agent/pool/pool';
 import { reboot } from '../../../machine/agent/pool/reboot';
 import { labelled, sideBySide } from '../../../rollout/rules/targets';
 import { awaitFirstBoot } from '../first-boot';
@@ -52,8 +52,8 @@ export async function setUpMachines(
  */
 export async function renewMachines(pool: Pool, { api }: Instances, request: MachinesRequest): Promise<void> {
   const machines = await withPossibleChanges(api, request.machines, pool.io);
-  const { reached, away } = await pool.survey();
-  assertNoneAway(away, 'Machines cannot be changed while one of them is unreachable');
+  const { reached, unreachable } = await pool.survey();
+  assertAllReachable(unreachable, 'Machines cannot be changed while one of them is unreachable');
   for (const { name, instanceId, instance } of machines) {
     for (const target of reached.filter(({ login }) => login === name)) {
       const { code } = await target.machine.exec(`cmp ${DECLARED_ENGINE} ${ENGINE_SETTINGS}`);

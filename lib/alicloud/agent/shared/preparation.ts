@@ -1,7 +1,7 @@
 import { MachineEngine } from '../../../machine/agent/machine-engine';
 import { IPreparation } from '../../../machine/agent/pool/actions';
 import { depart } from '../../../machine/agent/pool/departures';
-import { assertNoneAway, Pool, Reached } from '../../../machine/agent/pool/pool';
+import { assertAllReachable, Pool, Reached } from '../../../machine/agent/pool/pool';
 import { DeploymentRecord, hostsAt, PoolRequest, servicesAt } from '../../../machine/agent/pool/request';
 import { claim, tenancyObjections, writeRecord } from '../../../machine/agent/pool/tenancy';
 import { AgentError } from '../../../rollout/agent/engine';
@@ -19,34 +19,34 @@ export class Preparation implements IPreparation {
     private readonly request: PoolRequest,
   ) {}
 
-  public async check(former: DeploymentRecord | undefined): Promise<void> {
-    for (const { login, address } of await this.fitMachines(former, undefined)) {
+  public async check(previous: DeploymentRecord | undefined): Promise<void> {
+    for (const { login, address } of await this.fitMachines(previous, undefined)) {
       const hosts = hostsAt(this.request.groups, address).map(({ name }) => name);
       this.pool.io.print(`${login}: reachable at ${address}, for ${hosts.join(', ') || 'no host'}`);
     }
   }
 
-  public async prepare(former: DeploymentRecord | undefined, state: string): Promise<void> {
+  public async prepare(previous: DeploymentRecord | undefined, state: string): Promise<void> {
     const { pool, request } = this;
-    await sideBySide(await this.fitMachines(former, state), (each) => claim(pool, request, each, state));
+    await sideBySide(await this.fitMachines(previous, state), (each) => claim(pool, request, each, state));
     // A machine may have been off while its hosts left.
-    await depart(pool, request, former);
-    await writeRecord(pool, request, former);
+    await depart(pool, request, previous);
+    await writeRecord(pool, request, previous);
   }
 
   /** Returns all machines. @throws AgentError when one of them cannot run its hosts */
   private async fitMachines(
-    former: DeploymentRecord | undefined,
+    previous: DeploymentRecord | undefined,
     state: string | undefined,
   ): Promise<readonly Reached[]> {
     const { pool, request } = this;
-    const { reached, away } = await pool.survey();
-    assertNoneAway(away);
-    assertNoMove(request, former);
+    const { reached, unreachable } = await pool.survey();
+    assertAllReachable(unreachable);
+    assertNoMove(request, previous);
     await sideBySide(reached, (each) =>
       labelled(each.login, async () => {
         const [objection] = await tenancyObjections(pool, each, state);
-        if (objection !== undefined) throw new AgentError(`${objection.text}: ${objection.cure}`);
+        if (objection !== undefined) throw new AgentError(`${objection.text}: ${objection.fix}`);
         this.assertMemory(each);
         const images = servicesAt(request.groups, each.address).map(
           ({ image }) => [JSON.stringify(image), image] as const,

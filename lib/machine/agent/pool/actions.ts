@@ -9,16 +9,16 @@ import { Pool } from './pool';
 import { rebootMachines, updateMachines } from './reboot';
 import { removePool } from './removal';
 import { DeploymentRecord, GroupRequest, PoolMachine, PoolRequest } from './request';
-import { formerRecord, warnOfKeptData } from './tenancy';
+import { previousRecord, warnOfKeptData } from './tenancy';
 
 /** The work on a pool's machines that each platform does in its own way. */
 export interface IPreparation {
   /** Prints whether the machines can run the groups. @throws AgentError when they cannot */
-  check(former: DeploymentRecord | undefined): Promise<void>;
+  check(previous: DeploymentRecord | undefined): Promise<void>;
   /**
    * Checks and claims the machines, installs Docker and images, stops removed hosts, and writes the record.
    */
-  prepare(former: DeploymentRecord | undefined, state: string): Promise<void>;
+  prepare(previous: DeploymentRecord | undefined, state: string): Promise<void>;
 }
 
 /** Reads the request of an action, which is that of a group or of its pool. */
@@ -48,9 +48,9 @@ export async function actOnPool(
       return step(STEPS.prepare, () =>
         pool.lock().hold({}, async () => {
           const first = JSON.parse(variable(process.env, 'BROKERS_FIRST_MACHINES')) as PoolMachine[] | null;
-          const former = await formerRecord(pool, state(), first ?? []);
-          await preparationOf(request).prepare(former, state());
-          await warnOfKeptData(pool, request, former);
+          const previous = await previousRecord(pool, state(), first ?? []);
+          await preparationOf(request).prepare(previous, state());
+          await warnOfKeptData(pool, request, previous);
         }),
       );
     case 'update':
@@ -60,19 +60,19 @@ export async function actOnPool(
     case 'remove':
       return pool.lock().hold({}, () => removePool(pool, request, state()));
     case 'tend':
-      return tend(pool, preparationOf(request));
+      return runOperation(pool, preparationOf(request));
     default:
       throw new AgentError(`unknown action ${action ?? '(none)'}: prepare, update, remove or tend`);
   }
 }
 
-async function tend(pool: Pool, preparation: IPreparation): Promise<void> {
+async function runOperation(pool: Pool, preparation: IPreparation): Promise<void> {
   const operation = JSON.parse(variable(process.env, OPERATION_VARIABLE)) as MachineOperation;
   switch (operation.command) {
     case 'check':
       return pool
         .lock()
-        .hold({ command: 'check' }, async () => preparation.check(await formerRecord(pool, undefined)));
+        .hold({ command: 'check' }, async () => preparation.check(await previousRecord(pool, undefined)));
     case 'reboot':
       return pool
         .lock()

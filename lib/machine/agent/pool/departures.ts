@@ -6,7 +6,7 @@ import { commandLine, scriptCommand } from '../commands';
 import { IMachine } from '../machine';
 import { MachineEngine } from '../machine-engine';
 import { hostsOf } from './group-actions';
-import { Away, isGivenUp, Pool, Reached, Survey, WITHOUT_VARIABLE } from './pool';
+import { UnreachableMachine, isExcluded, Pool, Reached, Survey, WITHOUT_VARIABLE } from './pool';
 import { removeServices, vacate, warnOfPasswords } from './removal';
 import { DeploymentRecord, PooledGroup, PooledHost, PoolMachine, PoolRequest, servicesAt } from './request';
 import { Objection } from './tenancy';
@@ -18,22 +18,25 @@ import { Objection } from './tenancy';
 export async function moveObjections(
   pool: Pool,
   { groups }: PoolRequest,
-  former: DeploymentRecord | undefined,
+  previous: DeploymentRecord | undefined,
 ): Promise<readonly Objection[]> {
-  if (former === undefined) return [];
+  if (previous === undefined) return [];
   const { name, dataDirectory } = pool.settings;
-  const [declared, { reached, away }] = await Promise.all([pool.survey(), pool.survey(former.machines)]);
+  const [declared, { reached, unreachable }] = await Promise.all([
+    pool.survey(),
+    pool.survey(previous.machines),
+  ]);
   const addresses = new Map(groups.flatMap(({ hosts }) => hosts.map((host) => [host.name, host.address])));
-  const moved = former.groups
+  const moved = previous.groups
     .flatMap(({ hosts }) => hosts)
     .filter((host) => host.hasData && (addresses.get(host.name) ?? host.address) !== host.address);
   const objections = await sideBySide(moved, async (host) => {
-    const old = [...reached, ...away].find(({ address }) => address === host.address);
+    const old = [...reached, ...unreachable].find(({ address }) => address === host.address);
     if (old === undefined) return [];
-    if ('problem' in old && !old.problem.isSilent && !isGivenUp(old)) {
-      const cure = `if that machine is gone, deploy with ${WITHOUT_VARIABLE}=${old.address}`;
+    if ('problem' in old && !old.problem.isSilent && !isExcluded(old)) {
+      const fix = `if that machine is gone, deploy with ${WITHOUT_VARIABLE}=${old.address}`;
       return [
-        { machine: old.login, text: `${host.name} may still run here, but ${old.problem.reason}`, cure },
+        { machine: old.login, text: `${host.name} may still run here, but ${old.problem.reason}`, fix },
       ];
     }
     const hasData =
@@ -44,8 +47,8 @@ export async function moveObjections(
       'machine' in old && !declared.reached.some((each) => each !== old && each.boot === old.boot);
     const lives = hasData || (!isAsked && (await isHeard(host, declared.reached)));
     const text = `${host.name} has its data here, and would start empty on ${addresses.get(host.name) ?? ''}`;
-    const cure = 'keep each machine at its position in the list. To replace this one, shut it down first';
-    return lives ? [{ machine: old.login, text, cure }] : [];
+    const fix = 'keep each machine at its position in the list. To replace this one, shut it down first';
+    return lives ? [{ machine: old.login, text, fix }] : [];
   });
   return objections.flat();
 }
@@ -66,14 +69,14 @@ async function isHeard({ address, services }: PooledHost, others: readonly Reach
 export async function depart(
   pool: Pool,
   { groups }: PoolRequest,
-  former: DeploymentRecord | undefined,
+  previous: DeploymentRecord | undefined,
 ): Promise<void> {
-  if (former === undefined) return;
+  if (previous === undefined) return;
   const { name, machines } = pool.settings;
-  const dropped = await droppedMachines(pool, former);
+  const dropped = await droppedMachines(pool, previous);
   const survey = await pool.survey([...machines, ...dropped]);
   for (const group of groups) {
-    const before = former.groups.find((each) => each.name === group.name);
+    const before = previous.groups.find((each) => each.name === group.name);
     if (before !== undefined) await leave(name, group, before, survey);
   }
   await sideBySide(survey.reached, (each) =>
@@ -84,27 +87,27 @@ export async function depart(
   );
   warnOfPasswords(
     pool,
-    former.groups.filter((before) => !groups.some((each) => each.name === before.name)),
+    previous.groups.filter((before) => !groups.some((each) => each.name === before.name)),
   );
-  const { reached, away } = await pool.survey(dropped);
+  const { reached, unreachable } = await pool.survey(dropped);
   await sideBySide(reached, (each) => vacate(pool, each, false));
-  for (const { login } of away)
+  for (const { login } of unreachable)
     pool.io.print(
       `${login}: unreachable, and no longer managed. Wipe it before it rejoins the network, or it will start its old hosts again`,
     );
 }
 
 /** Lists the machines that were removed from the code, except where the login now reaches another machine. */
-async function droppedMachines(pool: Pool, former: DeploymentRecord): Promise<readonly PoolMachine[]> {
+async function droppedMachines(pool: Pool, previous: DeploymentRecord): Promise<readonly PoolMachine[]> {
   const { machines } = pool.settings;
-  const { reached } = await pool.survey([...machines, ...former.machines]);
-  const owner = reached.find(({ own }) => own?.record === former)?.own?.owner;
+  const { reached } = await pool.survey([...machines, ...previous.machines]);
+  const owner = reached.find(({ own }) => own?.record === previous)?.own?.owner;
   const declared = (await pool.survey()).reached.map(({ boot }) => boot);
   const others = [
     ...machines,
     ...reached.filter(({ own, boot }) => (own?.owner ?? owner) !== owner || declared.includes(boot)),
   ];
-  return former.machines.filter(({ address }) => !others.some((each) => each.address === address));
+  return previous.machines.filter(({ address }) => !others.some((each) => each.address === address));
 }
 
 async function leave(
@@ -115,11 +118,11 @@ async function leave(
 ): Promise<void> {
   const declared = (host: string): PooledHost | undefined => group.hosts.find(({ name }) => name === host);
   const members = before.hosts.flatMap(({ name: host, address }): Member[] => {
-    const found = [...survey.reached, ...survey.away].find((each) => each.address === address);
+    const found = [...survey.reached, ...survey.unreachable].find((each) => each.address === address);
     // A deploy may have failed before it created this host.
     if (found === undefined || ('units' in found && !found.units.some((unit) => unit.split('.')[1] === host)))
       return [];
-    const engine = new MachineEngine('machine' in found ? found.machine : refusing(found));
+    const engine = new MachineEngine('machine' in found ? found.machine : unreachableMachine(found));
     const container = `${deployment}.${host}.${group.commandService}`;
     return [{ host, container, engine, isUnreachable: 'problem' in found }];
   });
@@ -133,6 +136,6 @@ async function leave(
     await takeOut(group, members, leaving, ending, new PlannedStops(hostsOf(group, survey)));
 }
 
-function refusing({ login: name, problem }: Away): IMachine {
+function unreachableMachine({ login: name, problem }: UnreachableMachine): IMachine {
   return { name, exec: () => Promise.reject(problem), runs: () => Promise.resolve(!problem.isSilent) };
 }

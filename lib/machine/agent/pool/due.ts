@@ -9,15 +9,15 @@ import { PoolSettings } from './request';
 export const STEPS = { prepare: 'pool.prepare', update: 'pool.update' } as const;
 
 /** Returns the name of a step's marker file. */
-export function dueNote({ key }: PoolSettings, step: string): string {
+export function dueMarker({ key }: PoolSettings, step: string): string {
   return `due/${key}-${step}`;
 }
 
 /** Makes the next plan repeat `step`. Returns a function that undoes this. */
-export function noteDue(pool: PoolSettings, step: string): () => void {
-  addNote(dueNote(pool, step));
+export function markDue(pool: PoolSettings, step: string): () => void {
+  addNote(dueMarker(pool, step));
   return () => {
-    removeNote(dueNote(pool, step));
+    removeNote(dueMarker(pool, step));
   };
 }
 
@@ -27,7 +27,7 @@ export async function dueUntilDone(
   step: string,
   work: () => Promise<void>,
 ): Promise<void> {
-  const done = noteDue(pool, step);
+  const done = markDue(pool, step);
   await work();
   done();
 }

@@ -6,8 +6,8 @@ import { FoundHosts } from '../../../rollout/operator/reached-group';
 import { rollOut } from '../../../rollout/rules/roll-out';
 import { sideBySide } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must } from '../commands';
-import { noteDue } from './due';
-import { assertNoneAway, Pool, Reached, Survey } from './pool';
+import { markDue } from './due';
+import { assertAllReachable, Pool, Reached, Survey } from './pool';
 import { homeOf, PooledGroup, PoolMachine, runsSame, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
@@ -31,9 +31,9 @@ export function lockOf(pool: Pool, group: PooledGroup): Pick<Lock, 'hold'> {
 
 async function rollOutLocked(pool: Pool, group: PooledGroup, state: string, id: string): Promise<void> {
   const survey = await surveyOf(pool, group);
-  const { reached, away } = survey;
+  const { reached, unreachable } = survey;
   const marks = reached.map((each) => each.marks.get(group.name));
-  assertNoneAway(away.filter(({ problem }) => !problem.isSilent));
+  assertAllReachable(unreachable.filter(({ problem }) => !problem.isSilent));
   const stale = unprepared(reached, group, state);
   if (stale !== undefined)
     throw new AgentError(`${stale.login} is not prepared for ${group.name}: deploy again from this computer`);
@@ -56,14 +56,16 @@ async function rollOutLocked(pool: Pool, group: PooledGroup, state: string, id: 
 /** Finds the hosts of a group for a command. Marks missing units and images for the next plan. */
 export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundHosts> {
   const survey = await surveyOf(pool, group);
-  const lacking = survey.reached.filter(({ address, units }) =>
+  const incomplete = survey.reached.filter(({ address, units }) =>
     servicesAt([group], address).some(({ container }) => !units.includes(container)),
   );
-  const repeatRollOut = (): void => void noteDue(pool.settings, group.name);
-  if (lacking.length > 0) repeatRollOut();
+  const repeatRollOut = (): void => void markDue(pool.settings, group.name);
+  if (incomplete.length > 0) repeatRollOut();
   const problems = new Map([
-    ...survey.away.map(({ address, login, problem }) => [address, `${login}: ${problem.message}`] as const),
-    ...lacking
+    ...survey.unreachable.map(
+      ({ address, login, problem }) => [address, `${login}: ${problem.message}`] as const,
+    ),
+    ...incomplete
       .filter(
         ({ address, units }) =>
           !servicesAt([group], address).some(({ container }) => units.includes(container)),
@@ -87,14 +89,14 @@ export async function foundHosts(pool: Pool, group: PooledGroup): Promise<FoundH
 /** Adapts the hosts of `group` to the interface of the roll-out rules. */
 export function hostsOf(
   group: PooledGroup,
-  { reached, away }: Survey,
+  { reached, unreachable }: Survey,
   onMissingImage?: () => void,
 ): readonly ContainerHost[] {
   return group.hosts.flatMap((host) => [
     ...reached
       .filter(({ address }) => address === host.address)
       .map(({ machine }) => sharedHost(machine, host, onMissingImage)),
-    ...away
+    ...unreachable
       .filter(({ address }) => address === host.address)
       .map(({ login, problem }) => ({
         name: host.name,

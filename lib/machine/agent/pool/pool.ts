@@ -13,10 +13,10 @@ export class Unreachable extends AgentError {
   /** @param isSilent whether the machine may be off. Otherwise it responds, but the login fails */
   public constructor(
     public readonly reason: string,
-    public readonly cure: string,
+    public readonly fix: string,
     public readonly isSilent: boolean,
   ) {
-    super(`${reason}: ${cure}`);
+    super(`${reason}: ${fix}`);
   }
 }
 
@@ -55,19 +55,19 @@ export interface Reached extends PoolMachine {
 }
 
 /** A machine that cannot run commands. */
-export interface Away extends PoolMachine {
+export interface UnreachableMachine extends PoolMachine {
   readonly problem: Unreachable;
 }
 
 /** The machines that an agent has tried. */
 export interface Survey {
   readonly reached: readonly Reached[];
-  readonly away: readonly Away[];
+  readonly unreachable: readonly UnreachableMachine[];
 }
 
 /** The machines of a pool, for one run of an agent. */
 export class Pool {
-  private readonly visits = new Map<string, Promise<Reached | Away>>();
+  private readonly visits = new Map<string, Promise<Reached | UnreachableMachine>>();
 
   public constructor(
     public readonly settings: PoolSettings,
@@ -86,7 +86,7 @@ export class Pool {
     );
     return {
       reached: visits.filter((visit) => 'machine' in visit),
-      away: visits.filter((visit) => 'problem' in visit),
+      unreachable: visits.filter((visit) => 'problem' in visit),
     };
   }
 
@@ -112,7 +112,7 @@ export class Pool {
     await must(machine, command, `cannot write a marker file on ${machine.name}`);
   }
 
-  private async visit({ address, login }: PoolMachine): Promise<Reached | Away> {
+  private async visit({ address, login }: PoolMachine): Promise<Reached | UnreachableMachine> {
     try {
       return { address, login, ...(await this.read(await this.platform.reach({ address, login }))) };
     } catch (error) {
@@ -168,16 +168,19 @@ export function linesBy(text: string): (key: string) => readonly (readonly strin
 }
 
 /** @throws AgentError with a line for each machine of `away` */
-export function assertNoneAway(away: readonly Away[], ...advice: readonly string[]): void {
-  if (away.length === 0) return;
+export function assertAllReachable(
+  unreachable: readonly UnreachableMachine[],
+  ...advice: readonly string[]
+): void {
+  if (unreachable.length === 0) return;
   throw new AgentError(
-    [...away.map(({ login, problem }) => `${login}: ${problem.message}`), ...advice].join('\n'),
+    [...unreachable.map(({ login, problem }) => `${login}: ${problem.message}`), ...advice].join('\n'),
   );
 }
 
 /** Lists the addresses of machines that the user knows to be gone. */
 export const WITHOUT_VARIABLE = 'BROKERS_WITHOUT';
 
-export function isGivenUp({ address }: Away): boolean {
+export function isExcluded({ address }: UnreachableMachine): boolean {
   return (process.env[WITHOUT_VARIABLE] ?? '').split(',').includes(address);
 }

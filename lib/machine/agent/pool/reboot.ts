@@ -3,10 +3,10 @@ import { AgentError } from '../../../rollout/agent/engine';
 import { groupControlOf } from '../../../rollout/agent/group-control';
 import { withoutMachine } from '../../../rollout/rules/machine-stop';
 import { labelled, sideBySide } from '../../../rollout/rules/targets';
-import { must, scriptCommand, update, UPDATE_SECONDS, withWords } from '../commands';
+import { must, scriptCommand, update, UPDATE_SECONDS, withArguments } from '../commands';
 import { assertMountsReturn } from '../mounts';
-import { noteDue, STEPS } from './due';
-import { assertNoneAway, Pool, Reached } from './pool';
+import { markDue, STEPS } from './due';
+import { assertAllReachable, Pool, Reached } from './pool';
 import { lastingFolders, PooledGroup, PoolRequest, servicesAt } from './request';
 import { sharedHost } from './shared-host';
 
@@ -17,8 +17,8 @@ const BOOT_ID_PATH = '/proc/sys/kernel/random/boot_id';
 
 /** Reboots the machine with `address`, or all in turn. @throws RollOutError at one that must not stop */
 export async function rebootMachines(pool: Pool, address: string | undefined): Promise<void> {
-  const { reached, away } = await pool.survey();
-  assertNoneAway(away, 'Machines cannot be rebooted while one of them is unreachable');
+  const { reached, unreachable } = await pool.survey();
+  assertAllReachable(unreachable, 'Machines cannot be rebooted while one of them is unreachable');
   const chosen = reached.filter((each) => each.address === (address ?? each.address));
   const foreign = chosen.find(({ own }) => own?.record === undefined);
   if (foreign !== undefined)
@@ -32,8 +32,8 @@ export async function rebootMachines(pool: Pool, address: string | undefined): P
 /** Installs the system's updates on each machine that has another label, and reboots it. */
 export async function updateMachines(pool: Pool, { updates }: PoolRequest): Promise<void> {
   if (updates === undefined) return;
-  const { reached, away } = await pool.survey();
-  assertNoneAway(away, 'Machines cannot be updated while one of them is unreachable');
+  const { reached, unreachable } = await pool.survey();
+  assertAllReachable(unreachable, 'Machines cannot be updated while one of them is unreachable');
   const due = reached.filter(({ marks }) => marks.get(STEPS.update) !== updates.label);
   const own = due.find(isThisComputer);
   if (own !== undefined)
@@ -44,7 +44,7 @@ export async function updateMachines(pool: Pool, { updates }: PoolRequest): Prom
   for (const each of due) {
     pool.io.print(`${each.login}: downloading updates`);
     await labelled(each.login, () => update(each.machine, updates.script, 'download'));
-    await reboot(pool, each, reached, withWords(updates.script, 'install'));
+    await reboot(pool, each, reached, withArguments(updates.script, 'install'));
     await pool.mark(each, STEPS.update, updates.label);
   }
 }
@@ -72,9 +72,9 @@ export async function reboot(
     await awaitBoot(pool, target);
   };
   // The next deploy restarts a host that an interrupted run has left drained or stopped.
-  const notes = (target.own?.record?.groups ?? []).map(({ name }) => noteDue(pool.settings, name));
+  const markers = (target.own?.record?.groups ?? []).map(({ name }) => markDue(pool.settings, name));
   await withoutMachine(residents, pool.io, outage);
-  for (const takeBack of notes) takeBack();
+  for (const undo of markers) undo();
   pool.io.print(`${login}: is back, and its hosts are healthy`);
 }
 

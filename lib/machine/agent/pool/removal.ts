@@ -1,8 +1,8 @@
 import { sideBySide } from '../../../rollout/rules/targets';
 import { DELIVERY_SECONDS, must, scriptCommand } from '../commands';
-import { assertNoneAway, isGivenUp, Pool, Reached, WITHOUT_VARIABLE } from './pool';
+import { assertAllReachable, isExcluded, Pool, Reached, WITHOUT_VARIABLE } from './pool';
 import { DATA_MARK, PooledGroup, PoolRequest } from './request';
-import { formerRecord } from './tenancy';
+import { previousRecord } from './tenancy';
 
 const LIMIT = { limitSeconds: DELIVERY_SECONDS };
 
@@ -22,8 +22,8 @@ export async function removeServices(
 ): Promise<void> {
   const { name, dataDirectory } = pool.settings;
   const script = scriptCommand('pool-remove-services', name, dataDirectory, kept.join(' '), groups.join(' '));
-  const told = await must(machine, script, `${login}: cannot remove old services`, LIMIT);
-  for (const line of told.split('\n').filter(Boolean)) pool.io.print(`${login}: ${line}`);
+  const output = await must(machine, script, `${login}: cannot remove old services`, LIMIT);
+  for (const line of output.split('\n').filter(Boolean)) pool.io.print(`${login}: ${line}`);
 }
 
 /** Removes the rest of a deployment from a machine whose services are gone. */
@@ -41,12 +41,12 @@ export async function vacate(pool: Pool, reached: Reached, deletesData: boolean)
  * @throws AgentError if a machine is unreachable; nothing is removed then
  */
 export async function removePool(pool: Pool, { deletesData }: PoolRequest, state: string): Promise<void> {
-  const known = [...((await formerRecord(pool, state))?.machines ?? []), ...pool.settings.machines];
+  const known = [...((await previousRecord(pool, state))?.machines ?? []), ...pool.settings.machines];
   const machines = [...new Map(known.map((each) => [each.address, each])).values()];
-  const { reached, away } = await pool.survey(machines);
-  assertNoneAway(
-    away.filter((each) => !isGivenUp(each)),
-    `Nothing was removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${away.map(({ address }) => address).join()}`,
+  const { reached, unreachable } = await pool.survey(machines);
+  assertAllReachable(
+    unreachable.filter((each) => !isExcluded(each)),
+    `Nothing was removed. To leave these machines as they are, destroy with ${WITHOUT_VARIABLE}=${unreachable.map(({ address }) => address).join()}`,
   );
   const removed = await sideBySide(reached, async (each) => {
     const tenants = [each.own ?? [], each.others].flat();

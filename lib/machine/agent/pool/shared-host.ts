@@ -43,7 +43,7 @@ class SharedHost extends UnitHost {
     const changes = services.map(async (service) => {
       const unit = unitOf(service);
       const before = differs(unit) ? await this.textOf(unit.to) : unit.text;
-      if (before !== '' && namesOf(service).some(differs)) await this.tellNames(service);
+      if (before !== '' && namesOf(service).some(differs)) await this.writeHostNames(service);
       const changed = unitChanges(before, unit.text, service.settings);
       if (differs(unit) && changed.length === 0) {
         await deliver(this.machine, [unit]);
@@ -69,7 +69,7 @@ class SharedHost extends UnitHost {
   /**
    * Writes the other hosts' addresses immediately, because a host that has moved is not healthy before that.
    */
-  private async tellNames(service: PooledService): Promise<void> {
+  private async writeHostNames(service: PooledService): Promise<void> {
     await deliver(this.machine, namesOf(service));
     // A container that is down reads them at its start.
     await this.machine.exec(

@@ -11,7 +11,7 @@ export interface Objection {
   /** Login of the machine. */
   readonly machine: string;
   readonly text: string;
-  readonly cure: string;
+  readonly fix: string;
 }
 
 /**
@@ -19,7 +19,7 @@ export interface Objection {
  * @param state id of the state. Without one, any owner's record counts
  * @param first the machines of the state's first deploy, which are asked when no declared one has a record
  */
-export async function formerRecord(
+export async function previousRecord(
   pool: Pool,
   state: string | undefined,
   first: readonly PoolMachine[] = [],
@@ -39,7 +39,7 @@ export async function tenancyObjections(
   { login, machine, own, others }: Reached,
   state: string | undefined,
 ): Promise<readonly Objection[]> {
-  const objection = (text: string, cure: string): Objection[] => [{ machine: login, text, cure }];
+  const objection = (text: string, fix: string): Objection[] => [{ machine: login, text, fix }];
   if (own !== undefined && own.owner !== (state ?? own.owner)) {
     return objection(
       `${name} was deployed here from another Terraform state`,
@@ -83,10 +83,10 @@ export async function claim(
 export async function warnOfKeptData(
   pool: Pool,
   { groups }: PoolRequest,
-  former: DeploymentRecord | undefined,
+  previous: DeploymentRecord | undefined,
 ): Promise<void> {
   const { name, dataDirectory } = pool.settings;
-  const added = groups.filter((group) => former?.groups.some((each) => each.name === group.name) !== true);
+  const added = groups.filter((group) => previous?.groups.some((each) => each.name === group.name) !== true);
   const { reached } = await pool.survey();
   for (const group of added) {
     const hosts = group.hosts.filter(({ hasData }) => hasData);
@@ -108,12 +108,12 @@ export async function warnOfKeptData(
 export async function writeRecord(
   pool: Pool,
   { groups }: PoolRequest,
-  former: DeploymentRecord | undefined,
+  previous: DeploymentRecord | undefined,
 ): Promise<void> {
   const numbered = (serial: number): string =>
     JSON.stringify({ ...pool.settings, groups, serial } satisfies DeploymentRecord);
-  const { serial = 0 } = former ?? {};
-  const input = numbered(numbered(serial) === JSON.stringify(former) ? serial : serial + 1);
+  const { serial = 0 } = previous ?? {};
+  const input = numbered(numbered(serial) === JSON.stringify(previous) ? serial : serial + 1);
   const path = shellWord(`${homeOf(pool.settings.name)}/deployment.json`);
   const { reached } = await pool.survey();
   await sideBySide(

@@ -43,10 +43,10 @@ export function docker({ facts, offer }: Server): readonly Verdict[] {
   }
   if (version === 'podman') return install('the docker command runs Podman, which is not supported');
   if (version === 'silent') {
-    const cure = client?.startsWith('/usr/local/')
+    const fix = client?.startsWith('/usr/local/')
       ? `ln -s ${client} /usr/bin/docker`
       : 'systemctl enable --now docker. The snap and rootless Docker are not supported';
-    return [failure('docker.service does not answer /usr/bin/docker on /run/docker.sock', cure)];
+    return [failure('docker.service does not answer /usr/bin/docker on /run/docker.sock', fix)];
   }
   if (isTooOld(version)) return install(`Docker ${version} is too old`);
   if (!facts.remapsUsers) return [ok(`Docker ${version}`)];

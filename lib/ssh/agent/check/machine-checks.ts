@@ -88,15 +88,15 @@ const address: Check = ({ address: own, login: given, facts }, { groups }) => {
           ),
         ),
     );
-  if (has.includes(own) || facts.lacks.includes('ip')) return names;
-  const cure = `set the address that the other machines can reach, e.g. { login: '${given}', address: '${has[0] ?? ''}' }`;
-  return [failure(`no interface has ${own}; its addresses are ${has.join(', ')}`, cure), ...names];
+  if (has.includes(own) || facts.missingPrograms.includes('ip')) return names;
+  const fix = `set the address that the other machines can reach, e.g. { login: '${given}', address: '${has[0] ?? ''}' }`;
+  return [failure(`no interface has ${own}; its addresses are ${has.join(', ')}`, fix), ...names];
 };
 
-const system: Check = ({ facts: { system: name, families, architecture, lacks } }) => {
+const system: Check = ({ facts: { system: name, families, architecture, missingPrograms } }) => {
   const text = `${name || 'an unnamed system'} on ${architecture}`;
-  if (lacks.length > 0)
-    return [failure(`${text} is missing ${lacks.join(', ')}`, 'install the missing programs')];
+  if (missingPrograms.length > 0)
+    return [failure(`${text} is missing ${missingPrograms.join(', ')}`, 'install the missing programs')];
   if (families.some((family) => KNOWN_FAMILIES.includes(family))) return [ok(text)];
   return [
     warning(
@@ -197,17 +197,17 @@ const clock: Check = ({ ahead }, _, all) => {
   const clocks = [...all.map((each) => each.ahead), ...(all.length === 2 ? [{ least: 0, most: 0 }] : [])];
   const middle = clocks.sort((one, other) => one.least - other.least)[Math.floor(clocks.length / 2)] ?? ahead;
   const off = Math.max(ahead.least - middle.most, middle.least - ahead.most);
-  const cure = 'timedatectl set-ntp true, or install chrony';
+  const fix = 'timedatectl set-ntp true, or install chrony';
   if (off > CLOCK_SECONDS.warning)
     return [
       (off > CLOCK_SECONDS.failure ? failure : warning)(
         `is ${Math.round(off)} s off the other machines`,
-        cure,
+        fix,
       ),
     ];
   const fromHere = Math.max(ahead.least, -ahead.most);
   if (fromHere > CLOCK_SECONDS.failure)
-    return [warning(`is ${Math.round(fromHere)} s off this computer`, cure)];
+    return [warning(`is ${Math.round(fromHere)} s off this computer`, fix)];
   return [ok('agrees with the others')];
 };
 
@@ -219,10 +219,10 @@ const memory: Check = (server, { groups }) => {
     server,
   );
   const text = `its hosts get ${own} of ${totalMiB} MiB${others === 0 ? '' : `, and other stacks get ${others}`}`;
-  const cure = 'lower memoryMiB, or choose other machines with addresses';
-  if (own + others > totalMiB) return [failure(text, cure)];
+  const fix = 'lower memoryMiB, or choose other machines with addresses';
+  if (own + others > totalMiB) return [failure(text, fix)];
   const isTight = own - memoryOf(deployed(server), server) > availableMiB;
-  if (isTight) return [warning(`${text}, and only ${availableMiB} are available`, cure)];
+  if (isTight) return [warning(`${text}, and only ${availableMiB} are available`, fix)];
   const keeping = hostsAt(groups, server.address).filter(({ hasData }) => hasData);
   const unbounded = keeping.filter(({ services }) =>
     services.some(
@@ -240,16 +240,16 @@ const disk: Check = ({ facts: { disks }, missing, address: own }, { groups }) =>
     images: missing.length * LEAST_MIB.image,
     files: LEAST_MIB.files,
   };
-  const troubles = disks.flatMap(({ use, freeMiB, percent, folder }) => {
-    const [needed = 0, cure] = [
+  const problems = disks.flatMap(({ use, freeMiB, percent, folder }) => {
+    const [needed = 0, fix] = [
       needs[use],
       use === 'data' ? 'free some space, or set dataDirectory' : 'free some space',
     ];
-    if (freeMiB < needed) return failure(`${folder} has ${freeMiB} MiB free, and needs ${needed}`, cure);
+    if (freeMiB < needed) return failure(`${folder} has ${freeMiB} MiB free, and needs ${needed}`, fix);
     return use === 'data' && percent >= FULL_PERCENT
-      ? warning(`the disk of ${folder} is ${percent} % full`, cure)
+      ? warning(`the disk of ${folder} is ${percent} % full`, fix)
       : [];
   });
   const { freeMiB = 0 } = disks.find(({ use }) => use === 'data') ?? {};
-  return orElse(troubles, `${Math.floor(freeMiB / 1024)} GiB are free for data`);
+  return orElse(problems, `${Math.floor(freeMiB / 1024)} GiB are free for data`);
 };

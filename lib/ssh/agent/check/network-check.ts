@@ -42,9 +42,9 @@ export class NetworkCheck {
       return { server, pid: Number(await this.probe(server, 'listen', ...ports.map(({ from }) => from))) };
     });
     try {
-      const ways = (await sideBySide(this.servers, (server) => this.waysFrom(server))).flat();
-      if (ways.some(hasFailed)) return ways;
-      return [...ways, ...(await sideBySide(this.request.groups, (group) => this.floating(group))).flat()];
+      const routes = (await sideBySide(this.servers, (server) => this.connectionsFrom(server))).flat();
+      if (routes.some(hasFailed)) return routes;
+      return [...routes, ...(await sideBySide(this.request.groups, (group) => this.floating(group))).flat()];
     } finally {
       await sideBySide(listening, ({ server, pid }) =>
         server.machine.exec(scriptCommand('ssh-stop-listener', String(pid))),
@@ -52,7 +52,7 @@ export class NetworkCheck {
     }
   }
 
-  private async waysFrom(server: Server): Promise<readonly Finding[]> {
+  private async connectionsFrom(server: Server): Promise<readonly Finding[]> {
     const found = (verdict: Verdict): Finding => ({ ...verdict, topic: 'network', machine: server.login });
     if (!this.able.includes(server))
       return [found(warning('cannot be tested without Python', 'install python3'))];
@@ -67,14 +67,14 @@ export class NetworkCheck {
     return this.able.flatMap((other) => {
       const ports = closed.filter(({ address }) => address === other.address);
       if (ports.length === 0) return [];
-      const cures = [
+      const fixes = [
         `open these ports in all firewalls between the machines${this.request.opensPorts ? '' : ', or set openPorts: true'}`,
         ...(ports.some(({ protocol }) => protocol === 'vrrp')
           ? [`VRRP is IP protocol 112. Without it, ${WITHOUT}`]
           : []),
       ];
       const finding = found(
-        failure(`cannot reach ${portsText(ports)} on ${other.address}`, cures.join('. ')),
+        failure(`cannot reach ${portsText(ports)} on ${other.address}`, fixes.join('. ')),
       );
       const ofTarget = mildUnlessGrowing(finding, other, this.request);
       return hasFailed(ofTarget) ? ofTarget : mildUnlessGrowing(finding, server, this.request);
@@ -91,16 +91,16 @@ export class NetworkCheck {
       facts.interfaces.has(floating) && units.some((unit) => proxies.includes(unit));
     if (this.servers.some(holds)) return [];
     const isOwn = (address: string): boolean => hosts.some((host) => host.address === address);
-    const ways = this.rules.filter(({ protocol, address }) => protocol === 'tcp' && isOwn(address));
-    const way = ways.find(({ source }) => isOwn(source)) ?? ways[0];
-    const [holder, asker] = [way?.address, way?.source].map((own) =>
+    const routes = this.rules.filter(({ protocol, address }) => protocol === 'tcp' && isOwn(address));
+    const route = routes.find(({ source }) => isOwn(source)) ?? routes[0];
+    const [holder, asker] = [route?.address, route?.source].map((own) =>
       this.able.find(({ address }) => address === own),
     );
-    if (way === undefined || holder === undefined || asker === undefined) return [];
+    if (route === undefined || holder === undefined || asker === undefined) return [];
     const found = (verdict: Verdict): Finding[] => [{ ...verdict, topic: 'VIP', machine: holder.login }];
     const answers = async (seconds: number): Promise<boolean> => {
       await asker.machine.exec(`ip neighbour flush to ${shellWord(floating)}`);
-      return !(await this.probe(asker, 'ask', seconds, `${floating}:${way.from}`)).includes('silent');
+      return !(await this.probe(asker, 'ask', seconds, `${floating}:${route.from}`)).includes('silent');
     };
     const isNeighbour = async (): Promise<boolean> =>
       (await asker.machine.exec(`ip neighbour show to ${shellWord(floating)} nud reachable`)).stdout !== '';
@@ -137,8 +137,8 @@ export class NetworkCheck {
       .some(({ ports }) => ports.some((port) => overlap(port, rule)));
   }
 
-  private probe({ machine, login, facts }: Server, ...words: readonly (string | number)[]): Promise<string> {
-    const command = [facts.python, '-I', '-c', this.request.scripts.probe, ...words.map(String)];
+  private probe({ machine, login, facts }: Server, ...args: readonly (string | number)[]): Promise<string> {
+    const command = [facts.python, '-I', '-c', this.request.scripts.probe, ...args.map(String)];
     return must(machine, command.map(shellWord).join(' '), `cannot test the network from ${login}`);
   }
 }

@@ -1,5 +1,5 @@
 import { CarriedImage } from '../../../images/wanted-image';
-import { DELIVERY_SECONDS, must, withWords } from '../../../machine/agent/commands';
+import { DELIVERY_SECONDS, must, withArguments } from '../../../machine/agent/commands';
 import { MountProblem, mountProblems } from '../../../machine/agent/mounts';
 import { linesBy, Reached } from '../../../machine/agent/pool/pool';
 import { lastingFolders } from '../../../machine/agent/pool/request';
@@ -21,7 +21,7 @@ export interface Facts extends SettingFacts {
   /** Ids of the system, and of those that it is like. */
   readonly families: readonly string[];
   readonly architecture: string;
-  readonly lacks: readonly string[];
+  readonly missingPrograms: readonly string[];
   /** Path of Python, or an empty string. */
   readonly python: string;
   readonly memory: { readonly totalMiB: number; readonly availableMiB: number };
@@ -71,12 +71,12 @@ export async function examine(request: SshRequest, reached: Reached): Promise<Se
   const time = Number.parseFloat(await ask('date +%s.%N')) * 1000;
   const ahead = { least: (time - Date.now()) / 1000, most: (time - before) / 1000 };
   const [facts, missing, mounts] = await Promise.all([
-    ask(withWords(scripts.facts, pool.dataDirectory, pool.name)).then(factsIn),
+    ask(withArguments(scripts.facts, pool.dataDirectory, pool.name)).then(factsIn),
     missingImages(request, reached),
     mountProblems(machine, lastingFolders(pool, request.groups, reached.address)),
   ]);
   const offered =
-    facts.docker.length > 0 ? '' : (await machine.exec(withWords(scripts.docker, 'find'))).stdout;
+    facts.docker.length > 0 ? '' : (await machine.exec(withArguments(scripts.docker, 'find'))).stdout;
   return { ...reached, facts, ahead, missing, mounts, offer: offerIn(offered) };
 }
 
@@ -89,7 +89,7 @@ export function factsIn(text: string): Facts {
     system: textOf('system'),
     families: lines('family').flat(),
     architecture: ARCHITECTURES[textOf('processor')] ?? textOf('processor'),
-    lacks: lines('lacks').map((words) => words.join(' ')),
+    missingPrograms: lines('lacks').map((words) => words.join(' ')),
     python: textOf('python'),
     memory: {
       totalMiB: Math.floor(numberOf('MemTotal') / 1024),

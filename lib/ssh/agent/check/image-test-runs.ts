@@ -9,15 +9,15 @@ const STARTING_JAVA = { 'a Java that starts': '! command -v java || java -Xmx16m
 const LEFT_OUT = /^--(?:volume|env|health-.*|stop-timeout)$/;
 
 /** One test run of an image. */
-export interface ImageTrial {
+export interface ImageTestRun {
   readonly image: NeededImage;
   /** Options of `docker run`. */
   readonly options: readonly string[];
 }
 
 /** Lists one run for each image and set of limits on a machine, with the needs of all its services. */
-export function imageTrials(groups: readonly PooledGroup[], address: string): readonly ImageTrial[] {
-  const trials = new Map<string, ImageTrial>();
+export function imageTestRuns(groups: readonly PooledGroup[], address: string): readonly ImageTestRun[] {
+  const trials = new Map<string, ImageTestRun>();
   for (const { name, services } of hostsAt(groups, address)) {
     for (const { image, settings } of services) {
       const limits = containerOptions(settings).filter(([option]) => !LEFT_OUT.test(option));

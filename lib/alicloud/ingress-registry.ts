@@ -2,7 +2,7 @@ import { TerraformResource, TerraformStack } from 'cdktf';
 import { Construct, IConstruct } from 'constructs';
 
 /** Resources that lead clients to a host, such as its membership in a load balancer. */
-export interface WayIn {
+export interface Ingress {
   /** The address or name that clients use. @default hosts do not advertise it */
   readonly from?: string;
   /** An instance id, an address or a name, as the same string or token that its owner returns. */
@@ -11,31 +11,31 @@ export interface WayIn {
   readonly parts: readonly IConstruct[];
 }
 
-const ofStacks = new WeakMap<TerraformStack, WaysIn>();
+const ofStacks = new WeakMap<TerraformStack, IngressRegistry>();
 
 /**
  * The ingress resources of one stack. Front ends record them, and groups of machines read them at synth. A
  * group depends on them, so each is created before its host starts and deleted after the host has left.
  */
-export class WaysIn {
+export class IngressRegistry {
   /** Returns the ingress resources of the stack of `scope`. */
-  public static of(scope: IConstruct): WaysIn {
+  public static of(scope: IConstruct): IngressRegistry {
     const stack = TerraformStack.of(scope);
-    const ways = ofStacks.get(stack) ?? new WaysIn();
-    ofStacks.set(stack, ways);
-    return ways;
+    const entries = ofStacks.get(stack) ?? new IngressRegistry();
+    ofStacks.set(stack, entries);
+    return entries;
   }
 
-  private readonly ways: WayIn[] = [];
+  private readonly entries: Ingress[] = [];
 
-  public add(way: WayIn): void {
-    this.ways.push(way);
+  public add(entry: Ingress): void {
+    this.entries.push(entry);
   }
 
   /** Lists the resources that lead to one of `targets`. */
   public to(targets: readonly string[]): readonly TerraformResource[] {
-    const ways = this.ways.filter(({ to }) => to !== undefined && targets.includes(to));
-    return resourcesOf(ways.flatMap(({ parts }) => parts));
+    const entries = this.entries.filter(({ to }) => to !== undefined && targets.includes(to));
+    return resourcesOf(entries.flatMap(({ parts }) => parts));
   }
 
   /** Lists the resources that clients pass when they connect to one of `addresses`. Follows names. */
@@ -43,9 +43,9 @@ export class WaysIn {
     const parts: IConstruct[] = [];
     const reached = new Set(addresses);
     for (const address of reached) {
-      for (const way of this.ways.filter(({ from }) => from === address)) {
-        parts.push(...way.parts);
-        if (way.to !== undefined) reached.add(way.to);
+      for (const entry of this.entries.filter(({ from }) => from === address)) {
+        parts.push(...entry.parts);
+        if (entry.to !== undefined) reached.add(entry.to);
       }
     }
     return resourcesOf(parts);

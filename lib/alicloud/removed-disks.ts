@@ -26,7 +26,7 @@ export function possibleHosts(group: string, addressed: boolean): readonly strin
  * @param possible names that hosts have or may have had
  * @throws ValidationError for a host that stays, and for a host that never existed
  */
-export function assertFormerHosts(
+export function assertRemovedHosts(
   subject: ErrorSubject,
   names: readonly string[],
   present: readonly string[],

@@ -35,7 +35,7 @@ describe('a platform rejects', () => {
     [
       'to delete the disk of a host that stays',
       () => ({ deleteDisks: ['rabbitmq-3'] }),
-      'stack/ecs: deleteDisks is for hosts that leave, got rabbitmq-3, which stays: take it out',
+      'stack/ecs: deleteDisks is only for removed hosts, got rabbitmq-3, which is still declared: remove it from deleteDisks',
     ],
     [
       'to delete the disk of a host that there never was',
@@ -53,9 +53,9 @@ describe('a platform rejects', () => {
       'KMS secret "root": an ECS node fetches the value with its RAM role',
     ],
     [
-      'a type of machine that is none',
+      'a type of machine that is invalid',
       () => broker({ instanceType: 'g8i.large' }),
-      'stack/ecs: instanceType must be a type of ECS, got g8i.large: write e.g. ecs.g8i.large',
+      'stack/ecs: instanceType must be an ECS instance type, got g8i.large: write e.g. ecs.g8i.large',
     ],
     [
       'a small disk',
@@ -81,12 +81,12 @@ describe('a platform rejects', () => {
     [
       'a performance level that the disk lacks',
       () => broker({ dataDisk: { sizeGiB: 100, category: 'cloud_ssd', performanceLevel: 'PL2' } }),
-      'stack/ecs: dataDisk.performanceLevel PL2 is of category cloud_essd only, got cloud_ssd: leave it out',
+      'stack/ecs: dataDisk.performanceLevel PL2 applies only to category cloud_essd, got cloud_ssd: leave it out',
     ],
     [
       'a key for a disk that is not encrypted',
       () => broker({ dataDisk: { sizeGiB: 100, encrypted: false, kmsKeyId: 'key-1' } }),
-      'stack/ecs: dataDisk.kmsKeyId is of encrypted disks only: leave out encrypted: false',
+      'stack/ecs: dataDisk.kmsKeyId applies only to encrypted disks: leave out encrypted: false',
     ],
     [
       'a group that it has no machines for',
@@ -96,7 +96,7 @@ describe('a platform rejects', () => {
     [
       'no zones to spread over',
       () => broker({ zoneSpread: 0 }),
-      'machines.rabbitmq.zoneSpread must be a whole number from 1, got 0',
+      'machines.rabbitmq.zoneSpread must be a whole number of at least 1, got 0',
     ],
     ['half a zone', () => broker({ zoneSpread: 1.5 }), 'got 1.5'],
     [
@@ -104,20 +104,20 @@ describe('a platform rejects', () => {
       (stack) => ({
         network: new Network(stack, 'network', { cidr: '10.0.0.0/16', zones: ['us-west-1a', 'us-west-1b'] }),
       }),
-      'stack/ecs: hosts of rabbitmq are spread over 3 zones, the network has 2: name more zones, or set machines.rabbitmq.zoneSpread to 2',
+      'stack/ecs: hosts of rabbitmq are spread over 3 zones, but the network has 2: add zones, or set machines.rabbitmq.zoneSpread to 2',
     ],
     [
       'a floating address across zones',
       () => ({ machines: { rabbitmq: BROKER, proxy: { ...PROXY, zoneSpread: 2 } } }),
-      'stack/ecs: a floating address lives in one zone, the hosts of proxy are spread over 2: set ' +
-        'machines.proxy.zoneSpread to 1, or put a LoadBalancer or a NetworkLoadBalancer in front, which span zones',
+      'stack/ecs: a virtual IP belongs to one zone, but the hosts of proxy are spread over 2: set ' +
+        'machines.proxy.zoneSpread to 1, or use a LoadBalancer or a NetworkLoadBalancer, which span zones',
     ],
     [
       'an image for another region only',
       () => ({
         machineImage: MachineImage.perRegion({ 'us-west-1': 'm-1', 'cn-beijing': 'm-2' }, 'debian-13'),
       }),
-      'stack/ecs: no image for region cn-hangzhou: name one beside those of cn-beijing, us-west-1',
+      'stack/ecs: no image for region cn-hangzhou: add one; there are images for cn-beijing, us-west-1',
     ],
     [
       'an image whose cloud-init reads no user data with a token',
@@ -126,14 +126,14 @@ describe('a platform rejects', () => {
         "use a later image, or set httpTokens to 'optional'",
     ],
     [
-      'a version of cloud-init that is none',
+      'a version of cloud-init that is invalid',
       () => ({ machineImage: MachineImage.of('m-1', 'debian-12', { cloudInit: 'newest' }) }),
       'stack/ecs: cloudInit of the machine image must be a version, got newest: write e.g. 25.1',
     ],
     [
       'an image of one engine',
       () => ({ images: Images.onEngine({ rabbitmq: 'rabbitmq:local', proxy: 'proxy:local' }) }),
-      'stack/ecs: image rabbitmq:local is on the engine of one machine only: name it with a registry by Images.fromRegistry',
+      'stack/ecs: image rabbitmq:local exists only in a local Docker engine: push it to a registry and use Images.fromRegistry',
     ],
     [
       'an image without a registry',
@@ -148,7 +148,7 @@ describe('a platform rejects', () => {
     [
       'an image that ends a shell word',
       () => images("registry.example.com/a'b"),
-      "image registry.example.com/a'b has characters that no image name has",
+      "image registry.example.com/a'b contains characters that are not allowed in an image name",
     ],
     [
       'a registry with a path',
@@ -192,7 +192,7 @@ describe('a platform rejects', () => {
       const platform = platformIn(stack);
       const request = { group: 'app', kinds: ['rabbitmq'], count: 3 } as const;
       expect(() => platform.reserveAddresses({ ...request, addresses: ['10.0.0.11'] })).toThrow(
-        'stack/ecs: addresses of app must name one address a host, got 1 for 3 hosts',
+        'stack/ecs: addresses of app must list one address per host, got 1 for 3 hosts',
       );
       expect(() =>
         platform.reserveAddresses({ ...request, addresses: ['10.0.0.11', '10.0.0.12', '10.0.2.13'] }),
@@ -201,7 +201,7 @@ describe('a platform rejects', () => {
         platform.reserveAddresses({ group: 'last', kinds: ['proxy'], count: 1, addresses: ['10.0.0.253'] }),
       ).toThrow('stack/ecs: address 10.0.0.253 of last-1 is outside 10.0.0.0/24');
       expect(() => platform.place(() => group(host('node-1', { address: '10.0.0.77' })))).toThrow(
-        'host node-1 has an address that this platform did not give: reserve it',
+        'host node-1 has an address that this platform did not assign: reserve it first',
       );
     });
   });
@@ -216,9 +216,7 @@ describe('a platform rejects', () => {
       expect(placed('q')).toThrow(
         'stack/ecs/q/firewall: name must have 2 to 128 letters, digits, . : _ or -, a letter first, got "q": choose',
       );
-      expect(placed('a--b')).toThrow(
-        'stack/ecs/a--b: name must have single hyphens only, as the host name of a machine, got a--b: choose another name',
-      );
+      expect(placed('a--b')).toThrow('stack/ecs/a--b: name must not contain consecutive hyphens');
       expect(placed('mq')).not.toThrow();
     });
   });
