@@ -66,7 +66,7 @@ export function machineLifecycle(
       ...OVERRIDDEN,
       ...undeclaredRenewal(overrides),
       ...(mayStop ? [] : [...STOPPING, STOPPED_MODE]),
-      // A roll-out starts a stopped machine itself, and waits until it serves.
+      // A roll-out starts a stopped machine itself, and waits until it is healthy.
       ...(platform.rollOut === false ? [] : ['status', MARK]),
     ],
     postcondition: [

@@ -55,7 +55,7 @@ export class MachineRoles {
     });
   }
 
-  /** Notes a group with machines of its own. @throws ValidationError for its role without the platform's */
+  /** Adds a group with its own machines. @throws ValidationError for its role without the platform's */
   public addGroup(group: string, role: string | undefined): void {
     if (role !== undefined && this.props.ramRole === undefined) {
       throw new ValidationError(

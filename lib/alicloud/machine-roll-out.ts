@@ -32,7 +32,7 @@ export interface RolledMachine extends MemberMachine {
   /** Whether its data disk is under a snapshot policy. */
   readonly hasSnapshots: boolean;
   readonly userData: UserData;
-  /** Declared traits of the instance. */
+  /** Declared properties of the instance. */
   readonly instanceTraits: DeclaredInstance;
 }
 

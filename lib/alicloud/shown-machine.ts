@@ -11,7 +11,7 @@ import { UserData } from './user-data';
 /** Files whose change stops all containers of the machine. */
 const STOPPING: readonly string[] = [ENGINE_SETTINGS, UPDATES];
 
-/** @param hasRollOut whether the agent changes the instance. Otherwise its own resource shows its traits */
+/** @param hasRollOut whether the agent changes the instance. Otherwise its own resource shows changes */
 export function shownMachine(
   { userData, instanceTraits, hasSnapshots }: RolledMachine,
   { imageId, systemDisk, dataDisk }: HostMachine,
@@ -19,7 +19,7 @@ export function shownMachine(
 ): readonly Shown[] {
   const { os, docker } = userData;
   const disks = { systemDisk: encryptionOf(systemDisk), dataDisk: encryptionOf(dataDisk) };
-  // A roll-out replaces the system disks if the traits name an image.
+  // A roll-out replaces the system disks if the properties include an image.
   const image = instanceTraits.image === undefined ? imageId : undefined;
   return [
     ...shownMachineFiles(userData),

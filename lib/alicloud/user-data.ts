@@ -267,7 +267,7 @@ export class UserData extends Construct {
     return this.packed.get(path) ?? Fn.base64encode(text);
   }
 
-  /** Returns a text as long as the part will be. */
+  /** Returns a string as long as the part will be. */
   private estimate(part: Part): string {
     switch (part.kind) {
       case 'plain':

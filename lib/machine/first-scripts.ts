@@ -46,7 +46,7 @@ function withoutUnusedModules(scripts: readonly ScriptSpec[]): readonly ScriptSp
   return scripts.filter((script) => used.has(script));
 }
 
-/** Finds the scripts that `words` name, and all scripts that they run or read in turn. */
+/** Finds the scripts that `args` name, and all scripts that they run or read in turn. */
 function reached(scripts: readonly ScriptSpec[], args: readonly string[]): ReadonlySet<ScriptSpec> {
   const named = scripts.filter(({ name }) => args.includes(`${SCRIPTS_DIRECTORY}/${name}`));
   return withDependencies(named, scripts, pathSegmentsIn);

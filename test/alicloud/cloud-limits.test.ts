@@ -41,12 +41,15 @@ describe('tags', () => {
     );
     refused(
       (stack) => topology(stack, platformIn(stack, { tags })),
-      message.replace('20, got 21', '19, got 22'),
+      message.replace('20 tags are allowed, got 21', '19 tags are allowed, got 22'),
     );
   });
 
   it('include the stack tag and leave room for the roll-out tag on machines', () => {
-    refused((stack) => topology(stack, platformIn(stack, { tags: many(19) })), 'at most 19, got 20');
+    refused(
+      (stack) => topology(stack, platformIn(stack, { tags: many(19) })),
+      'at most 19 tags are allowed, got 20',
+    );
     const fits = (tags: number, rollOut: boolean) => () =>
       resourcesOf((stack) => topology(stack, platformIn(stack, { tags: many(tags), rollOut })));
     expect(fits(18, true)).not.toThrow();

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Part of `install-docker`. Needs docker-key.sh.
 
-# Installs Docker CE for CentOS 8 from the repository $1. Alibaba Cloud Linux 3 is compatible, and has none of its own.
+# Installs Docker CE for CentOS 8 from the repository $1. Alibaba Cloud Linux 3 is compatible, and has none of
+# its own.
 # The fingerprint is that of "Install Docker Engine on CentOS".
 from_mirror() {
   key=/etc/pki/rpm-gpg/RPM-GPG-KEY-docker

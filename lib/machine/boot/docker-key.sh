@@ -1,7 +1,8 @@
 #!/bin/sh
 # Part of `install-docker` for a mirror.
 
-# Fetches Docker's key from $1 to the file $2, and checks the fingerprint $3, since a mirror may use plain HTTP.
+# Fetches Docker's key from $1 to the file $2, and checks the fingerprint $3, since a mirror may use plain
+# HTTP.
 # Accepts exactly one primary key, because every key in the file would be trusted.
 # An export also includes any key that has Docker's key as a subkey.
 fetch_key() {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # fetch-scripts BUCKET SHA256
-# Downloads the scripts that did not fit into the user data, and then sets the machine up. Is safe to run again.
+# Downloads the scripts that did not fit into the user data, and then sets the machine up. Is safe to run
+# again.
 set -eu
 
 here=/opt/brokers/host

@@ -46,7 +46,7 @@ describe('an input', () => {
 
   it('is sent in commands, with a warning, if the download fails', async () => {
     expect(await sent(65, 'images', { code: 22 })).toMatch(
-      /remove, Warning: the file takes 65 commands .*refused, false$/,
+      /remove, Warning: sending the file takes 65 Cloud Assistant commands .*refused, false$/,
     );
   });
 

@@ -51,9 +51,9 @@ describe('a change that stops machines', () => {
     ['it is sold out', { type: LARGER }, {}, offers({ [LARGER]: 'SoldOut' })],
     ['it is sold out', { type: LARGER }, SUBSCRIPTION, offers({ [LARGER]: 'SoldOut' })],
     ['the cloud offers no change', { type: LARGER }, {}, offers({ other: 'Available' })],
-    ['which does not exist in its region', { type: TYPE, keyPair: 'ops' }, {}, { TotalCount: 0 }],
-  ])('is rejected when %s', async (reason, instance, machine, answer) => {
-    await expect(change(instance, [machine], answer)).rejects.toThrow(`, since ${reason}`);
+    ['does not exist in its region', { type: TYPE, keyPair: 'ops' }, {}, { TotalCount: 0 }],
+  ])('is rejected with "%s"', async (reason, instance, machine, answer) => {
+    await expect(change(instance, [machine], answer)).rejects.toThrow(reason);
   });
 
   it.each<[string, DeclaredInstance, object, object | undefined]>([

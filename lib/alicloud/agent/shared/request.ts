@@ -4,7 +4,7 @@ import { MachineAgentGroup, MachineAgentHost } from '../request';
 /** Names the steps for the instances of a pool, beside its own `STEPS`. */
 export const MACHINE_STEPS = { setUp: 'pool.set-up', renew: 'pool.renew' } as const;
 
-/** Tells the agent how to find the instances of a pool. The login of each is its name. */
+/** How the agent finds the instances of a pool. The login of each is its name. */
 export interface CloudAccess extends Pick<MachineAgentGroup, 'region' | 'identity' | 'ossEndpoint' | 'tags'> {
   /** Id of the security group of all machines. */
   readonly firewall: string;

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Keeps the entries of the lock in this machine's memory, one file each.
-#   exchange SECONDS ID ENTRY   writes an entry, removes those that are older than SECONDS, and prints the rest
+#   exchange SECONDS ID ENTRY   writes an entry, removes those older than SECONDS, and prints the rest
 #   remove ID...                removes entries
 set -eu
 umask 077
