@@ -11,7 +11,7 @@ import { OPTIONS } from './options.generated';
 type Properties = Readonly<Record<string, string>>;
 
 const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
-/** Keep a client from writing twice, and from waiting 30 s for a broker that is cut off. */
+/** Prevent duplicate writes, and a wait of 30 s for an unreachable broker. */
 const COMMON = {
   acks: 'all',
   'enable.idempotence': 'true',
@@ -37,7 +37,7 @@ interface Servers {
   readonly bootstrap: (direct: boolean) => readonly string[];
 }
 
-/** Lists the properties with which `login` reaches `cluster`. @throws ValidationError for a bad option */
+/** Returns the client properties for `login`. @throws ValidationError for a bad option */
 export function clientProperties(
   cluster: Servers,
   login: Login,

@@ -6,7 +6,18 @@ import { ServerGroupProps } from '../core/server-group';
 import { KafkaQuota, KafkaUserOptions } from './declarations/user';
 import { KafkaVersion } from './version';
 
-/** Memory of each kind of server in MiB, at least 256, without the page cache. Java's heap takes half. */
+/**
+ * Memory of each kind of server in MiB, at least 256, not counting the page cache. The Java heap takes half.
+ *
+ * Unless `settings` overrides them, these limits follow from a broker's heap:
+ * - `log.cleaner.dedupe.buffer.size`: a quarter, up to 128 MiB.
+ * - `socket.request.max.bytes`: a fifth, up to 100 MiB.
+ * - `queued.max.request.bytes`: a fifth. Kafka has no limit by default. With this one, producers wait for a
+ *   stalled disk instead of exhausting the heap.
+ *
+ * Synth warns if your own values do not fit. Each replica takes about 50 kB of heap, and two memory maps per
+ * log segment.
+ */
 export interface KafkaMemory {
   /** @default 1024 */
   readonly broker?: number;
@@ -14,32 +25,55 @@ export interface KafkaMemory {
   readonly controller?: number;
 }
 
-/** The TLS of brokers. The certificate names what they tell their clients. `plain: true` is refused. */
+/**
+ * TLS for both client listeners. The certificate must include the addresses that brokers advertise, and synth
+ * warns if clients inside the network would reject it. `plain: true` is rejected.
+ */
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the brokers need no more options
 export interface KafkaTls extends ServerTlsOptions {}
 
 /**
- * How soon a cluster gives up a silent server. With `tolerant`, a server that pauses for 5 s keeps its work.
- * With `fast`, a lost broker is replaced after 2.5 s instead of 9 s, but a pause of 2 s counts as a loss.
+ * How soon a cluster treats an unresponsive server as failed. With `tolerant`, a pause of 5 s changes
+ * nothing. With `fast`, a failed broker is fenced after 2.5 s instead of 9 s, but a pause of 2 s counts as a
+ * failure.
+ *
+ * | Property (ms)                           | Set on      | `tolerant` | `fast` | Kafka |
+ * | --------------------------------------- | ----------- | ---------- | ------ | ----- |
+ * | `broker.session.timeout.ms`             | Controllers | 9000       | 2500   | 9000  |
+ * | `broker.heartbeat.interval.ms`          | Brokers     | 1000       | 500    | 2000  |
+ * | `controller.quorum.fetch.timeout.ms`    | Both        | 2000       | 1500   | 2000  |
+ * | `controller.quorum.request.timeout.ms`  | Controllers | 2000       | 1000   | 2000  |
+ * | `controller.quorum.request.timeout.ms`  | Brokers     | 1200       | 700    | 2000  |
+ * | `controller.quorum.retry.backoff.ms`    | Brokers     | 1500       | 1000   | 20    |
+ * | `controller.quorum.election.timeout.ms` | Both        | 1000       | 500    | 1000  |
+ * | `socket.connection.setup.timeout.ms`    | Both        | 1500       | 500    | 10000 |
+ * | `controller.socket.timeout.ms`          | Brokers     | 7000       | 1500   | 30000 |
+ * | `request.timeout.ms`                    | Brokers     | 10000      | 5000   | 30000 |
+ * | `replica.fetch.backoff.ms`              | Brokers     | 200        | 200    | 1000  |
+ *
+ * The connection timeout grows to 2000 or 1000 on retries. Your own properties override these values, and
+ * dependent ones are adjusted. Keep the brokers' quorum request timeout well below the session timeout, and
+ * `request.timeout.ms` long enough for a fetch of 10 MiB. Synth rejects a heartbeat interval above half the
+ * session timeout.
  */
 export type KafkaTimeouts = 'tolerant' | 'fast';
 
-/** The user who may do everything. */
+/** The user with all permissions. */
 export interface KafkaAdministrator extends Pick<KafkaUserOptions, 'saslPlain'> {
-  /**
-   * Another name restarts all servers, and removes the former user.
-   * @default 'administrator'
-   */
+  /** Changing the name restarts all servers, and removes the previous user. @default 'administrator' */
   readonly name?: string;
   /** @default a generated password */
   readonly password?: ISecret;
 }
 
-/** Hosts that run only a controller. They are a group of their own, named `<cluster>-controller`. */
+/**
+ * Hosts that run only a controller. They form the group `<cluster>-controller`, so a platform's `machines`
+ * can give them a smaller instance type.
+ */
 export interface KafkaDedicatedControllers {
-  /** Number of hosts: 1, 3 or 5. @default 3 */
+  /** Number of hosts: 1, 3 or 5. Going from five to three restarts no broker. @default 3 */
   readonly hosts?: number;
-  /** One fixed address a host. @default chosen by the platform */
+  /** One fixed address per host. @default chosen by the platform */
   readonly addresses?: readonly string[];
 }
 
@@ -53,13 +87,17 @@ export interface KafkaClusterProps<
   /** @default KafkaVersion.V4_4 */
   readonly version?: KafkaVersion;
   /**
-   * Series whose metadata and features the cluster uses. Raise it to `version` to finish an upgrade.
-   * No earlier series can run after that.
-   * @default the cluster keeps what it has, and a new one starts with those of `version`
+   * The release series whose metadata and features the cluster uses. Raise it to `version` to finish an
+   * upgrade. After that, you cannot roll back to an earlier series.
+   * @default an existing cluster keeps its own, and a new one uses that of `version`
    */
   readonly metadataVersion?: KafkaVersion;
   /**
-   * Number of hosts with a broker: 1, or 3 to 9. The first three also run a controller.
+   * Number of hosts with a broker: 1, or 3 to 9. The first three also run a controller. In three zones, use
+   * 3, 6 or 9, or the disks fill unevenly.
+   *
+   * When a single host grows, `min.insync.replicas` rises to 2 once the new replicas exist. A topic with its
+   * own minimum keeps it, and the deploy says so.
    * @default 3
    */
   readonly hosts?: number;
@@ -69,63 +107,86 @@ export interface KafkaClusterProps<
    */
   readonly dedicatedControllers?: KafkaDedicatedControllers;
   /**
-   * Who makes topics. With `made-by-clients`, using a topic makes it, if the user has the right `Create`.
+   * Who creates topics. With `made-by-clients`, a user with the `Create` permission creates a topic by using
+   * it.
    * @default 'declared'
    */
   readonly topics?: 'declared' | 'made-by-clients';
   /**
-   * Whether a deploy evens out the number of replicas on the brokers, and prints what it moves.
-   * Otherwise a new broker gets only partitions that are made later.
+   * Whether a deploy evens out the number of replicas per broker (not their size), keeping them spread across
+   * zones. Otherwise a new broker receives only partitions that are created later.
    * @default false
    */
   readonly rebalance?: boolean;
-  /** MiB a second that a broker sends or receives while a deploy moves replicas. @default 50 */
+  /**
+   * Throttle for moving replicas, in MiB per second that each broker sends or receives. Keep it above the
+   * producers' traffic. A deploy moves 20 partitions at a time, and restores your own throttles afterwards.
+   * It waits a minute for a reassignment of yours to finish, and then fails.
+   * @default 50
+   */
   readonly moveMiBPerSecond?: number;
   /**
-   * Free disk space in MiB, at least 16, under which a broker stops all producers until there is room again.
+   * Free disk space in MiB, at least 16. Below it, a broker stops all producers of the cluster by denying
+   * `Write` to `User:*`, and throttles the administrator to 10 KiB per second. Producers resume within 15 s
+   * once 25% more than the limit is free.
+   *
+   * Below 3/8 of the limit (at most 96 MiB) the broker shuts down, and producers continue on the other
+   * brokers. With 16, a broker that has used up its reserve starts with 3 MiB free. On Docker, the free space
+   * is that of the engine's disk.
    * @default a tenth of the disk, from 256 to 4096, and at most a third of it
    */
   readonly diskFreeLimitMiB?: number;
   /**
-   * How soon the cluster gives up a silent server. A single host keeps Kafka's own timeouts.
+   * How soon the cluster treats an unresponsive server as failed. A change restarts all servers, one host at
+   * a time. A single host keeps Kafka's own timeouts.
    * @default 'tolerant'
    */
   readonly timeouts?: KafkaTimeouts;
-  /** The user who may do everything. */
+  /** The user with all permissions. */
   readonly administrator?: KafkaAdministrator;
-  /**
-   * Password that the servers use with each other. Another one stops all servers together.
-   * @default a generated one
-   */
+  /** The inter-node password. Changing it stops all servers together. @default a generated one */
   readonly innerPassword?: ISecret;
-  /** Makes clients speak TLS. @default clients log in over plain TCP */
+  /** Requires clients to use TLS. @default clients authenticate over plain TCP */
   readonly tls?: KafkaTls;
-  /** Limits of all users. A user's own `quota` replaces only the limits that it names. @default none */
+  /**
+   * Quota of all users. A user's own `quota` overrides only the limits that it sets. A deploy reverts manual
+   * changes to a declared quota.
+   * @default none
+   */
   readonly defaultQuota?: KafkaQuota;
   /** Memory of each broker in MiB, or an object with that of each kind of server. @default 1024 */
   readonly memoryMiB?: Memory;
   /**
-   * Limit of open files for each server, at least 1024. Kafka recommends 100,000 or more.
+   * Limit of open files for each server, at least 1024. Each log segment and connection takes one. Kafka
+   * recommends 100,000 or more. YAML environments set 65,536.
    * @default the hard limit, up to 1,048,576
    */
   readonly openFiles?: number;
   /**
-   * Properties of every broker, e.g. `{ 'log.retention.hours': 72 }`.
-   * Those that only controllers read, such as `delete.topic.enable`, also go to the controllers.
-   * A property that contradicts an option or a fixed setting is refused.
+   * Properties of every broker, e.g. `{ 'log.retention.hours': 72 }`. Those that only controllers read, such
+   * as `delete.topic.enable` and `num.partitions`, go to the controllers.
+   *
+   * - Synth rejects a property that holds a secret, or conflicts with an option or a value that the library
+   *   sets. It warns about unknown names.
+   * - A dynamic property, such as `log.retention.ms`, changes without a restart. So does removing it, if
+   *   Kafka has a default under that name. Listener and controller properties always need a restart.
+   * - A deploy reverts broker configs that were set by hand and override these properties.
+   * - A deploy fails if reverting or removing a property would shorten a retention, including
+   *   `offsets.retention.minutes`. Set the shorter value explicitly.
    * @default none
    */
   readonly settings?: ServerProperties;
   /** @deprecated Use `settings`. */
   readonly brokerProperties?: ServerProperties;
   /**
-   * Properties of every controller, e.g. `{ 'num.io.threads': 4 }`. Those that only brokers read go to them.
+   * Properties of every controller, e.g. `{ 'num.io.threads': 4 }`. Those that only brokers read go to the
+   * brokers.
    * @default none
    */
   readonly controllerProperties?: ServerProperties;
-  /** Lines of a `server.properties`, comments included. They count like `settings`. @default none */
+  /** Lines of a `server.properties`, including comments. They are treated like `settings`. @default none */
   readonly extraLines?: readonly string[];
-  /** How the servers write their logs. A change restarts them one by one. @default 'text' */
+  /** The log format. `json` writes one object per line. A change restarts the servers. @default 'text' */
   readonly logFormat?: LogFormat;
   /** How long a deploy waits for all servers, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;

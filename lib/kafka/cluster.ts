@@ -52,14 +52,14 @@ import { clusterWarnings, ruleWarnings, topicWarnings } from './warnings';
 /** Moving the partitions of a large broker takes hours. */
 const MOVE_SECONDS = 86_400;
 
-/** One broker. A listener of a load balancer or a pair can stand in front of it alone. */
+/** One broker. It can be the only target of a listener on a load balancer or a HAProxy pair. */
 export interface KafkaBroker extends IListenerTarget {
   /** Its `node.id`, which is the number of its host. */
   readonly id: number;
   /** Name of its host. */
   readonly name: string;
   readonly address: string;
-  /** Port for clients that come through a load balancer or a published port. Each broker has another. */
+  /** Port for clients behind a load balancer or a published port. It differs for each broker. */
   readonly forwardedPort: number;
   /** Name of `forwardedPort` for `publish`, e.g. `broker-1`. */
   readonly portName: string;
@@ -72,15 +72,17 @@ interface Plan {
 }
 
 /**
- * A Kafka cluster in KRaft mode with its topics, users and rights. Each host runs a broker, and the first
- * three also run a controller. Clients log in with SCRAM-SHA-512, and must reach every broker.
+ * A Kafka cluster in KRaft mode with its topics, users and ACLs. Each host runs a broker, and the first
+ * three also run a controller. Clients authenticate with SCRAM-SHA-512, and must reach every broker.
  *
  * @example
  * const kafka = new KafkaCluster(stack, 'kafka', { platform });
  * kafka.addTopic('orders').grantProduce(kafka.addUser('shop'));
  */
 export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListenerTarget, ITopologySource {
-  /** Port for clients that reach the hosts' own addresses. A listener in front of it serves the bootstrap. */
+  /**
+   * Port for clients that reach the hosts' own addresses. A listener in front of it only helps to bootstrap.
+   */
   public readonly clientPort: number = KAFKA_PORTS.clients;
   /** The clients' `security.protocol`. */
   public readonly securityProtocol: 'SASL_PLAINTEXT' | 'SASL_SSL';
@@ -141,7 +143,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     return this.nodes.map((host) => endpointText(this.advertisedAddresses.of(host, this.clientPort)));
   }
 
-  /** Is `bootstrapServers`. */
+  /** The same as `bootstrapServers`. */
   public override get endpoints(): readonly string[] {
     return this.bootstrapServers;
   }
@@ -154,7 +156,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   /**
-   * Declares a topic. Removing the call leaves it in the cluster, unless its `removalPolicy` is `delete`.
+   * Declares a topic. If you remove the call, the topic stays unless its `removalPolicy` is `delete`.
    * @throws ValidationError for a bad name or option, or a repeated name
    */
   public addTopic(name: string, options: KafkaTopicOptions = {}): KafkaTopic {
@@ -169,8 +171,8 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   /**
-   * Declares a user without rights. Removing the call removes the user with its rights and quota.
-   * @throws ValidationError for a bad name or option, a password as a text, or a repeated name
+   * Declares a user with no permissions. Removing the call removes the user with its ACLs and quota.
+   * @throws ValidationError for a bad name or option, a plain-text password, or a repeated name
    */
   public addUser(name: string, options: KafkaUserOptions = {}): KafkaUser {
     const user = this.addLogin(name, options, OPTIONS.KafkaUserOptions, (login) => {
@@ -181,7 +183,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   /**
-   * Grants or denies `user` rights. A deploy removes all other rules of a declared user.
+   * Grants or denies permissions to `user`. A deploy removes all other ACLs of a declared user.
    * @throws ValidationError for a bad option; at synth for an undeclared user
    */
   public addAcl(user: Login | string, options: KafkaAclOptions): void {
@@ -192,9 +194,13 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   /**
-   * Copies topics of another cluster into this one, with the offsets of their consumer groups.
-   * Runs MirrorMaker 2 on one more host. Never mirror a topic both ways.
-   * @param name of the source, in lower-case letters and digits. Another name copies everything again
+   * Copies topics of another cluster into this one, with the offsets of their consumer groups. Never mirror a
+   * topic in both directions.
+   *
+   * MirrorMaker 2 runs on an extra host, and falls behind while that host is down. On ECS, the host uses the
+   * `machines` entry `mirror`, or else `kafka`. It writes nothing to the source, and creates the topics that
+   * you have not declared.
+   * @param name of the source, in lower-case letters and digits. Changing it copies everything again
    * @throws ValidationError for a bad name or option
    */
   public addMirror(name: string, options: KafkaMirrorOptions): KafkaMirror {
@@ -218,9 +224,9 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
   }
 
   /**
-   * Tells clients that come through a broker's `forwardedPort` to reach all brokers at `address`.
-   * That address must forward each of these ports to its broker, under the same number.
-   * Where a `HaproxyPair` listens on other numbers, clients are told those.
+   * Advertises `address` to clients that connect through a broker's `forwardedPort`. That address must
+   * forward each of these ports to its broker, under the same number. If a `HaproxyPair` listens on other
+   * ports (1000 higher on shared machines), those are advertised. A change restarts the brokers.
    * @param address address or DNS name, e.g. of a load balancer
    * @throws ValidationError for anything else
    */
@@ -228,7 +234,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     this.advertiseAs('broker', address);
   }
 
-  /** Describes for a picture that brokers register with dedicated controllers. */
+  /** Adds to the diagram that brokers register with dedicated controllers. */
   public describeTopology(): Partial<Topology> {
     if (this.#props.dedicatedControllers === undefined) return {};
     const { controllers } = this.#servers;
@@ -287,7 +293,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     return { endpoints, hasUnknownFront, texts: clientTexts(this.securityProtocol) };
   }
 
-  /** Nothing listens on a forwarded port that nothing leads to. */
+  /** Brokers listen on their forwarded ports only if something forwards them. */
   #bootstrap(direct: boolean): readonly string[] {
     const isForwarded = this.#placesOf(this.#servers.brokers).some(({ listeners }) => listeners.length > 1);
     return isForwarded && !direct ? this.forwardedServers : this.bootstrapServers;
@@ -319,7 +325,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     }));
   }
 
-  /** Reserves the hosts. Notes the bad properties of all servers in `refusals`. */
+  /** Reserves the hosts, and collects the invalid properties of all servers. */
   #planServers(refusals: Refusals): Plan {
     const settings = settingsOf(refusals, this.#props, this.commonSettings);
     const declared = new KafkaDeclarations(this, settings, this.#props.defaultQuota);

@@ -18,7 +18,7 @@ export interface ControlledCluster {
   /** Name of the group of the brokers. */
   readonly cluster: string;
   readonly settings: KafkaSettings;
-  /** Their copies of the metadata serve a recovery. */
+  /** Their replicas of the metadata are used in a recovery. */
   readonly brokers: readonly KafkaMember[];
   /** Controllers restart first, so they check the topics too. */
   readonly declared: KafkaDeclarations;

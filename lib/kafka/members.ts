@@ -2,15 +2,15 @@ import { HostAlias } from '../core/model/host';
 
 /** Ports that all hosts have in common. */
 export const KAFKA_PORTS = {
-  /** Replication between brokers, and the questions of a roll-out. */
+  /** Replication between brokers, and the checks of a roll-out. */
   inner: 9091,
   clients: 9092,
   controller: 9093,
-  /** Controllers with empty disks agree on a new cluster here. */
+  /** Controllers with empty disks bootstrap a new cluster here. */
   founding: 9094,
 } as const;
 
-/** Ports on which the watcher beside a server tells the others what its disk holds. */
+/** Ports on which each server's watcher reports what its disk holds. */
 export const WATCHER_PORTS = { controller: 9095, broker: 9096 } as const;
 
 /** Ports of the JMX exporter in a watched server. */

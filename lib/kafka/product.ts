@@ -20,8 +20,8 @@ export const KAFKA: Product<KafkaVersion> = {
   backup: () => ({
     file: 'metadata.json',
     overwrites:
-      'Quotas, and the offsets of groups without members, are replaced. Missing topics and rights are added. ' +
-      'No message comes back.',
+      'Quotas, and the offsets of groups without members, are replaced. Missing topics and ACLs are added. ' +
+      'Messages are not restored.',
     program: [`${SCRIPTS_DIRECTORY}/kafka-backup`],
     scripts: [
       pythonScript('kafka-backup'),
@@ -35,9 +35,9 @@ export const KAFKA: Product<KafkaVersion> = {
     options: OPTIONS.KafkaTls,
     refusalOf: ({ plain }) =>
       plain === true
-        ? 'tls.plain must be false, since a port of Kafka speaks either TLS or none, got true: leave it out'
+        ? 'tls.plain must be false, since a Kafka port cannot accept both TLS and plain connections, got true: leave it out'
         : undefined,
   },
-  // Clients of a listener without a login are ANONYMOUS.
+  // Kafka calls unauthenticated clients ANONYMOUS.
   assertUserName: userNameCheck('._@-', [INNER_USER, 'ANONYMOUS']),
 };

@@ -21,7 +21,7 @@ export interface KafkaServers {
 }
 
 /**
- * Describes the service of a controller. Only its scripts know the brokers, so one more restarts nothing.
+ * Describes the service of a controller. Only its scripts know the brokers, so adding one restarts nothing.
  * @throws ValidationError for a property that cannot be rendered
  */
 export function controllerService(
@@ -72,7 +72,7 @@ export function brokerService(
   return servers.isWatched === true ? withMetrics(served, 'broker', member.address) : served;
 }
 
-/** @throws ValidationError unless the certificate and `serverName` have what brokers tell their clients */
+/** @throws ValidationError unless the certificate and `serverName` match what brokers advertise */
 export function assertNamed(
   subject: ErrorSubject,
   { certificate, serverName }: KafkaTls,
@@ -82,8 +82,8 @@ export function assertNamed(
   if (serverName !== undefined && names.some((name) => name !== serverName)) {
     throw new ValidationError(
       subject,
-      `tls.serverName must be where brokers send their clients, who expect no other name, got ${serverName} ` +
-        `beside ${names.join(', ')}: call sendClientsTo with that name, or leave it out`,
+      `tls.serverName must be the address that brokers advertise, got ${serverName} ` +
+        `instead of ${names.join(', ')}: call sendClientsTo with that name, or leave it out`,
     );
   }
   const way = 'brokers send their clients there';

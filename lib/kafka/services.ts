@@ -18,7 +18,7 @@ import { KafkaSettings } from './settings';
 
 const PROPERTIES = '/etc/kafka/server.properties';
 const NODE = `${SCRIPTS_DIRECTORY}/kafka-node`;
-/** Asks the brokers whether they take the declared topics, and whether an omission would delete data. */
+/** Asks the brokers whether they accept the declared topics, and whether an unset option deletes data. */
 export const CHECK_TOPICS = [`${SCRIPTS_DIRECTORY}/kafka-declare`, 'check'];
 /** Lists the modules that the scripts of both roles import. */
 const MODULES = [
@@ -39,7 +39,7 @@ const MODULES = [
   'kafka_retention',
   'kafka_last_start',
 ];
-/** The password is a quoted word of a login line inside Java properties. */
+/** The password is a quoted string in a JAAS line inside Java properties. */
 const INNER_PASSWORD_FORM: SecretForm = {
   pattern: '[A-Za-z0-9._~+/=-]+',
   rule: 'must consist of letters, digits and ._~+/=-',
@@ -50,7 +50,7 @@ export interface KafkaService {
   readonly role: 'broker' | 'controller';
   readonly member: KafkaMember;
   readonly settings: KafkaSettings;
-  /** The first is open once it serves. */
+  /** The first port is open once the server is ready. */
   readonly ports: readonly [PortSpec, ...PortSpec[]];
   readonly serverProperties: string;
   readonly clusterJson: string;
@@ -115,7 +115,7 @@ export function kafkaService(server: KafkaService): ServiceSpec {
   });
 }
 
-/** Lets a broker run the commands of its cluster, and take properties as it runs. */
+/** Adds the scripts that run cluster-wide commands and apply dynamic properties. */
 export function withDeclarations(
   broker: ServiceSpec,
   declaredJson: string,
@@ -160,16 +160,16 @@ function declaringScripts(): ServiceSpec['scripts'] {
   return [pythonScript('kafka-declare'), ...modules.map(pythonModule)];
 }
 
-/** Gives a server its certificates. A broker takes a new one for clients without a restart. */
+/** Adds a server's certificates. A broker reloads its client-facing certificate without a restart. */
 export function withCertificates(
   server: ServiceSpec,
   { member, settings }: Pick<KafkaService, 'member' | 'settings'>,
   listeners: readonly ClientListener[],
 ): ServiceSpec {
   const { tls } = settings;
-  const pairs: ServedPair[] = [];
+  const certificates: ServedPair[] = [];
   if (tls !== undefined && listeners.length > 0) {
-    pairs.push({
+    certificates.push({
       ...clientPair(tls, [member.address]),
       names: certificateNames(listeners),
       path: '/etc/kafka/tls.pem',
@@ -180,12 +180,14 @@ export function withCertificates(
   }
   if (tls?.betweenNodes !== undefined) {
     const ports = [listeners.length > 0 ? KAFKA_PORTS.inner : KAFKA_PORTS.controller];
-    pairs.push(nodePair(tls.betweenNodes, { ports, onChange: 'restart', traits: ['java'], owner: 'kafka' }));
+    certificates.push(
+      nodePair(tls.betweenNodes, { ports, onChange: 'restart', traits: ['java'], owner: 'kafka' }),
+    );
   }
-  if (pairs.length === 0) return server;
+  if (certificates.length === 0) return server;
   return withPairs(
     { ...server, scripts: [...server.scripts, nodeScript('java-pair')] },
     member.address,
-    pairs,
+    certificates,
   );
 }

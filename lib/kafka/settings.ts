@@ -13,7 +13,7 @@ import { OPTIONS } from './options.generated';
 import { KAFKA } from './product';
 import { KafkaVersion } from './version';
 
-/** Option names of `KafkaClusterProps`, to refuse misspelt ones. */
+/** Option names of `KafkaClusterProps`, to reject misspelt ones. */
 export const KAFKA_CLUSTER_PROPS: OptionNames<GivenKafkaProps> = {
   ...OPTIONS.KafkaClusterProps,
   metadataVersion: versionKindOf(KAFKA),
@@ -21,8 +21,8 @@ export const KAFKA_CLUSTER_PROPS: OptionNames<GivenKafkaProps> = {
 
 const MEMORY = { broker: 1024, controller: 512 };
 const LEAST_MEMORY_MIB = 256;
-/** Replicas of a partition, and controllers. Two of them are a majority. */
-const COPIES = 3;
+/** The default number of replicas, brokers and controllers. Two of three are a majority. */
+const REPLICAS = 3;
 
 /** The checked options of a cluster, with their defaults. */
 export interface KafkaSettings extends CommonSettings<KafkaVersion> {
@@ -38,13 +38,13 @@ export interface KafkaSettings extends CommonSettings<KafkaVersion> {
   readonly diskFreeLimitMiB: number | undefined;
   readonly tls: KafkaTls | undefined;
   readonly memoryMiB: Required<KafkaMemory>;
-  /** Is absent for a single host, which keeps Kafka's own. */
+  /** Absent for a single host, which keeps Kafka's own. */
   readonly timeouts: KafkaTimeouts | undefined;
   readonly properties: RoleProperties;
 }
 
 /**
- * Checks the options of a cluster. Notes bad properties in `refusals`, and goes on without them.
+ * Checks the options of a cluster. Collects invalid properties as errors, and continues without them.
  * @throws ValidationError for an option that is out of range, or that contradicts another
  */
 export function settingsOf(
@@ -53,19 +53,25 @@ export function settingsOf(
   common: CommonSettings<KafkaVersion>,
 ): KafkaSettings {
   const { subject } = refusals;
-  const { metadataVersion, hosts: brokers = COPIES, tls, topics = 'declared', timeouts = 'tolerant' } = props;
+  const {
+    metadataVersion,
+    hosts: brokers = REPLICAS,
+    tls,
+    topics = 'declared',
+    timeouts = 'tolerant',
+  } = props;
   assertOneOf(subject, 'topics', topics, ['declared', 'made-by-clients']);
   assertOneOf(subject, 'timeouts', timeouts, ['tolerant', 'fast']);
   assertBrokers(subject, brokers);
   if (metadataVersion !== undefined) assertMetadataVersion(subject, metadataVersion, common.version);
-  const controllers = controllersOf(subject, props) ?? Math.min(brokers, COPIES);
+  const controllers = controllersOf(subject, props) ?? Math.min(brokers, REPLICAS);
   return {
     ...common,
     metadataVersion,
     brokers,
     controllers,
-    replicationFactor: Math.min(brokers, COPIES),
-    minInSyncReplicas: Math.min(brokers, COPIES - 1),
+    replicationFactor: Math.min(brokers, REPLICAS),
+    minInSyncReplicas: Math.min(brokers, REPLICAS - 1),
     clientsMakeTopics: topics === 'made-by-clients',
     rebalance: props.rebalance ?? false,
     ...diskLimitsOf(subject, props),
@@ -89,7 +95,7 @@ function assertBrokers(subject: ErrorSubject, count: number): void {
   if (count !== 2) return;
   throw new ValidationError(
     subject,
-    'hosts must be 1, or 3 or more, got 2, of which neither could fail: use 3, or 1 to try things out',
+    'hosts must be 1, or 3 or more, got 2, which tolerates no failure: use 3, or 1 for a test',
   );
 }
 
@@ -97,12 +103,12 @@ function controllersOf(subject: ErrorSubject, props: GivenKafkaProps): number | 
   const { dedicatedControllers } = props;
   if (dedicatedControllers === undefined) return undefined;
   assertOptions(subject, dedicatedControllers, OPTIONS.KafkaDedicatedControllers, 'dedicatedControllers');
-  const { hosts = COPIES } = dedicatedControllers;
+  const { hosts = REPLICAS } = dedicatedControllers;
   assertInteger(subject, 'dedicatedControllers.hosts', hosts, 1, 5);
   if (hosts % 2 === 1) return hosts;
   throw new ValidationError(
     subject,
-    `dedicatedControllers.hosts must be odd, since a majority has to live, got ${hosts}: use 3 or 5`,
+    `dedicatedControllers.hosts must be odd, since the controllers need a majority, got ${hosts}: use 3 or 5`,
   );
 }
 

@@ -4,13 +4,13 @@ import { assertKind, assertOptions } from '../core/model/options';
 import { KafkaAclOptions } from './declarations/acl';
 import { OPTIONS } from './options.generated';
 
-/** Further rights of a producer. */
+/** Additional permissions of a producer. */
 export interface KafkaProduceOptions {
   /** Ids of its transactions. A final `*` makes a prefix. @default it runs no transactions */
   readonly transactionalIds?: readonly string[];
 }
 
-/** Further rights of a consumer. */
+/** Additional permissions of a consumer. */
 export interface KafkaConsumeOptions {
   /** Consumer groups that it may join. A final `*` makes a prefix. Empty if it assigns partitions itself. */
   readonly groups: readonly string[];
@@ -19,13 +19,13 @@ export interface KafkaConsumeOptions {
 /** A declared topic. */
 export interface KafkaTopic {
   readonly name: string;
-  /** Lets `user` send to this topic. @throws ValidationError as `addAcl` */
+  /** Grants `Write` on this topic and on `transactionalIds`. @throws ValidationError as `addAcl` */
   grantProduce(user: Login | string, options?: KafkaProduceOptions): void;
-  /** Lets `user` read this topic and commit offsets. @throws ValidationError as `addAcl` */
+  /** Grants `Read` on this topic and on `groups`. @throws ValidationError as `addAcl` */
   grantConsume(user: Login | string, options: KafkaConsumeOptions): void;
 }
 
-/** Makes the handle of topic `name`, which grants rights through `addAcl`. */
+/** Creates the handle of topic `name`, which grants permissions through `addAcl`. */
 export function topicHandle(
   name: string,
   addAcl: (user: Login | string, options: KafkaAclOptions) => void,

@@ -2,7 +2,7 @@ import { KnownSeries, SoftwareVersion } from '../core/model/software-version';
 
 const KNOWN: KnownSeries<'kafka'> = { kind: 'kafka', oldest: '4.3', newest: '4.4' };
 
-/** A Kafka release series, optionally with a patch release. Series before 4.3 are refused. */
+/** A Kafka release series, optionally with a patch release. Series before 4.3 are rejected. */
 export class KafkaVersion extends SoftwareVersion<'kafka'> {
   /** Kafka 4.3. */
   public static readonly V4_3 = new KafkaVersion(KNOWN, '4.3');

@@ -7,7 +7,7 @@ import { availabilityWarning, replicasOf, TopicDeclaration } from './declaration
 import { heapMiBOf } from './services';
 import { KafkaSettings } from './settings';
 
-/** Says what may go wrong with something that can be deployed. Has no text where all is well. */
+/** Warnings about a configuration that can be deployed. A check that passes yields `undefined`. */
 export type Warnings = readonly (string | undefined)[];
 
 /** Lists the warnings of a cluster's options. */
@@ -41,11 +41,11 @@ export function topicWarnings(
   ];
 }
 
-/** Warns of a rule that makes `user` an administrator. */
+/** Warns about a rule that makes `user` an administrator. */
 export function ruleWarnings(user: string, { cluster, deny, operations }: KafkaAclOptions): Warnings {
   const operation = operations.find((each) => each === 'Alter' || each === 'All');
   if (cluster !== true || deny === true || operation === undefined) return [];
   return [
-    `${operation} on the cluster lets user ${user} change every right and password, the administrator's too`,
+    `${operation} on the cluster lets user ${user} change every ACL and password, the administrator's too`,
   ];
 }

@@ -9,7 +9,7 @@ import { RocketMqService } from './services';
 
 const SETTINGS = `${SCRIPTS_DIRECTORY}/rocketmq-settings`;
 
-/** Describes what guards a broker's messages: before its start, while it runs, and before a change. */
+/** Describes the checks that protect a broker's messages at startup, at run time and before a change. */
 export function brokerGuards(
   settings: ServerSettings,
   isElected: boolean,
@@ -38,7 +38,7 @@ export function brokerGuards(
   };
 }
 
-/** Tells a broker that the code names its retention, which may thus get shorter. */
+/** Tells a broker that its retention is set explicitly, and may therefore be shortened. */
 function retentionFile(hours: number): FileSpec {
   return readableFile('/etc/rocketmq/retention-hours', `${hours}\n`, 'reload');
 }

@@ -8,30 +8,39 @@ import { OPTIONS } from './options.generated';
 import { RocketMqVersion } from './version';
 
 /**
- * How the brokers of a group replicate its messages:
- * - `controllers`: a majority of three controllers elects a new master when the master is gone. A message is
- *   confirmed once every in-sync copy has it.
- * - `sync`: the master is fixed, and confirms a message once another broker has it too.
- * - `async`: the master is fixed, and confirms alone. Messages not yet copied are lost with its disk.
+ * How the brokers of a group replicate messages:
+ * - `controllers`: three controllers elect a new master when the master fails. A message is acknowledged once
+ *   every in-sync replica has it.
+ * - `sync`: the master is fixed, and acknowledges a message once another broker has it too. While its slave
+ *   is down or catching up, it rejects messages with `in-sync replicas not enough`. Until it notices,
+ *   producers get a gRPC error or `FLUSH_SLAVE_TIMEOUT`, and such messages may still be delivered. With only
+ *   two hosts, losing one stops both groups.
+ * - `async`: the master is fixed, and acknowledges alone. Unreplicated messages are lost with its disk.
  */
 export type RocketMqReplication = 'controllers' | 'sync' | 'async';
 
 /** Properties of a RocketMQ server by name, e.g. `{ maxMessageSize: 16_777_216, traceOn: false }`. */
 export type RocketMqProperties = ServerProperties;
 
-/** Memory of each kind of server in MiB, at least 128, without the page cache. */
+/** Memory of each kind of server in MiB, at least 128, not counting the page cache. */
 export interface RocketMqMemory {
   /** @default 256 */
   readonly nameServer?: number;
   /** @default 768 */
   readonly broker?: number;
-  /** Allow 64 for each message of 4 MiB that clients send through one proxy at once. @default 512 */
+  /**
+   * A proxy holds each message in its heap until a broker answers, and RocketMQ cannot limit this. Allow 64
+   * MiB for each 4 MiB message that is sent or received at the same time. The default handles 8. With 32, the
+   * proxy runs out of memory and restarts, and clients must resend unacknowledged messages.
+   * @default 512
+   */
   readonly proxy?: number;
 }
 
 /**
- * The TLS of the proxies. `betweenNodes` is refused.
- * @typeParam Certificate a text by default, as released programs read it. A cluster also takes a secret
+ * TLS for the proxies. `betweenNodes` is rejected. Adding `tls` restarts the proxies. After you remove it, a
+ * proxy presents the previous certificate until its next start.
+ * @typeParam Certificate a string by default, for compatibility. A cluster also accepts a secret
  */
 export interface RocketMqTls<Certificate extends string | ISecret = string> extends ServerTlsOptions {
   /** PEM certificate for the name or address that clients connect to, followed by its issuers. */
@@ -39,25 +48,32 @@ export interface RocketMqTls<Certificate extends string | ISecret = string> exte
 }
 
 /**
- * Who makes topics and consumer groups:
+ * Who creates topics and consumer groups:
  * - `declared`: only `addTopic` and `addConsumerGroup` do.
- * - `made-by-clients`: a remoting producer also makes a topic by sending to it, and any consumer makes its
- *   group. gRPC clients cannot make topics. The proxies no longer check the type of a message.
+ * - `made-by-clients`: a remoting producer also creates a topic by sending to it, and any consumer creates
+ *   its group. A gRPC client cannot create a topic and gets `No topic route info`, but can use an existing
+ *   one.
+ *
+ * With `made-by-clients`:
+ * - A new topic has the type `NORMAL` and the queues that its producer asks for, up to
+ *   `defaultTopicQueueNums`.
+ * - It exists only in the broker groups that received one of its first messages. Declare the topics that must
+ *   stay writable while a group is down.
+ * - With authentication, a user can create only the topics that its `Pub` rules cover.
+ * - The proxies do not check message types, even for declared topics.
+ * - The created topics and groups remain if you switch back to `declared`.
  */
 export type RocketMqTopics = 'declared' | 'made-by-clients';
 
-/** Option names of `RocketMqTls`, to refuse misspelt ones. */
+/** Option names of `RocketMqTls`, to reject misspelt ones. */
 export const ROCKETMQ_TLS: OptionNames<RocketMqTls> = OPTIONS.RocketMqTls;
 
-/** Option names of `RocketMqMemory`, to refuse misspelt ones. */
+/** Option names of `RocketMqMemory`, to reject misspelt ones. */
 export const ROCKETMQ_MEMORY: OptionNames<RocketMqMemory> = OPTIONS.RocketMqMemory;
 
-/** The user who may do everything. */
+/** The user with all permissions. */
 export interface RocketMqAdministrator {
-  /**
-   * Another name removes the former user.
-   * @default 'administrator'
-   */
+  /** Changing the name removes the previous user. @default 'administrator' */
   readonly name?: string;
   /** @default a generated password */
   readonly password?: ISecret;
@@ -80,48 +96,64 @@ export interface RocketMqClusterProps<
    */
   readonly hosts?: number;
   /**
-   * Number of broker groups, 1 to 26, named `broker-a`, `broker-b` and so on. Topics span all groups, so one
-   * group takes messages while another cannot. Fixed masters need at least as many hosts as groups.
+   * Number of broker groups, 1 to 26, named `broker-a`, `broker-b` and so on. Topics span all groups, so the
+   * others accept messages while one is down. With fixed masters, group N has its master on host N, so you
+   * need at least as many hosts as groups.
    * @default 2, or 1 on a single host
    */
   readonly groups?: number;
   /** Number of brokers in a group, each on a different host. @default 2, or 1 on a single host */
   readonly copies?: number;
-  /** A running cluster can change only between `sync` and `async`. @default 'controllers' */
+  /**
+   * A running cluster can switch only between `sync` and `async`. A switch from or to `controllers` is
+   * rejected, because a group would have two masters during it.
+   * @default 'controllers'
+   */
   readonly replication?: RocketMqReplication;
   /**
-   * Whether a slave stands in while its fixed master is gone.
-   * Otherwise the slave still delivers messages but records no delivery, so they come again.
-   * Delayed messages then wait for the master. Not allowed with controllers, which elect a new master.
+   * Whether a slave stands in while its fixed master is down. Another broker group then records what the
+   * slave delivers, and redelivers unacknowledged messages as the consumer group `InnerConsumerGroup_…`.
+   *
+   * With `false`, the slave still delivers messages but records nothing, so many arrive twice, and delayed
+   * messages wait for the master. Not allowed with controllers, which elect a new master.
    * @default true
    */
   readonly slaveActingMaster?: boolean;
   /**
-   * How long messages are kept, consumed or not, from 1 hour.
-   * Without it, a deploy refuses brokers that keep their messages for longer than the default.
+   * How many hours messages are kept, consumed or not, at least 1. A broker deletes whole 1 GiB files, never
+   * the newest. It does so in the hour `deleteWhen`, and whenever its disk is over 75% full.
+   *
+   * If you leave this out, a longer retention that was set earlier or by hand survives restarts, and deploys
+   * that change the brokers fail until you set one. If you set it, a manual `fileReservedTime` lasts until
+   * the broker restarts or this value changes.
    * @default the property `fileReservedTime`, or 48
    */
   readonly retentionHours?: number;
   /**
-   * Who makes topics and consumer groups.
-   * @default as the properties `autoCreateTopicEnable` and `autoCreateSubscriptionGroup` say, or 'declared'
+   * Who creates topics and consumer groups.
+   * @default follows the properties `autoCreateTopicEnable` and `autoCreateSubscriptionGroup`, or 'declared'
    */
   readonly topics?: RocketMqTopics;
   /**
-   * Whether clients must log in. Otherwise whoever reaches a proxy or a broker may do everything there.
-   * Users and rules are then stored but not enforced. Synth refuses a firewall that admits every address.
+   * Whether clients must authenticate. A change restarts brokers and proxies, one host at a time.
+   *
+   * With `false`, anyone who reaches a proxy or a broker has full access there. Users and ACLs are stored but
+   * not enforced. Synth then rejects `Peer.anyIpv4()` on a client port of the cluster or its front end, but
+   * cannot see firewall rules outside the app. Docker has no firewall: the engine's machine reaches every
+   * port, and published ports are open to anyone who can reach them.
    * @default true
    */
   readonly authentication?: boolean;
-  /** The user who may do everything. */
+  /** The user with all permissions. */
   readonly administrator?: RocketMqAdministrator;
   /** @deprecated Use `administrator.password`. */
   readonly administratorPassword?: ISecret;
-  /** Password that the servers use with each other. @default a generated one */
+  /** The inter-node password. @default a generated one */
   readonly innerPassword?: ISecret;
   /**
-   * Port of the proxies for the remoting protocol, from 1024. A published port needs the same number, since
-   * a proxy tells clients its own. A change restarts the proxies, and clients need the new port.
+   * Port of the proxies for the remoting protocol, from 1024. The default is also Spring Boot's port. A
+   * published port must have the same number, because a proxy advertises its own port. A change restarts the
+   * proxies, and clients need the new port.
    * @default 8080
    */
   readonly remotingPort?: number;
@@ -143,9 +175,18 @@ export interface RocketMqClusterProps<
   readonly openFiles?: number;
   /**
    * Properties of every broker, as `broker.conf` names them, e.g. `{ flushDiskType: 'SYNC_FLUSH' }`.
-   * Those that name or place one broker, such as `brokerIP1`, are ignored with a warning.
-   * A property that contradicts an option or a fixed setting is refused, and so is an unreadable value.
-   * A name that RocketMQ does not know gets a warning.
+   *
+   * - Ignored with a warning, since the cluster sets them for each broker: `brokerClusterName`, `brokerName`,
+   *   `brokerId`, `brokerRole`, `brokerIP1`, `brokerIP2`, `namesrvAddr`, `controllerAddr` and the store
+   *   paths.
+   * - `fileReservedTime` acts as `retentionHours`, and `autoCreateTopicEnable=true` as `topics:
+   *   'made-by-clients'`. `autoCreateSubscriptionGroup=true` alone lets clients create only consumer groups.
+   * - Rejected: values that conflict with an option or a fixed setting (another `listenPort`), that RocketMQ
+   *   cannot parse (`maxMessageSize=4M`), or that break the cluster (`timerWheelEnable=false`, or
+   *   `enableDLegerCommitLog=true` with controllers or slaves).
+   * - Synth warns about unknown names, and about values that let a broker drop waiting messages:
+   *   `timerEnableRetryUntilSuccess=false`, and `true` for `timerSkipUnknownError`, `timerRocksDBEnable`,
+   *   `enableScheduleAsyncDeliver`, `skipWhenCKRePutReachMaxTimes` or `popConsumerKVServiceEnable`.
    * @default none
    */
   readonly settings?: RocketMqProperties;
@@ -153,19 +194,25 @@ export interface RocketMqClusterProps<
   readonly brokerProperties?: RocketMqProperties;
   /**
    * Properties of every proxy. For example, `{ maxDelayTimeMills: 259_200_000 }` allows delays of three days.
-   * For messages over 4 MiB, set `maxMessageSize` both here and in `settings`.
+   * For messages of 4 to 16 MiB, set `maxMessageSize` both here and in `settings`.
    * @default none
    */
   readonly proxyProperties?: RocketMqProperties;
-  /** Lines of a `broker.conf`, comments included. They count like `settings`. @default none */
+  /** Lines of a `broker.conf`, including comments. They are treated like `settings`. @default none */
   readonly extraLines?: readonly string[];
   /** @deprecated Use `extraLines`. */
   readonly extraBrokerLines?: readonly string[];
-  /** Lines `name=value` that count like `proxyProperties`. @default none */
+  /** Lines of the form `name=value`. They are treated like `proxyProperties`. @default none */
   readonly extraProxyLines?: readonly string[];
   /**
-   * How the servers write their logs: as text into files on their data disks, or as JSON to the output of
-   * their containers. A change restarts them one by one.
+   * The log format. A change restarts the servers one at a time.
+   * - `text`: each server writes 18 logs to its data disk. Each log keeps three 10 MB files, two of them
+   *   compressed.
+   * - `json`: the logs go to the container's output, one object per line. Loggers that write per request or
+   *   per second keep only warnings. The lines of the start scripts remain text.
+   *
+   * Either way, a broker's RocksDB writes three `*_LOG` files, about 9 MB a day in total. Each start begins
+   * new ones, five of each are kept, and a file is emptied when it reaches 10 MB.
    * @default 'text'
    */
   readonly logFormat?: LogFormat;
@@ -176,5 +223,5 @@ export interface RocketMqClusterProps<
 /** All forms of the props that a cluster takes. */
 export type GivenRocketMqProps = RocketMqClusterProps<string | ISecret, number | RocketMqMemory>;
 
-/** Option names of `RocketMqClusterProps`, to refuse misspelt ones. */
+/** Option names of `RocketMqClusterProps`, to reject misspelt ones. */
 export const ROCKETMQ_CLUSTER_PROPS: OptionNames<RocketMqClusterProps> = OPTIONS.RocketMqClusterProps;

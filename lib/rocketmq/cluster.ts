@@ -53,7 +53,7 @@ import { RocketMqVersion } from './version';
 /** An odd number, of which two are a majority. */
 const CONTROLLERS = 3;
 const MEMORY = { nameServer: 256, broker: 768, proxy: 512 };
-/** With less, a server runs out of memory or refuses messages of 4 MiB. */
+/** With less, a server runs out of memory or rejects messages of 4 MiB. */
 const LEAST_MEMORY_MIB = 128;
 const REPLICATIONS: readonly RocketMqReplication[] = ['controllers', 'sync', 'async'];
 
@@ -76,9 +76,9 @@ export class RocketMqCluster
   /** Proxy port for gRPC, which RocketMQ 5 clients use. */
   public readonly grpcPort: number = ROCKETMQ_PORTS.grpcProxy;
   /**
-   * Proxy port for the remoting protocol, which RocketMQ 4 clients also use. Give its listener
-   * `balance: 'first'`. Consumers at different proxies get messages twice until the proxies know all
-   * consumers. Producers of transactions must not use this port; see `allowDirectClientsFrom`.
+   * Proxy port for the remoting protocol, which RocketMQ 4 clients also use. Give its listener `balance:
+   * 'first'`, because consumers on different proxies get duplicates until the proxies know all consumers.
+   * Transactional producers must not use this port; see `allowDirectClientsFrom`.
    */
   public readonly remotingPort: number;
   private readonly hosts: ClusterHosts;
@@ -103,7 +103,7 @@ export class RocketMqCluster
     if (replication === 'controllers' && props.slaveActingMaster !== undefined) {
       throw new ValidationError(
         this,
-        'slaveActingMaster is for fixed masters, and controllers make another broker the master: leave it out, or use replication ' +
+        'slaveActingMaster applies only to fixed masters, since controllers elect a new master: leave it out, or use replication ' +
           "'sync' or 'async'",
       );
     }
@@ -179,15 +179,16 @@ export class RocketMqCluster
   public addTopic(name: string, options: RocketMqTopicOptions = {}): RocketMqTopic {
     this.declared.addTopic(name, options);
     this.specChanged();
-    return topicHandle(name, (user, rights) => {
-      this.declared.grant(nameOf(this, 'user', user), rights);
+    return topicHandle(name, (user, permissions) => {
+      this.declared.grant(nameOf(this, 'user', user), permissions);
       this.specChanged();
     });
   }
 
   /**
-   * Declares a consumer group. Consumers can use declared groups only, unless `topics` says otherwise.
-   * An existing group keeps each setting that `options` leave out.
+   * Declares a consumer group, with its topics `%RETRY%name` and `%DLQ%name`. Consumers can use only declared
+   * groups, unless `topics` is `made-by-clients`. An existing group keeps each setting that `options` leave
+   * out.
    * @throws ValidationError for a bad name or option, or a repeated name
    */
   public addConsumerGroup<Wanted = RocketMqConsumerGroup>(
@@ -205,8 +206,8 @@ export class RocketMqCluster
   }
 
   /**
-   * Declares a user without rights. Generates a password unless the options have one.
-   * @throws ValidationError for a bad name, a plain password, or a repeated name
+   * Declares a user with no permissions. Generates a password unless the options have one.
+   * @throws ValidationError for a bad name, a plain-text password, or a repeated name
    */
   public addUser<Wanted = RocketMqUser>(
     name: string,
@@ -224,7 +225,7 @@ export class RocketMqCluster
   }
 
   /**
-   * Grants `user` rights on topics and consumer groups.
+   * Grants `user` permissions on topics and consumer groups.
    * @throws ValidationError for a bad option; at synth for an undeclared user, or two rules on one resource
    */
   public addAcl(user: Login | string, options: RocketMqAclOptions): void {
@@ -233,9 +234,9 @@ export class RocketMqCluster
   }
 
   /**
-   * Tells remoting clients at first contact to keep using `address`, e.g. the address of a `HaproxyPair`.
-   * The address must forward `remotingPort` under the same port number.
-   * Without this call, clients go on to the proxies directly, if they can reach them.
+   * Advertises `address` to remoting clients, e.g. that of a load balancer. The address must forward
+   * `remotingPort` under the same port number. A `HaproxyPair` with `listeners()` and a port published on
+   * Docker are advertised automatically. Otherwise clients go on to connect to the proxies directly.
    * @param address an IP address or a DNS name that clients know, without a port
    * @throws ValidationError for anything else
    */
@@ -244,9 +245,15 @@ export class RocketMqCluster
   }
 
   /**
-   * Lets `clients` reach name servers and brokers directly, through `nameServers`.
-   * Remoting clients need this for transactions and for queries by key, and before 4.9.5 for everything.
-   * Name servers ask for no password, so allow only clients that you trust.
+   * Lets `clients` reach name servers and brokers directly, through `nameServers`. Name servers have no
+   * authentication, so allow only clients that you trust. YAML environments have no setting for this.
+   *
+   * Remoting clients need it for transactions, queries by key and request-reply, and before 4.9.5 for
+   * everything. Request-reply also needs `Pub` on `CLUSTER_REPLY_TOPIC`, and works after the requester's
+   * first heartbeat.
+   *
+   * Direct clients are also faster where the proxies share cores with the brokers: a proxy uses about half as
+   * much CPU per message as its two brokers together, and HAProxy adds a tenth of that.
    */
   public allowDirectClientsFrom(clients: IConnectable | Peer): void {
     for (const port of directPorts(this.groupCount))
@@ -254,7 +261,7 @@ export class RocketMqCluster
     this.hasDirectClients = true;
   }
 
-  /** Describes registration and replication for a picture. */
+  /** Describes registration and replication for the diagram. */
   public describeTopology(): Partial<Topology> {
     return { links: this.hosts.links() };
   }
@@ -263,8 +270,8 @@ export class RocketMqCluster
     this.addWarnings(warnings);
     if (retentionHours >= RETRY_HOURS) return;
     Annotations.of(this).addWarning(
-      `retentionHours is ${retentionHours}: a message that a consumer has failed with comes back after up to 2 hours, and may be deleted ` +
-        `before: use ${RETRY_HOURS} or more`,
+      `retentionHours is ${retentionHours}: a failed message is retried after up to 2 hours, and may be deleted ` +
+        `before then: use ${RETRY_HOURS} or more`,
     );
   }
 
@@ -277,7 +284,7 @@ export class RocketMqCluster
     );
   }
 
-  /** Tells of a port for clients that every address may reach. */
+  /** Reports a client port that is open to every address. */
   private missingFirewall(): string[] {
     const ports = [this.grpcPort, this.remotingPort, ...directPorts(this.groupCount)];
     const open = openToEverybody(this, this.nodes, ports);
@@ -287,7 +294,7 @@ export class RocketMqCluster
     ];
   }
 
-  /** Warns of transactions when remoting clients are sent to the proxies (apache/rocketmq issue 8313). */
+  /** Warns about transactions when remoting clients are sent to the proxies (apache/rocketmq issue 8313). */
   private warnOfLostCommits(): void {
     const topic = this.declared.transactionTopic();
     const isLed = this.nodes.some((host) => {
@@ -360,14 +367,14 @@ export class RocketMqCluster
     if (replication !== 'controllers' && groups > count) {
       throw new ValidationError(
         this,
-        `groups must be at most hosts where masters are fixed, since a change of hosts would move a master away from its messages, got ` +
+        `groups must be at most hosts where masters are fixed, since each master needs its own host, got ` +
           `${groups} groups on ${count} hosts: use ${count} groups, ${groups} hosts, or replication 'controllers'`,
       );
     }
     if (replication !== 'controllers' || count >= CONTROLLERS) return;
     throw new ValidationError(
       this,
-      `hosts must be ${CONTROLLERS} or more, since a majority of the controllers has to live when one is gone, got ${count}: ` +
+      `hosts must be ${CONTROLLERS} or more, since the controllers need a majority when one fails, got ${count}: ` +
         "use 3, or replication 'sync' or 'async'",
     );
   }
@@ -381,7 +388,7 @@ export class RocketMqCluster
   }
 }
 
-/** Moves the password from its former option to `administrator`. Leaves bad props to the base class. */
+/** Moves the password from its previous option to `administrator`. Leaves bad props to the base class. */
 function withAdministratorPassword(id: string, props: GivenRocketMqProps): typeof props {
   if (!has(props, 'administratorPassword')) return props;
   const given = { ...props, 'administrator.password': props.administrator?.password };

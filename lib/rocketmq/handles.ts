@@ -5,21 +5,21 @@ import { assertKind, assertOptions, nameOf } from '../core/model/options';
 import { RocketMqAclOptions } from './declarations/acl';
 import { OPTIONS } from './options.generated';
 
-/** The values with which a gRPC client of RocketMQ logs in, under the names that those clients use. */
+/** The connection settings and credentials of a gRPC client, under the names that those clients use. */
 export interface RocketMqClientProperties {
   /** `address:port` of the proxies, with semicolons. */
   readonly endpoints: string;
   readonly accessKey: string;
-  /** Is sensitive. */
+  /** A sensitive value. */
   readonly accessSecret: string;
 }
 
 /** A declared user. */
 export interface RocketMqUser extends Login {
   /**
-   * Returns what this user's client needs, for a sensitive output or another resource.
-   * @param front a pair of proxies, a load balancer or `host:port`. Default: all proxies of the cluster
-   * @throws ValidationError when Terraform does not know the password, or `front` lacks the listener
+   * Returns this user's client settings, for a sensitive output or another resource.
+   * @param front a HAProxy pair, a load balancer or `host:port`. Default: all proxies of the cluster
+   * @throws ValidationError when Terraform does not know the password, or `front` has no such listener
    */
   clientProperties(front?: IFrontEnd | string): RocketMqClientProperties;
 }
@@ -29,7 +29,7 @@ export interface RocketMqConsumerGroup {
   readonly name: string;
 }
 
-/** Further rights of a consumer. */
+/** Additional permissions of a consumer. */
 export interface RocketMqConsumeOptions {
   /** Consumer groups that it may join. A name may end with the wildcard `*`. */
   readonly groups: readonly (RocketMqConsumerGroup | string)[];
@@ -44,7 +44,7 @@ export interface RocketMqTopic {
   grantConsume(user: Login | string, options: RocketMqConsumeOptions): void;
 }
 
-/** Makes the handle of a user of the proxies at `endpoints`. */
+/** Creates the handle of a user of the proxies at `endpoints`. */
 export function userHandle(login: Login, endpoints: readonly string[]): RocketMqUser {
   return {
     ...login,
@@ -56,7 +56,7 @@ export function userHandle(login: Login, endpoints: readonly string[]): RocketMq
   };
 }
 
-/** Makes the handle of topic `name`, which adds rights through `grant`. */
+/** Creates the handle of topic `name`, which adds permissions through `grant`. */
 export function topicHandle(
   name: string,
   grant: (user: Login | string, options: RocketMqAclOptions) => void,

@@ -47,7 +47,7 @@ export interface ClusterHostsProps {
   readonly remotingPort: number;
   /** Whether brokers and proxies offer metrics to Prometheus. */
   readonly metrics: boolean;
-  /** Whether controllers offer them too, and servers report. @default false */
+  /** Whether controllers expose metrics too, and servers run their report scripts. @default false */
   readonly isWatched?: boolean;
   readonly logFormat?: LogFormat;
   readonly memoryMiB: Required<RocketMqMemory>;
@@ -96,7 +96,7 @@ export class ClusterHosts {
     }));
   }
 
-  /** Notes each given property that contradicts a server's own settings. */
+  /** Collects an error for each given property that contradicts a server's own settings. */
   public checkProperties(refusals: Refusals): void {
     const { groups, settings } = this.props;
     for (const [place, group] of groups.entries())
@@ -108,7 +108,7 @@ export class ClusterHosts {
   }
 
   /**
-   * Lists the links of a picture. Brokers register with name servers and controllers.
+   * Lists the links of a diagram. Brokers register with name servers and controllers.
    * Each group replicates from its preferred master's host to its other hosts.
    */
   public links(): readonly TopologyLink[] {
@@ -116,7 +116,7 @@ export class ClusterHosts {
   }
 
   /**
-   * Returns the address that the proxy on `host` tells clients of the remoting protocol.
+   * Returns the address that the proxy on `host` advertises to remoting clients.
    * @throws ValidationError when clients reach the proxy by another port
    */
   public remotingAddress(host: RocketMqHost): string {
@@ -125,12 +125,12 @@ export class ClusterHosts {
     if (port === own) return address;
     throw new ValidationError(
       this.subject,
-      `a proxy tells remoting clients its own port, got ${port} as advertised port of ${host.name}: ` +
+      `a proxy can advertise only its own port to remoting clients, got ${port} as advertised port of ${host.name}: ` +
         `use ${own}, or set remotingPort to ${port}`,
     );
   }
 
-  /** Refuses a port that a host's brokers would share, so that only one could start. */
+  /** Rejects a port that a host's brokers would share, so that only one could start. */
   private checkOwnPorts(refusals: Refusals): void {
     const { hosts, groups, settings } = this.props;
     // No broker reads fastListenPort, although many files have it. The two others are ours.

@@ -27,8 +27,8 @@ export const ROCKETMQ: Product<RocketMqVersion> = {
   backup: () => ({
     file: 'metadata.json',
     overwrites:
-      'Offsets are replaced, and so are users and rules that the code does not declare. ' +
-      'Missing topics and groups are added. No message comes back.',
+      'Offsets are replaced, and so are users and ACLs that the code does not declare. ' +
+      'Missing topics and groups are added. Messages are not restored.',
     program: [`${SCRIPTS_DIRECTORY}/rocketmq-backup`],
     scripts: [
       pythonScript('rocketmq-backup'),

@@ -6,14 +6,14 @@ import { nodeScript } from '../core/node/script';
 import { clientPair, withPairs } from '../core/tls/served-pair';
 import { GivenRocketMqProps, RocketMqTls } from './cluster-props';
 
-/** Takes a private key out of the text of the certificate, where released programs may have one. */
+/** Removes a private key from the certificate string, which programs for earlier releases may include. */
 export function withoutKeyAsText(props: GivenRocketMqProps): GivenRocketMqProps {
   const tls = has(props, 'tls') ? props.tls : undefined;
   if (typeof tls?.certificate !== 'string' || !tls.certificate.includes('PRIVATE KEY-----')) return props;
   return { ...props, tls: { ...tls, certificate: certificatesIn(tls.certificate) } };
 }
 
-/** Gives a proxy its certificate. It takes a new one without a restart. */
+/** Gives a proxy its certificate. It reloads a new one without a restart. */
 export function withCertificate(
   proxy: ServiceSpec,
   address: string,

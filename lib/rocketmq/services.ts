@@ -22,7 +22,7 @@ import { RocketMqVersion } from './version';
 
 /** Where each server has its data. */
 export const DATA_DIRECTORY = '/var/lib/rocketmq';
-/** The program that makes the brokers as they are declared. */
+/** The program that applies the declarations to the brokers. */
 export const JOINED = `${SCRIPTS_DIRECTORY}/rocketmq-joined`;
 const NODE = `${SCRIPTS_DIRECTORY}/rocketmq-node`;
 /** Where the entry point puts a copy of the configuration. */
@@ -73,7 +73,7 @@ export interface RocketMqService {
   /** A broker's group, which also names its service. */
   readonly group?: string;
   readonly version: RocketMqVersion;
-  /** Port that it listens on once it serves. */
+  /** The port that it listens on once it is ready. */
   readonly port: number;
   readonly ports: readonly PortSpec[];
   readonly memoryMiB: number;
@@ -81,7 +81,7 @@ export interface RocketMqService {
   readonly logFormat?: LogFormat;
   readonly files: readonly FileSpec[];
   readonly innerPassword: ISecret;
-  /** Secrets in addition to the inner password. @default none */
+  /** Secrets in addition to the inter-node password. @default none */
   readonly secrets?: readonly ServiceSecret[];
   /** Scripts in addition to the common ones. @default none */
   readonly scripts?: readonly ScriptSpec[];
@@ -92,13 +92,13 @@ export interface RocketMqService {
 /** Describes the container of one server. */
 export function rocketMqService(server: RocketMqService): ServiceSpec {
   const { role, host, group, port, ports, memoryMiB, files, logFormat } = server;
-  const { label, main, arguments: words } = PROGRAMS[role];
+  const { label, main, arguments: args } = PROGRAMS[role];
   return serverService(ROCKETMQ, server, {
     name: group ?? role,
     software: { label, look: role === 'proxy' ? 'proxy' : 'broker' },
     imageNeeds: { ...javaServer(ROCKETMQ.kind), ...(role === 'proxy' ? programs('openssl') : {}) },
     stores: role === 'broker' ? 'replicas' : 'metadata',
-    arguments: words,
+    arguments: args,
     environment: {
       ROLE: role,
       HOST_NAME: host,
@@ -110,7 +110,7 @@ export function rocketMqService(server: RocketMqService): ServiceSpec {
     },
     healthCheck: { command: [`${SCRIPTS_DIRECTORY}/rocketmq-health`] },
     // A busy broker takes 15 s to flush. In 5.5.0, `TimerDequeueGetMessageService` may hang it for 90 s.
-    // Killing it is safe by then: confirmed messages are in its files and in its copies.
+    // Killing it is safe by then: confirmed messages are in its files and its replicas.
     stopTimeoutSeconds: 60,
     reservedMemoryMiB: memoryMiB,
     files: logFormat === 'json' ? [...files, readableFile(LOGBACK_PATH, JSON_LOGBACK_XML, 'restart')] : files,

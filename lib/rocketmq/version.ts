@@ -3,9 +3,9 @@ import { KnownSeries, SoftwareVersion } from '../core/model/software-version';
 const KNOWN: KnownSeries<'rocketmq'> = { kind: 'rocketmq', oldest: '5.5', newest: '5.5' };
 
 /**
- * A RocketMQ release series, optionally with a patch release. Series before 5.5 are refused.
- * Until 5.3.3, a slave lacks typed topics. Until 5.3.4, a controller may elect a broker that lacks messages.
- * See RocketMQ issues 9403, 9897 and 9942.
+ * A RocketMQ release series, optionally with a patch release. Series before 5.5 are rejected. Until 5.3.3,
+ * slaves do not get typed topics. Until 5.3.4, a controller may elect a broker that is missing messages. See
+ * RocketMQ issues 9403, 9897 and 9942.
  */
 export class RocketMqVersion extends SoftwareVersion<'rocketmq'> {
   /** RocketMQ 5.5. */

@@ -77,7 +77,7 @@ function serverAlerts(series: Series): readonly AlertRule[] {
   return [
     {
       name: 'ServiceDown',
-      // The exporter's page answers without its server.
+      // The exporter responds even while its server is down.
       expression: `min by (host, service) (${series('redis_up')}) == 0 unless on (host) ${wasDown(series)}`,
       forSeconds: 20,
       severity: 'critical',
@@ -92,7 +92,7 @@ function serverAlerts(series: Series): readonly AlertRule[] {
       forSeconds: 60,
       severity: 'warning',
       summary: {
-        en: 'The data takes {value} % of maxmemory, and writes are refused at 100 %',
+        en: 'The data takes {value} % of maxmemory, and writes are rejected at 100 %',
         zh: '数据已占用 maxmemory 的 {value}%，达到 100% 后将拒绝写入',
       },
       next: 'cli {cluster} -- valkey-cli --bigkeys',
@@ -113,7 +113,7 @@ function serverAlerts(series: Series): readonly AlertRule[] {
 function replicationAlerts(series: Series): readonly AlertRule[] {
   const count = `count(${primaries(series)})`;
   const common = { forSeconds: 45, severity: 'critical', role: 'impact', next: 'status' } as const;
-  // The answer's text is a label. VictoriaMetrics shows a former one for minutes if only a digit differs.
+  // The answer's text is a label. VictoriaMetrics shows a previous one for minutes if only a digit differs.
   const quorum = `max(last_over_time(${series('redis_sentinel_master_ckquorum_status')}[30s]))`;
   const link = series('redis_master_link_up');
   return [
@@ -123,7 +123,7 @@ function replicationAlerts(series: Series): readonly AlertRule[] {
       expression: `${count} > 1`,
       measuredBy: measured(count),
       summary: {
-        en: '{value} servers call themselves the primary',
+        en: '{value} servers claim to be the primary',
         zh: '有 {value} 个节点同时认为自己是主节点',
       },
     },

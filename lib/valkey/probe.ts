@@ -13,7 +13,7 @@ export const PROBE_RULES: Rules = { server: [`~${KEY}`, '+persist', '+role'], se
 
 /**
  * Describes how proxies find the server that takes writes. They send a write that changes nothing.
- * The role alone would also find a former primary, which claims it until a sentinel reaches it.
+ * The role alone would also find a previous primary, which claims it until a sentinel reaches it.
  * The write alone would also find a replica that somebody has made writable.
  */
 export function primaryCheck(password: ISecret): HaproxyCheck {
@@ -36,13 +36,15 @@ export function primaryCheck(password: ISecret): HaproxyCheck {
   };
 }
 
-/** @throws ValidationError for directives with which a former primary passes the probe beside the new one */
+/**
+ * @throws ValidationError for directives with which a previous primary passes the probe beside the new one
+ */
 export function assertProbeHolds(subject: ErrorSubject, directives: readonly Directive[]): void {
   Refusals.gather(subject, (refusals) => {
     for (const name of ['min-replicas-to-write', 'min-replicas-max-lag']) {
       if (numberIn(directives, name) !== 0) continue;
       refusals.add(
-        `${name} must be above 0 with primaryListener, or the proxies also send writes to a former primary, got 0: leave it out`,
+        `${name} must be above 0 with primaryListener, or the proxies also send writes to a previous primary, got 0: leave it out`,
       );
     }
   });

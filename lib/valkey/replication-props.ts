@@ -5,23 +5,31 @@ import { ServerGroupProps } from '../core/server-group';
 import { ValkeyVersion } from './version';
 
 /**
- * The TLS of servers and sentinels. Servers take a new pair without a restart.
- * With `betweenNodes`, hosts also verify `certificate`, by `authority` or by that of `betweenNodes`.
+ * TLS for servers and sentinels. Servers reload a new certificate without a restart. A HAProxy pair passes
+ * TLS through.
+ *
+ * Without `betweenNodes`, replication and the sentinels' votes stay on ports 6379 and 26379, which accept
+ * every user. On Alibaba Cloud these are closed to clients unless `plain` is true. Docker has no firewall
+ * inside its network. Clients of the sentinels must map the plain ports to the TLS ports, e.g. with
+ * `nodeAddressMap` of node-redis.
+ *
+ * With `betweenNodes`, the hosts use the TLS ports, and the plain ones close unless `plain` is true. Hosts
+ * then also verify `certificate`, so `authority` or the CA of `betweenNodes` must have signed it.
  */
 // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- the servers need no more options
 export interface ValkeyTls extends ServerTlsOptions {}
 
-/** The user who may do everything, on servers and sentinels. */
+/** The user with all permissions, on servers and sentinels. */
 export interface ValkeyAdministrator {
-  /** With `default`, a password alone gives all rights, as `requirepass` does. @default 'administrator' */
+  /** With `default`, a password alone gives full access, like `requirepass`. @default 'administrator' */
   readonly name?: string;
   /** @default a generated password */
   readonly password?: ISecret;
 }
 
 /**
- * Directives of `valkey.conf` by name. A text is written as it is, so it may hold several arguments.
- * `true` and `false` become `yes` and `no`. A member that is `undefined` counts as left out.
+ * Directives of `valkey.conf` by name. A string is written as it is, so it may hold several arguments. `true`
+ * and `false` become `yes` and `no`. A value of `undefined` is ignored.
  */
 export type ValkeySettings = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -29,45 +37,73 @@ export type ValkeySettings = Readonly<Record<string, string | number | boolean |
 export interface ValkeyReplicationProps extends ServerGroupProps<ValkeyVersion> {
   /** Chooses among images that are given by series. @default ValkeyVersion.V8_1 */
   readonly version?: ValkeyVersion;
-  /** Number of hosts, 3 to 9. Each runs a server and a sentinel. @default 3 */
+  /**
+   * Number of hosts, 3 to 9. Each runs a server and a sentinel. A failover needs a majority of the sentinels.
+   * @default 3
+   */
   readonly hosts?: number;
-  /** The user who may do everything. */
+  /** The user with all permissions. */
   readonly administrator?: ValkeyAdministrator;
   /**
-   * Password that servers and sentinels use with each other. Another one stops them all together.
+   * The inter-node password, of the user `inner`. Changing it stops all hosts together.
    * @default a generated one
    */
   readonly innerPassword?: ISecret;
-  /** Password with which proxies look for the primary. @default a generated one */
+  /**
+   * Password of the user `probe`, with which proxies look for the primary. That user can neither read nor
+   * change data.
+   * @default a generated one
+   */
   readonly probePassword?: ISecret;
   /** Opens the ports 6380 and 26380 for clients with TLS. @default clients log in over plain TCP */
   readonly tls?: ValkeyTls;
   /**
-   * Memory of each server in MiB, at least 64. Data may take half, as `maxmemory`.
-   * The rest is for buffers, and for the copy that a rewrite of the append-only file needs.
-   * A deploy refuses a value at which the data no longer fits.
+   * Memory of each server in MiB, at least 64. Data may take half, as `maxmemory`. The rest is for buffers,
+   * and for the fork that rewrites the append-only file. A change needs no restart. A full primary still
+   * answers reads and `DEL`, but `status` counts it as unhealthy.
+   *
+   * A deploy fails if the data would no longer fit. To shrink a cache by eviction, put both `maxmemory` and
+   * `maxmemory-policy` in `settings`.
    * @default 1024
    */
   readonly memoryMiB?: number;
   /**
-   * How long the primary may be silent until sentinels replace it, 500 to 600,000.
-   * It must exceed the slowest command and the longest stall of a disk.
+   * How long the primary may be unresponsive before the sentinels replace it, 500 to 600,000. It must exceed
+   * the slowest command or script, and the longest disk stall. A change needs no restart.
    * @default 1500
    */
   readonly downAfterMilliseconds?: number;
-  /** Limit of open files for each container, at least 1024. @default the hard limit, up to 1,048,576 */
+  /**
+   * Limit of open files for each container, at least 1024. It must exceed `maxclients`.
+   * @default the hard limit, up to 1,048,576
+   */
   readonly openFiles?: number;
   /**
-   * Directives of every server, e.g. `{ 'maxmemory-policy': 'allkeys-lru' }`. They replace the library's
-   * defaults. A directive that the replication depends on is refused, unless it says what holds anyway.
-   * A change restarts the servers in turn only if Valkey does not take it at run time.
+   * Directives of every server, e.g. `{ 'maxmemory-policy': 'allkeys-lru' }`. A test server validates them on
+   * each host before any server stops. Changing or removing one restarts the servers only if Valkey cannot
+   * apply it at run time, as with `databases`, or `io-threads` in 8.1.
+   *
+   * They override these defaults, and synth warns about values that weaken durability:
+   * - `appendfsync always`: the primary's disk has every acknowledged write.
+   * - `aof-timestamp-enabled yes`: the timestamps show which disk is the newest.
+   * - `maxmemory-policy noeviction`: a full server rejects writes instead of dropping keys.
+   * - `min-replicas-to-write 1`, `min-replicas-max-lag 2`: an isolated primary rejects writes within 4 s.
+   * - `repl-diskless-sync-delay 0`: a new primary accepts no writes until a replica has its data.
+   * - `save ""`: the append-only file replaces snapshots.
+   *
+   * Synth rejects directives with passwords, and different values for those that the replication depends on,
+   * such as `port`, `replicaof`, `appendonly` and `replica-read-only`.
    * @default none
    */
   readonly settings?: ValkeySettings;
-  /** Lines of a `valkey.conf`, comments included. They count like `settings`. @default none */
+  /**
+   * Lines of a `valkey.conf`, including comments. They are treated like `settings`. From Valkey's sample
+   * file, only `bind` and `appendonly no` must be removed.
+   * @default none
+   */
   readonly extraLines?: readonly string[];
   /** How long a deploy waits for all hosts, 1 to 86,400. @default 300 */
   readonly readyTimeoutSeconds?: number;
-  /** How servers and sentinels write their logs. `json` needs Valkey 9.0 or later. @default 'text' */
+  /** The log format. `json` writes one object per line, and needs Valkey 9.0 or later. @default 'text' */
   readonly logFormat?: LogFormat;
 }

@@ -99,9 +99,11 @@ export class ValkeyReplication
   }
 
   /**
-   * Declares a user of the servers and the sentinels. Removing the call removes the user.
-   * Clients that know only a password log in as the user `default`.
-   * @throws ValidationError for a bad name or rule, a plain password, or a repeated name
+   * Declares a user of the servers and the sentinels. Removing the call removes the user. Clients that send
+   * only a password authenticate as the user `default`.
+   *
+   * A user that you create by hand exists only on that server. Each deploy saves it for the next start.
+   * @throws ValidationError for a bad name or rule, a plain-text password, or a repeated name
    */
   public addUser(name: string, options: ValkeyUserOptions = {}): ValkeyUser {
     const user = this.addLogin(name, options, OPTIONS.ValkeyUserOptions, (login) => {
@@ -117,11 +119,18 @@ export class ValkeyReplication
   }
 
   /**
-   * Makes a listener of a `HaproxyPair` that leads to the primary, for clients that know no sentinel.
-   * The proxies close the connections to a server that takes no more writes.
-   * By default the listener is named `primary`, has `port`, and passes TLS through.
-   * It is not `essential`, so that the floating address stays during a fail-over.
-   * @throws ValidationError for a misspelt option, and for settings that would let two servers pass the probe
+   * Creates a `HaproxyPair` listener that forwards to the primary, for clients without Sentinel support. By
+   * default it is named `primary`, listens on `port`, and passes TLS through.
+   *
+   * Twice a second, each proxy sends every server a write that changes nothing, and asks for its role. Only a
+   * primary with a replica passes. After about 2 s of failed checks, the proxy closes that server's
+   * connections. Idle connections, such as one in `BLPOP 0`, are closed after 3 hours unless you raise
+   * `timeouts`.
+   *
+   * The listener is not `essential`, so that the virtual IP stays during a failover. A cloud load balancer
+   * cannot identify the primary, but can be put in front of the proxies.
+   * @throws ValidationError for a misspelt option, and if `min-replicas-to-write` or `min-replicas-max-lag`
+   * is 0, which would let two servers pass the check
    */
   public primaryListener(options: ListenerOptions = {}): HaproxyListener {
     const own = withDefaults({ name: 'primary', targetPort: this.port, essential: false }, options);
@@ -132,14 +141,18 @@ export class ValkeyReplication
     );
   }
 
-  /** Describes for a picture that the primary, at first on the first host, feeds the replicas. */
+  /** Adds to the diagram that the primary, initially on the first host, feeds the replicas. */
   public describeTopology(): Partial<Topology> {
     const ports = [{ name: 'replication', port: innerPortOf('server', this.#settings.tls) }];
     const [from, to] = [this.nodes.slice(0, 1), this.nodes.slice(1)];
     return { links: [{ kind: 'messages', name: 'replication', from, to, ports }] };
   }
 
-  /** Also declares the user of the exporters, with a generated password. */
+  /**
+   * Also declares the exporters' user `cdktf-brokers-metrics`, with a generated password. It may run `INFO`,
+   * `SLOWLOG LEN` and the sentinels' list commands, and cannot read keys or settings. The exporter also tries
+   * `SLOWLOG GET`, which would reveal data, so `ACL LOG` lists that denial.
+   */
   public override exposeMetrics(scraper: Peer): readonly WatchedGroup[] {
     this.#metricsAccount ??= accountOf(
       { name: METRICS_USER, password: Secret.generate(this, 'metrics-password') },

@@ -26,7 +26,7 @@ const INNER_PASSWORD_FORM: SecretForm = {
   rule: 'must consist of letters, digits and ._~+/=-',
 };
 
-/** Matches the messages with which a server gives up its start. */
+/** Matches the log messages of a server that fails to start. */
 const GIVES_UP = '(?<reason>(?:Aborting|Failed to load|Bad file format).*)';
 
 const IMAGE_NEEDS = {
@@ -127,7 +127,7 @@ function pairsOf(role: ValkeyRole, { address }: HostAlias, tls: ValkeyTls): read
   ];
 }
 
-/** Lets a server try its changed files, and hand the primary's role over before it stops. */
+/** Lets a server test its changed files, and hand over the primary role before it stops. */
 function withHandOver(server: ServiceSpec, settings: ReplicationSettings): ServiceSpec {
   return {
     ...server,

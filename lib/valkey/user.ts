@@ -7,31 +7,42 @@ import { SecretForm } from '../core/model/secret-form';
 import { secretNameOf } from '../core/model/secret-name';
 import { ValkeyRole } from './ports';
 
-/** The user as whom clients log in that send only a password. */
+/** The user of clients that send only a password. */
 export const DEFAULT_USER = 'default';
-/** The user as whom servers and sentinels log in to each other. */
+/** The user for inter-node authentication. */
 export const INNER_USER = 'inner';
-/** The user as whom proxies look for the primary. */
+/** The user with which proxies look for the primary. */
 export const PROBE_USER = 'probe';
-/** The user as whom the exporter of a watched host asks. */
+/** The user of the metrics exporter. */
 export const METRICS_USER = 'cdktf-brokers-metrics';
 
-/** Settings of a user. Every user may log in, `PING`, `WAIT`, and ask the sentinels for the primary. */
+/** Settings of a user. Every user may connect, `PING`, `WAIT`, and ask the sentinels for the primary. */
 export interface ValkeyUserOptions {
-  /** Letters, digits and punctuation of ASCII, without blanks. @default a generated password */
+  /** Printable ASCII without whitespace. @default a generated password */
   readonly password?: ISecret;
-  /** Patterns of the keys that the user may touch, e.g. `orders:*`. `default` needs all. @default ['*'] */
+  /**
+   * Patterns of the keys that the user may access, e.g. `orders:*`. `SCAN` still lists the names of all keys.
+   * The user `default` needs all keys.
+   * @default ['*']
+   */
   readonly keys?: readonly string[];
   /**
-   * Patterns of the channels that the user may publish and subscribe to, e.g. `events:*`.
-   * `PSUBSCRIBE` takes only these very patterns. With `*`, the user may subscribe to everything, and publish
-   * to all channels that do not begin with `__s`. Any other pattern that covers the sentinels' is refused.
+   * Patterns of the channels that the user may publish and subscribe to, e.g. `events:*`. `PSUBSCRIBE`
+   * accepts only these exact patterns, so `events:*` does not allow `events:order:*`.
+   *
+   * With `*`, the user may subscribe to everything, and publish to all channels that do not begin with `__s`.
+   * Any other pattern that covers `__sentinel__:hello` is rejected, because publishing there controls the
+   * sentinels.
    * @default none
    */
   readonly channels?: readonly string[];
   /**
-   * ACL rules for commands and categories, in order, e.g. `['+@read', '-keys']`. They replace the default.
-   * The user `default` also has all commands that write, since a start replays them under its name.
+   * ACL rules for commands and categories, in order, e.g. `['+@read', '-keys']`. They replace the default,
+   * which excludes `KEYS`, `SORT`, `FLUSHDB`, `CONFIG GET` and `CLIENT LIST`. BullMQ needs the last one only
+   * for `getWorkers`.
+   *
+   * The user `default` always has all write commands, including `FLUSHALL`, because a starting server replays
+   * transactions as that user.
    * @default ['+@all', '-@dangerous', '+info', '+role']
    */
   readonly commands?: readonly string[];
@@ -43,8 +54,8 @@ export interface ValkeyUser extends Login {
    * Returns the URI that this user connects with, as a sensitive value for an output or another resource.
    * With `front` it is `redis://user:password@host:6379`. Without, it names the sentinels and the primary as
    * Lettuce reads them: `redis-sentinel://user:password@host:26379,…#name`. With TLS, `redis` is `rediss`.
-   * @param front a pair of proxies, or `host:port`
-   * @throws ValidationError when Terraform does not know the password, or `front` lacks the listener
+   * @param front a HAProxy pair, or `host:port`
+   * @throws ValidationError when Terraform does not know the password, or `front` has no such listener
    */
   connectionUri(front?: IFrontEnd | string): string;
 }
@@ -64,7 +75,7 @@ const EVERYTHING = ['~*', '&*', '+@all'];
 export const ADMINISTRATOR_RULES: Rules = { server: EVERYTHING, sentinel: EVERYTHING };
 
 /** An ACL file has no quoting. */
-const PASSWORD_FORM: SecretForm = { pattern: '[!-~]+', rule: 'must be printable ASCII without blanks' };
+const PASSWORD_FORM: SecretForm = { pattern: '[!-~]+', rule: 'must be printable ASCII without whitespace' };
 /** Whoever publishes here tells the sentinels who the primary is. */
 const SENTINEL_CHANNEL = '__sentinel__:hello';
 /** Client libraries ask `INFO` and `ROLE` when they connect. */
@@ -90,7 +101,7 @@ const ASKING_SENTINELS = [
     'primaries',
   ].map((question) => `+sentinel|${question}`),
 ];
-const PATTERN = { form: /^[^\s\p{Cc}]+$/u, rule: 'patterns without blanks', example: 'orders:*' };
+const PATTERN = { form: /^[^\s\p{Cc}]+$/u, rule: 'patterns without whitespace', example: 'orders:*' };
 const COMMAND = {
   form: /^[+-]@?[a-z][\w.|-]*$/i,
   rule: 'commands or categories after + or -',
@@ -116,11 +127,11 @@ export function rulesOf(subject: ErrorSubject, name: string, options: ValkeyUser
   if (wide !== undefined) {
     throw new ValidationError(
       subject,
-      `channels of user ${name} must not cover ${SENTINEL_CHANNEL}, which steers the sentinels, got "${wide}": write e.g. events:*, or * for all others`,
+      `channels of user ${name} must not cover ${SENTINEL_CHANNEL}, which controls the sentinels, got "${wide}": write e.g. events:*, or * for all others`,
     );
   }
   if (name === DEFAULT_USER) assertReplays(subject, keys, commands);
-  // Valkey refuses a pattern after `*`.
+  // Valkey rejects a pattern after `*`.
   const keyRules = (keys.includes('*') ? ['*'] : keys).map((pattern) => `~${pattern}`);
   const channelRules = channels.includes('*') ? ALL_CHANNELS : channels.map((pattern) => `&${pattern}`);
   const replaying = name === DEFAULT_USER ? REPLAYING : [];
@@ -157,7 +168,7 @@ function assertEntries(
   }
 }
 
-/** Takes a class such as `[a-z]` for any character. */
+/** Treats a class such as `[a-z]` as matching any character. */
 function coversSentinelChannel(pattern: string): boolean {
   const source = pattern.replace(/\*+|\?|\[(?:\\.|[^\]])*\]?|\\?(.)/g, (part, literal?: string) => {
     if (literal !== undefined) return literal.replace(/\W/, '\\$&');

@@ -2,7 +2,7 @@ import { KnownSeries, SoftwareVersion } from '../core/model/software-version';
 
 const KNOWN: KnownSeries<'valkey'> = { kind: 'valkey', oldest: '8.1', newest: '9.1' };
 
-/** A Valkey release series, optionally with a patch release. Series before 8.1 are refused. */
+/** A Valkey release series, optionally with a patch release. Series before 8.1 are rejected. */
 export class ValkeyVersion extends SoftwareVersion<'valkey'> {
   /** Valkey 8.1. */
   public static readonly V8_1 = new ValkeyVersion(KNOWN, '8.1');

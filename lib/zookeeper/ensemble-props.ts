@@ -5,13 +5,16 @@ import { ServerTlsOptions } from '../core/model/tls';
 import { ServerGroupProps } from '../core/server-group';
 import { ZooKeeperVersion } from './version';
 
-/** The TLS of the members. With `plain`, the client port takes clients with and without TLS. */
+/**
+ * TLS for the members. With `plain`, the client port accepts clients with and without TLS. Synth warns if the
+ * certificate does not include a member's address.
+ */
 export interface ZooKeeperTls extends ServerTlsOptions {
   /** @deprecated Use `plain`. */
   readonly allowPlaintext?: boolean;
 }
 
-/** The user whom no ACL restricts. */
+/** The user that no ACL restricts. */
 export interface ZooKeeperAdministrator {
   /** @default 'administrator' */
   readonly name?: string;
@@ -23,42 +26,66 @@ export interface ZooKeeperAdministrator {
 export interface ZooKeeperEnsembleProps extends ServerGroupProps<ZooKeeperVersion> {
   /** @default ZooKeeperVersion.V3_9 */
   readonly version?: ZooKeeperVersion;
-  /** Number of members: 3 or 5. Another number restarts no member. @default 3 */
-  readonly hosts?: number;
-  /** The user whom no ACL restricts. */
-  readonly administrator?: ZooKeeperAdministrator;
   /**
-   * Password that the members use with each other. Another one stops all members together.
-   * @default a generated one
+   * Number of members: 3 or 5. A change restarts no remaining member. `status` shows a manual `reconfig`, and
+   * `repair` or a deploy that changes hosts reverts it.
+   * @default 3
    */
+  readonly hosts?: number;
+  /** The user that no ACL restricts. */
+  readonly administrator?: ZooKeeperAdministrator;
+  /** The inter-node password. Changing it stops all members together. @default a generated one */
   readonly innerPassword?: ISecret;
   /**
-   * Whether clients are served without a SASL login. Clients that know only the scheme `digest` need this.
-   * Only the ACLs of the znodes then keep others out.
+   * Whether clients may connect without SASL authentication, which clients that support only the `digest`
+   * scheme need. That scheme accepts any name and password, and only compares their hash with a znode's ACL.
+   * So anyone who reaches the port can use every znode without an ACL, and create znodes below `/`. Synth
+   * warns about this. Open the port only to the clients' hosts.
    * @default false
    */
   readonly anonymousClients?: boolean;
-  /** Makes clients speak TLS. @default clients log in over plain TCP */
+  /** Requires clients to use TLS. @default clients authenticate over plain TCP */
   readonly tls?: ZooKeeperTls;
   /**
-   * Memory of a member in MiB, at least 256. Java's heap takes half up to 1024, and three quarters from 2048.
-   * It holds all znodes, and the last 500 writes twice. Synth warns if the largest writes would not fit.
+   * Memory of a member in MiB, at least 256. The Java heap takes half of it up to 1024, all but 512 MiB up to
+   * 2048, and three quarters above that. The heap holds all znodes and two copies of the last 500 writes, a
+   * number that no setting lowers. The default fits ZooKeeper's 1 MB limit per write. Synth warns if
+   * `jute.maxbuffer` allows writes that would not fit.
    * @default 2048
    */
   readonly memoryMiB?: number;
   /** Limit of open files for each member, at least 1024. @default the hard limit, up to 1,048,576 */
   readonly openFiles?: number;
   /**
-   * Properties of every member, e.g. `{ maxSessionTimeout: 180_000 }`.
-   * A property that contradicts an option or a fixed setting is refused. Synth warns of an unknown name.
+   * Properties of every member, e.g. `{ maxSessionTimeout: 180_000 }`, and `jute.maxbuffer`. They override
+   * these defaults, which differ from ZooKeeper's:
+   * - `tickTime` 250, `syncLimit` 6: followers leave an unresponsive leader after 1.5 s, where ZooKeeper's
+   *   sample waits 10 s. Clients keep their sessions through an election.
+   * - `initLimit` 120: 30 s to copy the leader's data.
+   * - `connectToLearnerMasterLimit` 8: followers give up on an unreachable new leader after 2 s.
+   * - `minSessionTimeout` 2000, `maxSessionTimeout` 90,000, `quorumCnxnTimeoutMs` 10,000: these would
+   *   otherwise shrink with the tick.
+   * - `fastleader.maxNotificationInterval` 1000: a member that was cut off rejoins quickly.
+   * - `autopurge.purgeInterval` 1, `autopurge.snapRetainCount` 5: old snapshots and logs are deleted hourly.
+   * - `maxClientCnxns` 1000: the limit is per address, which clients may share.
+   * - `jute.maxbuffer.extrasize` 64 MiB: the transaction that closes a session must fit.
+   * - `4lw.commands.whitelist` `srvr,conf,mntr`: deploys need the first two. These commands need no
+   *   authentication. Add `ruok` if your checks use it.
+   *
+   * The admin server is off. Synth rejects different values for members, ports, folders, authentication,
+   * secrets, `forceSync` and `leaderServes`. It warns about unknown names, and about a short `initLimit` or
+   * `syncLimit` without `tickTime`.
+   *
+   * A deploy fails before any member stops if the image does not have a named class, or if removing
+   * `extendedTypesEnabled` or an `autopurge` property would delete data. It prints the line to add.
    * @default none
    */
   readonly settings?: ServerProperties;
   /** @deprecated Use `settings`. */
   readonly properties?: ServerProperties;
-  /** Lines of a `zoo.cfg`, comments included. They count like `settings`. @default none */
+  /** Lines of a `zoo.cfg`, including comments. They are treated like `settings`. @default none */
   readonly extraLines?: readonly string[];
-  /** How the servers write their logs. A change restarts them one by one. @default 'text' */
+  /** The log format. `json` writes one object per line. A change restarts the members. @default 'text' */
   readonly logFormat?: LogFormat;
   /** How long a deploy waits for all members, 1 to 86,400. @default 180 */
   readonly readyTimeoutSeconds?: number;

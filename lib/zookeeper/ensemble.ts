@@ -25,7 +25,7 @@ import { ZooKeeperVersion } from './version';
 
 /**
  * A ZooKeeper ensemble of three or five members, and its users. Host N has the server id N.
- * Clients log in with SASL DIGEST-MD5.
+ * Clients authenticate with SASL DIGEST-MD5.
  *
  * @example
  * const ensemble = new ZooKeeperEnsemble(stack, 'zookeeper', { platform });
@@ -71,15 +71,15 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
     this.addWarnings(warningsOf(settings));
   }
 
-  /** The members as clients take them: `address:port`, with commas. */
+  /** The connect string for clients: `address:port` of each member, separated by commas. */
   public get connectString(): string {
     return this.endpoints.join(',');
   }
 
   /**
-   * Declares a user. The ACLs of the znodes say what it may do. Removing the call removes the login.
-   * Each change of the users restarts the members one by one.
-   * @throws ValidationError for a bad name, a plain password, or a repeated name
+   * Declares a user. The ACLs of the znodes decide what it may do. Removing the call removes the user. Any
+   * change of the users restarts the members one at a time.
+   * @throws ValidationError for a bad name, a plain-text password, or a repeated name
    */
   public addUser(name: string, options: ZooKeeperUserOptions = {}): ZooKeeperUser {
     return userHandle(this.addLogin(name, options, OPTIONS.ZooKeeperUserOptions), this.connectString);
@@ -89,7 +89,7 @@ export class ZooKeeperEnsemble extends ServerGroup<ZooKeeperVersion> implements 
     return this.#trialProps;
   }
 
-  /** Prints a login file for Java. */
+  /** Prints a JAAS file for Java. */
   protected override clientAccess(): ClientAccess {
     const env = {
       ZOOKEEPER_SERVERS: '{endpoints}',

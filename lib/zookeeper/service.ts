@@ -18,12 +18,12 @@ import { ZOOKEEPER } from './product';
 import { ZooKeeperSettings } from './settings';
 
 const NODE = `${SCRIPTS_DIRECTORY}/zookeeper-node`;
-/** The program that holds a deploy against a running member. */
+/** The program that checks a deploy against a running member. */
 export const CHECK = `${SCRIPTS_DIRECTORY}/zookeeper-check`;
-/** A password is a quoted word of a login file, in which Java expands backslashes and `${…}`. */
+/** A password is a quoted string in a JAAS file, in which Java expands backslashes and `${…}`. */
 const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[!#%-\x5b\x5d-~]+`,
-  rule: 'must be printable ASCII without blanks, double quotes, backslashes and dollar signs',
+  rule: 'must be printable ASCII without whitespace, double quotes, backslashes and dollar signs',
 };
 
 /** Holds what all members of an ensemble have in common. */
@@ -102,13 +102,17 @@ function withCertificates(member: ServiceSpec, address: string, tls: ZooKeeperTl
   const path = '/etc/zookeeper/tls.pem';
   const reload = [`${SCRIPTS_DIRECTORY}/java-pair`, path, '/run/zookeeper/tls.pem', ZOOKEEPER.kind];
   const { clients, election } = ZOOKEEPER_PORTS;
-  const pairs: ServedPair[] = [
+  const certificates: ServedPair[] = [
     { ...clientPair(tls, [address]), path, onChange: 'reload', traits: ['java'], ports: [clients] },
   ];
   if (tls.betweenNodes !== undefined) {
     const served = { ports: [election], owner: ZOOKEEPER.kind };
-    pairs.push(nodePair(tls.betweenNodes, { ...served, onChange: 'restart', traits: ['java'] }));
+    certificates.push(nodePair(tls.betweenNodes, { ...served, onChange: 'restart', traits: ['java'] }));
   }
   const scripts = [...member.scripts, nodeScript('java-pair')];
-  return withPairs({ ...member, scripts, operations: { ...member.operations, reload } }, address, pairs);
+  return withPairs(
+    { ...member, scripts, operations: { ...member.operations, reload } },
+    address,
+    certificates,
+  );
 }

@@ -25,7 +25,7 @@ export interface ZooKeeperSettings extends CommonSettings<ZooKeeperVersion> {
 }
 
 /**
- * Reads the options, and notes each line or member that is no property.
+ * Reads the options, and collects an error for each malformed property.
  * @throws ValidationError for an option that is out of range
  */
 export function settingsOf(
@@ -62,6 +62,6 @@ function assertHosts(subject: ErrorSubject, count: number): void {
   if (count === 3 || count === 5) return;
   throw new ValidationError(
     subject,
-    `hosts must be 3 or 5, since a majority has to live, got ${describeValue(count)}: use 3 to survive one failure, or 5 for two`,
+    `hosts must be 3 or 5, since the ensemble needs a majority, got ${describeValue(count)}: use 3 to survive one failure, or 5 for two`,
   );
 }

@@ -3,39 +3,39 @@ import { Login } from '../core/model/login';
 import { ISecret } from '../core/model/secret';
 import { jaasLogin } from '../core/terraform/client-values';
 
-/** The user as whom the members log in to each other, and change their membership. */
+/** The user for inter-node authentication and membership changes. */
 export const INNER_USER = 'inner';
 
-/** The class by which a Java client logs in. */
+/** The JAAS login module of a Java client. */
 export const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 
 /** Settings of a user. */
 export interface ZooKeeperUserOptions {
-  /** Printable ASCII without blanks, `"`, `\` and `$`. Never plain text. @default a generated password */
+  /** Printable ASCII without whitespace, `"`, `\` and `$`. Never plain text. @default a generated password */
   readonly password?: ISecret;
 }
 
-/** The values with which a client of ZooKeeper logs in. */
+/** The connection settings and credentials of a ZooKeeper client. */
 export interface ZooKeeperClientProperties {
   readonly connectString: string;
   readonly username: string;
-  /** Is sensitive. */
+  /** A sensitive value. */
   readonly password: string;
-  /** Text of the file that a Java client gets as `java.security.auth.login.config`. Is sensitive. */
+  /** Contents of the file that a Java client gets as `java.security.auth.login.config`. A sensitive value. */
   readonly jaasConfig: string;
 }
 
 /** A declared user. An ACL names it as `sasl:NAME`. */
 export interface ZooKeeperUser extends Login {
   /**
-   * Returns what this user's client needs, for a sensitive output or another resource.
-   * @param front a pair of proxies, a load balancer or `host:port`. Default: all members
-   * @throws ValidationError when Terraform does not know the password, or `front` lacks the listener
+   * Returns this user's client settings, for a sensitive output or another resource.
+   * @param front a HAProxy pair, a load balancer or `host:port`. Default: all members
+   * @throws ValidationError when Terraform does not know the password, or `front` has no such listener
    */
   clientProperties(front?: IFrontEnd | string): ZooKeeperClientProperties;
 }
 
-/** Makes the handle of a user of the members in `connectString`. */
+/** Creates the handle of a user of the members in `connectString`. */
 export function userHandle(login: Login, connectString: string): ZooKeeperUser {
   return {
     ...login,

@@ -2,7 +2,7 @@ import { KnownSeries, SoftwareVersion } from '../core/model/software-version';
 
 const KNOWN: KnownSeries<'zookeeper'> = { kind: 'zookeeper', oldest: '3.9', newest: '3.9' };
 
-/** A ZooKeeper release series, optionally with a patch release. Series before 3.9 are refused. */
+/** A ZooKeeper release series, optionally with a patch release. Series before 3.9 are rejected. */
 export class ZooKeeperVersion extends SoftwareVersion<'zookeeper'> {
   /** ZooKeeper 3.9. */
   public static readonly V3_9 = new ZooKeeperVersion(KNOWN, '3.9');

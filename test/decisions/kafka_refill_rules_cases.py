@@ -41,7 +41,7 @@ CASES: list[Case] = [
     (
         "a broker that is not fenced waits",
         lambda: leaderless(partition(leader=2, in_sync="12")),
-        "Trouble: the controllers still count on it for t-0",
+        "Trouble: the controllers still consider it in sync for t-0",
     ),
     ("all replicas are asked", lambda: rules.holders([T0], {1, 2, 3, 4}), {1, 2, 3}),
     ("an undeclared one is not given up", lambda: rules.holders([T0], {1, 2}), "Trouble: broker 3 may have"),
@@ -60,11 +60,11 @@ CASES: list[Case] = [
     ("a new broker loses nothing", lambda: alone(None, "t-0", is_registered=False), {}),
     ("the only disk loses every topic", lambda: alone(None), {EVERYTHING: ALL}),
     ("or what has vanished", lambda: alone({"t-0"}, "t-1", is_registered=False), {"t-0": ALL}),
-    ("an empty disk awaits a replica", lambda: alone(None, "t-0"), "Trouble: b has t-0, but does not serve"),
+    ("an empty disk awaits a replica", lambda: alone(None, "t-0"), "Trouble: b has t-0, but is not ready"),
     (
         "a lost folder is copied by hand if all wait",
         lambda: alone({"t-0"}, "t-0", "t-1"),
-        "Trouble: b has t-0, but does not serve yet: if all brokers wait",
+        "Trouble: b has t-0, but is not ready yet: if all brokers wait",
     ),
     ("without losses or elections it starts", lambda: due({}, {}), []),
     ("elections without a loss go first", lambda: due({"t-0": NEWEST}, {}, T0, T1), ["t-1"]),

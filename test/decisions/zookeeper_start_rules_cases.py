@@ -48,7 +48,7 @@ CASES: list[Case] = [
     ("not beside a silent one", lambda: rules.becomes_founder(roll("empty silent"), False), False),
     ("not beside one with data", lambda: rules.becomes_founder(roll("empty votes"), False), False),
     ("founders start together", lambda: start("founder founder", True), "vote"),
-    ("a founder awaits the others", lambda: start("founder empty", True), "Trouble: the members agree"),
+    ("a founder awaits the others", lambda: start("founder empty", True), "Trouble: the members are"),
     ("a founder awaits a silent one", lambda: start("founder silent", True), f"Trouble: {WAITS} zk-3"),
     ("a founder follows one that has started", lambda: start("votes empty", True), "vote"),
     ("an ensemble is joined without a vote", lambda: start("serves silent", True), ({2: "b"}, "f")),

@@ -96,7 +96,7 @@ describe('a KafkaCluster', () => {
     ]);
   });
 
-  it('tells clients of published ports the published addresses, and others its own', () => {
+  it('advertises the published addresses on published ports, and its own on the others', () => {
     const { platform, cluster, lines } = made();
     platform.publish(cluster, {
       'broker-1': '192.168.1.5:9001',
@@ -121,7 +121,7 @@ describe('a KafkaCluster', () => {
     expect(declared()).toHaveProperty('admissionSeconds', 12);
   });
 
-  it('takes a certificate for the one name that forwarded clients use, and reloads it', () => {
+  it('accepts a certificate for the one name that forwarded clients use, and reloads it', () => {
     const { certificate, key } = certificateFor('kafka.example.com');
     const { scope, cluster, service, lines } = made({ tls: { certificate, key } });
     cluster.sendClientsTo('kafka.example.com');
@@ -138,7 +138,7 @@ describe('a KafkaCluster', () => {
     });
   });
 
-  it('gives passwords of users to brokers alone, each user another', () => {
+  it('gives passwords of users only to brokers, and each user a different one', () => {
     const { scope, cluster, service } = made();
     const resolver = new DefaultTokenResolver(new StringConcat());
     const own = Secret.fromVariable(scope, 'own');
@@ -151,7 +151,7 @@ describe('a KafkaCluster', () => {
     expect(service('kafka-1', 'broker').secrets).toHaveLength(5);
   });
 
-  it('lets only users with saslPlain log in by PLAIN, so that another user restarts nothing', () => {
+  it('lets only users with saslPlain authenticate with PLAIN, so that another user restarts nothing', () => {
     const { certificate, key } = certificateFor('kafka.example.com');
     const { cluster, lines, service } = made({ tls: { certificate, key } });
     cluster.sendClientsTo('kafka.example.com');
@@ -186,7 +186,7 @@ describe('a KafkaCluster', () => {
     cluster.addAcl('a', { cluster: true, operations: ['Describe'] });
     cluster.addAcl('b', { cluster: true, operations: ['Alter'], deny: true });
     cluster.addAcl('c', { cluster: true, operations: ['Alter'] });
-    expect(warnings()).toEqual([expect.stringContaining('lets user c change every right and password')]);
+    expect(warnings()).toEqual([expect.stringContaining('lets user c change every ACL and password')]);
   });
 
   it('warns of a topic without a replica to spare, and of a series that it does not know', () => {

@@ -50,7 +50,7 @@ function indexOf(position: number): Buffer {
 }
 
 describe('the disk of a Kafka server', () => {
-  it('tells the end of the last whole batch of a log', () => {
+  it('reports the end of the last complete batch of a log', () => {
     const log = Buffer.concat([batch(1, 0, 5), batch(3, 5, 2)]);
     const files = {
       [`indexed/${FIRST}.log`]: log,
@@ -80,7 +80,7 @@ describe('the disk of a Kafka server', () => {
     ]);
   });
 
-  it('misses the partitions whose segments are gone, but none that Kafka has removed', () => {
+  it('reports as lost the partitions whose segments are gone, but none that Kafka has removed', () => {
     const files = {
       'recovery-point-offset-checkpoint': '0\n0\n',
       'replication-offset-checkpoint': '0\n4\na.b 0 5\na.b 1 5\na.b 2 5\na.b 3 5\n',
@@ -91,7 +91,7 @@ describe('the disk of a Kafka server', () => {
     expect(evaluated('[vanished_from(data), is_empty(data)]', files)).toEqual([['a.b-1', 'a.b-2'], false]);
   });
 
-  it('misses a log that ends before what was synced, but not one that a power cut has shortened', () => {
+  it('reports as lost a log that ends before what was synced, but not one that a power cut has shortened', () => {
     const files = {
       'recovery-point-offset-checkpoint': '0\n3\na 0 5\na 1 5\na 2 6\n',
       'replication-offset-checkpoint': '0\n3\na 0 9\na 1 9\na 2 9\n',
@@ -102,7 +102,7 @@ describe('the disk of a Kafka server', () => {
     expect(evaluated('vanished_from(data)', files)).toEqual(['a-1', 'a-2']);
   });
 
-  it('misses nothing on a broker whose last partition was deleted', () => {
+  it('reports no loss on a broker whose last partition was deleted', () => {
     const files = {
       'replication-offset-checkpoint': '0\n1\na 0 5\n',
       'recovery-point-offset-checkpoint': '0\n0\n',
@@ -110,7 +110,7 @@ describe('the disk of a Kafka server', () => {
     expect(evaluated('[vanished_from(data), is_empty(data)]', files)).toEqual([[], false]);
   });
 
-  it('takes neither ids nor a snapshot for the data', () => {
+  it('does not mistake ids or a snapshot for data', () => {
     const files = {
       'meta.properties': 'node.id=1\n',
       [`${METADATA}/quorum-state`]: '',

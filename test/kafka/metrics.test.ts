@@ -5,7 +5,7 @@ import { made } from './cluster-fixture';
 const SCRAPER = Peer.ipv4('172.29.0.9');
 
 describe('a watched Kafka cluster', () => {
-  it('loads the JMX exporter into each server alone, on a port for each role', () => {
+  it('loads the JMX exporter into the server process only, on a port for each role', () => {
     const { cluster, service } = made();
     const entryPoint = (role: string): string =>
       service('kafka-1', role).scripts.find(({ name }) => name === 'kafka-entrypoint')?.text ?? '';
@@ -23,7 +23,7 @@ describe('a watched Kafka cluster', () => {
     }
   });
 
-  it('takes its dedicated controllers along, under its own name', () => {
+  it('includes its dedicated controllers, under its own name', () => {
     const { cluster, service } = made({ dedicatedControllers: {} });
     const groups = cluster.exposeMetrics(SCRAPER).map(({ metrics }) => metrics());
     expect(
@@ -60,12 +60,12 @@ describe('a watched Kafka cluster', () => {
   it.each([
     [{ consumerLag: 0 }, 'alarm.consumerLag must be a whole number from 1, got 0'],
     [{ consumerlag: 5 }, 'consumerLag'],
-  ])('refuses the alarm %j', (alarm, message) => {
+  ])('rejects the alarm %j', (alarm, message) => {
     expect(() => made().cluster.addTopic('orders', { alarm: alarm as KafkaTopicAlarm })).toThrow(message);
   });
 });
 
-it("gives Kafka's servers a log of JSON, in which a deploy finds the reason", () => {
+it("gives Kafka's servers a JSON log, in which a deploy finds the cause of a failure", () => {
   const { file, service } = made({ logFormat: 'json' });
   for (const role of ['broker', 'controller']) {
     expect(file('kafka-1', role, 'log4j2.properties')).toContain('"message":"%enc{%m}{JSON}"');

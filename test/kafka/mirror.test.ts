@@ -12,18 +12,18 @@ function cluster(): KafkaCluster {
 
 describe('a mirror', () => {
   it.each<[object, string]>([
-    [{ topics: [] }, 'topics must name one'],
+    [{ topics: [] }, 'topics must not be empty'],
     [{ topics: ['a,b'] }, 'topics must look like'],
     [{ groups: ['a\nclusters=b'] }, 'groups must look like'],
     [{ tasks: 0 }, 'tasks must be'],
     [{ from: { servers: [] } }, 'from.servers must look like'],
     [{ from: { servers: ['192.168.0.11'] } }, 'from.servers must look like'],
     [{ from: { ...FROM, login: { name: 'me', password: 'plain' } } }, 'from.login.password'],
-  ])('refuses %j', (options, words) => {
+  ])('rejects %j', (options, words) => {
     expect(() => cluster().addMirror('old', { from: FROM, topics: ['orders'], ...options })).toThrow(words);
   });
 
-  it('refuses its own cluster, and the name of its target', () => {
+  it('rejects its own cluster, and the name of its target', () => {
     const kafka = cluster();
     expect(() => kafka.addMirror('self', { from: kafka, topics: ['*'] })).toThrow(
       'from must be another cluster',
@@ -31,7 +31,7 @@ describe('a mirror', () => {
     expect(() => kafka.addMirror('target', { from: FROM, topics: ['*'] })).toThrow('the name of a mirror');
   });
 
-  it('takes a dot as a dot, and verifies a source by its authority', () => {
+  it('treats a dot literally, and verifies a source by its CA', () => {
     const source = { ...FROM, tls: { authority: 'PEM' } };
     const flow = {
       name: 'old',

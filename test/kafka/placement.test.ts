@@ -52,13 +52,13 @@ describe('the placement of replicas', () => {
     expect(loadsOf(even, [1, 2, 3, 4])).toEqual([6, 12, 12, 6]);
   });
 
-  it('refuses to leave a topic with fewer replicas', () => {
+  it('rejects to leave a topic with fewer replicas', () => {
     expect(() => placed([{ current: ROUND, racks: { 1: '' }, rebalance: false }])).toThrow(
       'topic t has 3 replicas, and only 1 brokers would be left',
     );
   });
 
-  it('ends on the brokers that stay, with the factor, and has nothing to do the second time', () => {
+  it('uses only the remaining brokers, has the replication factor, and changes nothing the second time', () => {
     const cases = fc.sample(
       fc.record(
         {

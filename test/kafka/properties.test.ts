@@ -67,14 +67,14 @@ describe('a property of Kafka', () => {
     expect(made({ settings: brokerProperties, version: KafkaVersion.V4_3 }).warnings()).toHaveLength(1);
   });
 
-  it('may be for one login of one listener, or for a plugin', () => {
+  it('may be for one SASL mechanism of one listener, or for a plugin', () => {
     const line = 'listener.name.clients.scram-sha-512.connections.max.reauth.ms=60000';
     const { lines, warnings } = made({ extraLines: [line, 'rsm.config.bucket=a', 'metrics.context.a=b'] });
     expect(lines()).toContain(line);
     expect(warnings()).toEqual([]);
   });
 
-  it("is reported in a topic's config, where Kafka refuses it", () => {
+  it("is reported in a topic's config, where Kafka rejects it", () => {
     const { cluster, warnings } = made();
     cluster.addTopic('a', { config: { 'retention.ms': 1, 'retension.bytes': 1 } });
     expect(warnings()).toEqual([expect.stringContaining('retension.bytes (did you mean retention.bytes?)')]);
@@ -105,7 +105,7 @@ describe('a server.properties from elsewhere', () => {
     'log.dir=/var/lib/kafka/data',
   ];
 
-  it('gets one error with each refusal once, and passes without those lines', () => {
+  it('gets one error with each error once, and passes without those lines', () => {
     const told = refused({ extraLines: [...SAME, ...BAD] });
     const [, ...refusals] = told.split('\n');
     expect(refusals).toHaveLength(BAD.length);
@@ -114,7 +114,7 @@ describe('a server.properties from elsewhere', () => {
     expect(filesOf({ extraLines: SAME })).toEqual(filesOf({}));
   });
 
-  it("passes if it is the library's own, but for its passwords", () => {
+  it("passes if it is the library's own, except for its passwords", () => {
     const own = made({ hosts: 1 }).lines();
     const extraLines = own.filter((line) => !line.includes('@@secret'));
     expect(made({ hosts: 1, extraLines }).lines().sort()).toEqual(own.sort());
@@ -157,7 +157,7 @@ describe("Kafka's timeouts", () => {
     ['broker.session.timeout.ms', 1500, 'broker.heartbeat.interval.ms', '300'],
     ['socket.connection.setup.timeout.ms', 10_000, 'socket.connection.setup.timeout.max.ms', '10000'],
     ['replica.fetch.wait.max.ms', 10_000, 'request.timeout.ms', '20000'],
-  ])("give way to the user's %s", (name, value, dependent, expected) => {
+  ])("are adjusted to the user's %s", (name, value, dependent, expected) => {
     expect(filesOf({ settings: { [name]: value } }).broker[dependent]).toBe(expected);
   });
 
@@ -192,7 +192,7 @@ describe("a broker's heap", () => {
     expect(warnings()).toEqual([]);
   });
 
-  it("has limits that Kafka takes beside the user's", () => {
+  it("has limits that Kafka accepts together with the user's", () => {
     const memoryMiB = { broker: 512 };
     expect(limitsOf({ memoryMiB, settings: { 'message.max.bytes': 60 * MIB } })).toEqual([64, 61, 61]);
     expect(limitsOf({ settings: { 'queued.max.request.bytes': 10 * MIB } })).toEqual([128, 10, 10]);

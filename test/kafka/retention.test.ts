@@ -81,11 +81,11 @@ describe('a deploy of Kafka', () => {
     losses = JSON.parse(execFileSync('python3', ['-B', '-c', PROGRAM], options).toString()) as string[];
   });
 
-  it.each(REFUSED)('refuses to delete by an omission: %s', (message, each) => {
+  it.each(REFUSED)('rejects to delete by an unset option: %s', (message, each) => {
     expect(losses[cases.indexOf(each)]).toContain(message);
   });
 
-  it.each(TAKEN)('takes %s', (_, each) => {
+  it.each(TAKEN)('accepts %s', (_, each) => {
     expect(losses[cases.indexOf(each)]).toBe('');
   });
 });

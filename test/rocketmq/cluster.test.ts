@@ -131,7 +131,7 @@ describe('a RocketMqCluster', () => {
     expect(secrets.map(({ name }) => name)).toEqual(['inner-password', 'user-administrator', 'user-app']);
   });
 
-  it('takes a certificate that is a secret, and restarts no proxy for a new pair', () => {
+  it('accepts a certificate that is a secret, and restarts no proxy for a new one', () => {
     const scope = new TerraformStack(new App(), 'secrets');
     const tls = { certificate: Secret.fromVariable(scope, 'crt'), key: Secret.fromVariable(scope, 'key') };
     const spec = made({ tls }).spec();
@@ -169,7 +169,7 @@ describe('a RocketMqCluster', () => {
     );
   });
 
-  it('names each proxy to clients of the remoting protocol, or what stands in front of all', () => {
+  it('advertises each proxy, or their front end, to remoting clients', () => {
     const { cluster, spec } = made();
     const told = (): unknown[] =>
       cluster.nodes.map(({ name }) => {
@@ -205,7 +205,7 @@ describe('a RocketMqCluster', () => {
     expect(file(spec(), 'mq-2', 'proxy', 'proxy.json')).toContain('"metricsPromExporterPort": 5557');
   });
 
-  it('refuses a port that several brokers of a host would have, and takes it for one', () => {
+  it('rejects a port that several brokers of a host would have, and accepts it for a single broker', () => {
     const extraLines = ['metricsExporterType=PROM', 'metricsPromExporterPort=5557'];
     expect(() => made({ extraLines }).spec()).toThrow(
       'several brokers are on mq-2, got "metricsPromExporterPort=5557": use metrics',
@@ -219,7 +219,7 @@ describe('a RocketMqCluster', () => {
     [
       'two hosts with controllers',
       { hosts: 2 },
-      'hosts must be 3 or more, since a majority of the controllers has to live',
+      'hosts must be 3 or more, since the controllers need a majority',
     ],
     ['more copies than hosts', { copies: 4 }, 'copies must be a whole number from 1 to 3'],
     [
@@ -241,11 +241,11 @@ describe('a RocketMqCluster', () => {
     [
       'slaves that stand in for masters which controllers replace',
       { slaveActingMaster: true },
-      'slaveActingMaster is for fixed masters',
+      'slaveActingMaster applies only to fixed masters',
     ],
     ['too little memory', { memoryMiB: { broker: 64 } }, 'memoryMiB.broker must be a whole number from 128'],
     ['a misspelt option', { replicas: 2 } as object, 'there is no such option, got "replicas"'],
-  ])('refuses %s', (_, props, message) => {
+  ])('rejects %s', (_, props, message) => {
     expect(() => made(props)).toThrow(message);
   });
 
@@ -271,7 +271,7 @@ describe('a RocketMqCluster', () => {
       () => undefined,
       'extra line must not contradict "listenPort=10911", got "listenPort=1"',
     ],
-  ])('refuses %s at synth', (name, declare, message) => {
+  ])('rejects %s at synth', (name, declare, message) => {
     const lines = name.includes('line') ? { extraLines: ['listenPort=1'] } : {};
     const refused = (): void => {
       const { stack, cluster } = made(lines);
@@ -310,7 +310,7 @@ describe('a RocketMqCluster', () => {
         (c) => {
           c.addTopic(name);
         },
-        `topic must not be called like one of the servers' own, got "${name}": choose another name`,
+        `topic must not have a name that RocketMQ reserves, got "${name}": choose another name`,
       ],
     ),
     ...['TOOLS_CONSUMER', 'CID_RMQ_SYS_x'].map(
@@ -319,7 +319,7 @@ describe('a RocketMqCluster', () => {
         (c) => {
           c.addConsumerGroup(name);
         },
-        `consumer group must not be called like one of the servers' own, got "${name}"`,
+        `consumer group must not have a name that RocketMQ reserves, got "${name}"`,
       ],
     ),
     [
@@ -358,7 +358,7 @@ describe('a RocketMqCluster', () => {
       },
       'actions of user a must be some of Pub, Sub, Get, List, Create, Update, Delete, got Send',
     ],
-  ])('refuses %s', (_, declare, message) => {
+  ])('rejects %s', (_, declare, message) => {
     expect(() => {
       declare(made().cluster);
     }).toThrow(message);
@@ -386,7 +386,7 @@ describe('the handles of a RocketMqCluster', () => {
     expect(Testing.synth(stack, true)).toContain('mq_user-passwords');
   });
 
-  it('refuse at synth a grant to a user who is not declared', () => {
+  it('reject at synth a grant to a user who is not declared', () => {
     const { stack, cluster } = made();
     cluster.addTopic('orders').grantProduce('shpo');
     expect(() => Testing.synth(stack, true)).toThrow('user shpo, who is not declared');

@@ -24,14 +24,14 @@ flushDiskType=SYNC_FLUSH
 slaveReadEnable=true`.split('\n');
 
 describe('a real broker.conf', () => {
-  it('passes, and its names that RocketMQ no longer reads are told', () => {
+  it('passes, with a warning about names that RocketMQ no longer reads', () => {
     expect(warningsOf(clusterOf({ extraLines: OLD_FILE }))).toContain(
       'RocketMQ 5.5 ignores these settings: mapedFileSizeCommitLog (mappedFileSizeCommitLog?), ' +
         'storePathIndex: correct or remove them',
     );
   });
 
-  it('gets one error with the refusals of all kinds', () => {
+  it('gets one error with the errors of all kinds', () => {
     const bad = [
       'sendMessageThreadPoolNums=many',
       'transientStorePoolEnable=true',
@@ -46,7 +46,7 @@ describe('a real broker.conf', () => {
   });
 });
 
-it('tells of a property that only the other server reads', () => {
+it('warns about a property that only the other server reads', () => {
   const props = { brokerProperties: { maxDelayTimeMills: 1 }, proxyProperties: { timerMaxDelaySec: 1 } };
   expect(warningsOf(clusterOf(props))).toEqual([
     expect.stringContaining('these settings: maxDelayTimeMills (one of proxyProperties)'),
@@ -60,13 +60,13 @@ it.each([
   ['timerStopDequeue=true', 'must not stop the timer'],
   ['brokerTopicEnable=false', 'by which the proxies find the brokers'],
   ['clusterTopicEnable=false', 'by which the proxies find the brokers'],
-  ['flushDiskType=sync_flush', 'takes for ASYNC_FLUSH'],
-  ['flushDiskType=SYNC_FLUSH # safe', 'takes for ASYNC_FLUSH'],
+  ['flushDiskType=sync_flush', 'treats as ASYNC_FLUSH'],
+  ['flushDiskType=SYNC_FLUSH # safe', 'treats as ASYNC_FLUSH'],
   ['maxMessageSize=4M', 'must be a whole number below 2147483648, without a unit'],
   ['maxMessageSize=4294967296', 'must be a whole number below 2147483648'],
   ['traceOn=yes', 'must be true or false'],
   ['minInSyncReplicas=3', 'must not exceed the 2 copies'],
-  ['asyncLearner=true', 'keep all copies out of sync'],
+  ['asyncLearner=true', 'keep all slaves out of sync'],
   ['syncFromLastFile=true', 'without older messages'],
   ['duplicationEnable=true', 'from registering'],
   ['haMasterAddress=10.0.0.1:10912', 'one master for all slaves'],
@@ -77,7 +77,7 @@ it.each([
   ['controllerHeartBeatTimeoutMills=1000', 'got 1000 and 1000'],
   ['haSendHeartbeatInterval=15000', 'must be below haMaxTimeSlaveNotCatchup'],
   ['transientStorePoolEnable=true', 'a pool of 5120 MiB, since a broker has 230 MiB'],
-])('refuses %s', (line, message) => {
+])('rejects %s', (line, message) => {
   expect(() => clusterOf({ extraLines: [line] })).toThrow(message);
 });
 
@@ -87,7 +87,7 @@ it.each<[string, Props]>([
   ['brokerPermission=6', {}],
   ['transientStorePoolEnable=true', { memoryMiB: { broker: 20_000 } }],
   ['haSendHeartbeatInterval=60000', { hosts: 1, replication: 'async' }],
-])('takes %s with %j', (line, props) => {
+])('accepts %s with %j', (line, props) => {
   expect(brokerLines(clusterOf({ ...props, extraLines: [line] }))).toContain(line);
 });
 
@@ -116,14 +116,14 @@ it.each<[Props, boolean]>([
   expect(warningsOf(cluster)).toHaveLength(retries ? 0 : 1);
 });
 
-it('refuses at synth the topics that a broker would refuse after the restarts', () => {
+it('rejects at synth the topics that a broker would reject after the restarts', () => {
   const cluster = clusterOf({ settings: { enableMixedMessageType: false } });
   expect(() => {
     cluster.addTopic('old', { type: 'MIXED' });
   }).toThrow('got MIXED beside "enableMixedMessageType=false"');
   expect(() => {
     cluster.addTopic('RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC');
-  }).toThrow("one of the servers' own");
+  }).toThrow('a name that RocketMQ reserves');
 });
 
 it.each<[Props, string | undefined]>([

@@ -14,7 +14,7 @@ function pagesOf({ endpoints }: GroupMetrics, name: string): readonly string[] {
 }
 
 describe('a watched RocketMQ cluster', () => {
-  it('opens the pages of brokers, proxies and controllers, whatever metrics says', () => {
+  it('opens the metrics endpoints of brokers, proxies and controllers, whatever metrics says', () => {
     const cluster = clusterOf({ metrics: false });
     expect(pagesOf(watch(cluster)(), 'mq-2')).toEqual([
       'name-server 5558',
@@ -49,7 +49,7 @@ describe('a watched RocketMQ cluster', () => {
     expect(declared).toHaveProperty('consumerGroups', [{ name: 'billing' }]);
   });
 
-  it('refuses a threshold of 0, and another exporter', () => {
+  it('rejects a threshold of 0, and another exporter', () => {
     expect(() => clusterOf().addConsumerGroup('billing', { alarm: { deadLetters: 0 } })).toThrow(
       'alarm.deadLetters must be a whole number from 1, got 0',
     );

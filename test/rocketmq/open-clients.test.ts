@@ -17,7 +17,7 @@ import { BROKER, platformIn, PROXY } from '../alicloud/ecs-fixture';
 import { stackOf } from '../alicloud/synthesis';
 import { brokerLines, clusterOf, fileOf, proxySettings, warningsOf } from './cluster-fixture';
 
-describe('topics made by clients', () => {
+describe('topics created by clients', () => {
   it('pass the proxies, which know no type of a new topic', () => {
     const cluster = clusterOf({ topics: 'made-by-clients' });
     expect(brokerLines(cluster)).toEqual(
@@ -113,7 +113,7 @@ describe('authentication: false', () => {
     ],
     ['a classic load balancer', balanced(LoadBalancer), /port (8081 of mq-1|9000 of \S*front)/],
     ['a network load balancer', balanced(NetworkLoadBalancer), /port 9000 of \S*front/],
-  ])('is refused on Alibaba Cloud when every address reaches %s', (_, open, where) => {
+  ])('is rejected on Alibaba Cloud when every address reaches %s', (_, open, where) => {
     expect(() => synthesised(false, Peer.anyIpv4(), open)).toThrow(
       new RegExp(`authentication: false needs a firewall, got ${where.source} open to 0.0.0.0/0`),
     );

@@ -20,7 +20,7 @@ function json(scope: TerraformStack, host: string, service: string, file: string
 }
 
 describe('the address where clients reach a host', () => {
-  it('is told by the proxy of that host alone, also when the platform learns of it later', () => {
+  it('is advertised only by the proxy of that host, also when the platform learns of it later', () => {
     const scope = cluster();
     platformOf(scope).advertisedAddresses.advertise('mq-2', 8080, { address: 'two.example.com', port: 8080 });
     expect(['mq-1', 'mq-2'].map((host) => json(scope, host, 'proxy', 'proxy.json'))).toMatchObject([
@@ -33,7 +33,7 @@ describe('the address where clients reach a host', () => {
     [{ address: 'mq', port: 9090 }, 'got 9090 as advertised port of mq-1: use 8080'],
     [{ address: 'mq', port: 0 }, 'mq-1: port must be a whole number from 1 to 65535, got 0'],
     [{ address: '', port: 8080 }, 'mq-1: address must be an address or a name'],
-  ])('is refused as %j', (endpoint, message) => {
+  ])('is rejected as %j', (endpoint, message) => {
     const scope = cluster();
     expect(() => {
       platformOf(scope).advertisedAddresses.advertise('mq-1', 8080, endpoint);
@@ -44,7 +44,7 @@ describe('the address where clients reach a host', () => {
   it.each([
     ['mq2', 'did you mean mq-2?'],
     ['mq-1-proxy', 'use one of mq-1, mq-2, mq-3'],
-  ])('is refused at synth for the unknown host %s', (host, way) => {
+  ])('is rejected at synth for the unknown host %s', (host, way) => {
     const scope = cluster();
     platformOf(scope).advertisedAddresses.advertise(host, 8080, { address: 'mq', port: 8080 });
     expect(() => resourcesOf(scope)).toThrow(
@@ -56,7 +56,7 @@ describe('the address where clients reach a host', () => {
 describe('the options that all products have', () => {
   const lines = ['maxMessageSize=2097152'];
 
-  it('give the same stack as their former names', () => {
+  it('give the same stack as their previous names', () => {
     const now = resourcesOf(cluster((password) => ({ administrator: { password }, extraLines: lines })));
     expect(JSON.stringify(now)).toContain(lines[0]);
     expect(JSON.stringify(now)).toContain('terraform_data.own.');
@@ -72,7 +72,7 @@ describe('the options that all products have', () => {
     });
   });
 
-  it('are refused beside a former name with another value', () => {
+  it('are rejected beside a previous name with another value', () => {
     expect(() => cluster(() => ({ extraLines: lines, extraBrokerLines: [] }))).toThrow(
       'extraBrokerLines is the former name of extraLines',
     );

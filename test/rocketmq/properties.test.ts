@@ -10,7 +10,7 @@ function synthesised(props: Props): unknown {
 }
 
 describe('the lines of a broker.conf', () => {
-  it('are taken with comments, blanks and the line ends of Windows', () => {
+  it('are taken with comments, whitespace and the line ends of Windows', () => {
     const text =
       '\uFEFF# 注释 \\\r\n\r\n ! note\r\n  maxMessageSize\t= 65536\r\ntraceOn: false\r\nregionId =\r\n';
     const cluster = clusterOf({ extraLines: text.split('\n') });
@@ -37,7 +37,7 @@ describe('the lines of a broker.conf', () => {
     expect(synthesised({ extraLines, ...same })).toEqual(synthesised({ retentionHours: 48 }));
   });
 
-  it('are ignored with one warning where they name or place a server', () => {
+  it('are ignored with one warning where they identify a server', () => {
     const props = {
       extraLines: ['brokerName = broker-x', 'brokerRole=ASYNC_MASTER', 'namesrvAddr=old:9876'],
       proxyProperties: { rocketMQClusterName: 'DefaultCluster', namesrvAddr: 'old:9876' },
@@ -53,11 +53,11 @@ describe('the lines of a broker.conf', () => {
   it.each<[readonly string[], Props]>([
     [['fileReservedTime = 120'], { retentionHours: 120 }],
     [['autoCreateTopicEnable = true'], { topics: 'made-by-clients' }],
-  ])('%j count for the option %j', (extraLines, props) => {
+  ])('%j act as the option %j', (extraLines, props) => {
     expect(synthesised({ extraLines })).toEqual(synthesised(props));
   });
 
-  it('may let clients make groups and no topics, and move the hour of deletion', () => {
+  it('may let clients create groups but no topics, and move the hour of deletion', () => {
     const extraLines = ['autoCreateSubscriptionGroup=true', 'deleteWhen=02;14', 'fastListenPort=10909'];
     expect(brokerLines(clusterOf({ extraLines }))).toEqual(
       expect.arrayContaining(['autoCreateTopicEnable=false', ...extraLines]),
@@ -72,7 +72,7 @@ describe('the lines of a broker.conf', () => {
 });
 
 describe('records of properties', () => {
-  it('take numbers, flags and texts, which stay text', () => {
+  it('accept numbers, booleans and strings, and keep strings as they are', () => {
     const properties = { maxMessageSize: 16_777_216, traceOn: false, regionId: ' 杭\\', unset: undefined };
     const cluster = clusterOf({ settings: properties, proxyProperties: properties });
     expect(brokerLines(cluster)?.slice(-4)).toEqual([
@@ -117,6 +117,6 @@ it.each<[object, string]>([
   [{ brokerProperties: { a: Token.asNumber({}) } }, 'got a Terraform expression'],
   [{ topics: ['orders'] }, 'topics must be one of declared, made-by-clients'],
   [{ authentication: 'false' }, 'authentication must be true or false'],
-])('refuses %j', (props, message) => {
+])('rejects %j', (props, message) => {
   expect(() => synthesised(props)).toThrow(message);
 });

@@ -11,7 +11,7 @@ import { certificateFor } from '../rabbitmq/certificates';
 import { refusalOf } from '../refusal';
 import { clusterOf, deliveredTo, fileOf, warningsOf } from './cluster-fixture';
 
-it('a new version of a fetched pair gets new names, so that machines fetch it', () => {
+it('a new version of a fetched certificate gets new names, so that machines fetch it', () => {
   const namesOf = (versionId: string): readonly string[] => {
     const tls = {
       certificate: Secret.fromKms('certificate', { versionId }),
@@ -23,12 +23,12 @@ it('a new version of a fetched pair gets new names, so that machines fetch it', 
   expect(new Set(['1', '2'].flatMap(namesOf)).size).toBe(4);
 });
 
-describe('a pair that a synth can read', () => {
+describe('a certificate and key that synth can read', () => {
   const { certificate, key } = certificateFor('mq.example.com');
   const made = (tls: Partial<RocketMqTls<string | ISecret>>) =>
     clusterOf({ tls: { certificate, key, ...tls } });
 
-  it('tells the proxies serverName, if there is one', () => {
+  it('passes serverName to the proxies, if there is one', () => {
     const listOf = (cluster: RocketMqCluster) => deliveredTo(cluster, 'proxy', '/etc/brokers/certificates');
     expect(listOf(made({ serverName: 'mq.example.com' }))).toContain('|mq.example.com|');
     expect(listOf(made({}))).not.toContain('mq.example.com');
@@ -38,7 +38,7 @@ describe('a pair that a synth can read', () => {
     [{ serverName: 'other.example.com' }, 'must name other.example.com, got DNS:mq.example.com'],
     [{ serverName: 'mq.example.com:8081' }, 'tls.serverName must be one name or address'],
     [{ key: certificateFor('other').key }, 'tls.key must belong to the first certificate'],
-  ])('is refused when it is wrong (%#)', (wrong, message) => {
+  ])('is rejected when it is wrong (%#)', (wrong, message) => {
     expect(refusalOf(() => made(wrong))).toContain(message);
   });
 
@@ -46,7 +46,7 @@ describe('a pair that a synth can read', () => {
     expect(warningsOf(made({ certificate: `\uFEFF${certificate.replaceAll('\n', '\r\n')}` }))).toEqual([]);
   });
 
-  it('may be what an earlier release took: expired, and with a key, which is left out', () => {
+  it('may be what an earlier release accepted: expired, and with a key, which is left out', () => {
     const authority = new Authority('own');
     const old = authority.issue('mq', 'DNS:mq', [2020, 2021]);
     authority.remove();
@@ -57,7 +57,7 @@ describe('a pair that a synth can read', () => {
 });
 
 describe('the types of a released program', () => {
-  it('have the certificate as a text, while a cluster takes a secret too', () => {
+  it('have the certificate as a string, while a cluster takes a secret too', () => {
     const text = `
       import * as b from 'cdktf-brokers';
       import { Construct } from 'constructs';

@@ -31,7 +31,7 @@ describe('remotingPort', () => {
     [{ remotingPort: 80 }, 'remotingPort must be a whole number from 1024'],
     [{ remotingPort: '8080' }, 'remotingPort must be'],
     [{ proxyProperties: { remotingListenPort: 21_180 } }, 'use remotingPort'],
-  ])('is refused as %j', (props, message) => {
+  ])('is rejected as %j', (props, message) => {
     expect(() => clusterOf(props)).toThrow(message);
   });
 });

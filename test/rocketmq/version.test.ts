@@ -1,7 +1,7 @@
 import { RocketMqVersion } from '../../lib/rocketmq/version';
 
 describe('a version of RocketMQ', () => {
-  it.each(['5.4', '4.9.8', '5', '5.5.0-beta', 'latest'])('is refused where it is %s', (version) => {
+  it.each(['5.4', '4.9.8', '5', '5.5.0-beta', 'latest'])('is rejected where it is %s', (version) => {
     expect(() => RocketMqVersion.of(version)).toThrow(`version must be 5.5 or later, got "${version}"`);
   });
 

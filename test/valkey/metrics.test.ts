@@ -14,7 +14,7 @@ function watchedHost(props: Partial<ValkeyReplicationProps> = {}) {
 }
 
 describe('a watched replication', () => {
-  it('has a user that only asks for figures, and none otherwise', () => {
+  it('has a user that can only read statistics, and none otherwise', () => {
     const acl = watchedHost()['server']?.files.find(({ path }) => path.endsWith('users.acl'))?.text;
     expect(acl).toMatch(/^user cdktf-brokers-metrics on >@@secret:\S+@@ \+info \+slowlog\|len$/m);
     expect(made().file('server', 'users.acl')).not.toContain('metrics');
@@ -46,10 +46,10 @@ describe('a watched replication', () => {
   });
 });
 
-describe('a log of JSON', () => {
+describe('a JSON log', () => {
   const JSON_LOG = { logFormat: 'json', version: ValkeyVersion.V9_1 } as const;
 
-  it('is a line of servers and sentinels, and still tells why a start has failed', () => {
+  it('is configured for servers and sentinels, and still shows why a start has failed', () => {
     const { file, hosts } = made(JSON_LOG);
     expect(file('server', 'valkey.conf')).toContain('\nlog-format json\n');
     expect(file('sentinel', 'sentinel.conf')).toContain('\nlog-format json\n');
@@ -60,7 +60,7 @@ describe('a log of JSON', () => {
     );
   });
 
-  it('is refused for Valkey 8.1, and beside another format', () => {
+  it('is rejected for Valkey 8.1, and beside another format', () => {
     expect(() => made({ logFormat: 'json' })).toThrow(
       'logFormat json needs Valkey 9.0 or later, got version 8.1',
     );

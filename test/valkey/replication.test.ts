@@ -66,7 +66,7 @@ describe('a ValkeyReplication', () => {
     },
   );
 
-  it('gives a pair a listener that keeps the floating address during a fail-over', () => {
+  it('gives a pair a listener that keeps the VIP during a failover', () => {
     expect(made().valkey.primaryListener({ port: 7000 }).config()).toMatchObject({
       name: 'primary',
       port: 7000,

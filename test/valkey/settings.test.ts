@@ -2,7 +2,7 @@ import { ValkeyReplicationProps } from '../../lib/valkey';
 import { refusalOf } from '../refusal';
 import { made } from './replication-fixture';
 
-/** Lines with the names that the replication depends on, and values that say what holds anyway. */
+/** Lines with the names that the replication depends on, and values that say what the library sets. */
 const AGREEING = [
   'port 6379',
   'bind * -::*',
@@ -20,13 +20,13 @@ const warningsOf = (props: Partial<ValkeyReplicationProps>): readonly unknown[] 
   made(props).valkey.node.metadata.map(({ data }): unknown => data);
 
 describe('the directives of a ValkeyReplication', () => {
-  it('pass where they say what holds anyway, and change no file', () => {
+  it('pass where they say what the library sets, and change no file', () => {
     expect(made({ extraLines: AGREEING }).file('server', 'valkey.conf')).toBe(
       made().file('server', 'valkey.conf'),
     );
   });
 
-  it('are refused all in one error', () => {
+  it('are rejected all in one error', () => {
     const extraLines = [
       ...AGREEING,
       'bind 127.0.0.1',
@@ -44,25 +44,28 @@ describe('the directives of a ValkeyReplication', () => {
     expect(told).not.toContain('hunter2');
   });
 
-  it.each(['min-replicas-to-write', 'min-slaves-max-lag'])('must not disarm the probe by %s 0', (name) => {
-    const { valkey } = made({ settings: { [name]: 0 } });
-    expect(refusalOf(() => valkey.primaryListener())).toContain('must be above 0 with primaryListener');
-    expect(valkey.primaryListener({ check: { probe: { kind: 'tcp' } } }).config().name).toBe('primary');
-  });
+  it.each(['min-replicas-to-write', 'min-slaves-max-lag'])(
+    'must not disable the health check by %s 0',
+    (name) => {
+      const { valkey } = made({ settings: { [name]: 0 } });
+      expect(refusalOf(() => valkey.primaryListener())).toContain('must be above 0 with primaryListener');
+      expect(valkey.primaryListener({ check: { probe: { kind: 'tcp' } } }).config().name).toBe('primary');
+    },
+  );
 
   it.each<[Partial<ValkeyReplicationProps>, string]>([
     [{ extraLines: ['appendfsync "everysec"'] }, 'a loss of power can lose acknowledged writes'],
     [{ settings: { 'no-appendfsync-on-rewrite': true } }, 'a loss of power'],
-    [{ settings: { 'repl-diskless-sync-delay': 5 } }, 'refuses writes for so many more seconds'],
+    [{ settings: { 'repl-diskless-sync-delay': 5 } }, 'rejects writes for that many more seconds'],
     [{ settings: { 'min-replicas-max-lag': 10 } }, 'more than 4 s of writes'],
     [{ settings: { maxmemory: '8gb' } }, 'outgrow the 1024 MiB'],
     [{ settings: { maxmemory: 0 } }, 'outgrow the 1024 MiB'],
     [{ settings: { maxclients: 5000 }, openFiles: 4096 }, 'set openFiles to 5032'],
-  ])('draw a warning with %j', (props, text) => {
+  ])('cause a warning with %j', (props, text) => {
     expect(warningsOf(props)).toEqual([expect.stringContaining(text)]);
   });
 
-  it('draw no warning where they keep the promises', () => {
+  it('cause no warning where they keep the guarantees', () => {
     const settings = {
       appendfsync: 'always',
       maxmemory: '700mb',
@@ -77,7 +80,7 @@ describe('the directives of a ValkeyReplication', () => {
     [{ 'maxmemory-policy': 'allkeys-lru', databases: 4 }, '536870912 4 no\n'],
     [{ maxmemory: '100M' }, '100000000 16 no\n'],
     [{ maxmemory: '1gb', 'maxmemory-policy': 'volatile-ttl' }, '1073741824 16 yes\n'],
-  ])('%j tell a deploy which data may go', (settings, limits) => {
+  ])('%j tell a deploy which data may be evicted', (settings, limits) => {
     expect(made({ settings }).file('server', 'limits')).toBe(limits);
   });
 });
@@ -85,7 +88,7 @@ describe('the directives of a ValkeyReplication', () => {
 describe('the user default', () => {
   const linesOf = (text: string): readonly string[] => text.match(/^user default .*/gm) ?? [];
 
-  it('gets a password, and keeps every right that a start needs', () => {
+  it('gets a password, and keeps every permission that a start needs', () => {
     const { valkey, file } = made();
     valkey.addUser('default');
     expect(linesOf(file('server', 'users.acl'))).toEqual([

@@ -30,7 +30,7 @@ describe('a ZooKeeperEnsemble', () => {
     await expect(file(name)).toMatchFileSnapshot(`../golden/zookeeper/${name}`);
   });
 
-  it('renders zoo.cfg with TLS, and reloads the pair', async () => {
+  it('renders zoo.cfg with TLS, and reloads the certificate', async () => {
     const tls = tlsFor(...ADDRESSES);
     const { file, services, warnings } = made({ tls });
     await expect(file('zoo.cfg')).toMatchFileSnapshot('../golden/zookeeper/tls-zoo.cfg');
@@ -56,7 +56,7 @@ describe('a ZooKeeperEnsemble', () => {
     expect(restarting(made({ hosts: 5 }), ['b', 'a'])).toEqual(restarting(made(), ['a', 'b']));
   });
 
-  it('lets properties replace its defaults, and takes lines that say what it says', () => {
+  it('lets properties replace its defaults, and accepts lines that say what the library sets', () => {
     const lines = made({
       settings: { tickTime: 2000, snapCount: 50_000 },
       extraLines: ['# ours', 'clientPort=2181', 'admin.enableServer = FALSE', '4lw.commands.whitelist=*'],
@@ -72,7 +72,7 @@ describe('a ZooKeeperEnsemble', () => {
     ]);
   });
 
-  it('gives each user another password, and takes a given one', () => {
+  it('gives each user a different password, and accepts a given one', () => {
     const { scope, ensemble } = made();
     const resolver = new DefaultTokenResolver(new StringConcat());
     const [one, other] = ['one', 'other'].map((name): unknown =>
@@ -83,7 +83,7 @@ describe('a ZooKeeperEnsemble', () => {
     expect(ensemble.addUser('given', { password: own }).password).toBe(own);
   });
 
-  it('warns of an unknown series, of anonymous clients, and of addresses that the certificate lacks', () => {
+  it('warns of an unknown series, of anonymous clients, and of addresses that the certificate is missing', () => {
     const { ensemble, warnings } = made({
       version: ZooKeeperVersion.of('3.10.1'),
       anonymousClients: true,

@@ -23,13 +23,13 @@ describe('a watched ensemble', () => {
     ]);
   });
 
-  it('refuses another port', () => {
+  it('rejects another port', () => {
     const { ensemble } = made({ settings: { 'metricsProvider.httpPort': 7070 } });
     expect(() => ensemble.exposeMetrics(SCRAPER)).toThrow(/httpPort=7070.*: leave it out, watch sets it/);
   });
 });
 
-it('gives members a log of JSON, and keeps the file of errors that their scripts read', () => {
+it('gives members a JSON log, and keeps the file of errors that their scripts read', () => {
   const { file, services } = made({ logFormat: 'json' });
   expect(file('logback.xml').match(/(?<=<pattern>).{7}/g)).toEqual(['{"time"', '[%d] %m']);
   expect(services()[0]?.operations.failures?.[0]?.pattern).toContain('"exception"');

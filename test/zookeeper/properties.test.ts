@@ -3,14 +3,14 @@ import { refusalOf } from '../refusal';
 import { made } from './ensemble-fixture';
 
 describe('the properties of a ZooKeeperEnsemble', () => {
-  it('pass where they say what holds anyway, and change no file', () => {
+  it('pass where they say what the library sets, and change no file', () => {
     const extraLines = ['forceSync=yes', 'skipACL=no', 'clientPortAddress=0.0.0.0', 'peerType=participant'];
     const { file, warnings } = made({ extraLines });
     expect(file('zoo.cfg')).toBe(made().file('zoo.cfg'));
     expect(warnings()).toEqual([]);
   });
 
-  it('are refused all in one error', () => {
+  it('are rejected all in one error', () => {
     const extraLines = [
       'dataDir=/data',
       'no property',
@@ -45,7 +45,7 @@ describe('the properties of a ZooKeeperEnsemble', () => {
       'exhaust the heap of 512 MiB on all members: set memoryMiB to 2012, or jute.maxbuffer to 357913',
     ],
     [{ settings: { 'jute.maxbuffer': 4_194_304 } }, 'set memoryMiB to 8000'],
-  ])('draw a warning with %j', (props, text) => {
+  ])('cause a warning with %j', (props, text) => {
     expect(made(props).warnings()).toEqual([expect.stringContaining(text)]);
   });
 
@@ -54,7 +54,7 @@ describe('the properties of a ZooKeeperEnsemble', () => {
     { memoryMiB: 1024, settings: { 'jute.maxbuffer': 357_913 } },
     { memoryMiB: 8000, settings: { 'jute.maxbuffer': 4_194_304 } },
     { settings: { tickTime: 2000, initLimit: 10, syncLimit: 2 } },
-  ])('draw no warning with %j', (props) => {
+  ])('cause no warning with %j', (props) => {
     expect(made(props).warnings()).toEqual([]);
   });
 

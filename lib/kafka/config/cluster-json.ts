@@ -37,7 +37,7 @@ export function renderClusterJson({ controllers, brokers, settings, listeners }:
   return `${JSON.stringify(cluster, null, 2)}\n`;
 }
 
-/** Lists what a broker's certificate must name: where forwarded clients connect, or else where others do. */
+/** Lists the names that a broker's certificate needs: the forwarded address if there is one, else its own. */
 export function certificateNames(listeners: readonly ClientListener[]): readonly string[] {
   return listeners.slice(-1).map(({ advertised }) => advertised.address);
 }

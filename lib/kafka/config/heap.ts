@@ -6,33 +6,34 @@ const CLEANER = 'log.cleaner.dedupe.buffer.size';
 const REQUEST = 'socket.request.max.bytes';
 const QUEUE = 'queued.max.request.bytes';
 /** Kafka's own values, which it uses however small the heap is. Its queue has no limit. */
-const KAFKAS = { [CLEANER]: 128 * MIB, [REQUEST]: 100 * MIB };
+const KAFKA_DEFAULTS = { [CLEANER]: 128 * MIB, [REQUEST]: 100 * MIB };
 
-/** Counts the replicas for each MiB of the heap. At 50 kB each, they take another fifth of it. */
+/** Replicas allowed per MiB of heap. At 50 kB each, they take another fifth of it. */
 const REPLICAS_PER_MIB = 4;
 
 /** Holds the limits of a broker's heap in bytes, under Kafka's names. */
 export type HeapLimits = Readonly<Record<typeof CLEANER | typeof REQUEST | typeof QUEUE, number>>;
 
 /**
- * Shares out a broker's heap around the user's values: a quarter for the cleaner, a fifth for requests.
- * The collector rounds a large request up to whole regions, so the requests may take twice their share.
+ * Divides a broker's heap, respecting the user's values: a quarter for the cleaner, a fifth for requests. The
+ * garbage collector rounds large requests up to whole regions, so they may take twice their share.
  */
 export function heapLimitsOf(heapMiB: number, given: readonly GivenProperty[]): HeapLimits {
   const share = (parts: number): number => Math.floor(heapMiB / parts) * MIB;
   const queue = numberOf(given, QUEUE);
   const message = (numberOf(given, 'message.max.bytes') ?? 0) + MIB;
-  // Kafka refuses a queue that is smaller than one request.
-  const most = queue !== undefined && queue > 0 ? Math.min(queue, KAFKAS[REQUEST]) : KAFKAS[REQUEST];
+  // Kafka rejects a queue that is smaller than one request.
+  const most =
+    queue !== undefined && queue > 0 ? Math.min(queue, KAFKA_DEFAULTS[REQUEST]) : KAFKA_DEFAULTS[REQUEST];
   const request = numberOf(given, REQUEST) ?? Math.min(most, Math.max(share(5), message));
   return {
-    [CLEANER]: numberOf(given, CLEANER) ?? Math.min(KAFKAS[CLEANER], share(4)),
+    [CLEANER]: numberOf(given, CLEANER) ?? Math.min(KAFKA_DEFAULTS[CLEANER], share(4)),
     [REQUEST]: request,
     [QUEUE]: queue ?? Math.max(share(5), request),
   };
 }
 
-/** Warns of given limits that let clients exhaust a broker's heap. */
+/** Warns about given limits that let clients exhaust a broker's heap. */
 export function heapWarning(heapMiB: number, given: readonly GivenProperty[]): string | undefined {
   const limits = heapLimitsOf(heapMiB, given);
   // A full queue still admits the request that fills it.
@@ -45,7 +46,7 @@ export function heapWarning(heapMiB: number, given: readonly GivenProperty[]): s
   );
 }
 
-/** Warns of a topic whose largest message is more than a broker reads. */
+/** Warns about a topic whose largest message is more than a broker reads. */
 export function messageSizeWarning(topic: string, bytes: number, limits: HeapLimits): string | undefined {
   // Kafka's largest value stands for no limit of the topic's own.
   if (!(bytes > limits[REQUEST]) || bytes >= 2 ** 31 - 1) return undefined;
@@ -60,7 +61,7 @@ export function replicasWarning(heapMiB: number, before: number, after: number):
   const most = heapMiB * REPLICAS_PER_MIB;
   if (before > most || after <= most) return undefined;
   return (
-    `the topics give each broker more than ${most} replicas, which crowd its heap of ${heapMiB} MiB: ` +
+    `the topics give each broker more than ${most} replicas, too many for its heap of ${heapMiB} MiB: ` +
     `add 1 MiB to memoryMiB.broker for each ${REPLICAS_PER_MIB / 2} more, or add hosts`
   );
 }

@@ -4,7 +4,9 @@ import { hasDnsLabels } from '../../core/model/names';
 import { isUnresolved } from '../../core/model/unresolved';
 import { forwardedPortName, forwardedPortOf, KAFKA_PORTS, KafkaMember } from '../members';
 
-/** A listener for clients. A broker tells each client the endpoints of the listener that it came through. */
+/**
+ * A client listener. A broker advertises to each client the endpoints of the listener that it connected to.
+ */
 export interface ClientListener {
   readonly name: 'clients' | 'forwarded';
   readonly port: number;
@@ -47,7 +49,7 @@ function assertAllForwarded(subject: ErrorSubject, listeners: Listeners): void {
   if (missing.length === 0 || missing.length === listeners.size) return;
   throw new ValidationError(
     subject,
-    `a client must reach every broker, got no way to ${missing.map(({ name }) => name).join(', ')}: ` +
+    `clients must reach every broker, but nothing is forwarded to ${missing.map(({ name }) => name).join(', ')}: ` +
       `publish or forward ${missing.map(forwardedPortName).join(', ')} too`,
   );
 }
@@ -63,7 +65,7 @@ function assertEndpoints(subject: ErrorSubject, listeners: Listeners): void {
       if (owner === undefined) continue;
       throw new ValidationError(
         subject,
-        `a client must reach every broker by itself, got ${endpoint} for both ${owner.name} and ${broker.name}: ` +
+        `each broker needs its own address and port, got ${endpoint} for both ${owner.name} and ${broker.name}: ` +
           `publish or forward ${[...listeners.keys()].map(forwardedPortName).join(', ')} instead`,
       );
     }
@@ -74,6 +76,6 @@ function assertAddress(subject: ErrorSubject, address: string): void {
   if (isUnresolved(address) || hasDnsLabels(address)) return;
   throw new ValidationError(
     subject,
-    `brokers tell clients an IPv4 address or a DNS name, got ${JSON.stringify(address)}: leave out scheme and port`,
+    `brokers must advertise an IPv4 address or a DNS name, got ${JSON.stringify(address)}: leave out scheme and port`,
   );
 }

@@ -21,7 +21,7 @@ export function renderLog4j2Properties(format: LogFormat = 'text'): string {
     ...LAYOUTS[format].map((line) => `appender.console.layout.${line}`),
     'rootLogger.level=INFO',
     'rootLogger.appenderRef.console.ref=console',
-    // Log4j would stop before the server has told of its shutdown.
+    // Otherwise Log4j would stop before the server has logged its shutdown.
     'shutdownHook=disable',
     '',
   ].join('\n');

@@ -14,9 +14,9 @@ export interface RoleProperties {
 }
 
 /**
- * Hands each property to the role that reads it, whichever role it was given for.
- * Brokers keep a copy of what controllers decide, since Kafka's tools show a broker's value.
- * Refuses a property that would reach one role with two values.
+ * Routes each property to the role that reads it, whichever role it was given for. Brokers keep a copy of
+ * what controllers decide, since Kafka's tools show a broker's value. Rejects a property that would reach one
+ * role with two values.
  */
 export function routed(refusals: Refusals, { broker, controller }: RoleProperties): RoleProperties {
   const among = (given: readonly GivenProperty[], names: readonly string[]) =>
@@ -33,7 +33,7 @@ export function routed(refusals: Refusals, { broker, controller }: RolePropertie
   };
 }
 
-/** Reads a given whole number. Kafka judges any other value. */
+/** Reads a given integer. Any other value is left for Kafka to validate. */
 export function numberOf(given: readonly GivenProperty[], name: string): number | undefined {
   const value = valueOf(given, name) ?? '';
   return /^-?\d+$/.test(value) ? Number(value) : undefined;

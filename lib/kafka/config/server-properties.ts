@@ -12,11 +12,11 @@ import { heapLimitsOf } from './heap';
 import { ClientListener, endpointText } from './listeners';
 import { refuseTimeouts, timeoutsOf } from './timeouts';
 
-/** Name of the secret with the inner user's password. The node scripts use the same name. */
+/** Name of the secret with the inter-node user's password. The node scripts use the same name. */
 export const INNER_PASSWORD = 'inner-password';
 /** Where each server has its disk. */
 export const HOME = '/var/lib/kafka';
-/** The login that all users have. */
+/** The SASL mechanism that all users have. */
 export const SASL_MECHANISM = 'SCRAM-SHA-512';
 
 const PASSWORD = secretPlaceholder(INNER_PASSWORD, 'raw');
@@ -29,10 +29,10 @@ const PLACEMENT = 'leave it out, each host gets its own';
 const LISTENERS = 'leave it out, and use tls, sendClientsTo or published ports';
 const PER_TOPIC = 'leave it out, or set it in the config of a topic';
 const LOGINS = 'leave it out, and give the users who need PLAIN the option saslPlain';
-const COPIES = 'leave it out, it follows hosts';
+const FOLLOWS_HOSTS = 'leave it out, it follows hosts';
 const ZOOKEEPER = 'leave it out, controllers have replaced ZooKeeper';
-/** Ways out for properties that the library decides, whether or not a file has them. */
-const WAYS: Ways = {
+/** The fixes to suggest for properties that the library controls, whether or not a file has them. */
+const FIXES: Ways = {
   'advertised.listeners': LISTENERS,
   'auto.create.topics.enable': 'use topics',
   'broker.id': PLACEMENT,
@@ -50,15 +50,15 @@ const WAYS: Ways = {
   'metadata.log.dir': PLACEMENT,
   'min.insync.replicas': PER_TOPIC,
   'node.id': PLACEMENT,
-  'offsets.topic.replication.factor': COPIES,
+  'offsets.topic.replication.factor': FOLLOWS_HOSTS,
   'process.roles': 'leave it out, brokers and controllers are processes of their own',
   'sasl.enabled.mechanisms': LOGINS,
   'security.inter.broker.protocol': LISTENERS,
-  'share.coordinator.state.topic.min.isr': COPIES,
-  'share.coordinator.state.topic.replication.factor': COPIES,
+  'share.coordinator.state.topic.min.isr': FOLLOWS_HOSTS,
+  'share.coordinator.state.topic.replication.factor': FOLLOWS_HOSTS,
   'super.users': 'use administrator, or addAcl',
-  'transaction.state.log.min.isr': COPIES,
-  'transaction.state.log.replication.factor': COPIES,
+  'transaction.state.log.min.isr': FOLLOWS_HOSTS,
+  'transaction.state.log.replication.factor': FOLLOWS_HOSTS,
   'unclean.leader.election.enable': PER_TOPIC,
   'zookeeper.connect': ZOOKEEPER,
 };
@@ -102,7 +102,7 @@ export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConf
   return render(subject, brokerProperties(config), defaults, given);
 }
 
-/** Refuses each given property that holds a secret, or that contradicts ours on any server. */
+/** Rejects each given property that holds a secret, or that contradicts ours on any server. */
 export function refuseProperties(
   refusals: Refusals,
   settings: KafkaSettings,
@@ -123,7 +123,7 @@ export function refuseProperties(
   refuseTimeouts(refusals, settings);
 }
 
-/** @throws ValidationError unless `property` is left to the user, or says the same as all `files` */
+/** @throws ValidationError if the library controls `property`, unless it has the same value in all `files` */
 function assertAllowed(subject: ErrorSubject, files: readonly Properties[], property: GivenProperty): void {
   const { name, value, source } = property;
   const differs = files.some((file) => String(file[name]) !== value.trim());
@@ -133,15 +133,15 @@ function assertAllowed(subject: ErrorSubject, files: readonly Properties[], prop
       `${source} must not hold a secret, which would show in every plan, got ${name}: use tls or addUser`,
     );
   }
-  const way = Object.hasOwn(WAYS, name) ? WAYS[name] : undefined;
+  const fix = Object.hasOwn(FIXES, name) ? FIXES[name] : undefined;
   // Our value is worth quoting only if all servers have the same.
-  const isQuoted = way !== PLACEMENT && way !== LISTENERS && files.every((file) => Object.hasOwn(file, name));
-  if (differs && way !== undefined && !isQuoted)
-    throw new ValidationError(subject, `${source} must not set ${name}, got ${quoted(property)}: ${way}`);
-  for (const file of files) additionsTo(subject, file, [property], WAYS);
+  const isQuoted = fix !== PLACEMENT && fix !== LISTENERS && files.every((file) => Object.hasOwn(file, name));
+  if (differs && fix !== undefined && !isQuoted)
+    throw new ValidationError(subject, `${source} must not set ${name}, got ${quoted(property)}: ${fix}`);
+  for (const file of files) additionsTo(subject, file, [property], FIXES);
 }
 
-/** Lists what the properties `fixed` say under other names. */
+/** Lists the aliases of the `fixed` properties, with their values. */
 function impliedBy(fixed: Properties): Properties {
   const { 'node.id': id = '', 'log.dirs': folder = '', 'listener.security.protocol.map': protocols } = fixed;
   return {
@@ -163,9 +163,9 @@ function controllerProperties(config: ServerConfig): Properties {
     ...commonProperties(config),
     listeners: listener,
     'advertised.listeners': listener,
-    'listener.security.protocol.map': `CONTROLLER:${innerProtocolOf(settings)}`,
+    'listener.security.protocol.map': `CONTROLLER:${interNodeProtocolOf(settings)}`,
     'sasl.enabled.mechanisms': 'PLAIN',
-    // A controller with a new disk replaces its former self among the voters.
+    // A controller with a new disk replaces its previous entry among the voters.
     'controller.quorum.auto.join.enable': true,
     'default.replication.factor': settings.replicationFactor,
     'min.insync.replicas': settings.minInSyncReplicas,
@@ -193,7 +193,7 @@ function commonProperties({ member, controllers, settings }: ServerConfig): Prop
   return {
     'node.id': member.id,
     'log.dirs': `${HOME}/data`,
-    // Any majority of five has one of the first three. Two controllers more thus restart nothing.
+    // Any majority of five includes one of the first three, so adding two controllers restarts nothing.
     'controller.quorum.bootstrap.servers': controllers
       .slice(0, 3)
       .map(({ address }) => `${address}:${KAFKA_PORTS.controller}`)
@@ -214,7 +214,7 @@ function listenerProperties(config: Omit<BrokerConfig, 'heapMiB'>): Properties {
   const inner = `INNER://${member.address}:${KAFKA_PORTS.inner}`;
   const list = (first: string, text: (listener: ClientListener) => string): string =>
     [first, ...listeners.map((each) => `${each.name.toUpperCase()}:${text(each)}`)].join(',');
-  const between = innerProtocolOf(config.settings);
+  const between = interNodeProtocolOf(config.settings);
   const protocol = tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
   return {
     listeners: list(inner, ({ port }) => `//${member.address}:${port}`),
@@ -225,14 +225,19 @@ function listenerProperties(config: Omit<BrokerConfig, 'heapMiB'>): Properties {
     'sasl.enabled.mechanisms': SASL_MECHANISM,
     'listener.name.inner.sasl.enabled.mechanisms': 'PLAIN',
     'listener.name.inner.plain.sasl.jaas.config': PLAIN_LOGIN,
-    ...Object.fromEntries(listeners.flatMap(({ name }) => loginsOf(`listener.name.${name}`, plainUsers))),
+    ...Object.fromEntries(
+      listeners.flatMap(({ name }) => saslPropertiesOf(`listener.name.${name}`, plainUsers)),
+    ),
     ...(tls === undefined ? {} : TLS_PROPERTIES),
     ...nodeTlsOf(config.settings, 'inner'),
   };
 }
 
-/** Lists the logins of a client listener. Kafka reads the passwords of PLAIN only from its file. */
-function loginsOf(prefix: string, plainUsers: readonly string[]): readonly (readonly [string, string])[] {
+/** Lists the SASL properties of a client listener. Kafka reads PLAIN passwords only from its file. */
+function saslPropertiesOf(
+  prefix: string,
+  plainUsers: readonly string[],
+): readonly (readonly [string, string])[] {
   const scram = [
     `${prefix}.${SASL_MECHANISM.toLowerCase()}.sasl.jaas.config`,
     'org.apache.kafka.common.security.scram.ScramLoginModule required;',
@@ -251,16 +256,16 @@ function loginsOf(prefix: string, plainUsers: readonly string[]): readonly (read
 const TLS_PROPERTIES: Properties = {
   'ssl.keystore.type': 'PEM',
   'ssl.keystore.location': '/run/kafka/tls.pem',
-  // A running broker refuses a certificate with other names by default.
+  // A running broker rejects a certificate with other names by default.
   'ssl.allow.dn.changes': true,
   'ssl.allow.san.changes': true,
 };
 
-function innerProtocolOf({ tls }: KafkaSettings): string {
+function interNodeProtocolOf({ tls }: KafkaSettings): string {
   return tls?.betweenNodes === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL';
 }
 
-/** Lets both ends of a listener verify each other by the hosts' authority, without a name for each host. */
+/** Lets both ends of a listener verify each other with the inter-node CA, without checking host names. */
 function nodeTlsOf({ tls }: KafkaSettings, listener: 'inner' | 'controller'): Properties {
   if (tls?.betweenNodes === undefined) return {};
   const values = {
@@ -286,5 +291,5 @@ function render(
   const kept = Object.entries(defaults).filter(([name]) => valueOf(given, name) === undefined);
   const implied = impliedBy(fixed);
   const added = given.filter(({ name }) => !Object.hasOwn(implied, name));
-  return renderProperties(subject, { ...fixed, ...Object.fromEntries(kept) }, added, WAYS);
+  return renderProperties(subject, { ...fixed, ...Object.fromEntries(kept) }, added, FIXES);
 }

@@ -13,7 +13,7 @@ const SETUP = 'socket.connection.setup.timeout.ms';
 const LONGEST_SETUP = 'socket.connection.setup.timeout.max.ms';
 
 /** Holds Kafka's own values of the timeouts that depend on each other. */
-const KAFKAS = { [SESSION]: 9000, [HEARTBEAT]: 2000, [QUORUM_FETCH]: 2000, [REQUEST]: 30_000 };
+const KAFKA_DEFAULTS = { [SESSION]: 9000, [HEARTBEAT]: 2000, [QUORUM_FETCH]: 2000, [REQUEST]: 30_000 };
 
 type Values = Readonly<Record<string, number>>;
 type Role = keyof RoleProperties;
@@ -28,9 +28,9 @@ const FAST_QUORUM: Values = {
 };
 
 /**
- * Lets a server leave a host that has gone silent. With Kafka's own values a broker finds the next active
- * controller only after its session has run out, and is fenced although it works.
- * Each heartbeat fits each session, since a deploy that changes the choice runs both for a while.
+ * Lets servers move on from an unresponsive host. With Kafka's defaults, a healthy broker finds the next
+ * active controller only after its session has expired, and is fenced. Each heartbeat interval fits each
+ * session timeout, since both choices run side by side while a deploy switches between them.
  */
 const CHOICES: Readonly<Record<KafkaTimeouts, Readonly<Record<Role, Values>>>> = {
   tolerant: {
@@ -59,7 +59,7 @@ const CHOICES: Readonly<Record<KafkaTimeouts, Readonly<Record<Role, Values>>>> =
       'controller.socket.timeout.ms': 1500,
       // Producers wait for a follower that is back, whose fetch may still hang on a silent connection.
       [REQUEST]: 5000,
-      // A new leader refuses a follower that has heard of it first. The follower then pauses so long.
+      // A new leader rejects a follower that learned of it first. The follower then backs off for this long.
       'replica.fetch.backoff.ms': 200,
     },
   },
@@ -67,12 +67,12 @@ const CHOICES: Readonly<Record<KafkaTimeouts, Readonly<Record<Role, Values>>>> =
 
 /** Holds what decides the timeouts of a cluster. */
 export interface TimeoutSettings {
-  /** Is absent for a single host, which keeps Kafka's own. */
+  /** Absent for a single host, which keeps Kafka's own. */
   readonly timeouts: KafkaTimeouts | undefined;
   readonly properties: RoleProperties;
 }
 
-/** Lists our timeouts for `role`. Each gives way to a timeout of the user that it depends on. */
+/** Lists our timeouts for `role`, adjusted to the user's timeouts that they depend on. */
 export function timeoutsOf(settings: TimeoutSettings, role: Role): Properties {
   const own = { ...chosen(settings, role) };
   const given = settings.properties[role];
@@ -81,7 +81,7 @@ export function timeoutsOf(settings: TimeoutSettings, role: Role): Properties {
   // A controller logs an error unless its own copy of the heartbeat fits, too.
   if (2 * heartbeat > session) own[HEARTBEAT] = Math.floor(session / (role === 'broker' ? 5 : 2));
   // A broker does the same with its copy of the session.
-  else if (role === 'broker' && 2 * heartbeat > KAFKAS[SESSION]) own[SESSION] = session;
+  else if (role === 'broker' && 2 * heartbeat > KAFKA_DEFAULTS[SESSION]) own[SESSION] = session;
   const raise = (name: string, least = 0): void => {
     if (least > (own[name] ?? Infinity)) own[name] = least;
   };
@@ -90,7 +90,7 @@ export function timeoutsOf(settings: TimeoutSettings, role: Role): Properties {
   return own;
 }
 
-/** Refuses given timeouts with which a healthy broker would be fenced, or would never end a fetch. */
+/** Rejects given timeouts with which a healthy broker would be fenced, or would never end a fetch. */
 export function refuseTimeouts(refusals: Refusals, settings: TimeoutSettings): void {
   const { broker } = settings.properties;
   const session = effective(settings, 'controller', SESSION);
@@ -133,8 +133,8 @@ function chosen({ timeouts }: TimeoutSettings, role: Role): Values {
   return timeouts === undefined ? {} : CHOICES[timeouts][role];
 }
 
-function effective(settings: TimeoutSettings, role: Role, name: keyof typeof KAFKAS): number {
-  return numberOf(settings.properties[role], name) ?? chosen(settings, role)[name] ?? KAFKAS[name];
+function effective(settings: TimeoutSettings, role: Role, name: keyof typeof KAFKA_DEFAULTS): number {
+  return numberOf(settings.properties[role], name) ?? chosen(settings, role)[name] ?? KAFKA_DEFAULTS[name];
 }
 
 function exceeding(given: readonly GivenProperty[], name: string, most: number): GivenProperty | undefined {

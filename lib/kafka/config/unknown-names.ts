@@ -12,7 +12,7 @@ const OF_PLUGINS = /^(?:config\.providers|metrics\.context|rsm\.config|rlmm\.con
 const OF_LISTENER = /^listener\.name\.(?:inner|controller|clients|forwarded)\.(?:(?:plain|scram-sha-512)\.)?/;
 const MOST_NAMED = 20;
 
-/** Warns of properties that no server reads. A plugin may read them, so they are not refused. */
+/** Warns about properties that no server reads. A plugin may read them, so they are not rejected. */
 export function unknownPropertiesWarning(
   { broker, controller }: RoleProperties,
   version: KafkaVersion,
@@ -25,7 +25,7 @@ export function unknownPropertiesWarning(
   return `${titleOf(version)} ignores ${listed(unknown, known)}: leave out what no plugin reads`;
 }
 
-/** Warns of topic configs that Kafka will refuse in the deploy. */
+/** Warns about topic configs that Kafka will reject in the deploy. */
 export function unknownConfigsWarning(
   topic: string,
   names: readonly string[],
@@ -34,12 +34,12 @@ export function unknownConfigsWarning(
   const known = knownTo(version, OF_TOPICS);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length === 0) return undefined;
-  return `${titleOf(version)} refuses ${listed(unknown, known)} for topic ${topic}: leave it out`;
+  return `${titleOf(version)} rejects ${listed(unknown, known)} for topic ${topic}: leave it out`;
 }
 
 function knownTo({ line }: KafkaVersion, names: readonly string[]): readonly string[] {
-  const lacking = LACKING[line] ?? [];
-  return names.filter((name) => !lacking.includes(name));
+  const missing = LACKING[line] ?? [];
+  return names.filter((name) => !missing.includes(name));
 }
 
 function titleOf({ isKnown, line }: KafkaVersion): string {

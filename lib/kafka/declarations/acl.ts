@@ -17,7 +17,7 @@ export type KafkaOperation =
   | 'DescribeConfigs'
   | 'AlterConfigs';
 
-/** Rights of a user. A name that ends with `*` stands for all names that begin with the rest. */
+/** An ACL of a user. A name that ends with `*` is a prefix. */
 export interface KafkaAclOptions {
   /** At least one. Each must apply to each kind of resource in this rule. */
   readonly operations: readonly KafkaOperation[];
@@ -28,8 +28,8 @@ export interface KafkaAclOptions {
   /** @default none */
   readonly transactionalIds?: readonly string[];
   /**
-   * Whether the rule applies to the cluster itself. `Alter` and `All` there let a user change every right and
-   * password, the administrator's too.
+   * Whether the rule applies to the cluster itself. With `Alter` or `All`, the user can then change every ACL
+   * and password, including the administrator's. Synth warns about that.
    * @default false
    */
   readonly cluster?: boolean;
@@ -53,7 +53,7 @@ export type AclRule = readonly ['allow' | 'deny', Resource, name: string, ...Kaf
 
 /**
  * Turns `options` into one rule for each resource.
- * @throws ValidationError for a bad name, an operation that a resource lacks, or rights on nothing
+ * @throws ValidationError for a bad name, an operation that does not apply, or a rule without resources
  */
 export function aclRules(subject: ErrorSubject, user: string, options: KafkaAclOptions): readonly AclRule[] {
   assertOptions(subject, options, OPTIONS.KafkaAclOptions);

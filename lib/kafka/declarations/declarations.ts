@@ -64,7 +64,7 @@ export class KafkaDeclarations {
     this.users.set(user.name, { ...user, saslPlain, quota: quotaValues(this.subject, 'quota', quota) });
   }
 
-  /** Names the users who may log in with PLAIN. Sorts them, so that their order restarts nothing. */
+  /** Names the users who may authenticate with PLAIN. Sorts them, so that their order restarts nothing. */
   public plainUsers(): readonly string[] {
     return [...this.users.values()].flatMap(({ name, saslPlain }) => (saslPlain ? [name] : [])).sort();
   }
@@ -112,7 +112,7 @@ export class KafkaDeclarations {
       replicationFactor,
       minInSyncReplicas,
       rebalance,
-      // A deploy takes back a config that was set by hand, and that beats one of these.
+      // A deploy reverts configs that were set by hand and override one of these.
       properties: {
         'unclean.leader.election.enable': 'false',
         ...Object.fromEntries(properties.broker.map(({ name, value }) => [name, value.trim()])),
@@ -127,7 +127,7 @@ export class KafkaDeclarations {
     if (user === this.settings.administratorName) {
       throw new ValidationError(
         this.subject,
-        `a rule must be for another user than ${user}, who may do everything: remove the rule`,
+        `ACLs have no effect on the administrator ${user}, who has all permissions: remove the rule`,
       );
     }
     if (this.users.has(user)) return;

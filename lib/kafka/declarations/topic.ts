@@ -6,13 +6,13 @@ import { assertOptions, defined } from '../../core/model/options';
 import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 
-/** Counts the partitions of a new topic that does not say. */
+/** The default number of partitions of a new topic. */
 export const DEFAULT_PARTITIONS = 3;
 /** One request may write 10,000 metadata records, and a partition takes one. */
 const MOST_PARTITIONS = 9000;
 const OWN_TOPICS = ['__consumer_offsets', '__transaction_state', '__share_group_state', '__cluster_metadata'];
 
-/** Counts at which `Monitoring` tells of a topic. */
+/** Thresholds at which `Monitoring` alerts about a topic. */
 export interface KafkaTopicAlarm {
   /** Alerts when a consumer group is this many messages behind, over all partitions. @default no alert */
   readonly consumerLag?: number;
@@ -21,26 +21,31 @@ export interface KafkaTopicAlarm {
 /** Settings of a topic. An omitted option applies only to a new topic. */
 export interface KafkaTopicOptions extends RemovalOptions {
   /**
-   * 1 to 9,000. It can only grow, and growing sends keys to other partitions.
-   * @default what the topic has, or 3
+   * 1 to 9,000. It can only be raised, which changes the partition that a key maps to.
+   * @default an existing topic keeps its own, and a new one gets 3
    */
   readonly partitions?: number;
   /**
-   * Copies of each partition. A deploy adds or drops replicas to match.
-   * @default what the topic has, or 3, or 1 on a single host
+   * Replicas of each partition. A deploy adds or removes replicas to match. Synth warns if the topic has no
+   * replica to spare, because a rolling restart then interrupts it.
+   * @default an existing topic keeps its own, and a new one gets 3, or 1 on a single host
    */
   readonly replicationFactor?: number;
   /**
-   * Topic configs, e.g. `{ 'cleanup.policy': 'compact' }`. A deploy takes back all others of this topic.
-   * It refuses to take back one that keeps messages longer, and prints the `config` that keeps it.
-   * @default the brokers' retention; the topic keeps its other configs
+   * Topic configs, e.g. `{ 'cleanup.policy': 'compact' }`. A deploy sets these, and reverts all other configs
+   * of the topic to their defaults.
+   *
+   * If reverting a retention setting would delete messages, the deploy fails and prints the `config` to add.
+   * The retention settings are `cleanup.policy`, `retention.ms`, `retention.bytes` (per partition),
+   * `delete.retention.ms`, `min.compaction.lag.ms`, `max.compaction.lag.ms` and `message.timestamp.type`.
+   * @default only the retention settings are reverted, and the topic keeps its other configs
    */
   readonly config?: ServerProperties;
-  /** Takes effect in a watched cluster. A change touches no broker. @default no alerts */
+  /** Alert thresholds, if `Monitoring` watches the cluster. A change affects no broker. @default no alerts */
   readonly alarm?: KafkaTopicAlarm;
 }
 
-/** A topic as the nodes make it. It lacks the options that the user has omitted. */
+/** A topic as the node scripts read it, without the options that the user left out. */
 export interface TopicDeclaration extends Omit<KafkaTopicOptions, 'config' | 'alarm'> {
   readonly name: string;
   readonly config?: Readonly<Record<string, string>>;
@@ -53,7 +58,7 @@ export interface TopicLimits {
   readonly minInSyncReplicas: number;
 }
 
-/** @throws ValidationError for a name that Kafka refuses */
+/** @throws ValidationError for a name that Kafka rejects */
 export function assertTopicName(subject: ErrorSubject, name: string): void {
   if (typeof name === 'string' && /^(?!\.\.?$)[\w.-]{1,249}$/.test(name)) return;
   throw new ValidationError(
@@ -75,14 +80,14 @@ export function topicDeclaration(
   assertOptions(subject, options, OPTIONS.KafkaTopicOptions);
   assertThresholds(subject, options.alarm, OPTIONS.KafkaTopicAlarm);
   const { partitions, replicationFactor } = options;
-  const copies = replicationFactor ?? limits.replicationFactor;
+  const replicas = replicationFactor ?? limits.replicationFactor;
   assertInteger(subject, `partitions of topic ${name}`, partitions ?? DEFAULT_PARTITIONS, 1, MOST_PARTITIONS);
-  assertInteger(subject, `replicationFactor of topic ${name}`, copies, 1, limits.brokers);
+  assertInteger(subject, `replicationFactor of topic ${name}`, replicas, 1, limits.brokers);
   const given = givenProperties(subject, { [`config of topic ${name}`]: options.config }, [], String);
   const config = Object.fromEntries(given.map((each) => [each.name, each.value]));
   const least = config['min.insync.replicas'];
   if (least !== undefined)
-    assertInteger(subject, `min.insync.replicas of topic ${name}`, Number(least), 1, copies);
+    assertInteger(subject, `min.insync.replicas of topic ${name}`, Number(least), 1, replicas);
   const written = defined({ partitions, replicationFactor, config: options.config && config });
   return { name, ...written, ...removalOf(subject, options) };
 }
@@ -92,7 +97,7 @@ export function replicasOf(topic: TopicDeclaration, limits: TopicLimits): number
   return (topic.partitions ?? DEFAULT_PARTITIONS) * (topic.replicationFactor ?? limits.replicationFactor);
 }
 
-/** Warns of a topic that takes no messages while one of its brokers restarts. */
+/** Warns about a topic that takes no messages while one of its brokers restarts. */
 export function availabilityWarning(topic: TopicDeclaration, limits: TopicLimits): string | undefined {
   const { name, replicationFactor = limits.replicationFactor, config = {} } = topic;
   const least = Number(config['min.insync.replicas'] ?? limits.minInSyncReplicas);

@@ -7,10 +7,10 @@ import { SecretForm } from '../../core/model/secret-form';
 import { secretNameOf } from '../../core/model/secret-name';
 import { OPTIONS } from '../options.generated';
 
-/** The user as whom the servers log in to each other. */
+/** The user for inter-node authentication. */
 export const INNER_USER = 'inner';
 
-/** A password for PLAIN is a quoted word of a login line inside Java properties. */
+/** A PLAIN password is a quoted string in a JAAS line inside Java properties. */
 export const PLAIN_PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[ !#%-\[\]-~]+`,
   rule: 'must be printable ASCII without quotation mark, backslash and dollar sign, for saslPlain',
@@ -36,8 +36,10 @@ export interface KafkaUserOptions {
   /** @default `defaultQuota` of the cluster */
   readonly quota?: KafkaQuota;
   /**
-   * Lets the user also log in with SASL/PLAIN, as librdkafka before 2.6.1 must. Needs `tls`.
-   * Adding or removing such a user, or changing its password, restarts the brokers one by one.
+   * Lets the user also authenticate with SASL/PLAIN, which librdkafka before 2.6.1 needs. Requires `tls`,
+   * because PLAIN sends the password itself. The password must be printable ASCII without `"`, `\` and `$`,
+   * as generated ones are. Adding or removing such a user, or changing its password, restarts the brokers one
+   * at a time.
    * @default false
    */
   readonly saslPlain?: boolean;
@@ -47,15 +49,15 @@ export interface KafkaUserOptions {
 export interface KafkaClientOptions {
   /** librdkafka is inside kcat and Confluent's clients for Python, Go and .NET. @default 'java' */
   readonly client?: 'java' | 'librdkafka';
-  /** Whether the client reaches the hosts' own addresses, although there is a front end. @default false */
+  /** Whether the client bypasses the front end, and uses the hosts' own addresses. @default false */
   readonly direct?: boolean;
 }
 
 /** A declared user. */
 export interface KafkaUser extends Login {
   /**
-   * Returns the properties of this user's client, for a sensitive output or another resource.
-   * They hold the servers, the login, and the timeouts and acknowledgements of the manual.
+   * Returns the client properties of this user, for a sensitive output or another resource. They include the
+   * bootstrap servers, the credentials, and the recommended timeouts and `acks`.
    * @throws ValidationError for a bad option, and when Terraform does not know the password
    */
   clientProperties(options?: KafkaClientOptions): Readonly<Record<string, string>>;

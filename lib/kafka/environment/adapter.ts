@@ -21,7 +21,7 @@ export const KAFKA_ADAPTER: ProductAdapter<KafkaClusterSettings> = {
   imageProblems: (settings) => taggedImageProblems('kafka', 'Kafka', settings),
 };
 
-/** Makes a Kafka cluster on the machines of a site, lets clients reach every broker, and says how. */
+/** Creates a Kafka cluster on the machines of a site, with its front end and outputs. */
 function serveKafka(scope: Construct, site: Site): void {
   const { settings } = site;
   const cluster = new KafkaCluster(scope, 'kafka', {
@@ -35,12 +35,12 @@ function serveKafka(scope: Construct, site: Site): void {
   outputLogins(site, cluster, password);
 }
 
-/** Puts in front of the brokers what the settings choose, and returns the bootstrap servers. */
+/** Creates the configured front end, and returns the bootstrap servers. */
 function openToClients(site: Site, cluster: KafkaCluster): readonly string[] {
   const { frontEnd } = site.settings;
   const { nodes, clientPort } = cluster;
   const isBalanced = frontEnd === 'slb' || frontEnd === 'nlb';
-  // A pair serves the bootstrap only: clients then connect to the brokers, as they do without a front end.
+  // A HAProxy pair only helps to bootstrap. Clients then connect directly to the brokers.
   if (!isBalanced) site.allowClients(cluster.connections, [clientPort]);
   if (frontEnd === 'none') {
     site.nameHosts?.(nodes);

@@ -34,7 +34,7 @@ const topic = v.strictObject(KAFKA_TOPIC, 'must be partitions, replicationFactor
 export const KAFKA_SETTINGS = {
   metadataVersion: v.optional(
     about(
-      'Series whose features Kafka uses. Raise it after an upgrade of `version`; there is no way back.',
+      'Release series whose features Kafka uses. Raise it after `version`. This cannot be undone.',
       releaseSeries,
     ),
   ),
@@ -50,19 +50,19 @@ export const KAFKA_SETTINGS = {
   brokerProperties: v.optional(about('Deprecated: use `settings`.', properties)),
   timeouts: v.optional(
     about(
-      'How soon Kafka gives up a silent server; tolerant when absent.',
+      'How soon Kafka treats an unresponsive server as failed; tolerant when absent.',
       v.picklist(['tolerant', 'fast'], 'must be tolerant or fast'),
     ),
   ),
   moveMiBPerSecond: v.optional(
     about(
-      'MiB a second that a broker of Kafka sends or receives while replicas move; 50 when absent.',
+      'MiB per second that a Kafka broker sends or receives while replicas move; 50 when absent.',
       whole(1),
     ),
   ),
   diskFreeLimitMiB: v.optional(
     about(
-      "Free disk space in MiB under which a broker of Kafka stops producers; by the disk's size when absent.",
+      'Free disk space in MiB below which a Kafka broker stops producers; a tenth of the disk, up to 4096, when absent.',
       whole(1),
     ),
   ),
@@ -75,7 +75,7 @@ export const KAFKA_CLUSTER = section(
     ...COMMON,
     version,
     metadataVersion: v.optional(
-      about('Series whose features Kafka uses. There is no way back.', releaseSeries),
+      about('Release series whose features Kafka uses. Raising it cannot be undone.', releaseSeries),
     ),
     rebalance: v.optional(about('Moves replicas to brokers that join.', flag)),
     timeouts: KAFKA_SETTINGS.timeouts,

@@ -8,7 +8,7 @@ type Options = { readonly [Name in keyof KafkaTopicOptions]?: KafkaTopicOptions[
 
 /**
  * Declares topics, and a user who may produce to them, also in transactions, and consume them in any group.
- * @throws ValidationError for options of a topic that `topics` lacks
+ * @throws ValidationError for options of a topic that is not in `topics`
  */
 export function declareTopics(
   cluster: KafkaCluster,
@@ -17,9 +17,9 @@ export function declareTopics(
   topicOptions: Readonly<Record<string, Options>> = {},
 ): void {
   const options = new Map(Object.entries(topicOptions));
-  const strangers = [...options.keys()].filter((name) => !topics.includes(name)).join(', ');
-  if (strangers !== '')
-    throw new ValidationError(cluster, `topicOptions must be for topics, got ${strangers}: add it to topics`);
+  const unknown = [...options.keys()].filter((name) => !topics.includes(name)).join(', ');
+  if (unknown !== '')
+    throw new ValidationError(cluster, `topicOptions must be for topics, got ${unknown}: add it to topics`);
   const app = cluster.addUser(APP_NAME, { password });
   for (const name of topics) {
     const topic = cluster.addTopic(name, defined(options.get(name) ?? {}));

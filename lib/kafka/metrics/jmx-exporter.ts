@@ -36,7 +36,7 @@ const READINGS: Readonly<Record<Role, readonly Reading[]>> = {
   ],
 };
 
-/** Describes the pages of the servers of one role. */
+/** Describes the metrics endpoints of the servers of one role. */
 export function endpointsOf(role: Role, hosts: readonly HostAlias[]): readonly MetricsEndpoint[] {
   return hosts.map(({ name, address }) => ({
     name: role,

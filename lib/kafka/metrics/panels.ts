@@ -2,7 +2,7 @@ import { Panel, Series } from '../../core/model/metrics';
 import { heapPanel } from '../../core/watching/java-heap-metrics';
 import { consumerLag, HEAP, offlinePartitions } from './alerts';
 
-/** Lists the charts of a cluster. */
+/** Lists the dashboard panels of a cluster. */
 export function kafkaPanels(series: Series): readonly Panel[] {
   const rate = (metric: string): string => `rate(${series(metric)}[1m])`;
   const byHost = (title: string, unit: Panel['unit'], expression: string): Panel => ({
@@ -13,7 +13,7 @@ export function kafkaPanels(series: Series): readonly Panel[] {
   return [
     byHost('Messages in', 'per second', rate('kafka_server_messages_in_total')),
     {
-      title: 'Bytes of clients',
+      title: 'Client traffic',
       unit: 'bytes per second',
       queries: [
         { expression: `sum(${rate('kafka_server_bytes_in_total')})`, legend: 'in' },
@@ -31,7 +31,7 @@ export function kafkaPanels(series: Series): readonly Panel[] {
       `${series('kafka_network_produce_p99_milliseconds')} / 1000`,
     ),
     {
-      title: 'Partitions in trouble',
+      title: 'Partitions at risk',
       unit: 'count',
       queries: [
         { expression: offlinePartitions(series), legend: 'without a leader' },

@@ -28,7 +28,7 @@ const SOFTWARE = {
   versionIsChecked: false,
 } as const;
 const SCRIPT = `${SCRIPTS_DIRECTORY}/kafka-mirror`;
-/** A password is a quoted word of a login line inside Java properties. */
+/** A password is a quoted string in a JAAS line inside Java properties. */
 const PASSWORD_FORM: SecretForm = {
   pattern: String.raw`[ !#-\[\]-~]+`,
   rule: 'must consist of printable ASCII characters, without a double quote or a backslash',
@@ -50,9 +50,9 @@ export interface KafkaMirrorProps extends Pick<HostGroupProps, 'platform'> {
   readonly logFormat: LogFormat | undefined;
 }
 
-/** MirrorMaker 2 on a host of its own. It keeps its progress in the cluster that it fills. */
+/** MirrorMaker 2 on its own host. It stores its progress in the target cluster. */
 export class KafkaMirror extends HostGroup {
-  /** Its one host. A source that something else runs must admit this address. */
+  /** Its only host. An external source cluster must allow this address. */
   public readonly nodes: readonly HostAlias[];
   readonly #props: KafkaMirrorProps;
   readonly #flow: () => Flow;

@@ -9,7 +9,7 @@ import { OPTIONS } from '../options.generated';
 const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
 const NAME = /^(?:[\w.-]+\*?|\*)$/;
 
-/** A user of a cluster that something else runs. */
+/** Credentials for an external cluster. */
 export interface KafkaSourceLogin {
   readonly name: string;
   /** May have all printable ASCII characters but `"` and `\`. */
@@ -18,13 +18,13 @@ export interface KafkaSourceLogin {
   readonly mechanism?: 'SCRAM-SHA-512' | 'SCRAM-SHA-256' | 'PLAIN';
 }
 
-/** Turns TLS to a source on. */
+/** Enables TLS for a source cluster. */
 export interface KafkaSourceTls {
-  /** PEM certificates that verify its brokers. @default the public authorities */
+  /** PEM CA certificates that verify its brokers. @default the public CAs */
   readonly authority?: string;
 }
 
-/** A cluster of Kafka 2.1 or newer that something else runs. */
+/** An external cluster of Kafka 2.1 or newer. */
 export interface KafkaSource {
   /** Brokers as `host:port`. The mirror must reach all brokers at the addresses that they advertise. */
   readonly servers: readonly string[];
@@ -34,13 +34,20 @@ export interface KafkaSource {
   readonly tls?: KafkaSourceTls;
 }
 
-/** Says what a mirror copies. */
+/** Settings of a mirror. */
 export interface KafkaMirrorOptions {
   /** A cluster of this library gets a user and a firewall rule for the mirror, which only reads. */
   readonly from: KafkaCluster | KafkaSource;
   /** Names of topics. One that ends with `*` is a prefix. They keep their names. */
   readonly topics: readonly string[];
-  /** Consumer groups whose offsets are translated, named likewise. @default all */
+  /**
+   * Consumer groups whose offsets are translated. A final `*` makes a prefix. Groups named `connect-*` and
+   * `console-consumer-*` are never copied.
+   *
+   * Offsets arrive within about 30 s, and may point earlier than the original. A group whose offset is older
+   * than the first copied record gets none.
+   * @default all
+   */
   readonly groups?: readonly string[];
   /** How many tasks share the partitions, 1 to 64. @default 4 */
   readonly tasks?: number;
@@ -83,8 +90,7 @@ function assertEach(
   form: RegExp,
   example: string,
 ): void {
-  if (texts.length === 0)
-    throw new ValidationError(subject, `${option} must name one, got none: write e.g. ['*']`);
+  if (texts.length === 0) throw new ValidationError(subject, `${option} must not be empty: write e.g. ['*']`);
   for (const text of texts) assertForm(subject, option, text, form, example);
 }
 

@@ -3,7 +3,7 @@ import { secretPlaceholder } from '../../core/model/secret';
 import { KafkaSource } from './options';
 
 export const FOLDER = '/etc/mirror';
-/** Names the cluster that gets the copies. A mirror's own name stands for its source. */
+/** The alias of the target cluster. The source's alias is the mirror's name. */
 const TARGET = 'target';
 const MODULES = 'org.apache.kafka.common.security';
 
@@ -16,7 +16,7 @@ export interface Flow extends Readonly<Record<End, KafkaSource>> {
   readonly topics: readonly string[];
   readonly groups: readonly string[];
   readonly tasks: number;
-  /** Counts the copies of each topic that MirrorMaker makes. */
+  /** The replication factor of topics that MirrorMaker creates. */
   readonly replicas: number;
 }
 
@@ -67,7 +67,7 @@ export function renderMirrorProperties(flow: Flow): string {
     'offset-syncs.topic.location': 'target',
     'emit.heartbeats.enabled': false,
     'heartbeats.replication.enabled': false,
-    // Deploys own the settings of topics, and the rights.
+    // Topic configs and ACLs are managed by deploys.
     'sync.topic.configs.enabled': false,
     'sync.topic.acls.enabled': false,
     'sync.group.offsets.enabled': true,

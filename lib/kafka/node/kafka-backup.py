@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # kafka-backup take | count | check FILE | preview FILE [FLAG...] | restore FILE MINUTE [FLAG...]
-# Saves topics with their configs, rights, quotas and consumer offsets. Saves no message and no password.
+# Saves topic configs, ACLs, quotas and consumer offsets, but no messages or passwords.
 import functools
 import json
 from collections.abc import Collection, Iterator
@@ -33,7 +33,7 @@ def topics_of(broker: Connection) -> dict[str, Message]:
         name: {
             "id": topic["TopicId"].hex(),
             "partitions": len(topic["Partitions"]),
-            # A partition that moves has more.
+            # A partition that is being moved has extra replicas.
             "replicas": min(len(each["ReplicaNodes"]) for each in topic["Partitions"]),
             "config": {
                 each["Name"]: each["Value"]
@@ -68,7 +68,7 @@ def read() -> Message:
     try:
         broker = cluster.connect_to_own()
         if cluster.myself().id not in cluster.serving(broker):
-            raise Trouble("the broker does not serve")
+            raise Trouble("the broker is not ready")
         topics, acls = topics_of(broker), kafka_acls.existing_acls(broker)
         return {
             "topics": topics,
@@ -100,7 +100,7 @@ def check(path: str, *_flags: str) -> Message:
         saved = json.loads(Path(path).read_bytes())
         return {part: saved[part] for part in PARTS}
     except (ValueError, KeyError, TypeError):
-        raise Trouble("it is no metadata.json of a backup of Kafka") from None
+        raise Trouble("the file is not the metadata.json of a Kafka backup") from None
 
 
 def cluster_for(saved: Message, flags: Collection[str]) -> kafka_backup_plan.Cluster:
@@ -117,11 +117,11 @@ def cluster_for(saved: Message, flags: Collection[str]) -> kafka_backup_plan.Clu
 
 
 def plan_for(saved: Message, flags: Collection[str]) -> tuple[Plan, list[str]]:
-    """Returns the plan, and a line about the users that no restore brings back."""
+    """Returns the plan, and a note about the users that a restore cannot recreate."""
     present = until(60, lambda: cluster_for(saved, flags))
     missing = sorted({*saved["users"]} - {*present.state["users"]})
     note = restore_report.printable(
-        f"Kafka exports no password: make the users {some(missing)} again"
+        f"Kafka cannot export passwords: create the users {some(missing)} again"
     )
     return kafka_backup_plan.plan(saved, present, flags), [note] if missing else []
 
@@ -187,7 +187,7 @@ def commit(broker: Connection, group: str, positions: dict[Key, int]) -> bool:
 def apply_offsets(broker: Connection, plan: Plan) -> Iterator[str]:
     for group, positions in plan.offsets.items():
         if not until(120, functools.partial(commit, broker, group, positions)):
-            yield restore_report.printable(f"group {group} has got members meanwhile, and keeps its offsets")
+            yield restore_report.printable(f"group {group} now has members, so it keeps its offsets")
 
 
 def preview(path: str, *flags: str) -> None:

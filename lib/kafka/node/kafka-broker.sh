@@ -1,6 +1,6 @@
 #!/bin/bash
 # kafka-broker remember | reload
-# Runs the commands of a roll-out that take several programs in the container of a broker.
+# Runs the roll-out steps that consist of several programs, in a broker's container.
 set -euo pipefail
 
 if [[ $1 == remember ]]; then

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 # kafka-declare ACTION
-# Makes users, their rights and quotas, and topics as declared. Prints what it changes, but for passwords.
-# Deletes a topic only by its removalPolicy, and leaves alone what was never declared.
-#   check      exits 0 when Kafka takes the topics and no omission deletes data, or when Kafka cannot tell
-#   apply      checks in the same way, makes the changes, and waits until all brokers serve them
+# Applies the declared users, ACLs, quotas and topics. Prints each change, except for passwords.
+# Deletes a topic only if its removalPolicy says so, and ignores what was never declared.
+#   check      exits 0 if Kafka accepts the topics and no unset option deletes data, or if Kafka is down
+#   apply      checks in the same way, makes the changes, and waits until all brokers have them
 #   drift      prints how the cluster differs from the declarations
-#   remember   starts the ledger of a cluster that an earlier release has deployed
+#   remember   starts the record of managed objects for a cluster that an earlier release deployed
 import contextlib
 import json
 from pathlib import Path
@@ -37,14 +37,15 @@ def configs_of(member: cluster.Member) -> BrokerConfigs:
 
 
 def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[BrokerConfigs]) -> None:
-    """Raises one trouble with all that Kafka would refuse, and all that an omission would delete."""
+    """Raises one error that lists everything Kafka would reject or an unset option would delete."""
     problems: list[str] = []
     for defaults, overrides, written in brokers:
         # The broker's next start compares these too.
         problems += file_losses(written, defaults.given)
         problems += broker_losses(defaults, {each.name for each in overrides})
         problems += [problem for topic in topics for problem in topic.problems(defaults)]
-    # The former series may lack a config that the declared one has. A silent controller tells nothing.
+    # The previous series may not know a config of the declared one. Without a controller, nothing can be
+    # checked.
     if cluster.series_of(cluster.release()) >= cluster.series_of(DECLARED["series"]):
         with contextlib.suppress(NoAnswer):
             # A broker would wait long for controllers that are down.
@@ -61,9 +62,9 @@ def check() -> None:
     for member in cluster.BROKERS:
         with contextlib.suppress(NoAnswer, Refusal):
             brokers.append(configs_of(member))
-    # A deploy must be able to mend a cluster that does not answer.
+    # A deploy must be able to fix a cluster that does not answer.
     with contextlib.suppress(NoAnswer, Refusal):
-        broker = cluster.first_answer(cluster.BROKERS, lambda connection: connection, "no broker serves")
+        broker = cluster.first_answer(cluster.BROKERS, lambda connection: connection, "no broker is ready")
         assert_harmless(broker, kafka_topics.read(broker, DECLARED), brokers)
 
 
@@ -74,7 +75,7 @@ def assert_known_to_all(offset: int) -> None:
 
 
 def attempt() -> list[Topic] | Trouble:
-    """Returns the topics as they were, or trouble that no repetition would mend."""
+    """Returns the topics as they were before, or an error that a retry would not fix."""
     try:
         broker, brokers = cluster.myself().connect(), [configs_of(each) for each in cluster.BROKERS]
         topics = kafka_topics.read(broker, DECLARED)
@@ -96,7 +97,7 @@ def attempt() -> list[Topic] | Trouble:
 
 
 def take_back(brokers: list[BrokerConfigs]) -> None:
-    """Takes back the configs that beat the code. A broker takes a change of its own configs only itself."""
+    """Reverts the configs that override the code. Only a broker itself accepts changes of its configs."""
     members = {str(each.id): each for each in cluster.BROKERS}
     for override in sorted({each for configs in brokers for each in configs.overrides}):
         override.take_back(members.get(override.broker, cluster.myself()).connect())
@@ -122,14 +123,14 @@ def drift() -> None:
     lines = [*users.differences(broker)]
     lines += [line for topic in kafka_topics.read(broker, DECLARED) for line in topic.differences()]
     for member in cluster.BROKERS:
-        # The status of its host tells of a broker that is down.
+        # A broker that is down is reported in the status of its host.
         with contextlib.suppress(NoAnswer):
             lines += [f"{each} was set by hand" for each in sorted(configs_of(member).overrides)]
     ledger.tell(lines)
 
 
 def remember() -> None:
-    """Misses only a sentence on a kept topic if the broker is down. Users have had their marks all along."""
+    """If the broker is down, only the notice about a retained topic is lost. Users always had markers."""
     with contextlib.suppress(Trouble):
         broker = cluster.connect_to_own()
         if not kafka_acls.ledger_in(kafka_acls.existing_acls(broker)):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# kafka-drill prepare | send | read | remove | tool CLASS WORD...
+# kafka-drill prepare | send | read | remove | tool CLASS ARGUMENT...
 # Uses a topic with one partition. Each message is also sent in a transaction, and committed as the offset of
 # a group of its own. `tool` runs a class below org.apache.kafka.tools, with all permissions.
 import functools
@@ -20,7 +20,7 @@ TOPIC = "cdktf-brokers-drill"
 TOPIC_ALREADY_EXISTS = 36
 GROUP, TRANSACTION = 0, 1
 TRANSACTIONAL_BATCH = 0x10
-# One transaction in so many follows another that is aborted on purpose.
+# Every Nth transaction is preceded by one that is aborted on purpose.
 ABORT_EVERY = 4
 CASTAGNOLI = 0x82F63B78
 
@@ -73,8 +73,8 @@ def coordinator(key: str, kind: int) -> cluster.Member:
 
 
 def prepare() -> None:
-    """Lets the coordinator of the transactions lead the topic, so that the kill hits both."""
-    # The first question makes Kafka create its own topic for that kind.
+    """Makes the transaction coordinator the topic's leader, so that killing one broker hits both."""
+    # The first lookup makes Kafka create the internal topic for that kind of coordinator.
     until(60, lambda: coordinator(TOPIC, GROUP))
     first = until(60, lambda: coordinator(TOPIC, TRANSACTION))
     replicas = [first.id, *(each.id for each in cluster.BROKERS if each != first)][:3]
@@ -104,7 +104,7 @@ def batch_of(value: bytes, producer: Producer) -> bytes:
 
 
 class Session:
-    """The connections of the sender, and its producer. A new one aborts the open transaction of the last."""
+    """The sender's connections and producer. A new session aborts the previous one's open transaction."""
 
     def __init__(self) -> None:
         self.leader = leader().connect()
@@ -127,9 +127,9 @@ class Session:
             request = {f"V3AndBelow{name}": value for name, value in added.items()}
             answer = self.coordinator.ask("AddPartitionsToTxn", (), **request)
             if code := answer["ResultsByTopicV3AndBelow"][0]["ResultsByPartition"][0]["PartitionErrorCode"]:
-                raise Trouble(f"the coordinator begins no transaction: error {code}")
+                raise Trouble(f"the coordinator cannot begin a transaction: error {code}")
 
-        # The coordinator refuses until the markers of the last transaction are written.
+        # The coordinator rejects the request until the previous transaction's markers are written.
         until(3, begin)
         self.produce(text, self.producer)
         self.producer = self.producer._replace(sequence=self.producer.sequence + 1)
@@ -167,7 +167,7 @@ def send() -> None:
     session = None
     steps: list[Step] = []
     for line in sys.stdin:
-        # A message that comes again goes on with the step that failed.
+        # A retried message continues with the step that failed.
         steps = steps or steps_of(line.strip())
         try:
             session = session or Session()

@@ -4,18 +4,18 @@
 # HEAP_MIB is the size of Java's heap. A broker has REPLICATION_PORT, and a controller has not.
 set -euo pipefail
 
-# A broker shuts down only with a controller's consent, and closes its ports when it has that.
-# Without a controller it would wait until the engine kills it, which ends in the same way.
+# A broker needs a controller for a controlled shutdown, and then closes its ports. Without a controller it
+# would wait until the Docker engine kills it, so kill it sooner.
 stop_broker() {
   kill "$pid"
   sleep 20
   if grep -qs ":$(printf %04X "$REPLICATION_PORT") 0*:0000 0A " /proc/net/tcp /proc/net/tcp6; then
-    echo 'no controller has consented to the shutdown within 20 s: killing the broker'
+    echo 'no controller has approved the shutdown within 20 s: killing the broker'
     kill -KILL "$pid"
   fi
 }
 
-# Runs on for the brokers, which may stop at the same time.
+# Keeps running briefly for the brokers, which may be stopping at the same time.
 stop_controller() {
   sleep 5
   kill "$pid"
@@ -43,9 +43,9 @@ done &
 wait $!
 
 cd "$home"
-# A server that has joined after the loss of its disk takes the id of its cluster again.
+# A server that rejoined after losing its disk gets the cluster id back.
 [[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
-# Takes back the configs that stood in for this file until the start.
+# Removes the dynamic configs that stood in for this file until the restart.
 [[ ! -v REPLICATION_PORT ]] || /opt/brokers/bin/kafka-settings apply 86400 &
 server=(setpriv --reuid=kafka --regid=kafka --init-groups java "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m"
   -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent

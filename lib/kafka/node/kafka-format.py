@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # kafka-format ACTION
-# Formats an empty disk, but never lets a server start whose missing data would overrule a copy.
-#   start            waits until that is safe, and formats; leaves a whole disk alone
+# Formats an empty disk, but never starts a server whose missing data would overwrite another replica.
+#   start            waits until that is safe, and formats; leaves an intact disk alone
 #   accept-loss      names what only this broker had, and lets it start without that; loses nothing else
 #   recover-quorum   lets this controller take over the newest metadata, if a majority has lost its own
 import contextlib
@@ -29,20 +29,20 @@ from kafka_refill_rules import ALL, NEWEST, given_up_among
 from kafka_room import RESERVE, size, use_reserve
 from node_command import Trouble, main, until
 
-# A killed format leaves this folder, and no half of DATA.
+# Formatting happens here, so that an interruption never leaves DATA half written.
 DRAFT = HOME / "formatting"
 # Keeps what was left of a controller's data when its metadata log was gone.
 DAMAGED = HOME / "damaged"
 # Holds the losses that accept-loss has named.
 ACCEPTED = WAITING.with_name("accepted-losses")
 START_SECONDS, ANSWER_SECONDS, ELECTION_SECONDS = 600, 120, 15
-# Controllers of a new cluster find each other within this time, so no way out is looked for.
+# The controllers of a new cluster find each other within this time, so no recovery is suggested before it.
 FOUNDING_SECONDS = 5
 ME = cluster.myself()
 
 
 def patiently(attempt: Callable[[], None], state: str) -> None:
-    """Repeats an attempt for ever, and tells each new reason. Begins anew with the files of a deploy."""
+    """Retries forever, and reports each new reason. Restarts itself when a deploy changes its files."""
     told = ""
     while not cluster.is_outdated():
         try:
@@ -105,7 +105,7 @@ def start_controller() -> None:
 
 
 def assert_room() -> None:
-    """Stays down while the others can do without it, since it would stop all producers. A deploy needs it."""
+    """Keeps the broker down unless the others or a deploy need it, since it would stop all producers."""
     room = cluster.room()
     if room.free < room.to_start and ("AFTER_DEPLOY" in os.environ or is_needed()):
         use_reserve(room)
@@ -172,7 +172,7 @@ def accept_loss() -> None:
 
 
 def assert_led(given_up: list[str]) -> None:
-    """Elects for partitions without a copy. Kafka omits that if the broker reports its disk late."""
+    """Elects leaders for partitions with no data left. Kafka skips this if the broker reports late."""
     broker = ME.connect()
     if orphans := [each for each in cluster.partitions(broker) if ME.id in each.replicas and each.leader < 0]:
         cluster.elect(broker, given_up_among(orphans, given_up), unclean=True)
@@ -198,7 +198,7 @@ def recover_quorum() -> None:
                 if end.milliseconds
                 else ""
             )
-            print(f"takes the newest metadata from {source}: offset {end.offset}{since}")
+            print(f"using the newest metadata, from {source}: offset {end.offset}{since}")
             options = ["--cluster-id", copy["cluster"], "--no-initial-controllers"]
             format_with(options, functools.partial(quorum.take_over, source, DRAFT))
         until(START_SECONDS, cluster.quorum)
@@ -211,7 +211,7 @@ def recover_quorum() -> None:
 def assert_all_vote() -> None:
     voting = cluster.quorum().caught_up()
     if missing := [each for each in CONTROLLERS if each.id not in voting]:
-        raise Trouble(f"the quorum works, but {some(missing)} has not joined it: restart that")
+        raise Trouble(f"the quorum works, but {some(missing)} has not joined it: restart that controller")
 
 
 main({"start": start, "accept-loss": accept_loss, "recover-quorum": recover_quorum})

@@ -3,7 +3,7 @@
 # Keeps the controllers' records of members and features as declared.
 #   leave HOST...   exits 0 when a majority of the controllers is left without these hosts, and otherwise 3
 #   forget          removes voters and brokers that are no longer declared, once they have stopped
-#   features        upgrades the features to the declared metadata version, or tells that they are behind
+#   features        upgrades the features to the declared metadata version, or reports that they are behind
 import subprocess
 
 import kafka_cluster as cluster
@@ -25,7 +25,8 @@ def leave(*hosts: str) -> None:
     left, voters = len(staying & quorum.caught_up()), len(quorum.voters)
     if 2 * left <= voters:
         raise Trouble(
-            f"{left} of {voters} controllers would be left, which is no majority: keep the hosts", UNCHANGED
+            f"{left} of {voters} controllers would be left, which is not a majority: keep the hosts",
+            UNCHANGED,
         )
     print(f"{left} of {voters} controllers stay")
 

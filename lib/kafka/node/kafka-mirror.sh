@@ -1,11 +1,11 @@
 #!/bin/bash
 # kafka-mirror run | ready
-# Runs MirrorMaker 2 once the source takes its login. HEAP_MIB is the size of Java's heap.
+# Runs MirrorMaker 2 once the source accepts its credentials. HEAP_MIB is the size of Java's heap.
 set -euo pipefail
 readonly COPYING=$OWN_FOLDER/copying
 java=(java -XX:+ExitOnOutOfMemoryError -Dlog4j2.configurationFile=/etc/mirror/log4j2.properties -cp '/opt/kafka/lib/*')
 
-# MirrorMaker would only log a source that refuses it, and run on.
+# If the source rejects MirrorMaker, it only logs that and keeps running.
 try_source() {
   local told servers
   servers=$(sed -n 's/^bootstrap\.servers=//p' /etc/mirror/source.properties)
@@ -15,7 +15,7 @@ try_source() {
   exit 1
 }
 
-# Passes the log on. A failed task stays failed, so its process has to start anew.
+# Forwards the log. A failed task never recovers, so the process has to restart.
 follow() {
   while IFS= read -r line; do
     printf '%s\n' "$line"
@@ -27,7 +27,7 @@ follow() {
 }
 
 if [[ $1 == ready ]]; then
-  [[ -e $COPYING ]] || { echo 'MirrorMaker does not copy yet' >&2 && exit 1; }
+  [[ -e $COPYING ]] || { echo 'MirrorMaker has not started copying yet' >&2 && exit 1; }
   exit
 fi
 rm -f "$COPYING"

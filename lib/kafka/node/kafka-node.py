@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # kafka-node ACTION
 # Answers a roll-out's questions about the server in this container.
-#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it serves;
-#                     with --explain, also fails for trouble that a deploy must get past to mend it
+#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it is ready;
+#                     with --explain, also fails for problems that must not block the deploy that fixes them
 #   may-stop          exits 0 when the cluster can do without it, and 75 when it cannot yet
 #   leads             exits 0 on the active controller
 #   describe          prints its release, free space and role
@@ -55,7 +55,7 @@ def assert_serves(me: Member, without: list[str]) -> None:
     try:
         quorum = cluster.quorum()
     except NoAnswer:
-        # The trouble is not its own if the excluded hosts keep a majority from forming.
+        # It is not this controller's fault if the excluded hosts prevent a majority.
         if 2 * sum(each.host not in without for each in CONTROLLERS) > len(CONTROLLERS):
             raise
         return
@@ -79,17 +79,18 @@ def may_stop() -> None:
 
 def assert_majority_without(me: Member) -> None:
     """Lets a controller stop if the others that caught up are a majority, or never could be."""
-    # Controllers that have left in the same deploy would count against the majority for ever.
+    # Controllers that have left in the same deploy would count against the majority forever.
     if not is_only_asked():
         until(30, cluster.remove_former_voters)
     quorum = cluster.quorum()
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
     if voters > 2 and 2 * others <= voters:
-        raise Trouble(f"only {others} other of {voters} controllers caught up, which is no majority", NOT_YET)
+        message = f"only {others} other of {voters} controllers caught up, which is not a majority"
+        raise Trouble(message, NOT_YET)
 
 
 def assert_in_sync_without(me: Member) -> None:
-    """Lets a broker stop if no partition falls under its minimum, but those with no replica to spare."""
+    """Lets a broker stop if no partition falls below its minimum, except those with no spare replica."""
     broker = me.connect()
     own = [each for each in cluster.partitions(broker) if me.id in each.in_sync]
     least = cluster.minimum_in_sync(broker, own)
@@ -105,7 +106,7 @@ def leads() -> None:
 def describe() -> None:
     me = cluster.myself()
     facts = [f"Kafka {cluster.release()}", f"{me.role} {me.id}", f"{size(cluster.room().free)} free"]
-    # The free space counts most when the server does not answer.
+    # Free space matters most when the server does not respond.
     with contextlib.suppress(Trouble):
         if me in CONTROLLERS:
             facts.append("active" if cluster.quorum().leader == me.id else "standby")
@@ -143,11 +144,11 @@ def check(folder: str) -> None:
     properties = Path(folder + str(cluster.PROPERTIES))
     if properties.read_bytes() == cluster.PROPERTIES.read_bytes():
         return
-    # This tool parses the file as the server does. Its exit code also tells of the disk.
+    # This tool parses the file as the server does. Its exit code is no use: it also covers the disk.
     command = [*cluster.JAVA_TOOL, "kafka.tools.StorageTool", "info", "--config", str(properties)]
     told = subprocess.run(command, capture_output=True, text=True, check=False).stderr
     if reasons := re.findall(r"(?m)^(?:Exception in thread \S+|Caused by:) [\w.$]+: (.*)$", told):
-        raise Trouble(f"Kafka refuses the properties: {reasons[-1]}")
+        raise Trouble(f"Kafka rejects the properties: {reasons[-1]}")
 
 
 def upgrade(version: str) -> None:

@@ -4,7 +4,7 @@
 #   place           gives topics their replication factor on the declared brokers, and rebalances if asked to;
 #                   then raises the minimum of replicas in sync
 #   leave HOST...   empties the brokers of these hosts; exits 3 if it has moved nothing and cannot
-#   settle          waits for replicas to catch up, and returns the lead to the preferred ones
+#   settle          waits for replicas to catch up, and elects the preferred leaders
 import json
 from pathlib import Path
 
@@ -26,13 +26,13 @@ MINIMUM = "min.insync.replicas"
 
 
 def default_minimum() -> int:
-    """Reads the cluster's default, which Kafka takes from the controllers' files only at the founding."""
+    """Reads the cluster's default. Kafka takes it from the controllers' files only at bootstrap."""
     return int(next((each["Value"] for each in cluster.configs(broker(), BROKER, [""], [MINIMUM])[""]), 0))
 
 
 def factors_of(partitions: list[Partition]) -> dict[str, int]:
-    """Returns the declared factors. Kafka's own topics get the default, as do all that a single host had."""
-    # The minimum rises last, so an interrupted growth goes on.
+    """Returns the declared factors. Internal topics, and all topics of a single host, get the default."""
+    # The minimum is raised last, so that the next deploy resumes an interrupted scale-up.
     least, grows = DECLARED["replicationFactor"], 0 < default_minimum() < DECLARED["minInSyncReplicas"]
     weak = [each for each in partitions if len(each.replicas) < least]
     factors = {each.topic: least for each in weak if each.internal or (grows and len(each.replicas) == 1)}
@@ -45,7 +45,7 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
     connection, moving = broker(), moves.under_way()
     registered = cluster.registered(connection)
     if down := [each for each in staying if registered.get(each.id, {"IsFenced": True})["IsFenced"]]:
-        raise Trouble(f"{some(down)} does not serve")
+        raise Trouble(f"{some(down)} is not ready")
     partitions = [
         each._replace(replicas=moving.get(each.key, each.replicas)) for each in cluster.partitions(connection)
     ]
@@ -61,13 +61,13 @@ def plan(staying: list[Member], rebalance: bool) -> tuple[Placement, Placement]:
 
 
 def await_rest() -> None:
-    """Waits a little for the moves of an operator or of a killed deploy, and then tells of them."""
+    """Waits briefly for reassignments by an operator or a killed deploy, and fails if they continue."""
 
     def assert_at_rest() -> None:
         if moving := moves.under_way():
             names = some(f"{topic}-{number}" for topic, number in moving)
             left = size(moves.bytes_to_copy(moving, {}).total())
-            raise Trouble(f"{names} must end an earlier move, with {left} to copy: deploy again after that")
+            raise Trouble(f"{names} must finish an earlier move, with {left} to copy: deploy again later")
 
     until(REST_SECONDS, assert_at_rest)
     until(REST_SECONDS, moves.take_turn)
@@ -93,7 +93,7 @@ def move(before: Placement, changes: Placement) -> None:
 
 
 def apply_minimum() -> None:
-    """Raises the minimum once the copies exist. Kafka's own topics keep the one that they were made with."""
+    """Raises the minimum once the replicas exist. Internal topics keep the one they were created with."""
     wanted, partitions = DECLARED["minInSyncReplicas"], cluster.partitions(broker())
     own = cluster.configs(broker(), TOPIC, {each.topic for each in partitions if each.internal}, [MINIMUM])
     for name, (config,) in own.items():
@@ -114,7 +114,7 @@ def place() -> None:
     def planning() -> tuple[Placement, Placement]:
         return until(30, lambda: plan(BROKERS, DECLARED["rebalance"]))
 
-    # A move that gets in the way of nothing goes on by itself.
+    # A running move that blocks nothing is left to finish.
     if planning()[1] or default_minimum() < DECLARED["minInSyncReplicas"] or moves.UNTHROTTLING.exists():
         await_rest()
         before, changes = planning()
@@ -127,7 +127,9 @@ def place() -> None:
 
 
 def hand_over(before: Placement, staying: set[int]) -> None:
-    """Lets staying brokers lead at once, since a forwarded port goes before its broker is empty."""
+    """Moves leadership to the remaining brokers first, since a leaving broker's forwarded port closes
+    early.
+    """
     ordered = {key: sorted(ids, key=lambda each: each not in staying) for key, ids in before.items()}
     move(before, {key: ids for key, ids in ordered.items() if ids != before[key]})
     elect_preferred()
@@ -142,7 +144,7 @@ def leave(*hosts: str) -> None:
     except Trouble as trouble:
         raise Trouble(str(trouble), UNCHANGED) from None
     hand_over(before, {each.id for each in staying})
-    # A topic that is made meanwhile may land on a leaving broker.
+    # A topic that is created in the meantime may be placed on a leaving broker.
     while changes:
         move(before, changes)
         before, changes = until(60, lambda: plan(staying, rebalance=False))

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # kafka-settings ACTION
-# Gives the broker in this container changed properties without a restart, as configs of its own.
-#   remember        notes the properties that the broker has started with, unless its start has done so
-#   restart-cause   prints the changed properties that the broker takes only at a start
+# Applies changed properties to the broker in this container without a restart, as dynamic configs.
+#   remember        records the properties that the broker has started with, unless its start has done so
+#   restart-cause   prints the changed properties that the broker reads only at startup
 #   apply [SECONDS] makes the broker follow its file, once it answers within this time
 #   renew           makes the broker read its certificate again
 import contextlib
@@ -22,7 +22,7 @@ from kafka_protocol import Connection, Message
 from node_command import Trouble, main, until
 
 STARTED = Path("/run/kafka/started.properties")
-# Kafka takes these at run time only in part, or only with secrets that it would have to store.
+# Kafka applies these at run time only in part, or only with secrets that it would have to store.
 OF_LISTENERS = re.compile(r"listener|ssl\.|sasl\.|principal\.|metric\.reporters")
 KEY_STORE = "/run/kafka/tls.pem"
 OF_DEFAULT = 5
@@ -35,7 +35,7 @@ def remember() -> None:
 
 
 def changed() -> dict[str, str | None]:
-    """Lists the properties that differ from those of the start. None stands for one that has left."""
+    """Lists the properties that have changed since startup. None stands for one that was removed."""
     before, now = properties_in(STARTED), properties_in(PROPERTIES)
     return {name: now.get(name) for name in sorted(before | now) if before.get(name) != now.get(name)}
 
@@ -64,20 +64,20 @@ def wanted(known: dict[str, Message]) -> dict[str, str | None]:
     return {name: run_time_value(known.get(name), value) for name, value in changed().items()}
 
 
-def alter(broker: Connection, values: Mapping[str, str | None], trial: bool = False) -> None:
+def alter(broker: Connection, values: Mapping[str, str | None], dry_run: bool = False) -> None:
     if values:
         change = cluster.config_change(BROKER, str(cluster.myself().id), values)
-        broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=trial)
+        broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=dry_run)
 
 
 def own_value(config: Message | None) -> str | None:
-    """Returns the value that beats the file on this broker."""
+    """Returns the dynamic value that overrides the file on this broker."""
     synonyms = [each for each in config["Synonyms"] if each["Name"] == config["Name"]] if config else []
     return next((str(each["Value"]) for each in synonyms if each["Source"] == OF_BROKER), None)
 
 
 def outdated(broker: Connection, known: dict[str, Message]) -> dict[str, str | None]:
-    """Takes back what earlier deploys have set. Kafka keeps that over a restart, and it beats the file."""
+    """Reverts the configs of earlier deploys. They survive a restart, and would override the file."""
     deployed = acls.run_time_configs(broker, cluster.myself().id)
     return {name: None for name, value in deployed if own_value(known.get(name)) == value}
 
@@ -86,14 +86,14 @@ def restart_cause() -> None:
     if not STARTED.exists() or not changed():
         return
     names = list(changed())
-    # A broker that does not answer needs a restart for all. So does one that refuses a value as it runs.
+    # All changes need a restart if the broker does not respond, or rejects a value at run time.
     with contextlib.suppress(Trouble):
         broker = cluster.connect_to_own()
         values = wanted(known := configs(broker))
         if stubborn := [name for name, value in values.items() if value is None]:
             names = stubborn
         else:
-            alter(broker, outdated(broker, known) | values, trial=True)
+            alter(broker, outdated(broker, known) | values, dry_run=True)
             return
     print(some(names))
 
@@ -101,11 +101,11 @@ def restart_cause() -> None:
 def assert_served(values: dict[str, str | None]) -> None:
     known = configs(cluster.connect_to_own())
     if missing := [name for name, value in values.items() if own_value(known.get(name)) != value]:
-        raise Trouble(f"the broker has not taken {some(missing)}: see its log")
+        raise Trouble(f"the broker has not applied {some(missing)}: see its log")
 
 
 def follow_file() -> None:
-    """Marks a config before it is set, and unmarks it after it has gone."""
+    """Records a config before it is set, and removes the record after the config is deleted."""
     broker, me = cluster.connect_to_own(), cluster.myself().id
     known, before = configs(broker), acls.run_time_configs(broker, me)
     values = wanted(known)

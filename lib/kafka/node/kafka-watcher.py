@@ -2,7 +2,7 @@
 # kafka-watcher run PID
 # Runs beside a server, whose entry point has the process id PID. Listens on WATCHER_PORT.
 # Ends when a deploy changes its files.
-# Tells other servers what the disk holds, and keeps the disk from filling up.
+# Reports the disk's contents to other servers, and keeps the disk from filling up.
 # Pauses a broker that is cut off.
 import contextlib
 import hmac
@@ -31,7 +31,7 @@ ME = cluster.myself()
 
 
 def stops_producers() -> bool:
-    """A broker that does not run takes no room, so the others may go on."""
+    """A broker that is not running uses no more space, so it need not stop producers."""
     return FULL.exists() and not WAITING.exists()
 
 
@@ -102,7 +102,7 @@ def guard_broker(room: Room, entry_point: int) -> None:
 
 
 def stop_producers() -> None:
-    """Repeats the stop, which another broker ends if it cannot reach this one."""
+    """Renews the stop regularly, since another broker lifts it if it cannot reach this one."""
     while True:
         pause = MEASURE_SECONDS
         if stops_producers():
@@ -128,7 +128,7 @@ def resume() -> None:
 
 
 def resume_producers() -> None:
-    """Ends a stop that no broker needs. Looks twice, since a watcher may just be starting again."""
+    """Lifts a stop that no broker needs. Checks twice, since a watcher may just be restarting."""
     might = False
     while True:
         time.sleep(RESUME_SECONDS)

@@ -1,4 +1,4 @@
-"""Reads and writes access rules. Rules that grant nothing also note what deploys have declared."""
+"""Reads and writes ACLs. ACLs that grant nothing serve as markers for what deploys have declared."""
 
 from collections.abc import Iterable
 from typing import NamedTuple
@@ -45,7 +45,7 @@ class Acl(NamedTuple):
 
 
 def mark(principal: str, text: str) -> Acl:
-    """Notes `text` in a rule that grants nothing."""
+    """Stores `text` in an ACL that grants nothing."""
     resource = RESOURCES["transactionalId"], MARK_PREFIX + text, LITERAL
     return Acl(principal, *resource, OPERATIONS["Describe"], DENY)
 
@@ -92,7 +92,7 @@ def marks_of(entries: Iterable[Entry]) -> list[Acl]:
 
 
 def run_time_configs(connection: Connection, broker: int) -> set[tuple[str, str]]:
-    """Lists name and value of the configs that a deploy has given a broker, as opposed to somebody's hand."""
+    """Lists the dynamic configs that a deploy has set on a broker, as opposed to those set by hand."""
     prefix = f"{MARK_PREFIX}{broker}/"
     texts = [acl.ResourceName for acl in existing_acls(connection, RUN_TIME)]
     parts = [text.removeprefix(prefix).partition("=") for text in texts if text.startswith(prefix)]

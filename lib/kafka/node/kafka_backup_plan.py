@@ -28,7 +28,7 @@ class Cluster(NamedTuple):
 
 
 class TopicChange(NamedTuple):
-    # Is 0 where the number stays.
+    # 0 where the number stays.
     partitions: int
     # None deletes a config.
     config: dict[str, str | None]
@@ -60,7 +60,7 @@ def partitions_to_ask(saved: Message, present: Message, flags: Collection[str]) 
 
 
 def topic_change(name: str, saved: Message, cluster: Cluster, is_undo: bool) -> TopicChange:
-    """Changes only a topic that was created again since the backup, and the configs in an undo."""
+    """Changes only topics that were recreated since the backup. An undo also restores the configs."""
     present = cluster.state["topics"][name]
     declared = next((each for each in cluster.declared["topics"] if each["name"] == name), None)
     is_new = saved["id"] != present["id"]
@@ -69,7 +69,7 @@ def topic_change(name: str, saved: Message, cluster: Cluster, is_undo: bool) -> 
 
     def partitions_reason() -> str:
         if saved["partitions"] < present["partitions"]:
-            return "Kafka removes no partition"
+            return "Kafka cannot remove partitions"
         if declared and "partitions" in declared:
             return "the code declares them"
         return "" if is_new and is_empty else "more partitions would change the partition of each key"
@@ -167,7 +167,7 @@ def offsets_in(state: Message) -> dict[str, dict[Partition, int]]:
 def offset_changes(
     saved: Message, cluster: Cluster, partitions: Mapping[str, int], flags: Collection[str]
 ) -> tuple[dict[str, dict[Partition, int]], list[Section]]:
-    """Lets no group skip a message. An offset of one topic means nothing in a new topic of its name."""
+    """Never lets a group skip a message. Offsets do not carry over to a new topic of the same name."""
     if "no-offsets" in flags:
         return {}, []
     then, now, topics = offsets_in(saved), offsets_in(cluster.state), cluster.state["topics"]

@@ -71,7 +71,7 @@ class Quorum(NamedTuple):
 
 
 def delivered() -> list[int]:
-    """Tells when the folders of the files and the scripts last changed. A deploy replaces each file."""
+    """Returns when the folders of the files and scripts last changed. A deploy replaces each file."""
     return [each.parent.stat().st_ctime_ns for each in (CLUSTER, Path(__file__))]
 
 
@@ -82,12 +82,12 @@ BROKERS = [Member("broker", **each) for each in DECLARED["brokers"]]
 
 
 def is_outdated() -> bool:
-    """Tells whether a deploy has changed the files of this program since it began."""
+    """Checks whether a deploy has changed the files of this program since it began."""
     return delivered() != DELIVERED
 
 
 def tell_waiting(reason: str) -> None:
-    """Tells the log and readiness checks why the server does not run. A full disk may take no reason."""
+    """Reports why the server is not running, to the log and readiness checks. The disk may be full."""
     print(reason, flush=True)
     with contextlib.suppress(OSError):
         WAITING.write_text(reason)
@@ -102,7 +102,7 @@ def myself() -> Member:
 
 
 def connect_to_own() -> Connection:
-    """Connects to the server in this container, or tells why that does not run."""
+    """Connects to the server in this container, or raises the reason why it is not running."""
     try:
         raise Trouble(WAITING.read_text())
     except FileNotFoundError:
@@ -151,7 +151,7 @@ def cluster_id() -> str:
 
 
 def remove_former_voters() -> None:
-    """Removes the voters that are no longer declared. Refuses a running one, which would join again."""
+    """Removes the voters that are no longer declared. Fails for a running one, which would rejoin."""
     state, declared = quorum(), {each.id for each in CONTROLLERS}
     for voter in state.voters:
         number = voter["ReplicaId"]
@@ -181,7 +181,7 @@ def partitions(broker: Connection) -> list[Partition]:
 
 
 def by_topic(items: Mapping[tuple[str, int], Item]) -> list[dict[str, list[Item]]]:
-    """Splits what concerns partitions into requests, and groups each by topic."""
+    """Splits per-partition items into requests, and groups each request by topic."""
     requests: list[dict[str, list[Item]]] = []
     for count, ((topic, _), item) in enumerate(items.items()):
         if count % MOST_PARTITIONS == 0:
@@ -191,7 +191,7 @@ def by_topic(items: Mapping[tuple[str, int], Item]) -> list[dict[str, list[Item]
 
 
 def elect(broker: Connection, chosen: Iterable[Partition], unclean: bool = False) -> None:
-    """Asks for the preferred leaders. An unclean election gives a partition without one any that serves."""
+    """Elects the preferred leaders. An unclean election gives a leaderless partition any live replica."""
     passing = UNKNOWN_TOPIC_OR_PARTITION, PREFERRED_LEADER_NOT_AVAILABLE, ELECTION_NOT_NEEDED
     for topics in by_topic({each.key: each.number for each in chosen}):
         request = [{"Topic": name, "Partitions": numbers} for name, numbers in topics.items()]
@@ -210,7 +210,7 @@ def reassign(broker: Connection, replicas: Mapping[tuple[str, int], list[int]]) 
 
 
 def registered(broker: Connection) -> dict[int, Message]:
-    """Lists the brokers that the controllers know, by id. Those that do not serve are fenced."""
+    """Lists the brokers that the controllers know, by id, including the fenced ones."""
     brokers = broker.ask("DescribeCluster", EndpointType=1, IncludeFencedBrokers=True)["Brokers"]
     return {each["BrokerId"]: each for each in brokers}
 
@@ -234,7 +234,7 @@ def minimum_in_sync(broker: Connection, chosen: Iterable[Partition]) -> dict[str
 
 
 def config_change(kind: int, name: str, values: Mapping[str, str | None]) -> Message:
-    """Describes a change for IncrementalAlterConfigs. None takes a value back."""
+    """Describes a change for IncrementalAlterConfigs. None deletes a value."""
     changes = [
         {"Name": key, "Value": value, "ConfigOperation": int(value is None)} for key, value in values.items()
     ]
@@ -250,5 +250,5 @@ def metadata_levels(server: Connection) -> tuple[int, int]:
 
 
 def await_admission() -> None:
-    """Gives a load balancer time to admit the brokers that serve now, before they get partitions to lead."""
+    """Gives a load balancer time to admit newly started brokers before they lead partitions."""
     time.sleep(DECLARED.get("admissionSeconds", 0))

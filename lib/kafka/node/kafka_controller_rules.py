@@ -10,9 +10,9 @@ from kafka_logs import End
 from node_command import Trouble
 
 Server = TypeVar("Server")
-# What a watcher tells of a metadata log: its `end`, its `cluster`, and whether its server `recovers`.
+# A watcher's report on a metadata log: its `end`, its `cluster`, and whether its server `recovers`.
 Metadata = dict[str, Any]
-# What an empty controller tells: its `directory` id, and the `founders` once it knows them.
+# An empty controller's state: its `directory` id, and the initial controllers (`founders`) once known.
 State = Mapping[str, str]
 
 
@@ -48,7 +48,7 @@ def assert_no_previous_cluster(told: Mapping[Server, Metadata], on_this_host: li
 
 
 def is_informed(founders: str, state: State | None, runs: Callable[[], bool]) -> bool:
-    """Tells whether another controller knows the founders, runs already, or has lost its disk since."""
+    """Checks whether another controller knows the initial controllers, is running, or lost its disk."""
     if state is None:
         return runs()
     return bool(state["founders"]) or state["directory"] not in founders
@@ -62,7 +62,7 @@ def lost_controllers(
     if 2 * len(lost) <= len(told):
         raise Trouble("a majority of the controllers has its metadata: wait for their election")
     if busy := [each for each in told if told[each]["recovers"] and each != me]:
-        raise Trouble(f"{busy[0]} recovers the quorum")
+        raise Trouble(f"{busy[0]} is already recovering the quorum")
     # The controllers of a cluster that grows are empty too, and one survivor may be all its voters.
     if down := [each for each in told if each not in lost and not runs(each)]:
         raise Trouble(f"{down[0]} has metadata, but does not run: start it")

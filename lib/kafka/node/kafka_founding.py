@@ -1,11 +1,11 @@
-"""Lets an empty controller join its cluster, or found one.
+"""Lets an empty controller join its cluster, or bootstrap a new one.
 
-Controllers found a cluster only when all of them are empty:
-  1. Each makes a random directory id, and tells it to whoever connects to the founding port.
-  2. One that has heard from all others knows the founders. The cluster id is a hash of that list.
-  3. It formats once all others know the founders too.
-A formatted controller tells nothing on that port. An empty one then joins under a new directory id.
-It thus never votes in place of a lost disk.
+Controllers bootstrap a cluster only when all of them are empty:
+1. Each generates a random directory id, and sends it to whoever connects to the bootstrap port.
+2. One that has heard from all others knows the initial controllers. The cluster id is a hash of that list.
+3. It formats its disk once all others know the list too.
+A formatted controller does not answer on that port. An empty one then joins under a new directory id, so it
+never votes in place of a lost disk.
 """
 
 import base64
@@ -31,7 +31,7 @@ FOUNDING = HOME / "founding.json"
 
 
 def uuid_of(seed: bytes) -> str:
-    """Makes an id in Kafka's notation. It never begins with a hyphen."""
+    """Generates an id in Kafka's notation. It never begins with a hyphen."""
     digest = hashlib.sha256(seed).digest()
     return base64.urlsafe_b64encode(bytes([digest[0] & 127]) + digest[1:16]).decode().rstrip("=")
 
@@ -42,7 +42,7 @@ def joining_options() -> list[str]:
 
 
 class Founding:
-    """The part of one empty controller in the founding."""
+    """One empty controller's part in the bootstrap."""
 
     def __init__(self) -> None:
         self.me = cluster.myself()
@@ -99,6 +99,6 @@ class Founding:
             if rules.is_informed(founders, states.get(each), functools.partial(runs, each)):
                 self.informed.add(each)
         if uninformed := [each.host for each in self.others if each not in self.informed]:
-            raise Trouble(f"{some(uninformed)} must learn the founders of the cluster")
+            raise Trouble(f"{some(uninformed)} must still learn the cluster's initial controllers")
         version = ["--release-version", DECLARED["metadataVersion"]] if "metadataVersion" in DECLARED else []
         return ["--cluster-id", uuid_of(founders.encode()), "--initial-controllers", founders, *version]

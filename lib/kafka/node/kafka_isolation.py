@@ -20,7 +20,7 @@ from kafka_last_start import properties_in
 from node_command import Trouble
 
 ROUND_SECONDS = 2
-# A cut of 5 s spoils three rounds at most.
+# A network cut of 5 s affects at most three rounds.
 SILENT_ROUNDS = 4
 # The default of net.core.somaxconn, which limits every backlog. Kafka's own default is 50.
 MAX_BACKLOG = 4096
@@ -86,7 +86,7 @@ def resume(entry_point: int) -> None:
 
 
 def watch(entry_point: int) -> None:
-    """Runs for ever. Brokers that a deploy has yet to create are silent too, so it also asks a controller."""
+    """Runs forever. Brokers that a deploy has yet to create are silent too, so it also asks a controller."""
     silent = SILENT_ROUNDS if PAUSED.exists() else 0
     while True:
         began = time.monotonic()

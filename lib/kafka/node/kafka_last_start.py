@@ -19,7 +19,7 @@ def properties_in(file: Path) -> dict[str, str]:
 
 
 def assert_nothing_dropped() -> None:
-    """Raises Trouble if the properties keep less than the recorded ones by an omission. Else records them."""
+    """Raises Trouble if a removed property shortens the recorded retention. Otherwise records it."""
     names = {name for setting in SETTINGS for name in setting.properties}
     now = {name: value for name, value in properties_in(PROPERTIES).items() if name in names}
     before = {}

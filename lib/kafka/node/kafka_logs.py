@@ -16,7 +16,7 @@ LENGTH_ENDS_AT, FORMAT, NO_EPOCH = 12, 2, -1
 
 
 class End(NamedTuple):
-    """The end of a log. Of two copies, the one with the later epoch is newer, however long the other is."""
+    """The end of a log. Of two replicas, the one with the later epoch is newer, whatever their lengths."""
 
     epoch: int
     offset: int
@@ -70,7 +70,7 @@ def log_end(folder: Path) -> End | None:
 
 
 def metadata_end(data: Path) -> End | None:
-    """Returns None if the metadata log is gone. A founder that has never run has only a snapshot."""
+    """Returns None if the metadata log is gone. A controller that has never run has only a snapshot."""
     folder = data / METADATA
     logged = log_end(folder)
     if logged is None and (folder / "quorum-state").exists():
@@ -81,7 +81,7 @@ def metadata_end(data: Path) -> End | None:
 
 
 def newest(ends: Iterable[End]) -> End:
-    """Picks the copy that has all committed messages, if any has."""
+    """Picks the replica that has all committed messages, if any has."""
     copies = list(ends)
     # Retention has emptied such a log, so all before its offset was committed.
     committed = max((each.offset for each in copies if each.epoch == NO_EPOCH), default=0)
@@ -95,7 +95,7 @@ def partitions_on(data: Path) -> set[str]:
 
 
 def is_empty(data: Path) -> bool:
-    """Tells whether a broker has neither partitions, nor the list of them that Kafka makes at its start."""
+    """Checks whether a broker has neither partitions nor the list of them that Kafka writes at startup."""
     return not (data / "recovery-point-offset-checkpoint").exists() and not partitions_on(data)
 
 

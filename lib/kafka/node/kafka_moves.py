@@ -1,4 +1,4 @@
-"""Copies replicas to other brokers: only if they fit, at a limited rate, and only while that gets on."""
+"""Moves replicas to other brokers. Checks the free space, throttles the moves, and fails if they stall."""
 
 import fcntl
 import json
@@ -17,7 +17,7 @@ from kafka_protocol import Connection, Message, NoAnswer
 from kafka_room import MIB, Room, size
 from node_command import Trouble, until
 
-# Holds the configs that take a throttle back, so that the next deploy can do so for a killed one.
+# Holds the configs that remove a throttle, so that the next deploy can clean up after a killed one.
 UNTHROTTLING = HOME / "unthrottling.json"
 SET_ON_TOPIC, SET_ON_BROKER = 1, 2
 SIDES = "leader", "follower"
@@ -40,17 +40,17 @@ def under_way() -> Placement:
 
 
 def take_turn() -> None:
-    """Keeps other deploys from moving until this process ends. The command of a killed deploy runs on."""
+    """Locks out other deploys until this process exits. The command of a killed deploy keeps running."""
     lock = os.open(cluster.WAITING.with_name("moving"), os.O_CREAT)
     try:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         os.close(lock)
-        raise Trouble("an earlier deploy still moves replicas: deploy again after that") from None
+        raise Trouble("an earlier deploy is still moving replicas: deploy again when it is done") from None
 
 
 def sizes() -> dict[tuple[str, int], dict[int, int]]:
-    """Returns the bytes of each partition on each declared broker that serves."""
+    """Returns the size in bytes of each partition on each declared broker that responds."""
     found: dict[tuple[str, int], dict[int, int]] = {}
     for member in BROKERS:
         try:
@@ -76,7 +76,7 @@ def bytes_to_copy(changes: Placement, before: Placement) -> Counter[int]:
 
 
 def assert_room(before: Placement, changes: Placement) -> None:
-    """Refuses moves that would stop producers. What leaves a broker frees its room only later."""
+    """Rejects moves that would stop producers. Replicas that leave a broker free their space only later."""
     coming = +bytes_to_copy(changes, before)
     targets = [each for each in BROKERS if each.id in coming]
     told = until(30, lambda: watchers.answers_of_all(targets, "too little room", "room"))
@@ -91,7 +91,7 @@ def assert_room(before: Placement, changes: Placement) -> None:
 
 
 def as_it_is(kind: int, name: str, keys: list[str]) -> Message:
-    """Returns the change that puts these configs back. A broker tells only its own."""
+    """Returns the change that restores these configs. A broker reports only its own."""
     server = broker() if kind == TOPIC else next(each for each in BROKERS if str(each.id) == name).connect()
     found = cluster.configs(server, kind, [name], keys)[name]
     own = {
@@ -143,7 +143,7 @@ def has_arrived(batch: Placement) -> bool:
 
 
 def await_arrival(before: Placement, batch: Placement) -> None:
-    """Waits as long as the bytes to copy get fewer."""
+    """Waits as long as the number of bytes to copy keeps falling."""
     least, deadline = math.inf, time.monotonic() + STALL_SECONDS
     began = time.monotonic()
     while not until(ANSWER_SECONDS, lambda: has_arrived(batch)):
@@ -153,8 +153,9 @@ def await_arrival(before: Placement, batch: Placement) -> None:
         if time.monotonic() > deadline:
             topics = some({topic for topic, _ in batch})
             raise Trouble(
-                f"replicas of {topics} have come no nearer in {STALL_SECONDS} s, with {size(left)} to copy, "
-                "and go on without a throttle: raise moveMiBPerSecond, and deploy again"
+                f"replicas of {topics} have made no progress in {STALL_SECONDS} s, "
+                f"with {size(left)} to copy, and continue without a throttle: "
+                "raise moveMiBPerSecond, and deploy again"
             )
         time.sleep(min(0.3 + (time.monotonic() - began) / 10, 5))
 

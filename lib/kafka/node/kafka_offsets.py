@@ -10,7 +10,7 @@ Key = tuple[str, int]
 
 VERSIONS.update(FindCoordinator=4, ListGroups=4, ListOffsets=7, OffsetCommit=8, OffsetFetch=8)
 EARLIEST, LATEST, CONSUMER, NO_EPOCH = -2, -1, -1, -1
-# One group or partition in trouble must not hide the others.
+# An error in one group or partition must not hide the others.
 ANY_ERROR = tuple(range(-1, 256))
 
 
@@ -61,7 +61,7 @@ def coordinator(broker: Connection, group: str) -> Connection:
 
 
 def commit(broker: Connection, group: str, positions: Mapping[Key, int]) -> None:
-    """Sets offsets at the coordinator of a group. Kafka refuses that while the group has members."""
+    """Sets offsets at the coordinator of a group. Kafka rejects that while the group has members."""
     parts = {
         key: {"PartitionIndex": key[1], "CommittedOffset": offset, "CommittedLeaderEpoch": NO_EPOCH}
         for key, offset in positions.items()

@@ -1,4 +1,4 @@
-"""Finds the broker configs that were set by hand, and that beat the properties in the code."""
+"""Finds the broker configs that were set by hand and override the properties in the code."""
 
 from collections.abc import Mapping
 from typing import NamedTuple
@@ -27,7 +27,7 @@ class Override(NamedTuple):
             create(connection, run_time_marks(int(self.broker), [(self.name, self.value)]))
         change = cluster.config_change(BROKER, self.broker, {self.name: self.value or None})
         connection.ask("IncrementalAlterConfigs", Resources=[change])
-        print(f"took back {self}, which was set by hand and beat settings")
+        print(f"reverted {self}, which was set by hand and overrode settings")
 
 
 class BrokerConfigs(NamedTuple):
@@ -38,12 +38,12 @@ class BrokerConfigs(NamedTuple):
 
 
 def is_operation(name: str) -> bool:
-    """Tells a config that belongs to a move, which somebody may be running."""
+    """Checks whether a config belongs to a reassignment, which an operator may be running."""
     return ".throttled." in name or name == "cordoned.log.dirs"
 
 
 def read(connection: Connection, broker: int, given: Mapping[str, str]) -> BrokerConfigs:
-    """Asks one broker. Only that broker tells its own configs."""
+    """Asks one broker, since each broker reports only its own configs."""
     resource = {"ResourceType": BROKER, "ResourceName": str(broker)}
     entries = connection.ask("DescribeConfigs", Resources=[resource], IncludeSynonyms=True)
     layers: dict[int, dict[str, str]] = {OF_FILE: {}, OF_CLUSTER: {}, OF_BROKER: {}}
@@ -51,7 +51,7 @@ def read(connection: Connection, broker: int, given: Mapping[str, str]) -> Broke
     deployed = run_time_configs(connection, broker)
     for entry in entries["Results"][0]["Configs"]:
         # Kafka lists the weaker names of a value under a stronger one, such as hours under milliseconds.
-        # A listener's own property beats the general one, wherever that is set.
+        # A listener's own property overrides the general one, wherever that is set.
         is_general = not entry["Name"].startswith("listener.name.")
         synonyms = [each for each in entry["Synonyms"] if is_general or each["Name"] == entry["Name"]]
         is_given = any(each["Name"] in given for each in synonyms)

@@ -62,7 +62,7 @@ ANSWER_SECONDS = 10
 
 
 class NoAnswer(Trouble):
-    """A server that cannot be reached, or cannot tell yet."""
+    """A server that cannot be reached, or cannot answer yet."""
 
     def __init__(self, sentence: str) -> None:
         super().__init__(sentence, NO_ANSWER)
@@ -89,7 +89,7 @@ def schema(name: str) -> Message:
 
 
 def within(versions: str, version: int) -> bool:
-    """Tells whether a range such as 3+, 1-4 or none has the version."""
+    """Checks whether a range such as 3+, 1-4 or none has the version."""
     if versions == "none":
         return False
     first, _, last = versions.replace("+", "-32767").partition("-")
@@ -170,7 +170,7 @@ def failures(value: Any) -> Iterator[Message]:
 
 
 def secured(connection: socket.socket) -> socket.socket:
-    """Trusts whatever the authority of the hosts has signed, as the servers do."""
+    """Trusts whatever the CA of the hosts has signed, as the servers do."""
     context = ssl.create_default_context(cafile=NODE_AUTHORITY)
     context.check_hostname, context.verify_flags = False, ssl.VERIFY_X509_PARTIAL_CHAIN
     context.load_cert_chain(NODE_PAIR)
@@ -188,7 +188,7 @@ class Connection:
             if NODE_PAIR.exists():
                 self.socket = secured(self.socket)
         except OSError as error:
-            raise NoAnswer(f"{title} accepts no connection ({error.strerror or error})") from None
+            raise NoAnswer(f"{title} does not accept connections ({error.strerror or error})") from None
         self.stream = self.socket.makefile("rb")
         self.ask("SaslHandshake", Mechanism="PLAIN")
         self.ask("SaslAuthenticate", AuthBytes=f"\0{user}\0{password}")
@@ -213,7 +213,7 @@ class Connection:
             if code not in ignoring:
                 name = failure.get("Name") or failure.get("ResourceName") or failure.get("User")
                 text = " ".join((failure.get("ErrorMessage") or f"error {code}").split())
-                raise Refusal(f"{self.title} refuses {api}{f' for {name}' if name else ''}: {text}", code)
+                raise Refusal(f"{self.title} rejects {api}{f' for {name}' if name else ''}: {text}", code)
         return answer
 
     def receive(self, count: int) -> bytes:

@@ -51,7 +51,7 @@ def newest_copy() -> tuple[Member, Message]:
 
 
 def advice() -> str | None:
-    """Names the way out, if the quorum is lost and a copy is left."""
+    """Returns recovery instructions if the quorum is lost and some server still has the metadata."""
     try:
         lost = lost_controllers()
     except Trouble:

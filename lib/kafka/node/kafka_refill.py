@@ -17,7 +17,7 @@ from node_command import Trouble
 
 
 def is_registered(me: Member) -> bool:
-    """Asks by a change of nothing, since controllers list no brokers."""
+    """Finds out by validating an empty config change, since controllers do not list brokers."""
     change = cluster.config_change(cluster.BROKER, str(me.id), {})
     try:
         cluster.quorum().connection.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=True)
@@ -33,7 +33,7 @@ def others() -> list[Member]:
 
 
 def another_broker() -> Connection:
-    return cluster.first_answer(others(), lambda connection: connection, "no other broker serves")
+    return cluster.first_answer(others(), lambda connection: connection, "no other broker is ready")
 
 
 def own_end(name: str) -> End | None:
@@ -46,7 +46,7 @@ def partitions_of_others() -> dict[Member, list[str]]:
 
 
 def plan() -> Plan:
-    """Changes nothing. Raises Trouble while a broker that may have a copy cannot tell."""
+    """Changes nothing. Raises Trouble while a broker that may have a replica does not respond."""
     me, vanished = cluster.myself(), None if logs.is_empty(DATA) else logs.vanished_from(DATA)
     if vanished == set():
         return Plan([], {})
@@ -57,13 +57,13 @@ def plan() -> Plan:
     leaderless = rules.leaderless(me.id, cluster.partitions(broker), vanished)
     ids = rules.holders(leaderless, {each.id for each in BROKERS})
     holders, names = [each for each in others() if each.id in ids], [str(each) for each in leaderless]
-    told = watchers.answers_of_all(holders, "the newest copy of its partitions", "ends", partitions=names)
+    told = watchers.answers_of_all(holders, "the newest replica of its partitions", "ends", partitions=names)
     ends = {one.id: {name: End(*end) for name, end in its.items() if end} for one, its in told.items()}
     return rules.plan_elections(leaderless, ends, cluster.minimum_in_sync(broker, leaderless), own_end)
 
 
 def elect(leaders: list[tuple[Partition, int]]) -> None:
-    """Elects these brokers. Kafka takes the first replica that serves, so the order changes for a moment."""
+    """Elects these brokers. Kafka picks the first live replica, so the order is changed temporarily."""
     broker = another_broker()
     serving = cluster.serving(broker)
     due = [(each, best) for each, best in leaders if best in serving]
@@ -74,9 +74,9 @@ def elect(leaders: list[tuple[Partition, int]]) -> None:
         cluster.reassign(broker, {each.key: each.replicas for each, _ in due})
     for number in sorted({best for _, best in due}):
         led = ", ".join(str(each) for each, best in due if best == number)
-        print(f"elected broker {number}, which has the newest copy of {led}", flush=True)
+        print(f"elected broker {number}, which has the newest replica of {led}", flush=True)
     if late := [(each, best) for each, best in leaders if best not in serving]:
-        raise Trouble(f"broker {late[0][1]} has the newest copy of {late[0][0]}, but does not serve yet")
+        raise Trouble(f"broker {late[0][1]} has the newest replica of {late[0][0]}, but is not ready yet")
 
 
 def prepare(accepted: dict[str, str]) -> None:

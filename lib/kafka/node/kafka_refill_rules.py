@@ -31,7 +31,7 @@ class Plan(NamedTuple):
 
 
 def loss_of(end: End | None) -> str:
-    """Tells what a partition loses that no other broker has. A log that is cut short keeps its beginning."""
+    """Returns what a partition loses if no other broker has it. A truncated log keeps its beginning."""
     return ALL if end is None or end.epoch == NO_EPOCH else NEWEST
 
 
@@ -41,7 +41,7 @@ def leaderless(me: int, partitions: list[Partition], vanished: set[str] | None) 
     missing = [each for each in own if vanished is None or str(each) in vanished]
     # Until it is fenced it may still become the last known leader.
     if counted := [each for each in missing if me in each.in_sync and each.leader >= 0]:
-        raise Trouble(f"the controllers still count on it for {some(counted)}")
+        raise Trouble(f"the controllers still consider it in sync for {some(counted)}")
     return [each for each in missing if each.leader < 0]
 
 
@@ -81,7 +81,7 @@ def plan_alone(
     ask_others: Callable[[], Mapping[Broker, list[str]]],
     own_end: OwnEnd,
 ) -> Plan:
-    """Plans while no other broker serves, so that nobody can list the partitions."""
+    """Plans for the case that no other broker is ready, so that nobody can list the partitions."""
     # A new broker has lost nothing.
     if vanished is None and not is_registered():
         return Plan([], {})
@@ -89,7 +89,7 @@ def plan_alone(
         if held := [name for name in names if vanished is None or name in vanished]:
             fix = ": if all brokers wait, stop this one and copy these folders here"
             raise Trouble(
-                f"{other} has {some(held)}, but does not serve yet{'' if vanished is None else fix}"
+                f"{other} has {some(held)}, but is not ready yet{'' if vanished is None else fix}"
             )
     return Plan([], {name: loss_of(own_end(name)) for name in sorted(vanished or [EVERYTHING])})
 

@@ -12,7 +12,7 @@ Values = Mapping[str, str]
 class Setting(NamedTuple):
     """A setting that decides how long Kafka keeps something."""
 
-    # Is empty for what only a broker sets.
+    # Empty for what only a broker sets.
     config: str
     # Holds the broker's names for its default, strongest first, each with the factor of its unit.
     properties: Mapping[str, int]
@@ -85,7 +85,7 @@ def written(values: Values) -> str:
 
 
 def broker_losses(defaults: Defaults, by_hand: set[str]) -> Iterator[str]:
-    """Refuses a shorter default that comes from an omission, or from taking back a property in `by_hand`."""
+    """Rejects a shorter default that results from an unset option, or from reverting one in `by_hand`."""
     for setting in SETTINGS:
         before, after = setting.value_in(defaults.before), setting.value_in(defaults.after)
         name = setting.name_in(defaults.before) or next(iter(setting.properties))
@@ -93,27 +93,27 @@ def broker_losses(defaults: Defaults, by_hand: set[str]) -> Iterator[str]:
             continue
         value = defaults.before.get(name, before)
         deed, way = (
-            (f"taking back {name}={value}, which was set by hand,", "delete that config")
+            (f"reverting {name}={value}, which was set by hand,", "delete that config")
             if name in by_hand
-            else (f"dropping {name}={value}", "write a shorter value there")
+            else (f"removing {name}={value}", "set a shorter value explicitly")
         )
         yield f"{deed} would delete data: add {written({name: value})} to settings, or {way}"
 
 
 def file_losses(before: Values, after: Values) -> Iterator[str]:
-    """Refuses a shorter default that comes from an omission in the broker's file."""
+    """Rejects a shorter default that results from removing a line of the broker's file."""
     return broker_losses(Defaults(before, after, after), set())
 
 
 def taken_back(own: Values, declared: Values | None) -> set[str]:
-    """Lists the configs that a deploy takes off a topic. Without `declared`, those are only `SETTINGS`."""
+    """Lists the configs that a deploy removes from a topic. Without `declared`, only those in `SETTINGS`."""
     if declared is None:
         return own.keys() & {setting.config for setting in SETTINGS}
     return own.keys() - declared.keys()
 
 
 def topic_losses(topic: str, own: Values, declared: Values | None, defaults: Defaults) -> Iterator[str]:
-    """Refuses what would delete messages of a topic that has the configs `own`."""
+    """Rejects what would delete messages of a topic that has the configs `own`."""
     wanted = declared or {}
     policy = words_of(wanted.get(POLICY.config, POLICY.value_in(defaults.after)))
     lost, early = {}, []
@@ -131,8 +131,8 @@ def topic_losses(topic: str, own: Values, declared: Values | None, defaults: Def
         told = ", ".join(f"{key}={value}" for key, value in lost.items())
         config = own if declared is None else {**declared, **lost}
         yield (
-            f"taking back {told} would delete messages of topic {topic}: "
-            f"declare it with config: {written(config)}, or write shorter values there"
+            f"reverting {told} would delete messages of topic {topic}: "
+            f"declare it with config: {written(config)}, or set shorter values explicitly"
         )
     if early:
         yield (

@@ -28,7 +28,7 @@ class Room(NamedTuple):
 
     @property
     def to_run(self) -> int:
-        """Returns what a broker needs to run. While it has its own reserve, the controller's does not do."""
+        """Returns the free space that a broker needs to run, which is more while it has its reserve file."""
         return self.floor * 3 if RESERVE.exists() else self.floor
 
     @property
@@ -37,7 +37,7 @@ class Room(NamedTuple):
 
     @property
     def ample(self) -> int:
-        """Returns the space from which producers go on."""
+        """Returns the free space at which producers resume."""
         return self.limit * 5 // 4
 
 

@@ -1,4 +1,4 @@
-"""Compares the declared topics with those of the cluster, and makes or changes them."""
+"""Compares the declared topics with those of the cluster, and creates or changes them."""
 
 import math
 from collections import Counter, defaultdict
@@ -15,7 +15,7 @@ from ledger import DELETE, Entry
 from node_command import Trouble
 
 SET_ON_TOPIC = 1
-# INVALID_TOPIC_EXCEPTION, INVALID_CONFIG, INVALID_REQUEST and POLICY_VIOLATION do not pass with time.
+# INVALID_TOPIC_EXCEPTION, INVALID_CONFIG, INVALID_REQUEST and POLICY_VIOLATION are permanent errors.
 LASTING = 17, 40, 42, 44
 TOPIC_DELETION_DISABLED = 73
 TIMEOUT_MILLISECONDS = 60_000
@@ -25,10 +25,10 @@ class Topic(NamedTuple):
     """A declared topic, and what the cluster has of it."""
 
     declared: Message
-    # Is 0 for a topic that does not exist.
+    # 0 for a topic that does not exist.
     partitions: int
     own: dict[str, str]
-    # Has each number of replicas that a partition has.
+    # The replica counts that occur among its partitions.
     copies: set[int]
 
     @property
@@ -40,7 +40,7 @@ class Topic(NamedTuple):
         return dict(self.declared.get("config", {}))
 
     def changes(self) -> dict[str, str | None]:
-        """Lists the configs that differ. None takes one back."""
+        """Lists the configs that differ. None deletes one."""
         gone: dict[str, str | None] = dict.fromkeys(sorted(taken_back(self.own, self.declared.get("config"))))
         return gone | {key: value for key, value in self.config.items() if value != self.own.get(key)}
 
@@ -49,25 +49,25 @@ class Topic(NamedTuple):
             yield f"topic {self.name} is missing"
             return
         if (count := self.declared.get("partitions", self.partitions)) != self.partitions:
-            yield f"topic {self.name} has {self.partitions} partitions, declared are {count}"
+            yield f"topic {self.name} has {self.partitions} partitions, but the code declares {count}"
         if (copies := self.declared.get("replicationFactor")) and self.copies != {copies}:
-            yield f"topic {self.name} has partitions with other than the declared {copies} replicas"
+            yield f"topic {self.name} has partitions that do not have the declared {copies} replicas"
         for key, value in self.changes().items():
-            wanted = "none is declared" if value is None else f"declared is {value}"
-            yield f"topic {self.name} has {key}={self.own.get(key, 'its default')}, and {wanted}"
+            wanted = "does not set it" if value is None else f"declares {value}"
+            yield f"topic {self.name} has {key}={self.own.get(key, 'its default')}, but the code {wanted}"
 
     def problems(self, defaults: Defaults) -> Iterator[str]:
         if self.partitions == 0:
             return
         if (count := self.declared.get("partitions", self.partitions)) < self.partitions:
             yield (
-                f"topic {self.name} has {self.partitions} partitions, which cannot go, got {count}: "
+                f"topic {self.name} has {self.partitions} partitions, which cannot be reduced, got {count}: "
                 f"declare partitions: {self.partitions}"
             )
         yield from topic_losses(self.name, self.own, self.declared.get("config"), defaults)
 
-    def request_config(self, broker: Connection, declared: Message, trial: bool) -> None:
-        """Makes the topic, or changes its configs. A trial only asks whether Kafka would."""
+    def request_config(self, broker: Connection, declared: Message, dry_run: bool) -> None:
+        """Creates the topic, or changes its configs. A dry run only validates the request."""
         if self.partitions == 0:
             creation = {
                 "Name": self.name,
@@ -76,30 +76,32 @@ class Topic(NamedTuple):
                 "Assignments": [],
                 "Configs": [{"Name": key, "Value": value} for key, value in self.config.items()],
             }
-            broker.ask("CreateTopics", Topics=[creation], timeoutMs=TIMEOUT_MILLISECONDS, validateOnly=trial)
+            broker.ask(
+                "CreateTopics", Topics=[creation], timeoutMs=TIMEOUT_MILLISECONDS, validateOnly=dry_run
+            )
         elif changes := self.changes():
             change = cluster.config_change(TOPIC, self.name, changes)
-            broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=trial)
+            broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=dry_run)
 
     def refusals(self, broker: Connection, declared: Message) -> Iterator[str]:
-        """Asks Kafka whether it takes the topic. Brokers that the deploy has yet to add are no reason."""
+        """Asks Kafka whether it accepts the topic. Ignores errors about brokers that are yet to be added."""
         try:
-            self.request_config(broker, declared, trial=True)
+            self.request_config(broker, declared, dry_run=True)
         except Refusal as refusal:
             if refusal.code in LASTING:
                 yield f"{refusal}: change topic {self.name} in the code"
 
     def apply(self, broker: Connection, declared: Message) -> None:
-        self.request_config(broker, declared, trial=False)
+        self.request_config(broker, declared, dry_run=False)
         if self.partitions == 0:
-            print("made topic", self.name)
+            print("created topic", self.name)
             return
         changes = self.changes()
-        told = [f"{key} taken back" if value is None else f"{key}={value}" for key, value in changes.items()]
+        told = [f"{key} reverted" if value is None else f"{key}={value}" for key, value in changes.items()]
         if told:
             print(f"changed topic {self.name}: {', '.join(told)}")
         if kept := sorted(self.own.keys() - self.config.keys() - changes.keys()):
-            print(f"topic {self.name} keeps {', '.join(kept)}: declare its config to take that back")
+            print(f"topic {self.name} keeps {', '.join(kept)}: declare its config to revert that")
         if (count := self.declared.get("partitions", 0)) > self.partitions:
             growth = {"Name": self.name, "Count": count}
             broker.ask("CreatePartitions", Topics=[growth], TimeoutMs=TIMEOUT_MILLISECONDS)
@@ -129,7 +131,7 @@ def read(broker: Connection, declared: Message) -> list[Topic]:
 
 
 def retire(broker: Connection, left: Iterable[Entry]) -> list[str]:
-    """Deletes the topics that have left the code with that policy, and says what has become of each."""
+    """Deletes the removed topics whose removalPolicy says so, and reports what happened to each."""
     existing = {each.topic for each in cluster.partitions(broker)}
     present = [entry for entry in left if entry.kind == "topic" and entry.name in existing]
     for name in [entry.name for entry in present if entry.policy == DELETE]:
@@ -151,7 +153,7 @@ def assert_served(broker: Connection, declared: Message, before: list[Topic]) ->
         if topic.partitions < topic.declared.get("partitions", 1):
             raise Trouble(f"{broker.title} knows {topic.partitions} partitions of topic {topic.name}")
         if missing := [key for key in topic.config if key not in topic.own and not is_operation(key)]:
-            raise Trouble(f"{broker.title} lacks {some(missing)} of topic {topic.name}")
+            raise Trouble(f"{broker.title} is missing {some(missing)} of topic {topic.name}")
     had = {topic.name: topic.partitions for topic in before}
     new = [each for each in cluster.partitions(broker) if each.number >= had.get(each.topic, math.inf)]
     if leaderless := [each for each in new if each.leader < 0]:

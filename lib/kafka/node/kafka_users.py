@@ -1,4 +1,4 @@
-"""Compares the declared users, rights and quotas with those of the cluster, and makes or removes them."""
+"""Compares the declared users, ACLs and quotas with the cluster's, and creates or removes them."""
 
 import hashlib
 import os
@@ -18,7 +18,7 @@ Quotas = dict[str | None, dict[str, float]]
 
 
 def entries_of(declared: Message) -> set[Entry]:
-    """Enters a declared default quota into the ledger, so that one that was set by hand stays."""
+    """Records a declared default quota as managed, so that one that was set by hand is left alone."""
     return {Entry(DELETE, "quota", "default")} if declared.get("defaultQuota") else set()
 
 
@@ -34,8 +34,8 @@ def acls_of(user: Message) -> set[Acl]:
         permission, kind, name, *operations = rule
         pattern = PREFIXED if name != "*" and name.endswith("*") else LITERAL
         resource = RESOURCES[kind], name[:-1] if pattern == PREFIXED else name, pattern
-        right = DENY if permission == "deny" else ALLOW
-        acls |= {Acl(principal, *resource, OPERATIONS[each], right) for each in operations}
+        permission_type = DENY if permission == "deny" else ALLOW
+        acls |= {Acl(principal, *resource, OPERATIONS[each], permission_type) for each in operations}
     return acls
 
 
@@ -64,31 +64,31 @@ def name_of(principal: str) -> str:
     return principal.removeprefix("User:")
 
 
-def whose_quota(name: str | None) -> str:
+def quota_title(name: str | None) -> str:
     return "the default quota" if name is None else f"quota of user {name}"
 
 
-def right_of(acl: Acl) -> str:
+def describe_acl(acl: Acl) -> str:
     operation = next((name for name, code in OPERATIONS.items() if code == acl.Operation), acl.Operation)
     kind = next((name for name, code in RESOURCES.items() if code == acl.ResourceType), "resource")
     name = acl.ResourceName + "*" * (acl.ResourcePatternType == PREFIXED)
-    what = "ban" if acl.PermissionType == DENY else "right"
+    what = "denial" if acl.PermissionType == DENY else "permission"
     return f"{what} {operation} of user {name_of(acl.Principal)} on {kind} {name}"
 
 
 class Users(NamedTuple):
-    """The declared users, and what the cluster has otherwise."""
+    """The declared users, and how the cluster differs from them."""
 
     declared: list[Message]
     marked: set[str]
-    former: list[str]
+    removed: list[str]
     missing: set[Acl]
     surplus: set[Acl]
     # Has the wanted and the present quota, where they differ.
     quotas: dict[str | None, tuple[dict[str, float], dict[str, float]]]
 
     def differences(self, broker: Connection) -> Iterator[str]:
-        """Cannot tell a changed password, since Kafka shows neither salt nor hash."""
+        """Cannot detect a changed password, since Kafka exposes neither salt nor hash."""
         results = broker.ask("DescribeUserScramCredentials", (RESOURCE_NOT_FOUND,))["Results"]
         known = {
             each["User"]
@@ -96,16 +96,16 @@ class Users(NamedTuple):
             if any(info["Mechanism"] == SCRAM_SHA_512 for info in each["CredentialInfos"])
         }
         yield from (f"user {each['name']} is missing" for each in self.declared if each["name"] not in known)
-        yield from (f"{right_of(acl)} is missing" for acl in sorted(self.missing))
-        yield from (f"{right_of(acl)} is not declared" for acl in sorted(self.surplus))
-        yield from (f"{whose_quota(name)} differs" for name in self.quotas)
+        yield from (f"{describe_acl(acl)} is missing" for acl in sorted(self.missing))
+        yield from (f"{describe_acl(acl)} is not declared" for acl in sorted(self.surplus))
+        yield from (f"{quota_title(name)} differs" for name in self.quotas)
 
     def apply(self, broker: Connection) -> None:
         """Writes a user's mark first and removes it last, so that an interrupted run can go on."""
         kafka_acls.create(broker, self.missing)
         for batch in batches([credential_of(user) for user in self.declared]):
             broker.ask("AlterUserScramCredentials", Deletions=[], Upsertions=batch)
-        for batch in batches([{"Name": name, "Mechanism": SCRAM_SHA_512} for name in self.former]):
+        for batch in batches([{"Name": name, "Mechanism": SCRAM_SHA_512} for name in self.removed]):
             broker.ask("AlterUserScramCredentials", (RESOURCE_NOT_FOUND,), Deletions=batch, Upsertions=[])
         for name, (quota, before) in self.quotas.items():
             changes = [
@@ -113,25 +113,25 @@ class Users(NamedTuple):
             ]
             entity = [{"EntityType": "user", "EntityName": name}]
             broker.ask("AlterClientQuotas", Entries=[{"Entity": entity, "Ops": changes}])
-            print("changed", whose_quota(name))
+            print("changed", quota_title(name))
         kafka_acls.delete(broker, sorted(self.surplus, key=lambda acl: acl == mark_of(acl.Principal)))
         for principal in sorted({acl.Principal for acl in self.missing | self.surplus}):
             name = name_of(principal)
-            known = "removed" if name in self.former else "changed rights of"
-            print(known if principal in self.marked else "made", "user", name)
+            known = "removed" if name in self.removed else "changed permissions of"
+            print(known if principal in self.marked else "created", "user", name)
 
 
 def read(broker: Connection, declared: Message, existing: set[Acl]) -> Users:
     wanted = {acl for user in declared["users"] for acl in acls_of(user)}
     principals = {acl.Principal for acl in wanted}
     marked = {acl.Principal for acl in existing if acl == mark_of(acl.Principal)}
-    former = sorted(name_of(principal) for principal in marked - principals)
+    removed = sorted(name_of(principal) for principal in marked - principals)
     surplus = {acl for acl in existing - wanted if acl.Principal in marked | principals}
     quotas: Quotas = {user["name"]: user["quota"] for user in declared["users"]}
-    quotas |= {name: {} for name in former}
+    quotas |= {name: {} for name in removed}
     if any(entry.kind == "quota" for entry in kafka_acls.ledger_in(existing) | entries_of(declared)):
         quotas[None] = declared["defaultQuota"]
     present = quotas_of(broker)
     pairs = {name: (quota, present.get(name, {})) for name, quota in quotas.items()}
     differing = {name: pair for name, pair in pairs.items() if pair[0] != pair[1]}
-    return Users(declared["users"], marked, former, wanted - existing, surplus, differing)
+    return Users(declared["users"], marked, removed, wanted - existing, surplus, differing)

@@ -46,7 +46,7 @@ def answers(members: Iterable[Member], question: str, **details: object) -> dict
 def answers_of_all(
     members: Iterable[Member], wanted: str, question: str, **details: object
 ) -> dict[Member, Message]:
-    """Asks all at once. Raises NoAnswer unless all answer, and tells that the others may have `wanted`."""
+    """Asks all at once. Raises NoAnswer if any is silent, saying that it may have `wanted`."""
     asked = sorted(members)
     told = answers(asked, question, **details)
     if silent := [each for each in asked if each not in told]:

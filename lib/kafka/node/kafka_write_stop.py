@@ -4,10 +4,10 @@ from kafka_cluster import DECLARED
 from kafka_protocol import Connection, Message
 
 TOPIC, TRANSACTIONAL_ID, LITERAL, WRITE, DESCRIBE, DENY = 2, 5, 3, 4, 8, 2
-# No rule binds a super user. A lower rate would pause its connections for long after the stop has ended.
+# ACLs do not apply to a super user. A lower rate would mute its connections long after the stop has ended.
 ADMINISTRATOR_BYTES_PER_SECOND = 10_240
 DENIAL = TOPIC, "*", WRITE
-# Tells this stop from the same denial by an operator.
+# Distinguishes this stop from the same denial by an operator.
 MARK = TRANSACTIONAL_ID, "cdktf-brokers.full-disk", DESCRIBE
 
 

@@ -5,14 +5,14 @@ import { SecretForm } from '../../core/model/secret-form';
 import { GivenProperty, valueOf } from '../../core/config/given-properties';
 import { Properties, renderProperties, Ways } from '../../core/config/properties';
 
-/** Placeholder for the servers' inner user. The entry point derives the name from the password. */
+/** Placeholder for the servers' inter-node user. The entry point derives the name from the password. */
 export const INNER_USER = '@inner@';
-/** Name of the secret with the inner user's password. The node scripts use the same name. */
+/** Name of the secret with the inter-node user's password. The node scripts use the same name. */
 export const INNER_PASSWORD = 'inner-password';
 /** The password is JSON inside Java properties, which drop backslashes and garble non-ASCII letters. */
 export const INNER_PASSWORD_FORM: SecretForm = {
   pattern: String.raw`(?: *[!#-\[\]-~])+ *`,
-  rule: 'must be ASCII text without double quotes and backslashes, and not blank',
+  rule: 'must be ASCII text without double quotes and backslashes, and not only whitespace',
 };
 
 /**
@@ -47,7 +47,7 @@ export interface BrokerConfig {
   readonly retentionHours: number;
   /** Port for Prometheus. @default none */
   readonly metricsPort?: number;
-  /** Whether clients must log in, and have only the rights of their rules. @default true */
+  /** Whether clients must authenticate, and have only the permissions of their rules. @default true */
   readonly authentication?: boolean;
   /** @default false */
   readonly clientsMakeTopics?: boolean;
@@ -57,19 +57,19 @@ export interface BrokerConfig {
   readonly given?: readonly GivenProperty[];
 }
 
-/** Gives the way around a property about metrics, of a broker or a proxy. */
+/** The fixes to suggest for metrics properties of a broker or a proxy. */
 export const METRICS_WAYS: Ways = Object.fromEntries(
   Object.keys(metricsProperties('', 0)).map((name) => [name, 'leave it out, metrics and watch set it']),
 );
 
-/** Gives the way around a property about logins, of a broker or a proxy. */
+/** The fixes to suggest for authentication properties of a broker or a proxy. */
 export const AUTHENTICATION_WAYS: Ways = {
   authenticationEnabled: 'use authentication',
   authorizationEnabled: 'use authentication',
   innerClientAuthenticationCredentials: 'use innerPassword',
 };
 
-const WAYS: Ways = {
+const FIXES: Ways = {
   ...AUTHENTICATION_WAYS,
   ...METRICS_WAYS,
   initAuthenticationUser: 'use administrator',
@@ -85,8 +85,8 @@ const WAYS: Ways = {
 };
 
 /**
- * Times in milliseconds that decide how long a group takes no messages after a broker has gone silent.
- * The two timeouts outlast a pause of 5 s, with a heartbeat on either side of it.
+ * The timeouts, in milliseconds, that decide how long a group rejects messages after a broker stops
+ * responding. Both outlast a pause of 5 s, with a heartbeat on either side of it.
  */
 export const FAILOVER = {
   // The controllers replace a silent master after this long, 10 s by default.
@@ -136,11 +136,11 @@ export function renderBrokerConf(within: ErrorSubject | Refusals, config: Broker
       timerEnableRetryUntilSuccess: true,
     }),
     // Otherwise the broker deletes its oldest messages, even unconsumed ones, when the disk is 85 % full.
-    // At 90 % it refuses new messages.
+    // At 90 % it rejects new messages.
     cleanFileForciblyEnable: false,
     autoCreateTopicEnable: clientsMakeTopics,
     autoCreateSubscriptionGroup: clientsMakeGroups,
-    // Otherwise a slave refuses reads, even when its master is gone.
+    // Otherwise a slave rejects reads, even when its master is gone.
     slaveReadEnable: true,
     // How often a slave reports its offset, in milliseconds.
     // A started slave counts only after its first report, which takes 5 s by default.
@@ -152,7 +152,7 @@ export function renderBrokerConf(within: ErrorSubject | Refusals, config: Broker
     ...replication(config),
     ...authentication(config),
   };
-  return renderProperties(within, properties, given, WAYS);
+  return renderProperties(within, properties, given, FIXES);
 }
 
 /** Returns the `defaults` that are not given. */

@@ -17,12 +17,12 @@ export interface BrokerFacts {
 /** A value that would break what the cluster relies on. */
 interface Rule {
   readonly name: string;
-  /** Matches the refused values. */
+  /** Matches the rejected values. */
   readonly value: RegExp;
   /** Follows `must not`. */
   readonly rule: string;
   /** @default 'leave it out' */
-  readonly way?: string;
+  readonly fix?: string;
   /** @default it holds for every cluster */
   readonly holds?: boolean;
 }
@@ -41,7 +41,7 @@ export const STORE_LAYOUT = {
 } as const;
 
 const DELAYED = 'delayed and unacknowledged messages';
-/** Values with which a broker gives up a message that it cannot write, and the messages that each drops. */
+/** Values that let a broker drop a message that it cannot write, and the kind of messages affected. */
 const DROPPING: readonly (readonly [name: string, value: RegExp, messages: string])[] = [
   ['timerEnableRetryUntilSuccess', OFF, DELAYED],
   ['timerSkipUnknownError', ON, DELAYED],
@@ -51,28 +51,28 @@ const DROPPING: readonly (readonly [name: string, value: RegExp, messages: strin
   ['popConsumerKVServiceEnable', ON, 'unacknowledged messages'],
 ];
 
-/** Refuses each property of a broker that would break the cluster, its probes or its promises. */
+/** Rejects each broker property that would break the cluster, its health checks or its guarantees. */
 export function checkBrokerRules(
   refusals: Refusals,
   given: readonly GivenProperty[],
   facts: BrokerFacts,
 ): void {
-  for (const { name, value, rule, way = 'leave it out', holds = true } of rules(given, facts)) {
+  for (const { name, value, rule, fix = 'leave it out', holds = true } of rules(given, facts)) {
     const found = given.find((each) => each.name === name && value.test(each.value));
     if (holds && found !== undefined)
-      refusals.add(`${found.source} must not ${rule}, got ${quoted(found)}: ${way}`);
+      refusals.add(`${found.source} must not ${rule}, got ${quoted(found)}: ${fix}`);
   }
   for (const [beat, limit] of heartbeats(facts)) {
     const [every, within] = [numberOf(given, ...beat), numberOf(given, ...limit)];
     if (every < within) continue;
     refusals.add(
-      `${beat[0]} must be below ${limit[0]}, since a sound broker would count as gone, ` +
+      `${beat[0]} must be below ${limit[0]}, or a healthy broker would be treated as failed, ` +
         `got ${every} and ${within}: make the first at most half of the second`,
     );
   }
 }
 
-/** Tells of properties that lose messages, or do less than they seem to. */
+/** Warns about properties that lose messages, or do less than they seem to. */
 export function brokerWarnings(given: readonly GivenProperty[], facts: BrokerFacts): readonly string[] {
   const warnings = DROPPING.flatMap(([name, value, messages]) =>
     given
@@ -114,48 +114,48 @@ function rules(given: readonly GivenProperty[], facts: BrokerFacts): readonly Ru
       value: ON,
       holds: isElected || copies > 1,
       rule: "turn on DLedger, since a broker cannot run it beside the cluster's replication",
-      way: "leave it out, since replication 'controllers' elects masters too",
+      fix: "leave it out, since replication 'controllers' elects masters too",
     },
     {
       name: 'enableControllerMode',
       value: ON,
       holds: !isElected,
       rule: 'ask for controllers',
-      way: "use replication 'controllers'",
+      fix: "use replication 'controllers'",
     },
     {
       name: 'brokerRole',
       value: /^SYNC_MASTER *$/i,
       holds: replication === 'async',
       rule: "contradict replication 'async'",
-      way: "use replication 'sync'",
+      fix: "use replication 'sync'",
     },
     {
       name: 'aclEnable',
       value: ON,
       holds: !authentication,
       rule: 'contradict authentication: false',
-      way: 'leave out one of the two',
+      fix: 'leave out one of the two',
     },
     {
       name: 'flushDiskType',
       value: /^(?!A?SYNC_FLUSH *$)/,
-      rule: 'name an unknown way to flush, which a broker takes for ASYNC_FLUSH',
-      way: 'write SYNC_FLUSH or ASYNC_FLUSH, and nothing after it',
+      rule: 'name an unknown flush type, which a broker treats as ASYNC_FLUSH',
+      fix: 'write SYNC_FLUSH or ASYNC_FLUSH, and nothing after it',
     },
     {
       name: 'minInSyncReplicas',
       value: /./,
       holds: isElected && numberOf(given, 'minInSyncReplicas', 1) > copies,
-      rule: `exceed the ${copies} copies of a group, which would take no message`,
-      way: 'lower it, or raise copies',
+      rule: `exceed the ${copies} copies of a group, since the group would accept no messages`,
+      fix: 'lower it, or raise copies',
     },
     {
       name: 'transientStorePoolEnable',
       value: /^true$/i,
       holds: poolMiB > directMiB,
       rule: `ask for a pool of ${poolMiB} MiB, since a broker has ${directMiB} MiB for buffers`,
-      way: 'leave it out, or raise memoryMiB.broker',
+      fix: 'leave it out, or raise memoryMiB.broker',
     },
     { name: 'timerWheelEnable', value: OFF, rule: timer },
     { name: 'timerStopEnqueue', value: ON, rule: timer },
@@ -163,12 +163,12 @@ function rules(given: readonly GivenProperty[], facts: BrokerFacts): readonly Ru
     { name: 'clusterTopicEnable', value: OFF, rule: route, holds: authentication },
     { name: 'brokerTopicEnable', value: OFF, rule: route },
     { name: 'duplicationEnable', value: ON, rule: 'keep a broker from registering and replicating' },
-    { name: 'asyncLearner', value: ON, holds: isElected && copies > 1, rule: 'keep all copies out of sync' },
+    { name: 'asyncLearner', value: ON, holds: isElected && copies > 1, rule: 'keep all slaves out of sync' },
     {
       name: 'syncFromLastFile',
       value: ON,
       holds: isElected,
-      rule: 'leave a new copy without older messages',
+      rule: 'leave a new replica without older messages',
     },
     { name: 'haMasterAddress', value: /\S/, holds: copies > 1, rule: 'name one master for all slaves' },
     { name: 'bindAddress', value: /^(?!(?:0\.0\.0\.0|::) *$)/, rule: 'bind all brokers to one address' },
@@ -176,20 +176,20 @@ function rules(given: readonly GivenProperty[], facts: BrokerFacts): readonly Ru
       name: 'brokerPermission',
       value: /^(?![67] *$)/,
       rule: 'limit a whole broker, since each deploy lifts that limit',
-      way: 'use the permission of addTopic',
+      fix: 'use the permission of addTopic',
     },
     {
       name: 'configBlackList',
       value: /brokerPermission|startAcceptSendRequestTimeStamp|fileReservedTime/,
-      rule: 'lock a setting that deploys and the watch of the disk change',
-      way: 'take brokerPermission, startAcceptSendRequestTimeStamp and fileReservedTime off the list',
+      rule: 'lock a setting that deploys and the disk watchdog change',
+      fix: 'take brokerPermission, startAcceptSendRequestTimeStamp and fileReservedTime off the list',
     },
   ];
 }
 
 type Preset = readonly [name: string, preset: number];
 
-/** Pairs each heartbeat with a limit of silence. */
+/** Lists each heartbeat interval with the timeout that it must stay below. */
 function heartbeats({ replication, copies }: BrokerFacts): readonly (readonly [Preset, Preset])[] {
   const [toMaster, toServers]: readonly [Preset, Preset] = [
     ['haSendHeartbeatInterval', 1000],

@@ -1,6 +1,6 @@
 import { LOGBACK_JSON_PATTERN } from '../../core/config/logback-json';
 
-/** A server prefers this name to that of the settings for its log files, which each start writes. */
+/** A server prefers this file to the settings for its log files, which each start writes. */
 export const LOGBACK_PATH = '/opt/rocketmq/conf/rmq.logback-test.xml';
 
 /** Loggers that write a line for each request, connection or second. */

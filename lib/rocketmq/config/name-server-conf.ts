@@ -39,7 +39,7 @@ function elected({ peers, self, directory, metrics }: ControllerConfig): Propert
       .join(';'),
     controllerDLegerSelfId: nameOf(self),
     controllerStorePath: directory,
-    // A broker that lacks messages never becomes a master.
+    // A broker that is missing messages never becomes a master.
     enableElectUncleanMaster: false,
     notifyBrokerRoleChanged: true,
     // How often the controller looks for silent brokers, and for groups whose master is one; 5 s by default.

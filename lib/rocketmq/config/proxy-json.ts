@@ -24,7 +24,7 @@ export interface RocketMqProxyConfig {
   readonly remotingPort: number;
   /** Port for Prometheus. @default none */
   readonly metricsPort?: number;
-  /** Whether clients must log in, and have only the rights of their rules. @default true */
+  /** Whether clients must authenticate, and have only the permissions of their rules. @default true */
   readonly authentication?: boolean;
   /** @default false */
   readonly clientsMakeTopics?: boolean;
@@ -32,7 +32,7 @@ export interface RocketMqProxyConfig {
   readonly given?: readonly GivenProperty[];
 }
 
-const WAYS: Ways = {
+const FIXES: Ways = {
   ...AUTHENTICATION_WAYS,
   ...METRICS_WAYS,
   enableTopicMessageTypeCheck: "use topics: 'declared'",
@@ -46,7 +46,7 @@ const CACHE_LIMITS = {
   // A proxy serves the first request after a pause from its cache, for five minutes by default.
   userCacheExpiredSeconds: 10,
   aclCacheExpiredSeconds: 10,
-  // A proxy remembers that no broker had a topic or a group, and refuses it for 20 s after they are back.
+  // A proxy remembers that no broker had a topic or a group, and rejects it for 20 s after they are back.
   topicConfigCacheRefreshSeconds: 2,
   subscriptionGroupConfigCacheRefreshSeconds: 2,
 };
@@ -74,19 +74,19 @@ export function renderProxyJson(within: ErrorSubject | Refusals, config: RocketM
     useEndpointPortFromRequest: true,
     // How long a proxy may send to a broker that is no master any more, 20 s by default.
     topicRouteServiceCacheRefreshSeconds: 2,
-    // How long a proxy keeps using old passwords and rights, 20 s by default.
+    // How long a proxy keeps using old passwords and permissions, 20 s by default.
     userCacheRefreshSeconds: 2,
     aclCacheRefreshSeconds: 2,
     // How long a consumer that died at another proxy keeps its queues, 2 minutes by default.
     // Clients send a heartbeat every 30 s.
     channelExpiredTimeout: 70_000,
     ...metricsProperties(address, config.metricsPort),
-    // A topic that does not exist yet has no type, so the check would refuse its first message.
+    // A topic that does not exist yet has no type, so the check would reject its first message.
     ...(clientsMakeTopics ? { enableTopicMessageTypeCheck: false } : {}),
     tlsTestModeEnable: false,
     tlsKeyPath: '/run/rocketmq/tls.key',
     tlsCertPath: '/run/rocketmq/tls.crt',
-    // Otherwise the brokers recognise no client of a proxy, and refuse them all.
+    // Otherwise the brokers recognise no client of a proxy, and reject them all.
     enableAclRpcHookForClusterMode: true,
     authenticationEnabled: authentication,
     authenticationMetadataProvider: provider('Authentication'),
@@ -94,11 +94,11 @@ export function renderProxyJson(within: ErrorSubject | Refusals, config: RocketM
     authorizationMetadataProvider: provider('Authorization'),
     innerClientAuthenticationCredentials: JSON.stringify(credentials),
   };
-  const added = Object.fromEntries(additionsTo(within, settings, given, WAYS).map(entryOf));
+  const added = Object.fromEntries(additionsTo(within, settings, given, FIXES).map(entryOf));
   return `${JSON.stringify({ ...settings, ...CACHE_LIMITS, ...added }, null, 2)}\n`;
 }
 
-/** Returns the name and value of a property; numbers and truth values as such. */
+/** Returns the name and value of a property, with numbers and booleans parsed. */
 function entryOf({ name, value }: GivenProperty): readonly [string, unknown] {
   return [name, /^(-?(0|[1-9]\d{0,14})|true|false)$/.test(value) ? JSON.parse(value) : value];
 }

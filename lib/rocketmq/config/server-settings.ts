@@ -15,9 +15,9 @@ export interface ServerSettings {
   /** Whether the code names the retention. A default never shortens that of a running cluster. */
   readonly isRetentionGiven: boolean;
   readonly authentication: boolean;
-  /** Whether a producer makes a topic by sending to it. */
+  /** Whether a producer creates a topic by sending to it. */
   readonly clientsMakeTopics: boolean;
-  /** Whether a consumer makes a group by joining it. */
+  /** Whether a consumer creates a group by joining it. */
   readonly clientsMakeGroups: boolean;
   readonly brokerProperties: readonly GivenProperty[];
   readonly proxyProperties: readonly GivenProperty[];
@@ -47,8 +47,8 @@ const OF_ONE_PROXY: readonly string[] = ['rocketMQClusterName', 'namesrvAddr'];
 const USUAL_PORTS = [`listenPort=${brokerPort(0)}`, `haListenPort=${brokerPort(0) + 1}`];
 
 /**
- * Combines the options of a cluster with its properties. A property counts for an option that is not given.
- * @param refusals takes each bad value, and each property that the cluster cannot follow
+ * Combines the options of a cluster with its properties. A property stands in for an unset option.
+ * @param refusals collects each bad value, and each property that the cluster cannot follow
  */
 export function serverSettings(
   refusals: Refusals,
@@ -115,7 +115,7 @@ function flagOf(given: readonly GivenProperty[], name: string): boolean | undefi
   return value === undefined ? undefined : value.toLowerCase() === 'true';
 }
 
-/** Returns the retention that the code names. */
+/** Returns the retention that the code sets. */
 function retentionOf(
   { subject }: Refusals,
   option: number | undefined,
@@ -132,5 +132,5 @@ function retentionOf(
 function leftOutWarning(leftOut: readonly GivenProperty[]): readonly string[] {
   if (leftOut.length === 0) return [];
   const names = [...new Set(leftOut.map(({ name }) => name))].join(', ');
-  return [`the cluster names and places each server itself, and ignores ${names}: remove them`];
+  return [`the cluster sets each server's name, address and paths itself, and ignores ${names}: remove them`];
 }

@@ -5,7 +5,7 @@ import { Refusals } from '../../core/model/refusals';
 const KINDS = ['int', 'long', 'decimal', 'flag', 'text'] as const;
 type Kind = (typeof KINDS)[number];
 
-/** Names of a server's properties by the kind of their values, with blanks between them. */
+/** The whitespace-separated names of a server's properties, by the type of their values. */
 export type PropertyNames = Readonly<Partial<Record<Kind, string>>>;
 
 /** What Java reads as a value of each kind. */
@@ -14,9 +14,9 @@ const FORMS: Readonly<Record<Kind, readonly [rule: string, reads: (value: string
   long: ['a whole number without a unit', (value) => isWhole(value, 64)],
   decimal: ['a number', (value) => value !== '' && Number.isFinite(Number(value))],
   flag: ['true or false', (value) => /^(?:true|false)$/i.test(value)],
-  text: ['a text', () => true],
+  text: ['a string', () => true],
 };
-/** Matches a number or a flag with a blank or a comment behind it. */
+/** Matches a number or a boolean that is followed by whitespace or a comment. */
 const WITH_TRAILER = /^(?:-?[\d.]+|true|false) +(?:#.*)?$/;
 
 /** The properties that one kind of server knows. RocketMQ ignores any other, and any unreadable value. */
@@ -33,7 +33,7 @@ export class KnownProperties {
     );
   }
 
-  /** Refuses each value that the server cannot read. A value with a trailer gets a warning instead. */
+  /** Rejects each value that the server cannot parse. Trailing text only gets a warning. */
   public checkValues(refusals: Refusals, given: readonly GivenProperty[]): void {
     for (const property of given) {
       const [rule, reads] = FORMS[this.kinds.get(property.name) ?? 'text'];
@@ -42,7 +42,7 @@ export class KnownProperties {
     }
   }
 
-  /** Tells of the names that the server does not know, with what may have been meant. */
+  /** Warns about names that the server does not know, and suggests similar ones. */
   public warnings(given: readonly GivenProperty[], other: KnownProperties): readonly string[] {
     const unknown = given.flatMap(({ name }) => {
       if (this.kinds.has(name)) return [];
@@ -55,11 +55,11 @@ export class KnownProperties {
   }
 }
 
-/** Tells of a value of a properties file that Java takes with all that follows it. */
+/** Warns about trailing text in a properties file, which Java reads as part of the value. */
 export function trailerWarning(property: GivenProperty): readonly string[] {
   if (!WITH_TRAILER.test(property.value)) return [];
   return [
-    `a broker may ignore a value with a blank or a comment behind it, got ${quoted(property)}: ` +
+    `a broker may ignore a value that is followed by whitespace or a comment, got ${quoted(property)}: ` +
       'end the line with the value',
   ];
 }

@@ -8,7 +8,7 @@ export type RocketMqAclAction = 'Pub' | 'Sub' | 'Get' | 'List' | 'Create' | 'Upd
 
 const ACTIONS: readonly RocketMqAclAction[] = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete'];
 
-/** Rights of a user. A name may end with the wildcard `*`. */
+/** Permissions of a user. A name may end with the wildcard `*`. */
 export interface RocketMqAclOptions {
   /** @default none */
   readonly topics?: readonly string[];
@@ -18,7 +18,7 @@ export interface RocketMqAclOptions {
   readonly actions: readonly RocketMqAclAction[];
 }
 
-/** A rule as the nodes make it. */
+/** A rule as the node scripts read it. */
 export interface AclRule {
   /** e.g. `Topic:orders`. */
   readonly resource: string;
@@ -27,7 +27,7 @@ export interface AclRule {
 
 /**
  * Turns `options` into one rule for each topic and consumer group.
- * @throws ValidationError for a bad name, an unknown action, or rights on nothing
+ * @throws ValidationError for a bad name, an unknown action, or a rule without resources
  */
 export function aclRules(
   subject: ErrorSubject,
@@ -66,7 +66,7 @@ export function withRouteOfNewTopics(rules: readonly AclRule[]): readonly AclRul
   return [...rules, { resource: template, actions: ['Get'] }];
 }
 
-/** Makes one rule of all those for a resource, since RocketMQ keeps only one. */
+/** Merges the rules for each resource, since RocketMQ keeps only one. */
 export function joined(rules: readonly AclRule[]): readonly AclRule[] {
   const byResource = new Map<string, readonly RocketMqAclAction[]>();
   for (const { resource, actions } of rules) {

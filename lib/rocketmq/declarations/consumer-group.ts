@@ -6,9 +6,9 @@ import { assertConsumerGroupName } from './names';
 import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 
-/** Counts at which `Monitoring` tells of a consumer group. */
+/** Thresholds at which `Monitoring` alerts about a consumer group. */
 export interface RocketMqConsumerGroupAlarm {
-  /** Messages of all its topics that it has yet to consume. @default no alert */
+  /** Unconsumed messages over all its topics, counted even if no consumer is connected. @default no alert */
   readonly consumerLag?: number;
   /** Its dead letters that are still stored, and that no consumer has read. @default no alert */
   readonly deadLetters?: number;
@@ -25,13 +25,17 @@ export interface RocketMqConsumerGroupOptions extends RemovalOptions {
    * @default 16
    */
   readonly retries?: number;
-  /** Whether a message waits for the one before it; for topics of type FIFO. @default false */
+  /**
+   * Whether each message waits for the one before it, for FIFO topics. After its last retry, a failed message
+   * becomes a dead letter and the consumer moves on.
+   * @default false
+   */
   readonly ordered?: boolean;
-  /** Takes effect in a watched cluster. A change touches no broker. @default no alerts */
+  /** Alert thresholds, if `Monitoring` watches the cluster. A change affects no broker. @default no alerts */
   readonly alarm?: RocketMqConsumerGroupAlarm;
 }
 
-/** A consumer group as the nodes get it, with only the options that the code names. */
+/** A consumer group as the nodes get it, with only the options that the code sets. */
 export interface ConsumerGroupDeclaration extends Omit<RocketMqConsumerGroupOptions, 'alarm'> {
   readonly name: string;
 }

@@ -24,7 +24,7 @@ interface User extends Login {
   readonly kind: 'Super' | 'Normal';
 }
 
-interface Rights {
+interface Permissions {
   readonly user: string;
   readonly rules: readonly AclRule[];
 }
@@ -36,10 +36,10 @@ export class RocketMqDeclarations {
   private readonly topics = new Map<string, TopicDeclaration>();
   private readonly consumerGroups = new Map<string, ConsumerGroupDeclaration>();
   private readonly users = new Map<string, User>();
-  private readonly rules: Rights[] = [];
-  private readonly grants: Rights[] = [];
+  private readonly rules: Permissions[] = [];
+  private readonly grants: Permissions[] = [];
 
-  /** @param serversTopics topics that the brokers of the cluster make for themselves */
+  /** @param serversTopics topics that the brokers of the cluster create for themselves */
   public constructor(
     private readonly subject: ErrorSubject,
     private readonly serversTopics: readonly string[],
@@ -66,7 +66,7 @@ export class RocketMqDeclarations {
     if (options.alarm !== undefined) this.alarms.set(name, { ...options.alarm });
   }
 
-  /** @param kind `Super` for one who may do everything */
+  /** @param kind `Super` for one with all permissions */
   public addUser(login: Login, kind: User['kind'] = 'Normal'): void {
     this.users.set(login.name, { ...login, kind });
   }
@@ -75,7 +75,7 @@ export class RocketMqDeclarations {
     this.rules.push({ user, rules: aclRules(this.subject, user, options) });
   }
 
-  /** Adds rights that join those of other calls on the same resources. */
+  /** Adds permissions that join those of other calls on the same resources. */
   public grant(user: string, options: RocketMqAclOptions): void {
     this.grants.push({ user, rules: aclRules(this.subject, user, options) });
   }
@@ -130,7 +130,7 @@ export class RocketMqDeclarations {
   }
 
   private rulesOf(name: string): readonly AclRule[] {
-    const own = (all: readonly Rights[]): readonly AclRule[] =>
+    const own = (all: readonly Permissions[]): readonly AclRule[] =>
       all.filter(({ user }) => user === name).flatMap((each) => each.rules);
     const rules = own(this.rules);
     const last = new Map(rules.map(({ resource }, index) => [resource, index]));

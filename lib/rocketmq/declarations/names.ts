@@ -5,7 +5,7 @@ const MOST_CHARACTERS = 127;
 /** Longest name of a consumer group. It leaves room for the servers' prefixes. */
 const MOST_CHARACTERS_OF_GROUP = 120;
 
-/** Topics that every broker makes for itself; see `TopicValidator` of RocketMQ. */
+/** Topics that every broker creates for itself; see `TopicValidator` of RocketMQ. */
 const SERVERS_TOPICS: readonly string[] = [
   'BenchmarkTest',
   'CHECKPOINT_TOPIC',
@@ -53,14 +53,14 @@ export function assertRocketMqName(
 
 /**
  * @param own topics that the brokers of this cluster make besides those of every cluster
- * @throws ValidationError for a name that RocketMQ refuses for a topic of yours
+ * @throws ValidationError for a name that RocketMQ rejects for a topic of yours
  */
 export function assertTopicName(subject: ErrorSubject, name: string, own: readonly string[]): void {
   assertRocketMqName(subject, 'topic', name);
   assertNotOfServers(subject, 'topic', name, [...SERVERS_TOPICS, ...own], 'rmq_sys_');
 }
 
-/** @throws ValidationError for a name that RocketMQ refuses for a consumer group, or lets no client use */
+/** @throws ValidationError for a name that RocketMQ rejects for a consumer group, or lets no client use */
 export function assertConsumerGroupName(subject: ErrorSubject, name: string): void {
   assertRocketMqName(subject, 'consumer group', name, MOST_CHARACTERS_OF_GROUP);
   assertNotOfServers(subject, 'consumer group', name, SERVERS_GROUPS, 'CID_RMQ_SYS_');
@@ -76,7 +76,7 @@ function assertNotOfServers(
   if (!taken.includes(name) && !prefixes.some((prefix) => name.startsWith(prefix))) return;
   throw new ValidationError(
     subject,
-    `${what} must not be called like one of the servers' own, got "${name}": choose another name`,
+    `${what} must not have a name that RocketMQ reserves, got "${name}": choose another name`,
   );
 }
 

@@ -6,8 +6,12 @@ import { removalOf, RemovalOptions } from '../../core/model/removal-policy';
 import { OPTIONS } from '../options.generated';
 
 /**
- * The messages that a topic takes: plain, ordered within a message group, delayed, or transactional.
- * `MIXED` takes all kinds, since RocketMQ 4 applications send them to one topic.
+ * The messages that a topic accepts: plain, ordered within a message group, delayed, or transactional.
+ * `MIXED` accepts all kinds, since RocketMQ 4 applications send them to one topic.
+ *
+ * A broker abandons an open transaction after 15 unanswered checks, 30 s apart. It asks gRPC producers only
+ * on `TRANSACTION` and `MIXED` topics. Synth warns about these two types if remoting clients can use only the
+ * front end.
  */
 export type RocketMqTopicType = 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'MIXED';
 
@@ -16,9 +20,12 @@ const TYPES: readonly RocketMqTopicType[] = ['NORMAL', 'FIFO', 'DELAY', 'TRANSAC
 const PERMISSIONS = { 'read-write': 6, 'read-only': 4, 'write-only': 2 } as const;
 const MOST_QUEUES = 1024;
 
-/** Settings of a topic. The defaults hold for a new topic; an existing one keeps what is left out. */
+/**
+ * Settings of a topic. The defaults apply to a new topic. An existing one keeps its values for the options
+ * that you leave out or remove, and a deploy verifies the others on every broker.
+ */
 export interface RocketMqTopicOptions extends RemovalOptions {
-  /** After a change, the proxies refuse new messages of the former type. @default 'NORMAL' */
+  /** After a change, the proxies reject new messages of the previous type. @default 'NORMAL' */
   readonly type?: RocketMqTopicType;
   /**
    * Queues in each broker group, 1 to 1024. This many consumers of a group can share the work.
@@ -30,7 +37,7 @@ export interface RocketMqTopicOptions extends RemovalOptions {
   readonly permission?: keyof typeof PERMISSIONS;
 }
 
-/** A topic as the nodes get it, with only the options that the code names. */
+/** A topic as the nodes get it, with only the options that the code sets. */
 export interface TopicDeclaration extends RemovalOptions {
   readonly name: string;
   readonly type?: RocketMqTopicType;
@@ -41,7 +48,7 @@ export interface TopicDeclaration extends RemovalOptions {
 
 /**
  * Checks a topic.
- * @param own topics that the brokers of the cluster make for themselves
+ * @param own topics that the brokers of the cluster create for themselves
  * @throws ValidationError for a bad name or option
  */
 export function topicDeclaration(

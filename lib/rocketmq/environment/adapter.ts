@@ -42,11 +42,12 @@ function addRocketMq(
   );
   for (const [name, options] of Object.entries(own.consumerGroups ?? {}))
     cluster.addConsumerGroup(name, defined(options));
-  for (const [name, rights] of Object.entries(own.users ?? {})) {
+  for (const [name, permissions] of Object.entries(own.users ?? {})) {
     const user = site.addUser(name, (login) => cluster.addUser(name, login));
     for (const topic of topics) {
-      if (rights.produce?.includes(topic.name)) topic.grantProduce(user);
-      if (rights.consume?.includes(topic.name)) topic.grantConsume(user, { groups: rights.groups ?? [] });
+      if (permissions.produce?.includes(topic.name)) topic.grantProduce(user);
+      if (permissions.consume?.includes(topic.name))
+        topic.grantConsume(user, { groups: permissions.groups ?? [] });
     }
   }
   openToClients(site, cluster);

@@ -59,7 +59,8 @@ function writesAlert(series: Series): AlertRule {
 }
 
 function brokerAlerts(series: Series, { copies }: WatchedCluster): readonly AlertRule[] {
-  // The second bit allows writes. A former master lacks it until its restart, and reports no in-sync set.
+  // The second bit allows writes. A previous master has it cleared until its restart, and reports no in-sync
+  // set.
   const isReadOnly = `${series('rocketmq_broker_permission')} % 4 < 2`;
   const readOnlyMaster = `${isReadOnly} and on (host, service) ${series('brokers_rocketmq_in_sync_copies')}`;
   return [

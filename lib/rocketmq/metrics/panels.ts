@@ -1,7 +1,7 @@
 import { Panel, Series } from '../../core/model/metrics';
 import { byConsumerGroup, inSyncCopies, WatchedCluster } from './alerts';
 
-/** Lists the charts of a cluster. */
+/** Lists the dashboard panels of a cluster. */
 export function rocketMqPanels(series: Series, { hasControllers }: WatchedCluster): readonly Panel[] {
   const inAndOut = (title: string, unit: Panel['unit'], metric: string): Panel => ({
     title,
@@ -18,11 +18,11 @@ export function rocketMqPanels(series: Series, { hasControllers }: WatchedCluste
   });
   return [
     inAndOut('Messages', 'per second', 'rocketmq_messages'),
-    inAndOut('Bytes of messages', 'bytes per second', 'rocketmq_throughput'),
+    inAndOut('Message traffic', 'bytes per second', 'rocketmq_throughput'),
     largest('Largest consumer lags', 'brokers_rocketmq_consumer_lag'),
     largest('Unread dead letters', 'brokers_rocketmq_dead_letters'),
     {
-      title: 'Copies in sync',
+      title: 'In-sync replicas',
       unit: 'count',
       queries: [{ expression: inSyncCopies(series), legend: '{service}' }],
     },
@@ -44,7 +44,7 @@ function controllerPanels(series: Series): readonly Panel[] {
       queries: [{ expression: series('brokers_rocketmq_controller_active'), legend: '{host}' }],
     },
     {
-      title: 'Brokers that the controllers hear',
+      title: 'Active brokers',
       unit: 'count',
       queries: [{ expression: heard, legend: '{broker_set}' }],
     },

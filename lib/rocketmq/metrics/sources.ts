@@ -25,7 +25,7 @@ const KEPT = [
   'active_broker_num|election_total',
 ];
 
-/** Lists the pages of brokers, proxies and controllers. A name server without a controller has none. */
+/** Lists the metrics endpoints of brokers, proxies and controllers. A plain name server has none. */
 export function endpointsOf(hosts: readonly HostSpec[]): readonly MetricsEndpoint[] {
   return hosts.flatMap(({ name, address, services }) =>
     services.flatMap(({ name: service, ports }) =>
@@ -36,7 +36,7 @@ export function endpointsOf(hosts: readonly HostSpec[]): readonly MetricsEndpoin
   );
 }
 
-/** Has a server report what no page has. */
+/** Makes a server report the metrics that its own endpoint does not provide. */
 export function withReports(server: ServiceSpec, reports: readonly ServerReport[]): ServiceSpec {
   return {
     ...server,

@@ -1,6 +1,6 @@
 #!/usr/bin/env -S python3 -B
 # rocketmq-backup take | count | check FILE | preview FILE [FLAG...] | restore FILE MINUTE [FLAG...]
-# Saves topics, consumer groups, users, rules and offsets. Saves no message.
+# Saves topics, consumer groups, users, ACLs and offsets, but no messages.
 import contextlib
 import functools
 import json
@@ -23,7 +23,7 @@ ANOTHER = 75
 # Proxies cache users and their ACLs for this long.
 CACHE_SECONDS = 12
 PARTS = "time", "topics", "groups", "users", "offsets"
-# Names of what the servers and the commands keep for themselves begin like this.
+# Prefixes of the names that the servers and the commands use internally.
 OWN = (
     "rmq_sys_",
     "CID_RMQ_SYS_",
@@ -49,8 +49,8 @@ def without_own(table: Told, others: Collection[str]) -> Told:
     }
 
 
-def speakers() -> Iterator[tuple[str, str]]:
-    """Names a running broker of each group that has one, the master if it can."""
+def running_brokers() -> Iterator[tuple[str, str]]:
+    """Yields a running broker of each group that has one, preferably the master."""
     for group in CLUSTER["groups"]:
         members = list(remoting.members(group).values())
         with contextlib.suppress(OSError, Trouble):
@@ -70,7 +70,7 @@ def users_on(address: str) -> Told:
 def read() -> Told:
     saved: Told = {part: {} for part in PARTS} | {"time": int(time.time() * 1000)}
     try:
-        for group, address in speakers():
+        for group, address in running_brokers():
             system = {*command(address, SYSTEM_TOPICS, {})["topicList"], *CLUSTER["groups"]}
             saved["topics"] |= without_own(topics_on(address), system)
             saved["groups"] |= without_own(groups_on(address), remoting.groups_of_masters())
@@ -94,7 +94,7 @@ def check(path: str, *_flags: str) -> Told:
         saved = json.loads(Path(path).read_bytes())
         parts = {part: saved[part] for part in PARTS}
     except (ValueError, KeyError, TypeError):
-        raise Trouble("it is no metadata.json of a backup of RocketMQ") from None
+        raise Trouble("the file is not the metadata.json of a RocketMQ backup") from None
     # Each broker has its own users.
     if down := [remoting.host_of(each) for each in remoting.brokers() if not remoting.listens(each)]:
         raise Trouble(f"a restore needs every broker: start those of {', '.join(dict.fromkeys(down))}")
@@ -129,7 +129,7 @@ def request_for(entry: Told, attributes: Told) -> Told:
 
 
 def changed(entry: Told, changes: Told) -> Told:
-    """Names no attribute but a topic's type. A broker keeps the others, and refuses some even unchanged."""
+    """Sends no attribute but the topic type. A broker keeps the others, and rejects some even unchanged."""
     fields = rocketmq_backup_plan.fields_of(entry) | changes
     return request_for(
         {key: fields.get(key) for key in entry}, {TYPE: fields[TYPE]} if TYPE in fields else {}

@@ -1,6 +1,6 @@
 #!/usr/bin/env -S python3 -B
-# Holds a controller with an empty disk back until its vote can do no harm.
-# With a stale or another empty controller it would form a majority, which erases the log of the third.
+# Delays the start of a controller with an empty disk until its vote is safe.
+# Together with a stale or another empty controller it would form a majority, and erase the third one's log.
 import time
 from pathlib import Path
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # rocketmq-drill prepare | send | read | remove
 # Sends to one queue of the first broker group. Most messages wait inside the broker before they count as
-# received. `send` also consumes, and `read` goes on with that in the same container until all have arrived.
+# received. `send` also consumes, and `read` keeps consuming in the same container until all have arrived.
 import contextlib
 import json
 import socket

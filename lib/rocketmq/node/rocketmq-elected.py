@@ -1,5 +1,5 @@
 #!/usr/bin/env -S python3 -B
-# Prepares the disk of a broker under controllers, and holds its start back as rocketmq_election.py decides.
+# Prepares the disk of a broker under controllers, and delays its start as rocketmq_election.py decides.
 # The controllers know only who was in sync. They would elect a broker whose log has since been lost.
 import time
 import zlib
@@ -38,9 +38,8 @@ def confirmed(unknown: int) -> int:
   return int.from_bytes(field, 'big', signed=True) if field else unknown
 
 def follow(info: Told) -> None:
-  """
-  Erases the unconfirmed messages that the master lacks. RocketMQ would leave their bytes in the file.
-  At its next start it would take them for messages of the new master.
+  """Erases the unacknowledged messages that the master does not have.
+  RocketMQ would leave their bytes in the file, and mistake them for the new master's at its next start.
   """
   master = info['masterAddress']
   end = END and store.shared_end(master, LAST, election.protected_end(master, LAST[1], END, confirmed(END)))
@@ -55,7 +54,7 @@ def forget_identity() -> None:
     path.unlink()
 
 def lead(epoch: int) -> None:
-  """Makes the next epoch exceed `epoch`. The copies of a master that takes an epoch twice cut it off."""
+  """Makes the next epoch exceed `epoch`. If a master reused an epoch, its replicas would truncate it."""
   if END:
     write_epochs(election.epochs_of_leader(epochs(), store.files()[0][0], END))
   for _ in range(epoch + 1 - remoting.copies(GROUP)['masterEpoch']):
@@ -64,8 +63,8 @@ def lead(epoch: int) -> None:
   if info['masterEpoch'] <= epoch or info.get('masterAddress'):
     raise Trouble(f'{GROUP} waits for an election')
 
-def found_again(epoch: int) -> None:
-  """Makes the controllers know this broker alone. Safe to interrupt and repeat."""
+def register_alone(epoch: int) -> None:
+  """Resets the controllers' record to this broker alone. Safe to interrupt and repeat."""
   leader, names = remoting.controller(), {'clusterName': remoting.CLUSTER['name'], 'brokerName': GROUP}
   remoting.ask(leader, FORGET_GROUP, {**names, 'isCleanLivingBroker': True})
   forget_identity()
@@ -96,21 +95,21 @@ def choose(info: Told, waited: float) -> None:
     case 'report-loss':
       raise Trouble(PEERS.facts['lost'])
     case 'await-leader':
-      raise Trouble(f'{GROUP} has no master, and waits for its copy on {named} to lead')
+      raise Trouble(f'{GROUP} has no master, and waits for its replica on {named} to lead')
     case 'await-hosts':
-      raise Trouble(f'{GROUP} has no master, and waits for its copies on {named}: start these hosts')
+      raise Trouble(f'{GROUP} has no master, and waits for its replicas on {named}: start these hosts')
     case 'await-restart':
-      raise Trouble(f'{GROUP} waits for a restart of its copies on {named}: follow their status')
+      raise Trouble(f'{GROUP} waits for a restart of its replicas on {named}: follow their status')
     case 'bootstrap':
       forget_identity()
     case 'lead':
       lead(epoch)
     case 'register-with-consent':
       store.ask_consent('lead', f'{GROUP} has lost its log on {named}, with the messages that no other '
-        f'copy had. Bring that disk back, or to go on with all that is left, run {remoting.NODE} lead')
-      found_again(epoch)
+        f'replica had. Reattach that disk, or continue without them: run {remoting.NODE} lead')
+      register_alone(epoch)
     case 'register':
-      found_again(epoch)
+      register_alone(epoch)
 
 def prepare(info: Told, waited: float) -> None:
   """Raises Trouble while this broker must not start."""
@@ -119,7 +118,7 @@ def prepare(info: Told, waited: float) -> None:
     return choose(info, waited)
   PEERS.facts['needsAll'] = False
   if role == 'wait':
-    raise Trouble(f'{GROUP} waits for its master to notice that this copy has stopped')
+    raise Trouble(f'{GROUP} waits for its master to notice that this replica has stopped')
   follow(info)
 
 def start() -> None:

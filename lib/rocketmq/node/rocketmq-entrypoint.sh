@@ -23,7 +23,7 @@ for file in /etc/rocketmq/*.conf /etc/rocketmq/proxy.json; do
 done
 
 # A broker keeps 4 MiB for each of its hundred threads that has ever written a message.
-# It refuses messages once these buffers reach Java's limit.
+# It rejects messages once these buffers reach Java's limit.
 # With these options Netty allocates them from the system, so only written pages count.
 options=(--add-opens java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -Dio.netty.maxDirectMemory=2147483648)
 # A proxy exits if no broker answers.
@@ -33,14 +33,14 @@ if [[ $ROLE == proxy ]]; then
     /opt/brokers/bin/rocketmq-pair
     # A proxy that enforces TLS would also speak it to the brokers.
     options+=("-Dtls.server.mode=${TLS_MODE:-permissive}" -Dtls.enable=false)
-    # A proxy looks for a new pair once an hour by default.
+    # By default, a proxy looks for a new certificate only once an hour.
     sed -i '1a"tlsCertWatchIntervalMs":1000,' /run/rocketmq/proxy.json
   else
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj "/CN=$HOST_NAME" \
       -keyout /run/rocketmq/tls.key -out /run/rocketmq/tls.crt 2>/dev/null
   fi
   chown rocketmq: /run/rocketmq/tls.*
-  # A consumer's batch has up to 32 messages. Over 16 MiB a proxy would drop it, and tell the consumer of none.
+  # A consumer's batch has up to 32 messages. A proxy would silently drop a batch of over 16 MiB.
   options+=(-Dcom.rocketmq.remoting.frameMaxLength=1073741824)
   steps=('prepare masters')
   # A new machine gets this script from its first deploy.
@@ -71,7 +71,7 @@ echo $$ >/run/rocketmq/pid
 [[ $ROLE != proxy ]] || (until [[ -x $writes ]] && $writes watch; do sleep 5; done &)
 export HOME=$data
 cd "$data"
-# A server that has joined after the loss of its disk takes the id of its cluster again.
+# A server that rejoined after losing its disk gets the cluster id back.
 [[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 exec setpriv --reuid=rocketmq --regid=rocketmq --init-groups java \
   "-Xms${HEAP_MIB}m" "-Xmx${HEAP_MIB}m" "-XX:MaxDirectMemorySize=${DIRECT_MIB}m" -XX:+ExitOnOutOfMemoryError \

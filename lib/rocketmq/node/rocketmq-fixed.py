@@ -1,6 +1,6 @@
 #!/usr/bin/env -S python3 -B
 # Compares the log of a fixed master or of its slave with the group's other logs, before the broker starts.
-# A master that lacks messages would write new ones at offsets that its slaves have already filled.
+# A master that is missing messages would write new ones at offsets that its slaves have already filled.
 # Neither side would get the other's messages, yet both would confirm them.
 import os
 import socket
@@ -44,8 +44,8 @@ def copy(address: str, begin: int, end: int) -> None:
       os.close(file)
 
 def waits_for(addresses: list[str]) -> str:
-  return (f'{GROUP} waits for its copies on {hosts(addresses)}, which may have messages that this '
-    'disk lacks: start these hosts')
+  return (f'{GROUP} waits for its replicas on {hosts(addresses)}, which may have messages that this '
+    'disk is missing: start these hosts')
 
 def logs_of_slaves() -> list[rules.Log]:
   since, slaves = time.monotonic(), MEMBERS[1:]
@@ -72,7 +72,7 @@ def refill() -> None:
   UNFILLED.unlink(True)
 
 def follow() -> None:
-  """Holds this slave back while it has messages that its running master has lost."""
+  """Delays this slave's start while it has messages that its running master has lost."""
   is_held, since = False, time.monotonic()
   while END:
     try:
@@ -88,7 +88,7 @@ def follow() -> None:
     time.sleep(1)
 
 def await_replica() -> None:
-  """Holds back an empty broker of a group that has served, until another one runs or has a log."""
+  """Delays an empty broker of a group that has run before, until another one runs or has a log."""
   while not END and (reason := store.lost()):
     present = PEERS.ask(MEMBERS)
     if rules.has_replica(present):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# rocketmq-mqadmin WORD...
+# rocketmq-mqadmin ARGUMENT...
 # Runs RocketMQ's tool with all permissions.
 import json
 import os

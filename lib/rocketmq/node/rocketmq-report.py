@@ -1,6 +1,6 @@
 #!/usr/bin/env -S python3 -B
 # rocketmq-report ACTION
-# Prints the metrics of this server that RocketMQ lacks, in Prometheus's text format.
+# Prints the metrics of this server that RocketMQ does not provide, in Prometheus's text format.
 #   masters     for a name server: whether each broker group has a master, and whether its controller leads
 #   copies      for a broker: whether its disk is full; for a master also the size of its in-sync set
 #   consumers   for a master: the lag, the offsets and the unread dead letters of each consumer group
@@ -50,7 +50,7 @@ def in_sync() -> int:
 
 def copies() -> None:
     print("brokers_rocketmq_disk_full", int(bool(remoting.text_if_any(remoting.FULL))))
-    # A full disk must be told of while a server does not answer.
+    # A full disk must be reported even while a server does not respond.
     with contextlib.suppress(OSError, Trouble):
         if is_master():
             print("brokers_rocketmq_in_sync_copies", in_sync())

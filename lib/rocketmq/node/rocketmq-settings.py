@@ -3,7 +3,7 @@
 # Compares new settings with the running broker in this container, and with its disk.
 #   check NAME=VALUE...   exits 0 when these settings keep all messages
 #                         fileReservedTime is among them only where the code names no retention
-#   reload                gives the broker the retention that the code names
+#   reload                gives the broker the retention that the code sets
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -19,7 +19,7 @@ FILES = {
   'mappedFileSizeTimerLog': 'timerlog/[0-9]*',
 }
 
-def refusals(new: dict[str, str]) -> Iterator[str]:
+def problems(new: dict[str, str]) -> Iterator[str]:
   held = setting('fileReservedTime', 0)
   hours = int(new.get('fileReservedTime', held))
   if held > hours:
@@ -38,13 +38,13 @@ def refusals(new: dict[str, str]) -> Iterator[str]:
   was_elected = 'enableControllerMode=true' in CONFIGURATION.read_text('latin-1').splitlines()
   if was_elected != (new['enableControllerMode'] == 'true'):
     kept = "'controllers'" if was_elected else "'sync' or 'async'"
-    yield (f'{GROUP} would have two masters on the way between elected and fixed ones: '
+    yield (f'{GROUP} would have two masters while switching between elected and fixed ones: '
       f'keep replication {kept}, or move the clients to a second cluster')
 
 def check() -> None:
   # A roll-out appends a folder.
   new = dict(word.split('=', 1) for word in sys.argv[2:] if '=' in word)
-  if sentences := list(refusals(new)):
+  if sentences := list(problems(new)):
     raise remoting.Trouble('; '.join(sentences))
 
 def reload() -> None:

@@ -11,7 +11,7 @@ import rocketmq_remoting as remoting
 from rocketmq_remoting import FULL, Trouble
 from rocketmq_store import CONFIGURATION, GROUP, LOG, STORE, setting
 
-# The retention that the code names. The file is missing where the code names none.
+# The retention that the code sets. The file is missing where the code names none.
 DECLARED = Path('/etc/rocketmq/retention-hours')
 # The retention that the broker last had, which may have been set by hand.
 LAST = STORE.parent / 'retention-hours'
@@ -32,7 +32,7 @@ def note_retention() -> None:
     LAST.with_suffix('.new').replace(LAST)
 
 def fullness(was_full: bool) -> str:
-  """Says that the disk is full, by RocketMQ's own limits, or else nothing."""
+  """Returns a message if the disk is full by RocketMQ's own limits, and otherwise an empty string."""
   _, used, free = shutil.disk_usage(LOG if LOG.exists() else STORE.parent)
   stop = min(90, max(35, setting('diskSpaceWarningLevelRatio', 90)))
   resume = min(85, stop, max(30, setting('diskSpaceCleanForciblyRatio', 85)))
@@ -41,7 +41,7 @@ def fullness(was_full: bool) -> str:
     f'messages until it is at {resume} %: enlarge it, or deploy a shorter retentionHours')
 
 def cut_logs() -> None:
-  """Empties a log of RocksDB at 10 MB, not 1 GiB. Counts blocks, since RocksDB writes on behind a hole."""
+  """Empties a RocksDB log at 10 MB instead of 1 GiB. Counts blocks, since the file becomes sparse."""
   for path in STORE.parent.glob('logs/*/*_LOG*'):
     if path.stat().st_blocks > 20000:
       os.truncate(path, 0)

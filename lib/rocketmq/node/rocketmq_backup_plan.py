@@ -26,7 +26,7 @@ class Cluster(NamedTuple):
 
     state: Entry
     declared: Entry
-    # Tells whether a topic has ever stored a message.
+    # Checks whether a topic has ever stored a message.
     is_used: Callable[[str], bool]
     # Returns the offset of the first message that a queue has stored after the backup, or its end.
     end_at_backup: Callable[[Queue], int]
@@ -51,7 +51,7 @@ def fields_of(entry: Entry) -> Entry:
 def changes_of(
     things: str, saved: Entry, present: Entry, reason: Callable[[str, str], str]
 ) -> tuple[dict[str, Entry], list[Section]]:
-    """Changes each differing field for which `reason` has no reason to leave it."""
+    """Changes each differing field, unless `reason` returns a reason to keep it."""
     changes: dict[str, Entry] = {}
     kept = []
     for name in sorted(saved.keys() & present.keys()):

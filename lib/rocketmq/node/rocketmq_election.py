@@ -25,7 +25,7 @@ Action = Literal[
 ]
 
 # Seconds that an in-sync broker waits for silent ones, which may have more.
-PATIENCE = 30
+WAIT_SECONDS = 30
 # The last byte of a message's system flags, and the two bits that mark a part of a transaction.
 FLAGS_BYTE, TRANSACTION_BITS = 39, 0xC
 # Holds the address of the broker that stored a message, whether its sender had IPv4 or IPv6.
@@ -48,7 +48,7 @@ class Group(NamedTuple):
     members: list[str]
     # The controllers' record of the group. It is empty if they have none.
     record: Told
-    # What each broker has lately told of its log, this one included.
+    # What each broker, including this one, has recently reported about its log.
     logs: dict[str, Told]
     # Those that answer now, and those among them in which RocketMQ runs.
     present: list[str]
@@ -59,7 +59,7 @@ class Choice(NamedTuple):
     action: Action
     # The brokers that the action names.
     about: list[str]
-    # What this broker tells the others from now on.
+    # What this broker reports to the others from now on.
     facts: Told
     # The next master's epoch must exceed this one.
     epoch: int = 0
@@ -76,7 +76,7 @@ def ids(replicas: list[Told]) -> list[tuple[int, str]]:
 
 
 def role(me: Broker, epoch: int, record: Told) -> Literal["choose", "wait", "follow"]:
-    """Tells whether the group has a master that this broker, whose last master had `epoch`, may follow."""
+    """Checks whether the group has a master that this broker, whose last master had `epoch`, may follow."""
     synced = record.get("inSyncReplicas", [])
     alive = [replica["brokerAddress"] for replica in synced if replica.get("alive")]
     if not alive or record["masterEpoch"] < epoch:
@@ -126,19 +126,19 @@ def choose(me: Broker, group: Group, waited: float) -> Choice:
         if address in logs and logs[address]["end"] and logs[address].get("id", number) == number
     ]
     facts: Told = {}
-    # Leftovers of a cut may make a previous master's log seem longer than that of an in-sync broker.
+    # Leftovers of a network cut may make a previous master's log seem longer than an in-sync broker's.
     if me.address not in whole and any(has_diverged(me, logs[address]) for address in whole):
         facts["end"] = min(logs[address]["end"] for address in whole)
         logs[me.address] = logs[me.address] | facts
     by_epoch = all(log["start"] >= 0 for log in logs.values())
     best = max(logs, key=lambda its: (by_epoch and logs[its]["start"], logs[its]["end"], its in whole))
     silent = [address for address in group.members if address not in group.present]
-    # Tells running brokers to advise their restart.
+    # Makes running brokers recommend a restart in their status.
     facts["needsAll"] = not silent and best not in whole and bool(synced or logs[best]["end"])
     if best != me.address and (best in whole or best in silent or not silent):
         return Choice("await-leader", [best], facts)
     # An in-sync broker has all confirmed messages, unless its log is shorter than it was.
-    if silent and (best not in whole or waited < PATIENCE or me.confirmed > me.end):
+    if silent and (best not in whole or waited < WAIT_SECONDS or me.confirmed > me.end):
         return Choice("await-hosts", silent, facts)
     if best in whole:
         is_master = record.get("masterBrokerId") == me.id
@@ -152,7 +152,7 @@ def choose(me: Broker, group: Group, waited: float) -> Choice:
 
 
 def has_diverged(me: Broker, log: Told) -> bool:
-    """Tells whether a waiting broker's log is shorter than this one, yet no part of it."""
+    """Checks whether a waiting broker's log is shorter than this one, but not a prefix of it."""
     return "last" in log and log["end"] < me.end and me.checksum_at(log["end"]) != log["last"]
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-# Keeps the ledger of what was declared on every broker, and removes what has left the code.
-# The entries are rules of a user whose password nobody knows, and they only deny.
-# Brokers protect these rules by a login and copy them to a new disk. A name server would do neither.
+# Keeps the record of managed objects on every broker, and deletes what was removed from the code.
+# The entries are deny rules of a user whose password nobody knows.
+# Brokers require authentication for these rules, and copy them to a new disk. A name server does neither.
 import contextlib
 import json
 import secrets
@@ -17,7 +17,7 @@ from rocketmq_remoting import CLUSTER, Told, Trouble, command
 
 OWNER = 'cdktf-brokers-ledger'
 DECLARED = Path('/etc/rocketmq/declared.json')
-# Has the declarations of a release without a ledger. It is empty once the brokers have taken them.
+# The declarations of a release that kept no such record. Emptied once the brokers have stored them.
 FORMER = Path('/var/lib/rocketmq/former-declared.json')
 DELETE_GROUP, DELETE_TOPIC, DELETE_ROUTE = 207, 215, 216
 
@@ -44,7 +44,7 @@ def enter(address: str, entries: set[Entry]) -> None:
   users.add_rules(address, OWNER, rules, users.rules_on(address, OWNER))
 
 def strike_others(address: str, entries: set[Entry]) -> None:
-  """Strikes `delete` first, so that it is never left alone where `retain` has overruled it."""
+  """Removes `delete` entries first, so that one never outlives a `retain` entry that overrules it."""
   users.drop_rules(address, OWNER, [f'Topic:{entry}' for entry in sorted(entries_on(address) - entries)])
 
 def remove(entry: Entry, declared: set[Entry]) -> None:
@@ -65,7 +65,7 @@ def remove(entry: Entry, declared: set[Entry]) -> None:
       remoting.told(address, DELETE_ROUTE, {'topic': name, 'clusterName': CLUSTER['name']})
 
 def remember() -> None:
-  """Never fails: the deploy may be there to heal a broker or a full disk."""
+  """Never fails, since the deploy may be the one that fixes a broker or a full disk."""
   with contextlib.suppress(OSError):
     if not FORMER.exists():
       Path(shutil.copy(DECLARED, FORMER.with_suffix('.new'))).replace(FORMER)

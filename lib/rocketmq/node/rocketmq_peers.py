@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-# Lets servers tell each other what their disks have before they start.
-# A waiting server answers on a port that RocketMQ takes over, so one request tells it from a running server.
+# Lets servers report to each other what their disks hold before they start.
+# A waiting server answers on a port that RocketMQ later takes over, so one request shows if it is running.
 import contextlib
 import json
 import socket
@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 import rocketmq_remoting as remoting
 from rocketmq_remoting import Told
 
-# Seconds for which a server's last word counts. It is silent while Java starts.
+# How many seconds a server's last report stays valid. It does not answer while Java starts.
 MEMORY = 300
 
 class Peers:
@@ -55,7 +55,7 @@ class Peers:
       return {address: facts for address, facts in answers if facts}
 
   def recent(self, addresses: Collection[str]) -> dict[str, Told]:
-    """Returns the last facts of those that have spoken lately."""
+    """Returns the latest facts of those that have answered recently."""
     since = time.monotonic() - MEMORY
     return {its: self.heard[its][1] for its in addresses if its in self.heard and self.heard[its][0] > since}
 

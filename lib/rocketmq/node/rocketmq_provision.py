@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# Copies users, rules, topics and consumer groups from another broker into a store that lacks them.
+# Copies users, rules, topics and consumer groups from another broker into a store without them.
 # Runs before the broker registers, since proxies authenticate clients at any registered broker.
 # A master without topics would also make its slaves delete theirs.
 import json
@@ -18,7 +18,7 @@ OTHER = store.STORE / 'provision'
 USERS, RULES, CREATE_RULES, TOPICS, GROUPS, CONSUMED = 3005, 3010, 3006, 21, 201, 43
 PORT = os.environ['PORT']
 # Seconds that a broker with messages waits for another's users. That broker may be waiting for this one.
-PATIENCE = 60
+WAIT_SECONDS = 60
 
 def files_of(address: str) -> dict[str, Told]:
   """Returns the files to take from a broker, without its own topics."""
@@ -67,7 +67,7 @@ def source(peers: Peers) -> tuple[list[Told], list[Told], dict[str, Told]] | Non
     heard = peers.recent(others)
     awaited = [address for address in others if address not in heard or heard[address].get('users')]
     for address in heard:
-      # A broker refuses a new inner password until the roll-out reaches it, which waits for this broker.
+      # A broker rejects a new inter-node password until the roll-out reaches it, which waits for this broker.
       if 'address' in heard[address] or heard[address].get('refuses') == remoting.NO_PERMISSION:
         continue
       try:
@@ -76,7 +76,7 @@ def source(peers: Peers) -> tuple[list[Told], list[Told], dict[str, Told]] | Non
           return users, remoting.found(address, RULES, {}) or [], files_of(address)
       except (OSError, Trouble):
         awaited.append(address)
-    if not awaited or (peers.facts['end'] and time.monotonic() - since > PATIENCE):
+    if not awaited or (peers.facts['end'] and time.monotonic() - since > WAIT_SECONDS):
       return None
     remoting.explain(f'{store.GROUP} waits for the users and topics of {hosts(awaited)}: start these hosts')
     time.sleep(0.3)

@@ -3,11 +3,11 @@
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
-# The facts of the brokers that answer. Only one that waits to start tells its `address` and its `end`.
+# The facts of the brokers that answer. Only one that waits to start reports its `address` and `end`.
 Present = dict[str, dict[str, Any]]
 
 # Seconds that a master with messages waits for silent slaves, and a slave for a busy master.
-PATIENCE = 60
+WAIT_SECONDS = 60
 
 
 class Log(NamedTuple):
@@ -27,7 +27,7 @@ def running(present: Present) -> list[str]:
 
 
 def has_replica(present: Present) -> bool:
-    """Tells whether an empty broker of a group that has served may start."""
+    """Checks whether an empty broker of a group that has run before may start."""
     return bool(running(present)) or any(facts["end"] for facts in present.values())
 
 
@@ -36,7 +36,7 @@ def awaited_slaves(slaves: list[str], present: Present, end: int, unfilled: bool
 
     A master that is empty, or whose refill was interrupted, waits without a limit.
     """
-    if end and not unfilled and waited > PATIENCE:
+    if end and not unfilled and waited > WAIT_SECONDS:
         return []
     down = [address for address in slaves if address not in running(present)]
     return [address for address in down if address not in present or present[address]["end"] > end]
@@ -57,4 +57,4 @@ def starts_without_master(is_held: bool, master_listens: Callable[[], bool], wai
     A master that starts needs its slaves, and one that runs may be busy.
     A slave that is held has messages that its master has lost.
     """
-    return not is_held and (not master_listens() or waited > PATIENCE)
+    return not is_held and (not master_listens() or waited > WAIT_SECONDS)

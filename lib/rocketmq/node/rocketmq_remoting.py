@@ -33,20 +33,20 @@ CLUSTER: Told = json.loads(Path('/etc/rocketmq/cluster.json').read_text())
 HOST = os.environ.get('HOST_NAME', '')
 # Why the server in this container does not run yet.
 REASON = Path('/run/rocketmq/reason')
-# Has a sentence while a broker's disk is too full for new messages.
+# Holds a message while a broker's disk is too full for writes.
 FULL = Path('/run/rocketmq/full')
 NODE = '/opt/brokers/bin/rocketmq-node'
 
 class Trouble(Exception):
-  """A failure with a sentence for people. `code` is the exit code."""
+  """A failure with a message for the user. `code` is the exit code."""
   def __init__(self, sentence: str, code: int = 1):
     super().__init__(sentence)
     self.code = code
 
 class Refusal(Trouble):
-  """A server's refusal. `answer` is its response code."""
+  """An error response of a server. `answer` is its response code."""
   def __init__(self, address: str, header: Told):
-    super().__init__(f'{address} refuses: {reason(header)}')
+    super().__init__(f'{address} rejects the request: {reason(header)}')
     self.answer = header['code']
 
 def text_of(path: str) -> str:
@@ -62,7 +62,7 @@ def secret(name: str) -> str:
   return text_of(SECRETS + name)
 
 def inner_user(password: str) -> str:
-  """Names the inner user after its password, so that old and new both work while servers restart."""
+  """Names the inter-node user after its password, so that old and new both work while servers restart."""
   return 'inner-' + hashlib.sha256(password.encode()).hexdigest()[:8]
 
 def frame(code: int, fields: Told, body: bytes = b'', signed: bool = False) -> bytes:
@@ -108,11 +108,11 @@ def listens(address: str) -> bool:
   return True
 
 def reason(header: Told) -> str | None:
-  """Returns why a server refused, or None if it did not."""
+  """Returns why a server rejected, or None if it did not."""
   return (header.get('remark') or f'code {header["code"]}').split('\n')[0] if header['code'] else None
 
 def told(address: str, code: int, *args: Any, **options: Any) -> Any:
-  """Returns the answer's JSON body, or else its header fields. Raises Refusal if the server refuses."""
+  """Returns the answer's JSON body, or else its header fields. Raises Refusal if the server rejects."""
   header, body = ask(address, code, *args, **options)
   if reason(header):
     raise Refusal(address, header)
@@ -150,7 +150,7 @@ def provide_user(address: str, name: str, password: str, kind: str) -> None:
 
 def take_password() -> str:
   """
-  Creates the declared password's user on all brokers, signing with the former password.
+  Creates the declared password's user on all brokers, signing with the previous password.
   Switches to the declared password once all brokers know the user. Returns the user's name.
   Each call tries again, since a broker may be away.
   """
@@ -165,7 +165,7 @@ def take_password() -> str:
     try:
       provide_user(address, user, password, 'Super')
     except Trouble:
-      # Another server has done this, and a finished deploy has since deleted the former user.
+      # Another server has done this, and a finished deploy has since deleted the previous user.
       pass
     except OSError:
       away = True
@@ -185,11 +185,10 @@ def brokers() -> list[str]:
   return [address for group in CLUSTER['groups'] for address in members(group).values()]
 
 def groups_of_masters() -> list[str]:
-  """
-  Lists the consumer groups as which masters read the messages of other groups.
-  A slave that acts for its master has another group record what consumers take. That group fetches an
-  unacknowledged message to deliver it again, and is refused for ever without its consumer group.
-  Slaves get none: they cannot store such a message, and trying blocks the threads that they register with.
+  """Lists the consumer groups that masters use to read the messages of other broker groups.
+  A slave that stands in for its master has another group record what consumers take. That group fetches
+  unacknowledged messages for redelivery, which fails forever without its consumer group.
+  Slaves get none: they cannot store such a message, and trying blocks their registration threads.
   """
   if CLUSTER['controllers'] or len(CLUSTER['groups']) == 1:
     return []
@@ -255,7 +254,7 @@ def epochs(address: str) -> list[tuple[int, int]]:
 def copied_to(group: str, address: str) -> bool:
   """
   Whether the broker at `address` has everything that a fixed master had a moment ago.
-  RocketMQ itself calls a broker in sync although it lacks up to 256 MiB.
+  RocketMQ itself calls a broker in sync although it is up to 256 MiB behind.
   """
   master, host = master_of(group), address.rsplit(':', 1)[0]
   def status() -> Any:
@@ -281,16 +280,16 @@ def configure(address: str, setting: str) -> None:
   told(address, CONFIGURE, body=setting.encode(), signed=True)
 
 def until(seconds: int, what: str, holds: Callable[[], Any]) -> Any:
-  """Returns the first true answer of `holds`. Retries a silent server, whose processor may be busy."""
+  """Returns the first true answer of `holds`. Retries a silent server, whose CPU may be busy."""
   deadline = time.monotonic() + seconds
   while True:
-    trouble = Trouble(f'{what}, not after {seconds} s')
+    trouble = Trouble(f'timed out after {seconds} s waiting until {what}')
     try:
       answer = holds()
       if answer:
         return answer
     except (OSError, Trouble) as refusal:
-      # A broker refuses requests while it changes its role.
+      # A broker rejects requests while it changes its role.
       trouble = refusal if isinstance(refusal, Trouble) else Trouble(str(refusal), 69)
     if time.monotonic() > deadline:
       raise trouble
@@ -303,7 +302,7 @@ def elect(group: str, broker: int) -> None:
 
 def hand_over(group: str, to: str | None = None) -> str:
   """
-  Makes the broker at `to`, or any in-sync broker, the master of a group. The former master stops taking
+  Makes the broker at `to`, or any in-sync broker, the master of a group. The previous master stops taking
   messages, and stays that way afterwards. In RocketMQ 5.5.0, a master loses messages that it confirms during
   an election, or before it learns the result.
   """
@@ -311,14 +310,14 @@ def hand_over(group: str, to: str | None = None) -> str:
   able = [its for its in copies(group)['inSyncReplicas'] if its['brokerAddress'] != master
     and to in (None, its['brokerAddress'])]
   if not able:
-    raise Trouble(f'no other copy of {group} is in sync', 75)
+    raise Trouble(f'no other replica of {group} is in sync', 75)
   chosen, former = able[0]['brokerAddress'], host_of(master)
   fence = b'brokerPermission=4'
   until(30, f'{former} takes no messages', lambda: told(master, CONFIGURE, body=fence, signed=True) or True)
   try:
     time.sleep(1)
     # Waits for live brokers only. The controllers never forget a broker that left or lost its disk.
-    until(60, f'the copies of {group} are in sync',
+    until(60, f'the replicas of {group} are in sync',
       lambda: not any(copy['alive'] for copy in copies(group)['notInSyncReplicas'] or []))
     def elected() -> bool:
       if copies(group).get('masterAddress') == chosen:

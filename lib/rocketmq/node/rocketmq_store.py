@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# Reads and cuts the log of the broker in this container, while RocketMQ does not run.
+# Reads and truncates the log of the broker in this container, while RocketMQ is not running.
 import mmap
 import os
 import re
@@ -19,7 +19,7 @@ OWN = remoting.members(GROUP)[remoting.HOST]
 STORE = Path('/var/lib/rocketmq/store')
 LOG, CONFIG = STORE / 'commitlog', STORE / 'config'
 CONFIGURATION = Path('/run/rocketmq/broker.conf')
-# Follow the length of a message, and of the unused end of a file.
+# The magic numbers that follow the length of a message, and of the unused end of a file.
 MAGIC, BLANK = (0xdaa320a7, 0xdaa320ab), 0xcbd43194
 # More bytes than a broker receives in the half second between flushes.
 UNWRITTEN = 64 << 20
@@ -101,11 +101,11 @@ def has_users() -> bool:
   return (CONFIG / 'users/CURRENT').exists() and any([*CONFIG.glob('topics*'), *CONFIG.glob('rdb')])
 
 def meet_peers(facts: remoting.Told) -> Peers:
-  """Tells `facts` on the broker's second port, which nobody takes for a sign that it serves."""
+  """Reports `facts` on the broker's second port, which no readiness check looks at."""
   return Peers(OWN, remoting.DELAYED, {**facts, 'users': has_users()}, 2)
 
 def finish(peers: Peers) -> None:
-  """Fetches missing users and topics. A cluster without a roll-out has none, and lacks that module."""
+  """Fetches missing users and topics. A cluster without a roll-out has neither them nor that module."""
   if Path(__file__).with_name('rocketmq_provision.py').exists():
     import_module('rocketmq_provision').provision(peers)
   remoting.explain('')
@@ -124,12 +124,12 @@ def ask_consent(word: str, sentence: str) -> None:
 def shared_end(master: str, last: tuple[int, bytes], confirmed: int = 1 << 62) -> int:
   """
   Returns up to where this log may stay beside that of `master`.
-  Raises Trouble if the master lacks a message before `confirmed`.
+  Raises Trouble if the master is missing a message before `confirmed`.
   """
   theirs = Master(lambda message: has(master, *message), lambda: remoting.offsets(master)[0])
   end, needs_consent = cut(theirs, last, lambda: last_message(confirmed))
   if needs_consent:
-    ask_consent('discard', f'this copy of {GROUP} has messages that its master on '
+    ask_consent('discard', f'this replica of {GROUP} has messages that its master on '
       f'{remoting.host_of(master)} has lost, and stays down to keep them: save {LOG} if you need them; '
       f'{remoting.NODE} discard --lose-messages erases them and copies the master')
   return end

@@ -8,7 +8,7 @@ Message = tuple[int, bytes]
 
 
 class Master(NamedTuple):
-    # Tells whether it has a message, and with it all earlier ones.
+    # Checks whether it has a message, and with it all earlier ones.
     has: Callable[[Message], bool]
     first_offset: Callable[[], int]
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# Compares the declared users and their rules with those of a broker, and makes or removes them.
+# Compares the declared users and their ACLs with those of a broker, and creates or removes them.
 from collections.abc import Iterable, Iterator
 
 import rocketmq_remoting as remoting
@@ -11,7 +11,7 @@ CREATE_ACL, UPDATE_ACL, DELETE_ACL, GET_ACL = 3006, 3007, 3008, 3009
 Rules = dict[str, tuple[list[str], str, list[str]]]
 
 def rules_on(address: str, name: str) -> Rules:
-  # A broker refuses the question for a user that it lacks.
+  # A broker rejects this request for a user that it does not have.
   if not found(address, remoting.GET_USER, {'username': name}):
     return {}
   known = found(address, GET_ACL, {'subject': 'User:' + name}) or {}
@@ -35,7 +35,7 @@ def drop_rules(address: str, name: str, resources: Iterable[str]) -> None:
     command(address, DELETE_ACL, {'subject': 'User:' + name, 'policyType': 'Custom', 'resource': resource})
 
 def provide(address: str, user: Told) -> bool:
-  """Makes a user as declared. Returns whether it has lost a right."""
+  """Creates or updates a declared user. Returns whether the user has lost a permission."""
   remoting.provide_user(address, user['name'], remoting.secret(user['secret']), user['kind'])
   if user['kind'] == 'Super':
     return False
@@ -69,4 +69,4 @@ def differences(address: str, user: Told) -> Iterator[str]:
   for resource in [] if user['kind'] == 'Super' else sorted(held | rules):
     if held.get(resource) != rules.get(resource):
       how = 'is missing' if resource not in held else 'differs' if resource in rules else 'is not declared'
-      yield f'right of user {name} on {resource} {how}'
+      yield f'permission of user {name} on {resource} {how}'

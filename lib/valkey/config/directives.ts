@@ -16,22 +16,25 @@ export interface Directive {
 const NAME = /^[a-z][\w.-]*$/i;
 /** Directives that add to each other. */
 const REPEATABLE = ['save', 'loadmodule', 'client-output-buffer-limit'];
-/** Directives that the replication depends on or that hold secrets, each with the way out. */
-const REFUSED: readonly (readonly [RegExp, string])[] = [
+/** Directives that the replication depends on or that hold secrets, each with the fix to suggest. */
+const RESERVED: readonly (readonly [RegExp, string])[] = [
   [/^requirepass$/, "use addUser('default', { password })"],
   [/^(?:user|aclfile)$/, 'use addUser and administrator'],
   [/^(?:master|primary)(?:auth|user)$/, 'use innerPassword'],
   [/^(?:replicaof|replica-priority|replica-announced)$/, 'the sentinels choose the primary'],
   [/^replica-read-only$/, 'a write to a replica is acknowledged and lost, so leave it out'],
-  [/^(?:port|bind|replica-announce-(?:ip|port))$/, 'the hosts find each other there, so leave it out'],
+  [
+    /^(?:port|bind|replica-announce-(?:ip|port))$/,
+    'the hosts depend on it to reach each other, so leave it out',
+  ],
   [/^tls-(?:port|replication|cluster|auth-clients|.*-file(?:-pass)?|ca-cert-dir)$/, 'use tls'],
   [/^(?:appendonly|appenddirname|dir)$/, 'a host that restarts needs its append-only file, so leave it out'],
   [/^(?:daemonize|supervised|logfile|include)$/, 'the container runs the server and keeps its log'],
-  [/^rename-command$/, 'sentinels need the commands, so limit users by commands of addUser'],
+  [/^rename-command$/, 'sentinels need the commands, so restrict users with the commands option of addUser'],
   [/^cluster-enabled$/, 'a replication has no shards'],
   [/^sentinel$/, 'these lines are for servers, so use downAfterMilliseconds'],
 ];
-/** Lines with those names that say what holds anyway. */
+/** Lines with those names that are allowed, because they match what the library sets. */
 const AGREEING = [
   ...['appendonly', 'replica-announced', 'replica-read-only'].map((name) => `${name} yes`),
   ...['daemonize', 'supervised', 'cluster-enabled'].map((name) => `${name} no`),
@@ -55,8 +58,8 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /**
- * Reads the directives that a user gives the servers. Leaves out those that say what holds anyway.
- * Notes anything that is no directive, a refused one, and two values of one.
+ * Reads the user's directives, and drops those that match what the library sets. Collects an error for each
+ * malformed or reserved directive, and for conflicting values.
  */
 export function givenDirectives(
   refusals: Refusals,
@@ -94,7 +97,7 @@ export function valueIn(directives: readonly Directive[], name: string): string 
   return found && plain(found.value);
 }
 
-/** Returns the number that the directive `name` has, with its unit applied. Valkey refuses other values. */
+/** Returns the number that the directive `name` has, with its unit applied. Valkey rejects other values. */
 export function numberIn(directives: readonly Directive[], name: string): number | undefined {
   const [, digits, unit = ''] = /^(\d+)([kmg]?b?)$/.exec(valueIn(directives, name) ?? '') ?? [];
   return digits === undefined ? undefined : Number(digits) * (UNITS[unit] ?? 1);
@@ -106,7 +109,7 @@ function plain(value: string): string {
 
 function ofLine(subject: ErrorSubject, given: unknown): readonly Directive[] {
   if (typeof given !== 'string')
-    throw new ValidationError(subject, `extra line must be a text, got ${kindOf(given)}: write name value`);
+    throw new ValidationError(subject, `extra line must be a string, got ${kindOf(given)}: write name value`);
   const line = given.replaceAll('\t', ' ').trim();
   if (/^(?:#.*)?$/.test(line)) return [];
   const [name = ''] = line.split(/\s/, 1);
@@ -121,7 +124,7 @@ function ofSetting(subject: ErrorSubject, name: string, value: unknown): readonl
     return [directive(subject, name, String(value))];
   throw new ValidationError(
     subject,
-    `settings.${name} must be a text, a whole number, true or false, got ${kindOf(value)}`,
+    `settings.${name} must be a string, a whole number, true or false, got ${kindOf(value)}`,
   );
 }
 
@@ -133,11 +136,11 @@ function directive(subject: ErrorSubject, written: string, value: string): Direc
   );
 }
 
-/** No message of a refused directive repeats its value, which may be a password. */
+/** Errors for reserved directives never include the value, which may be a password. */
 function allowed(subject: ErrorSubject, { name, value }: Directive): Directive {
-  const [, way] = REFUSED.find(([names]) => names.test(name)) ?? [];
-  if (way !== undefined)
-    throw new ValidationError(subject, `settings and extraLines must not set ${name}: ${way}`);
+  const [, fix] = RESERVED.find(([names]) => names.test(name)) ?? [];
+  if (fix !== undefined)
+    throw new ValidationError(subject, `settings and extraLines must not set ${name}: ${fix}`);
   assertExtraLines(subject, [`${name} ${value}`], () =>
     value === '' ? `${name} must have a value, got none: write "" for an empty one` : undefined,
   );

@@ -13,8 +13,8 @@ export function dataMiBOf({ memoryMiB }: ReplicationSettings): number {
 }
 
 /**
- * Renders what a deploy holds against the data of a running server: `maxmemory` in bytes, the number of
- * databases, and whether the code says that keys above that `maxmemory` may go.
+ * Renders the limits that a deploy checks against a running server's data: `maxmemory` in bytes, the number
+ * of databases, and whether the code allows evicting keys above that `maxmemory`.
  */
 export function renderLimits(settings: ReplicationSettings): string {
   const { directives } = settings;

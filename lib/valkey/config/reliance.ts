@@ -6,7 +6,7 @@ const RESERVED_FILES = 32;
 const ON_POWER_LOSS = 'a loss of power can lose acknowledged writes';
 const ON_STOP = 'a primary that is stopped by hand can lose writes that no replica has yet';
 
-/** Lists directives, the values that weaken a promise of the manual, and what follows. */
+/** Directives, the values that weaken a documented guarantee, and the consequence. */
 const WEAKENING: readonly (readonly [string, RegExp, string])[] = [
   ['appendfsync', /^(?:everysec|no)$/, ON_POWER_LOSS],
   ['no-appendfsync-on-rewrite', /^yes$/, ON_POWER_LOSS],
@@ -14,12 +14,12 @@ const WEAKENING: readonly (readonly [string, RegExp, string])[] = [
   ['auto-aof-rewrite-percentage', /^0$/, 'the append-only file grows until the disk is full'],
   ['min-replicas-to-write', /^0$/, 'a primary that is cut off takes writes, which are all lost'],
   ['min-replicas-max-lag', /^(?![12]$)/, 'a primary that is cut off can lose more than 4 s of writes'],
-  ['repl-diskless-sync-delay', /^(?!0$)/, 'a restarted primary refuses writes for so many more seconds'],
+  ['repl-diskless-sync-delay', /^(?!0$)/, 'a restarted primary rejects writes for that many more seconds'],
   ['replica-ignore-maxmemory', /^no$/, 'replicas can evict keys that the primary has'],
   ['replica-ignore-disk-write-errors', /^yes$/, 'a replica counts for WAIT although its disk fails'],
   ['shutdown-timeout', /^0$/, ON_STOP],
   ['shutdown-on-sigterm', /\bnow\b/, ON_STOP],
-  ['acl-pubsub-default', /^allchannels$/, 'users without channels can steer the sentinels'],
+  ['acl-pubsub-default', /^allchannels$/, 'users without channels can control the sentinels'],
 ];
 
 /** Tells of the `directives` that undo what a default or another option is for. */

@@ -5,8 +5,8 @@ import { commonLines, INNER_PLACEHOLDER } from './common-lines';
 import { dataMiBOf } from './limits';
 
 /**
- * Renders a server's `valkey.conf`. It names no other host, so a host more restarts no server.
- * The entry point adds the role.
+ * Renders a server's `valkey.conf`. It names no other host, so adding one restarts no server. The entry point
+ * adds the role.
  */
 export function renderValkeyConf(settings: ReplicationSettings, host: HostAlias): string {
   const { directives } = settings;

@@ -47,8 +47,8 @@ function addValkey({ scope, id, site, props }: ClusterPlace, own: ValkeyClusterS
     ...site.secret('probePassword', 'probe-password'),
     ...defined({ memoryMiB, downAfterMilliseconds, version }),
   });
-  for (const [name, rights] of Object.entries(own.users ?? {}))
-    site.addUser(name, (login) => replication.addUser(name, { ...login, ...defined(rights) }));
+  for (const [name, permissions] of Object.entries(own.users ?? {}))
+    site.addUser(name, (login) => replication.addUser(name, { ...login, ...defined(permissions) }));
   if (own.tls?.plain === true)
     site.allowClients(replication.connections, [VALKEY_PORTS.server.plain, VALKEY_PORTS.sentinel.plain]);
   openToClients(site, replication);

@@ -6,7 +6,7 @@ import { about, whole, section } from '../../environments/values';
 export const VALKEY_SETTINGS = {
   downAfterMilliseconds: v.optional(
     about(
-      "Limits the silence of Valkey's primary before sentinels replace it; 1500 when absent.",
+      "How long Valkey's primary may be unresponsive before sentinels replace it; 1500 when absent.",
       whole(500, 600_000, 'milliseconds'),
     ),
   ),
@@ -20,7 +20,7 @@ export const VALKEY_CLUSTER = section(
     version,
     downAfterMilliseconds: v.optional(
       about(
-        'Limits the silence of the primary before sentinels replace it.',
+        'How long the primary may be unresponsive before sentinels replace it.',
         whole(500, 600_000, 'milliseconds'),
       ),
     ),

@@ -1,12 +1,12 @@
 #!/bin/bash
 # valkey-backup take | count [restored] | check FILE | preview FILE | restore FILE
-# Saves all keys as of one moment in an RDB file, and starts a replication anew from one.
+# Saves all keys as of one moment in an RDB file, and restores a replication from one.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 
 readonly ANOTHER=75
-# A server that sends without a file ends with a mark of this length, which is no part of the data.
+# A diskless transfer ends with a marker of this length, which is not part of the data.
 readonly MARK_BYTES=40
 
 take() {
@@ -17,7 +17,7 @@ take() {
     [[ $(field master_link_status "$info") == up ]] || fail 'does not follow a primary' "$ANOTHER"
   else
     # The fork pauses a server, and sentinels would take the receiver for a replica of the primary.
-    [[ -z $(followers "$info") ]] || fail 'is the primary, and leaves it to a replica' "$ANOTHER"
+    [[ -z $(followers "$info") ]] || fail 'is the primary, and leaves the backup to a replica' "$ANOTHER"
     [[ $(elected || echo "$ADDRESS") == "$ADDRESS" ]] || fail 'is no longer the primary' "$ANOTHER"
   fi
   [[ $(ask 127.0.0.1 "$SERVER" config get repl-diskless-sync) != *yes ]] || mark=$MARK_BYTES
@@ -41,7 +41,7 @@ count() {
 # Sets `report`, and the memory in bytes that the dump's server has used and that this server allows.
 examine() {
   report=$("$brand-check-rdb" "$1" 2>&1 | tr -d '\0') ||
-    fail "it is no RDB file that this server reads: $(grep -a -A 1 'ERROR DETECTED' <<<"$report" | sed -n '2s/^\[[^]]*\] //p')"
+    fail "it is not an RDB file that this server can read: $(grep -a -A 1 'ERROR DETECTED' <<<"$report" | sed -n '2s/^\[[^]]*\] //p')"
   needed=$(sed -n "s/.* AUX FIELD used-mem = '\([0-9]*\)'/\1/p" <<<"$report")
   read -r limit databases _ </etc/valkey/limits
   policy=$(awk '$1 == "maxmemory-policy" { gsub(/["\047]/, "", $2); print tolower($2) }' "$CONF" | tail -n 1)
@@ -69,7 +69,7 @@ preview() {
   if ((limit == 0 || ${needed:-0} <= limit)); then
     return
   elif [[ $policy == noeviction ]]; then
-    echo "$sizes: writes may be refused until you deploy more memory"
+    echo "$sizes: writes may be rejected until you deploy more memory"
   else
     echo "$sizes: $policy may evict up to 5% of the data"
   fi

@@ -13,11 +13,11 @@ if grep -q " $NODE_PAIR\$" /etc/brokers/manifest; then
 fi
 # A replica has this priority once it has the primary's data. Sentinels prefer lower numbers, and never take 0.
 readonly IN_SYNC=100
-# Holds what a start has found and not loaded, until somebody deletes it.
+# Holds files that were found at startup but not loaded, until somebody deletes them.
 readonly ASIDE=$HOME_FOLDER/set-aside
 # A disk with less room counts as full.
 readonly LEAST_FREE_MIB=4
-# Has the users that were made by hand.
+# Holds the users that were created by hand.
 readonly HAND_MADE=$HOME_FOLDER/hand-made-users.acl
 readonly PEM_FILES=(/etc/valkey/tls.pem "$NODE_PAIR" "$NODE_AUTHORITY")
 CONF=/etc/valkey/valkey.conf
@@ -74,7 +74,7 @@ address_of() {
 }
 
 # view ADDRESS master|replicas|sentinels FIELD...: prints a line for each instance that a sentinel lists.
-# The field `trouble` has those of its flags that speak against the instance, or `none`. Releases add other flags.
+# The field `trouble` has the instance's flags that indicate a problem, or `none`. Releases add other flags.
 view() {
   ask "$1" "$SENTINEL" sentinel "$2" "$PRIMARY_NAME" | awk -v fields="${*:3}" '
     function trouble(   count, flags, i, found) {
@@ -116,7 +116,7 @@ free_mib() {
   echo $(($(stat -f -c '%a * %S' "$HOME_FOLDER") >> 20))
 }
 
-# Says that the disk is full. Fails while it has room.
+# Prints a message if the disk is full, and otherwise fails.
 disk_trouble() {
   local aside=''
   (($(free_mib) < LEAST_FREE_MIB)) || return
@@ -128,7 +128,7 @@ declared_users() {
   cut -d ' ' -f 2 /etc/valkey/users.acl
 }
 
-# Copies the lines of an ACL file, but for the users that file $1 names.
+# Copies the lines of an ACL file, except for the users listed in file $1.
 without_users() {
   awk 'NR == FNR { named[$1]; next } NF && !($2 in named)' "$1" -
 }
@@ -144,6 +144,6 @@ copy_files() {
   done
   [[ " $* " != *' users.acl '* || ! -s $HAND_MADE ]] ||
     without_users <(declared_users) <"$HAND_MADE" >>"$COPIES/users.acl"
-  # Redis refuses rules for Valkey's own names.
+  # Redis rejects rules for Valkey's own names.
   [[ $brand == valkey ]] || sed -i 's/ +sentinel|[a-z-]*primar[a-z-]*//g' "$COPIES/users.acl"
 }

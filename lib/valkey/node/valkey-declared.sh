@@ -1,17 +1,17 @@
 #!/bin/bash
 # valkey-declared ACTION
 # Makes the running server or sentinel follow its files, without a restart.
-#   remember        notes the settings and users that it has started with, unless its start has done so
-#   restart-cause   prints the changed settings that it takes only at a start
+#   remember        records the settings and users that it has started with, unless its start has done so
+#   restart-cause   prints the changed settings that need a restart
 #   reload          gives it the changed settings, its users and its certificate
-#   keep-users      saves the users that were made by hand, for the next start
+#   keep-users      saves the users that were created by hand, for the next start
 #   drift           prints the users and settings of a server that differ from its files
-#   repair          sets these back, and prints them
+#   repair          reverts these, and prints them
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 
-# The trial server has other values for these, and so cannot tell. Others follow from them.
+# The test server has different values for these, or for settings that these derive from.
 readonly OF_START='port|tls-(port|replication|.*-file|auth-clients)|unixsocket.*|pidfile|dir|aclfile|appendonly|master.*'
 readonly OF_SENTINEL='down-after-milliseconds|failover-timeout'
 port=$SERVER
@@ -25,8 +25,8 @@ trial() {
   ask "$TRIAL" 0 "$@"
 }
 
-# Runs a function of this script beside a trial server.
-beside_trial() {
+# Runs a function of this script while a test server is running.
+with_test_server() {
   /opt/brokers/bin/valkey-trial '' "$0" "$@"
 }
 
@@ -40,14 +40,14 @@ changed() {
   { grep -vxFf "$COPIES/applied.conf" "$CONF"; grep -vxFf "$CONF" "$COPIES/applied.conf"; } | names || true
 }
 
-# Prints the trial server's value of setting $1. Fails for a line that is no setting, such as loadmodule.
+# Prints the test server's value of setting $1. Fails for a line that is no setting, such as loadmodule.
 declared_value() {
   local answer
   answer=$(trial config get "$1") && [[ $answer ]] && tail -n +2 <<<"$answer"
 }
 
-# Prints those of its arguments that a running server refuses.
-refused() {
+# Prints those of its arguments that a running server rejects.
+rejected() {
   local name value
   for name; do
     [[ ! $name =~ ^($OF_START)$ ]] && value=$(declared_value "$name") &&
@@ -61,16 +61,16 @@ restart_cause() {
   # shellcheck disable=SC2086 # each name is a word
   if [[ -z $names ]] || ! own ping >/dev/null; then :
   elif [[ $ROLE == sentinel ]]; then names=$(grep -vxE "$OF_SENTINEL" <<<"$names" || true)
-  else names=$(beside_trial refused $names) || names=valkey.conf
+  else names=$(with_test_server rejected $names) || names=valkey.conf
   fi
   echo "${names//$'\n'/, }"
 }
 
-# Gives the server the trial server's values of its arguments, all in one step.
+# Gives the server the test server's values of its arguments, all in one step.
 set_declared() {
   local name pairs=()
   for name; do pairs+=("$name" "$(declared_value "$name")"); done
-  own config set "${pairs[@]}" >/dev/null || fail "the server does not take ${*}: see its log"
+  own config set "${pairs[@]}" >/dev/null || fail "the server rejects ${*}: see its log"
 }
 
 # Leaves the server with the settings that it has, if it needs a restart for one.
@@ -80,10 +80,10 @@ apply_settings() {
   [[ $names && -z $(restart_cause) ]] || return 0
   # shellcheck disable=SC2046,SC2086 # each name and each value is a word
   if [[ $ROLE == server ]]; then
-    beside_trial set-declared $names
+    with_test_server set-declared $names
   else
     own sentinel set "$PRIMARY_NAME" $(awk -v names="^($OF_SENTINEL)\$" '$2 ~ names { print $2, $4 }' "$CONF") \
-      >/dev/null || fail 'the sentinel does not take its settings'
+      >/dev/null || fail 'the sentinel rejects its settings'
   fi
   install -m 600 "$CONF" "$COPIES/applied.conf"
 }
@@ -107,7 +107,7 @@ keep_users() {
 load_users() {
   keep_users
   copy_files users.acl
-  own acl load >/dev/null || fail "the $ROLE does not take its users"
+  own acl load >/dev/null || fail "the $ROLE rejects its users"
   declared_users >"$COPIES/declared-users"
 }
 
@@ -117,10 +117,10 @@ reload() {
   load_users
   apply_settings
   [[ $ROLE == server && -e $COPIES/tls.pem ]] || return 0
-  own config set tls-cert-file "$COPIES/tls.pem" >/dev/null || fail 'the server does not take its certificate'
+  own config set tls-cert-file "$COPIES/tls.pem" >/dev/null || fail 'the server rejects its certificate'
 }
 
-# Prints the declared settings for which the server has other values than the trial server.
+# Prints the declared settings for which the server has other values than the test server.
 drifted_settings() {
   local name
   for name in $(names <"$CONF" | grep -vxE "$OF_START"); do
@@ -133,18 +133,18 @@ differences() {
   users=$(own acl list) || fail 'the server does not answer'
   for name in $(trial acl list | grep -vxFf <(echo "$users") | cut -d ' ' -f 2); do
     if own acl users | grep -xF -- "$name" >/dev/null; then
-      echo "user $name has other rights or another password"
+      echo "user $name has different permissions or another password"
     else
       echo "user $name is missing"
     fi
   done
   for name in $(drifted_settings); do
-    echo "$name is $(own config get "$name" | tail -n +2), declared is $(declared_value "$name")"
+    echo "$name is $(own config get "$name" | tail -n +2), but the code declares $(declared_value "$name")"
   done
 }
 
-# Refuses a limit that would evict keys, as a deploy does.
-mend() {
+# Rejects a limit that would evict keys, as a deploy does.
+revert() {
   local told names
   told=$(differences)
   [[ $told ]] || return 0
@@ -156,8 +156,8 @@ mend() {
 }
 
 case ${1:-} in
-  remember | restart-cause | reload | keep-users | refused | set-declared | differences | mend) "${1/-/_}" "${@:2}" ;;
-  drift) beside_trial differences ;;
-  repair) beside_trial mend ;;
+  remember | restart-cause | reload | keep-users | rejected | set-declared | differences | revert) "${1/-/_}" "${@:2}" ;;
+  drift) with_test_server differences ;;
+  repair) with_test_server revert ;;
   *) fail 'usage: valkey-declared remember|restart-cause|reload|keep-users|drift|repair' 64 ;;
 esac

@@ -2,9 +2,9 @@
 # Functions with which the entry point examines a server's disk before the server runs.
 # shellcheck disable=SC2034,SC2154
 readonly STORE=$HOME_FOLDER/appendonlydir
-# Says that the files in the store have held the replication's data. It counts only together with them.
+# Marks the files in the store as having held the replication's data. It is valid only together with them.
 readonly JOINED=$HOME_FOLDER/joined
-# The base of a store that was made from a file that somebody brought.
+# The base file of a store that was created from an imported file.
 readonly BROUGHT=$STORE/brought
 
 # flag COMMAND...: prints 1 if the command succeeds, and otherwise 0.
@@ -48,7 +48,7 @@ name_manifest() {
   [[ -z $newest || $newest == "$(manifest)" ]] || mv "$newest" "$(manifest)"
 }
 
-# Cuts off the zeros that a loss of power leaves in the place of a write that was under way.
+# Truncates the zeros that a power cut leaves in place of an unfinished write.
 cut_zeros() {
   local file modified
   file=$(parts -name '*.incr.aof' | sort -V | tail -n 1)
@@ -77,14 +77,14 @@ take_brought_files() {
         touch "$BROUGHT"
         echo "file ${BROUGHT##*/} seq 1 type b" >"$(manifest)"
         sync "$BROUGHT" "$(manifest)" "$STORE"
-        set_aside "$file" 'the server loads it, but the data of a primary goes first'
+        set_aside "$file" 'the server loads it, but a primary has priority'
         ;;
       set-aside) set_aside "$file" "it is not loaded, since $STORE has data" ;;
     esac
   done
 }
 
-# Makes the store say what the disk holds.
+# Brings the store in line with what is on the disk.
 tidy_disk() {
   if [[ -z $(parts -size +0 -print -quit) ]]; then
     rm -rf "$JOINED" "$STORE"
@@ -116,7 +116,8 @@ damage() {
   [[ -e $(manifest) ]] || { echo 'its manifest is missing' && return; }
   [[ -z $(parts -name '*.base.rdb' -empty) ]] || { echo 'its base is empty' && return; }
   ! "$brand-check-aof" "$(manifest)" &>/dev/null || return 0
-  # That program also objects to an end that the server mends. A replica expires no key, so it writes nothing.
+  # That program also fails for a torn end, which the server repairs. A replica expires no key, so this writes
+  # nothing.
   timeout -s KILL 3600 "${as_user[@]}" "$brand-server" "$COPIES/valkey.conf" --port 0 --tls-port 0 \
     --unixsocket "$COPIES/trial" --replicaof 127.0.0.1 "$SERVER" --pidfile '' --save '' \
     --loglevel notice &>"$log" &
@@ -129,7 +130,7 @@ damage() {
   rm -f "$log"
 }
 
-# Keeps a copy of a damaged store, and cuts the store at the damage. Empties a store that no cut mends.
+# Keeps a copy of a damaged store, and truncates the store at the damage. Empties it if that does not help.
 cut_at_damage() {
   set_aside "$STORE" 'it is damaged' cp -a
   "$brand-check-aof" --fix "$(manifest)" <<<y &>/dev/null || true

@@ -1,7 +1,7 @@
 #!/bin/bash
-# valkey-drill prepare | send | read | remove | cli WORD...
+# valkey-drill prepare | send | read | remove | cli ARGUMENT...
 # Uses a list on the primary. A write counts as confirmed once a replica has it.
-# `cli` runs Valkey's own client on the primary, with all rights.
+# `cli` runs Valkey's own client on the primary, with all permissions.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common

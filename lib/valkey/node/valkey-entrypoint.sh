@@ -10,12 +10,12 @@ if [[ $ROLE == server ]]; then
   source /opt/brokers/bin/valkey-role
 fi
 
-# Tells `ready` and the log why nothing runs yet.
+# Reports to `ready` and the log why nothing is running yet.
 waits() {
   [[ -e $COPIES/waiting && $(<"$COPIES/waiting") == "$1" ]] || tee "$COPIES/waiting" <<<"$1"
 }
 
-# Tells `ready` what only a loss would end, and lets `accept-loss` accept it.
+# Reports to `ready` a wait that can only be ended by losing data, and enables `accept-loss`.
 offer_loss() {
   [[ -e $COPIES/loss && $(<"$COPIES/loss") == "$1" ]] || tee "$COPIES/loss" <<<"$1"
 }
@@ -34,7 +34,7 @@ own_home() {
 
 # Writes sentinel.conf anew. Keeps only the primary and the epochs of the file that the sentinel rewrote.
 # A sentinel without that file guesses the others' primary, or else the first host.
-# Its epoch is 0, so that any fail-over overrules that guess.
+# Its epoch is 0, so that any failover overrules that guess.
 prepare_sentinel() {
   local file=$HOME_FOLDER/sentinel.conf primary='' quorum='' epoch='' current='' voted=''
   [[ ! -s $file ]] || read -r primary quorum epoch current voted < <(awk '
@@ -67,7 +67,7 @@ confirm_guess() {
     if [[ $(elected) == "$primary" ]] || accepted; then
       ask 127.0.0.1 "$SENTINEL" sentinel set "$PRIMARY_NAME" quorum "$(majority)" >/dev/null && break
     elif ((SECONDS >= 60)); then
-      offer_loss "its disk was empty, and too few sentinels tell it the primary. Going on with \
+      offer_loss "its disk was empty, and too few sentinels report the primary. Continuing with \
 $(name_of "$primary") loses the writes of a later primary that only the silent ones know"
     fi
   done

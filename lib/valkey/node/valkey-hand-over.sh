@@ -1,12 +1,13 @@
 #!/bin/bash
 # valkey-hand-over ADDRESS
 # Makes a replica the primary in the place of the server at ADDRESS, and loses no write.
-# SENTINEL FAILOVER alone loses what the former primary takes until it is told. So writes pause first.
+# SENTINEL FAILOVER alone loses the writes that the old primary accepts until it is demoted.
+# So writes pause first.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 
-readonly former=$1
+readonly previous=$1
 # The pause outlasts both waits within it, and ends by itself if this script is killed.
 readonly STEP_SECONDS=15 PAUSE_MILLISECONDS=45000
 
@@ -14,7 +15,7 @@ readonly STEP_SECONDS=15 PAUSE_MILLISECONDS=45000
 await() {
   local deadline=$((SECONDS + $2))
   until "${@:3}"; do
-    ((SECONDS < deadline)) || fail "$(name_of "$former") cannot hand over: $1 after $2 s"
+    ((SECONDS < deadline)) || fail "$(name_of "$previous") cannot hand over: $1 after $2 s"
     sleep 0.05
   done
 }
@@ -46,18 +47,18 @@ promoted() {
   for successor in $replicas; do
     [[ $(field role "$(ask "$successor" "$SERVER" info replication)") != master ]] || return 0
   done
-  # Asks again each time, since a sentinel may give a fail-over up.
-  [[ $(view "$ADDRESS" master ip) != "$former" ]] || fail_over
+  # Asks again each time, since a sentinel may give a failover up.
+  [[ $(view "$ADDRESS" master ip) != "$previous" ]] || fail_over
   return 1
 }
 
 agreed() {
   [[ $(opinions | cut -d ' ' -f 2 | sort -u) == "$successor" && $(view "$ADDRESS" master trouble) == none ]] &&
-    followers "$(ask "$successor" "$SERVER" info replication)" | grep -v "^$former " >/dev/null
+    followers "$(ask "$successor" "$SERVER" info replication)" | grep -v "^$previous " >/dev/null
 }
 
-# Sets how long all sentinels bear a silent primary.
-set_patience() {
+# Sets how long all sentinels tolerate an unresponsive primary.
+set_down_after() {
   local address
   for address in $(addresses); do
     ask "$address" "$SENTINEL" sentinel set "$PRIMARY_NAME" down-after-milliseconds "$1" >/dev/null &
@@ -66,28 +67,28 @@ set_patience() {
 }
 
 resume() {
-  ask "$former" "$SERVER" client unpause >/dev/null || true
-  set_patience "$patience"
+  ask "$previous" "$SERVER" client unpause >/dev/null || true
+  set_down_after "$down_after"
 }
 
-info=$(ask "$former" "$SERVER" info replication) || fail "$(name_of "$former") does not answer"
+info=$(ask "$previous" "$SERVER" info replication) || fail "$(name_of "$previous") does not answer"
 replicas=$(followers "$info" | cut -d ' ' -f 1)
-[[ -n $replicas ]] || fail "$(name_of "$former") cannot hand over: no replica follows it"
+[[ -n $replicas ]] || fail "$(name_of "$previous") cannot hand over: no replica follows it"
 await 'the sentinel does not see all replicas in sync' 120 priorities_known
 
-# The pause also holds up the sentinels' pings. A second fail-over must not compete with this one.
-patience=$(</etc/valkey/down-after)
+# The pause also holds up the sentinels' pings. A second failover must not compete with this one.
+down_after=$(</etc/valkey/down-after)
 trap resume EXIT
-set_patience "$PAUSE_MILLISECONDS"
-ask "$former" "$SERVER" client pause "$PAUSE_MILLISECONDS" write >/dev/null || fail "$(name_of "$former") does not pause"
-info=$(ask "$former" "$SERVER" info replication) || fail "$(name_of "$former") does not answer"
+set_down_after "$PAUSE_MILLISECONDS"
+ask "$previous" "$SERVER" client pause "$PAUSE_MILLISECONDS" write >/dev/null || fail "$(name_of "$previous") does not pause"
+info=$(ask "$previous" "$SERVER" info replication) || fail "$(name_of "$previous") does not answer"
 offset=$(field master_repl_offset "$info")
 await 'its replicas have not caught up' "$STEP_SECONDS" caught_up
 fail_over
 await 'the sentinel has promoted no replica' "$STEP_SECONDS" promoted
-ask "$former" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || fail "$(name_of "$former") does not become a replica"
-for type in normal pubsub; do ask "$former" "$SERVER" client kill type "$type" >/dev/null || true; done
+ask "$previous" "$SERVER" replicaof "$successor" "$SERVER" >/dev/null || fail "$(name_of "$previous") does not become a replica"
+for type in normal pubsub; do ask "$previous" "$SERVER" client kill type "$type" >/dev/null || true; done
 trap - EXIT
 resume
 await 'the sentinels and replicas do not all follow its successor' 600 agreed
-echo "$(name_of "$former") has handed over to $(name_of "$successor")"
+echo "$(name_of "$previous") has handed over to $(name_of "$successor")"

@@ -2,19 +2,19 @@
 # valkey-node ready [--wait SECONDS] [--explain] [--without HOST]...
 # valkey-node may-stop | leads | before-stop | describe | leave HOST...
 # valkey-node fits | accept-loss [--confirm]
-# Answers a roll-out for the server or the sentinel of this container. A refusal is one sentence on standard error.
+# Answers a roll-out for the server or the sentinel of this container. A failure prints one line on standard error.
 set -euo pipefail
 # shellcheck source=lib/valkey/node/valkey-common.sh
 source /opt/brokers/bin/valkey-common
 
 readonly NOT_YET=75 NO_ANSWER=69 STAYS=3
-readonly ACCEPTING='valkey-node accept-loss --confirm does that'
-readonly FULL='FULL: it refuses writes until keys go or memoryMiB grows'
+readonly ACCEPTING='to continue, run valkey-node accept-loss --confirm'
+readonly FULL='FULL: it rejects writes until you delete keys or raise memoryMiB'
 port=$SERVER
 [[ $ROLE == server ]] || port=$SENTINEL
-# Addresses of the hosts whose trouble is ignored, between blanks.
+# Space-separated addresses of the hosts whose problems are ignored.
 without=' '
-# Is set when people ask. A deploy must get past a full server to enlarge it.
+# Set for `status`. A deploy must be able to get past a full server to give it more memory.
 explain=
 
 own() {
@@ -32,7 +32,7 @@ assert_started() {
   [[ ! -e $COPIES/waiting ]] || fail "$(<"$COPIES/waiting")"
 }
 
-# Tells of a disk on which a copy of the primary at $1 may not fit. The copy is written twice.
+# Reports a disk that may be too small for a full sync from the primary at $1, which is written twice.
 scarce_room() {
   local bytes
   bytes=$(field used_memory "$(ask "$1" "$SERVER" info memory)")
@@ -43,7 +43,7 @@ server_ready() {
   local info primary follows
   assert_started
   info=$(own info) || fail 'the server does not answer'
-  [[ $(field loading "$info") == 0 ]] || fail 'loads its data'
+  [[ $(field loading "$info") == 0 ]] || fail 'is loading its data'
   [[ $(field aof_last_write_status "$info") == ok ]] || fail 'cannot write its append-only file'
   follows=$(field master_host "$info")
   primary=$(elected) || primary=${follows:-$ADDRESS}
@@ -120,7 +120,7 @@ server_may_stop() {
 
 sentinel_may_stop() {
   own ping >/dev/null || return 0
-  (($(opinions | wc -l) > $(majority))) || fail 'the other sentinels would be no majority' "$NOT_YET"
+  (($(opinions | wc -l) > $(majority))) || fail 'the other sentinels would not be a majority' "$NOT_YET"
 }
 
 leads() {
@@ -144,7 +144,7 @@ leave() {
   counts "$primary" || /opt/brokers/bin/valkey-hand-over "$primary"
 }
 
-# Fails if the declared limits would drop keys of the primary, or refuse all writes.
+# Fails if the declared limits would drop keys of the primary, or reject all writes.
 fits() {
   local info limit databases may_evict used present last
   info=$(ask "$(elected || echo "$ADDRESS")" "$SERVER" info memory keyspace || own info memory keyspace) ||
@@ -173,11 +173,11 @@ is_full() {
 }
 
 memory_use() {
-  local limit words
-  limit=$(field maxmemory "$1") words="$(field used_memory_human "$1") used"
-  ((limit == 0)) || words+=" of $(field maxmemory_human "$1")"
-  ! is_full "$1" || words+=", $FULL"
-  echo "$words"
+  local limit summary
+  limit=$(field maxmemory "$1") summary="$(field used_memory_human "$1") used"
+  ((limit == 0)) || summary+=" of $(field maxmemory_human "$1")"
+  ! is_full "$1" || summary+=", $FULL"
+  echo "$summary"
 }
 
 not_loaded() {
@@ -185,25 +185,25 @@ not_loaded() {
 }
 
 accept_loss() {
-  [[ -e $COPIES/loss ]] || fail "the $ROLE waits for nothing that a loss would end"
+  [[ -e $COPIES/loss ]] || fail "the $ROLE is not waiting for lost data, so there is no loss to accept"
   [[ ${1:-} == --confirm ]] || fail "$(<"$COPIES/loss"): $ACCEPTING"
   cat "$COPIES/loss"
   touch "$COPIES/accepted"
 }
 
 describe() {
-  local info release primary words
+  local info release primary summary
   info=$(own info) || fail "the $ROLE does not answer"
   release=$(field "${brand}_version" "$info")
   if [[ $ROLE == sentinel ]]; then
     primary=$(view 127.0.0.1 master ip)
-    words="sentinel, names $(name_of "$primary") as the primary"
+    summary="sentinel, names $(name_of "$primary") as the primary"
   elif [[ $(field role "$info") == master ]]; then
-    words="primary of $(followers "$info" | wc -l) replicas, $(memory_use "$info")"
+    summary="primary of $(followers "$info" | wc -l) replicas, $(memory_use "$info")"
   else
-    words="replica of $(name_of "$(field master_host "$info")"), link $(field master_link_status "$info")"
+    summary="replica of $(name_of "$(field master_host "$info")"), link $(field master_link_status "$info")"
   fi
-  echo "${brand^} $release, $words$(not_loaded)"
+  echo "${brand^} $release, $summary$(not_loaded)"
 }
 
 case ${1:-} in

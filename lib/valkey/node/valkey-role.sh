@@ -5,10 +5,10 @@
 
 # A replica has this priority while it offers its disk.
 readonly OFFERED=1000000
-# A server tells the others its `written` by this setting, which has no effect outside a cluster.
+# A server publishes its `written` in this setting, which has no effect outside cluster mode.
 readonly NOTICE=cluster-config-file
 
-# Prints the `written` with which the server at $1 has started. Fails for a server that does not tell.
+# Prints the `written` with which the server at $1 has started. Fails if the server does not report it.
 written_on() {
   [[ $(ask "$1" "$SERVER" config get "$NOTICE") =~ written-([0-9]+) ]] && echo "${BASH_REMATCH[1]}"
 }
@@ -41,7 +41,7 @@ objection() {
     case $(objection_to_primary "${disk[@]}" changed="$changed" written="$1" seconds="$2" theirs="$theirs" \
       role="$(field role "$info")" priority="$(field slave_priority "$info")" has_data="$(flag has_data "$info")") in
       none) continue ;;
-      may-have-data) echo "$own, and $name does not tell whether it has data" ;;
+      may-have-data) echo "$own, and $name does not report whether it has data" ;;
       may-have-more) echo "$late, and $name may have more" ;;
       is-primary) echo "$name is the primary, which the sentinels do not know yet" ;;
       may-be-promoted) echo 'it was the primary, and the sentinels are about to promote a replica' ;;
@@ -50,7 +50,7 @@ objection() {
     esac
     return
   done
-  # A deploy writes this reason once the servers have served.
+  # A deploy writes this reason once the servers have been healthy.
   [[ $(start_of_primary "${disk[@]}" gave_up="$3") == resume ]] || cat /etc/brokers/no-bootstrap 2>/dev/null || true
 }
 
@@ -87,7 +87,7 @@ prepare_server() {
         case $repair in
           wait) withdraw_loss ;;
           offer-loss) offer_loss "its append-only file is damaged ($damaged), and no other server with data \
-answers. Going on loses the writes behind the damage, or all if the damage is in the base" ;;
+answers. Continuing loses the writes after the damage, or all if the damage is in the base" ;;
           set-aside)
             set_aside "$STORE" "it is damaged, and $(name_of "$primary") has the data"
             rm -f "$JOINED"
@@ -125,13 +125,13 @@ become_primary() {
   note_joined
 }
 
-# Notes that this disk has the data. After the loss of its disk, the server takes the id of its cluster again.
+# Records that this disk has the data. A server that lost its disk gets the cluster id back.
 note_joined() {
   [[ -s $HOME_FOLDER/cluster-id ]] || cp /etc/brokers/cluster-id "$HOME_FOLDER" 2>/dev/null || true
   touch "$JOINED" && sync "$HOME_FOLDER"
 }
 
-# Lets the sentinels promote this replica if no other disk is newer. Only the primary at $1 need not tell.
+# Lets the sentinels promote this replica if no other disk is newer. All but the primary at $1 must answer.
 offer_disk() {
   local address each written theirs='' silent=''
   written=$(written_on 127.0.0.1) || return 0
@@ -143,7 +143,7 @@ offer_disk() {
   case $(promotion_of_replica written="$written" theirs="$theirs" accepted="$(flag accepted)") in
     yield) withdraw_loss ;;
     offer-loss) offer_loss "waits for $(name_of "$1") or $silent, whose disks may be newer. \
-Going on loses the writes that only they have" ;;
+Continuing loses the writes that only they have" ;;
     promote) ! ask 127.0.0.1 "$SERVER" config set replica-priority "$OFFERED" >/dev/null || withdraw_loss ;;
   esac
 }

@@ -9,15 +9,15 @@
 
 # A sentinel has this quorum, which no vote reaches, while it only guesses the primary.
 readonly GUESSING=99
-# How long a restarted primary waits for a fail-over that should come.
+# How long a restarted primary waits for a failover that should come.
 readonly FAILOVER_SECONDS=20
 # How long restarted replicas wait for their primary, whose disk is the newest.
 readonly PRIMARY_SECONDS=60
-# The most that a write reaches its file after the second of its timestamp.
+# The longest delay between a write's timestamp and its arrival in the file.
 readonly WRITE_MILLISECONDS=2000
 
 # Prints the primary of the newest epoch, or `none` unless all sentinels answer, or a majority that is not
-# guessing. One that has lost its disk may have been the only other one to know of a fail-over.
+# guessing. One that has lost its disk may have been the only other one to know of a failover.
 # `opinions` has a line with epoch, primary and quorum for each sentinel that answers, the newest first.
 primary_by_sentinels() {
   local sentinels=0 opinions='' "$@"
@@ -49,7 +49,7 @@ role_at_start() {
 
 # Prints why one other server keeps this one from starting as the primary, or `none`.
 # The sentinels have named this one for `seconds`. `changed` says that its file was changed after `written`.
-# `role` is empty if the other server does not answer, and `theirs` if it does not tell its last write.
+# `role` is empty if the other server does not answer, and `theirs` if it does not report its last write.
 objection_to_primary() {
   local joined=0 brought=0 changed=0 written=0 seconds=0 role='' priority='' theirs='' has_data=0 "$@"
   if [[ -z $role ]]; then
@@ -118,7 +118,7 @@ step_of_replica() {
 }
 
 # Prints whether the sentinels may promote a replica whose primary is gone.
-# `theirs` lists the last writes of the other replicas, with `silent` for one that does not tell.
+# `theirs` lists the last writes of the other replicas, with `silent` for one that does not answer.
 promotion_of_replica() {
   local written=0 theirs='' accepted=0 "$@"
   local each decision=promote

@@ -9,7 +9,7 @@ set -euo pipefail
 source "${0%/*}/valkey-common"
 
 files=$1/etc/valkey
-# The trial server has a socket of its own.
+# The test server has a socket of its own.
 socket=$(sed -n "s/^unixsocket [\"']\?\([^\"']*\).*/\1/p" "$files/valkey.conf")
 [[ $socket != /* ]] || "${as_user[@]}" test -w "${socket%/*}/" ||
   fail "unixsocket must be in a folder that the server may write, got $socket: leave it out, or use $COPIES"
@@ -19,13 +19,13 @@ trap 'kill -KILL $(jobs -p) 2>/dev/null || true; rm -rf "$trial"' EXIT
 "$brand-server" "$files/valkey.conf" --port 0 --tls-port 0 --tls-replication no --unixsocket "$trial/socket" \
   --dir "$trial" --aclfile "$files/users.acl" --appendonly no --pidfile '' >"$trial/log" 2>&1 &
 while kill -0 $! 2>/dev/null; do
-  # A server that refuses the login has read its users too.
+  # A server that rejects the login has read its users too.
   if [[ -S $trial/socket ]] && "$brand-cli" -s "$trial/socket" ping 2>&1 | grep -q 'PONG\|NOAUTH'; then
     TRIAL=$trial/socket "${@:2}"
     exit
   fi
-  ((SECONDS < 60)) || fail 'a trial server does not start within 60 s'
+  ((SECONDS < 60)) || fail 'the test server did not start within 60 s'
   sleep 0.05
 done
 reason=$(sed -n '/^>>> /,$ { s/^>>> //; p; }' "$trial/log" | paste -sd ' ')
-fail "${brand^} refuses ${reason:-"to start: $(tail -n 1 "$trial/log" | sed "s/^[^#]*# //; s#$files/##g")"}"
+fail "${brand^} rejects ${reason:-"its configuration: $(tail -n 1 "$trial/log" | sed "s/^[^#]*# //; s#$files/##g")"}"

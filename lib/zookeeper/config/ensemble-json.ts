@@ -3,7 +3,7 @@ import { HostAlias } from '../../core/model/host';
 import { ZOOKEEPER_PORTS } from '../ports';
 import { DEFAULTS } from './zoo-cfg';
 
-/** The properties whose omission can delete data, with the values that then hold. */
+/** The properties whose removal can delete data, with their defaults. */
 const KEEPING = {
   'autopurge.snapRetainCount': DEFAULTS['autopurge.snapRetainCount'],
   'autopurge.purgeInterval': DEFAULTS['autopurge.purgeInterval'],

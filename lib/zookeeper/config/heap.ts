@@ -24,7 +24,9 @@ export function keptWritesWarning(given: readonly GivenProperty[]): string | und
     : undefined;
 }
 
-/** Tells of a heap that writes of the allowed size can exhaust, since ZooKeeper keeps the last ones in it. */
+/**
+ * Warns about a heap that writes of the allowed size can exhaust, since ZooKeeper keeps the last ones in it.
+ */
 export function heapWarning(memoryMiB: number, given: readonly GivenProperty[]): string | undefined {
   const writes = Math.max(Number(valueOf(given, 'commitLogCount') ?? 0), KEPT_WRITES);
   const allowed = Number(valueOf(given, 'jute.maxbuffer') ?? LARGEST_WRITE_BYTES);

@@ -11,7 +11,7 @@ export function passwordNameOf({ name }: Login): string {
   return secretNameOf('user', name);
 }
 
-/** Renders who may log in, and as whom members and node scripts do. The order of `users` does not count. */
+/** Renders the credentials of users, members and node scripts. The order of `users` does not matter. */
 export function renderJaasConf(users: readonly Login[]): string {
   const inner = option(`user_${INNER_USER}`, INNER_PASSWORD);
   const login = [`username="${INNER_USER}"`, option('password', INNER_PASSWORD)];

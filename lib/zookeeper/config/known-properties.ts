@@ -50,7 +50,7 @@ const NAMES = `
 /** Families whose names other code defines. */
 const FAMILIES = /^(?:admin|authProvider|kerberos|metricsProvider|pathStats|ssl)\./;
 
-/** Tells of the properties that ZooKeeper would ignore without a word. */
+/** Warns about properties that ZooKeeper would silently ignore. */
 export function unknownNameWarnings(given: readonly GivenProperty[]): readonly string[] {
   const unknown = given.filter(({ name }) => !NAMES.includes(name) && !FAMILIES.test(name));
   if (unknown.length === 0) return [];

@@ -67,17 +67,17 @@ const RESERVED: readonly (readonly [RegExp, string])[] = [
   [/^(?:sessionRequireClientSASLAuth$|enforce\.auth\.)/, 'use anonymousClients'],
   [/^(?:superUser|skipACL$)/, 'use administrator'],
   [/^forceSync$/, 'leave it out, an acknowledged write must be on disk'],
-  [/^leaderServes$/, 'leave it out, a deploy asks the leader whether it serves'],
+  [/^leaderServes$/, 'leave it out, a deploy asks the leader whether it is ready'],
   [/^electionAlg$/, 'leave it out, ZooKeeper has only one'],
 ];
-/** Lines with those names that say what holds anyway, unless an option sets the name. */
+/** Lines with those names that match what applies anyway, unless an option sets the name. */
 const AGREEING = [
   `dataLogDir=${HOME}/data`,
   'clientPortAddress=0.0.0.0',
   ...['forceSync=yes', 'skipACL=no', 'leaderServes=yes', 'peerType=participant', 'electionAlg=3'],
   ...['sslQuorum', 'portUnification', 'enforce.auth.enabled'].map((name) => `${name}=false`),
 ];
-/** Members verify each other by their authority, without a name for each host. */
+/** Members verify each other by their CA, without a name for each host. */
 const QUORUM_TLS: Properties = {
   sslQuorum: true,
   'ssl.quorum.keyStore.location': '/run/zookeeper/node.pem',
@@ -90,8 +90,8 @@ const QUORUM_TLS: Properties = {
 const SECRET = /password$|superDigest$/i;
 
 /**
- * Renders the settings of every member. The members are not among them, so that two more restart nothing.
- * Notes each property that is reserved, secret or out of range.
+ * Renders the settings of every member. They do not list the members, so adding two restarts nothing.
+ * Collects an error for each property that is reserved, secret or out of range.
  */
 export function renderZooCfg(refusals: Refusals, settings: ZooKeeperSettings): string {
   const { subject } = refusals;
@@ -129,7 +129,7 @@ export function renderZooCfg(refusals: Refusals, settings: ZooKeeperSettings): s
   return renderProperties(refusals, { ...fixed, ...Object.fromEntries(kept) }, given);
 }
 
-/** Tells of limits in ticks that were written for a longer tick than the default here. */
+/** Warns about limits in ticks that were written for a longer tick than the default here. */
 export function tickWarnings(given: readonly GivenProperty[]): readonly string[] {
   if (valueOf(given, 'tickTime') !== undefined) return [];
   return (['initLimit', 'syncLimit', 'connectToLearnerMasterLimit'] as const).flatMap((name) => {
@@ -169,9 +169,9 @@ function assertNotReserved(subject: ErrorSubject, property: GivenProperty, fixed
       `${source} must not hold a secret, which would show in every plan, got ${name}: use tls, administrator or addUser`,
     );
   }
-  const [, way] = RESERVED.find(([pattern]) => pattern.test(name)) ?? [];
-  if (way === undefined || (Object.hasOwn(fixed, name) && String(fixed[name]) === value.trim())) return;
-  throw new ValidationError(subject, `${source} must not set ${name}, got ${quoted(property)}: ${way}`);
+  const [, fix] = RESERVED.find(([pattern]) => pattern.test(name)) ?? [];
+  if (fix === undefined || (Object.hasOwn(fixed, name) && String(fixed[name]) === value.trim())) return;
+  throw new ValidationError(subject, `${source} must not set ${name}, got ${quoted(property)}: ${fix}`);
 }
 
 function assertNumber(subject: ErrorSubject, property: GivenProperty): void {
@@ -204,6 +204,6 @@ function assertWords(subject: ErrorSubject, given: readonly GivenProperty[]): vo
   if (missing.length === 0 || words.includes('*')) return;
   throw new ValidationError(
     subject,
-    `${WORDS} must have the words that a deploy sends, got "${text}": add ${missing.join(' and ')}`,
+    `${WORDS} must include the four-letter words that a deploy sends, got "${text}": add ${missing.join(' and ')}`,
   );
 }

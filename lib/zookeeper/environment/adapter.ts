@@ -22,7 +22,7 @@ export const ZOOKEEPER_ADAPTER: ProductAdapter<ZooKeeperClusterSettings> = {
   imageProblems: (settings) => taggedImageProblems('zookeeper', 'ZooKeeper', settings),
 };
 
-/** Makes a ZooKeeper ensemble on the machines of a site, lets clients reach every server, and says how. */
+/** Creates a ZooKeeper ensemble on the machines of a site, with its firewall rules and outputs. */
 function serveZooKeeper(scope: Construct, site: Site): void {
   const ensemble = new ZooKeeperEnsemble(scope, 'zookeeper', {
     ...site.productProps(),

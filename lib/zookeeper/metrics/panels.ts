@@ -2,7 +2,7 @@ import { Panel, Series } from '../../core/model/metrics';
 import { heapPanel } from '../../core/watching/java-heap-metrics';
 import { HEAP } from './alerts';
 
-/** Lists the charts of an ensemble. */
+/** Lists the dashboard panels of an ensemble. */
 export function zooKeeperPanels(series: Series): readonly Panel[] {
   const rate = (metric: string): string => `rate(${series(metric)}[1m])`;
   const byHost = (title: string, unit: Panel['unit'], expression: string): Panel => ({

@@ -16,7 +16,7 @@ const PROVIDER = {
 };
 /** A busy member queues a million samples by default, in the heap that its znodes need. */
 const DEFAULTS = { 'metricsProvider.maxQueueSize': 10_000 };
-const WAYS = Object.fromEntries(Object.keys(PROVIDER).map((name) => [name, 'leave it out, watch sets it']));
+const FIXES = Object.fromEntries(Object.keys(PROVIDER).map((name) => [name, 'leave it out, watch sets it']));
 /** The provider has a thousand series, and gives their names no prefix. */
 const KEPT = [
   'jvm_(info|memory_.*|gc_.*)',
@@ -30,7 +30,7 @@ const KEPT = [
  * @throws ValidationError for a given property that contradicts them
  */
 export function renderProviderLines(subject: ErrorSubject, given: readonly GivenProperty[]): string {
-  additionsTo(subject, PROVIDER, given, WAYS);
+  additionsTo(subject, PROVIDER, given, FIXES);
   const missing = Object.entries({ ...PROVIDER, ...DEFAULTS }).filter(([name]) =>
     given.every((each) => each.name !== name),
   );
@@ -46,7 +46,7 @@ export function withProvider(member: ServiceSpec): ServiceSpec {
   };
 }
 
-/** Describes the page of one member. */
+/** Describes the metrics endpoint of one member. */
 export function endpointOf(host: HostAlias): MetricsEndpoint {
   return { name: 'member', host, service: ZOOKEEPER.kind, port: METRICS_PORT, keep: KEPT };
 }

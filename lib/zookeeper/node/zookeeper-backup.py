@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # zookeeper-backup take | count | check FILE [FLAG...] | preview FILE [FLAG...] | restore FILE MINUTE
-# Saves the newest whole snapshot and the logs behind it in a tar archive. Together they are one moment.
+# Saves the newest complete snapshot and the later logs in a tar archive. Together they are consistent.
 import contextlib
 import os
 import re
@@ -27,18 +27,18 @@ def newest_snapshot(files: contextlib.ExitStack) -> tuple[str, IO[bytes]]:
         is_written = path.name.count(".") > 1 and time.time() - status.st_mtime < REST_SECONDS
         if not is_written and is_whole(path.name, file, status.st_size):
             return path.name, file
-    raise Trouble("this member has no whole snapshot yet", NOT_YET)
+    raise Trouble("this member has no complete snapshot yet", NOT_YET)
 
 
 def serving_state() -> str:
     state = ensemble.ask_myself("srvr")
     if not rules.value_in(state, "Mode"):
-        raise Trouble("this member does not serve", NOT_YET)
+        raise Trouble("this member is not ready", NOT_YET)
     return state
 
 
 def count(*_flags: str) -> None:
-    """Leaves out the znodes of sessions. Counts none where `mntr` is turned off."""
+    """Leaves out ephemeral znodes. Counts no znodes if `mntr` is turned off."""
     print(int(rules.value_in(serving_state(), "Zxid"), 16), "writes")
     found = dict(re.findall(r"(?m)^zk_(znode|ephemerals)_count\t(\d+)", ensemble.ask_myself("mntr")))
     if found:

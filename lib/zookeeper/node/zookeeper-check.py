@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # zookeeper-check ACTION
-# Holds a deploy against the running member, before anything changes.
+# Checks a deploy against the running member, before anything changes.
 #   omissions      exits 0 unless a property that keeps data has left the code
 #   files FOLDER   exits 0 when the files in FOLDER name only classes of the image
 import json
@@ -32,7 +32,7 @@ def omissions() -> None:
         kept = ", ".join(f"'{name}': {had[name]}" for name in losses)
         meant = ", ".join(f"'{name}': {omitted[name]}" for name in losses)
         what = " and ".join(dict.fromkeys(losses.values()))
-        raise Trouble(f"{what} would be lost: add {kept} to settings, or {meant} if that is meant")
+        raise Trouble(f"{what} would be lost: add {kept} to settings, or {meant} to accept the loss")
 
 
 def has_class(name: str) -> bool:

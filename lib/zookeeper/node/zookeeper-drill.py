@@ -12,14 +12,14 @@ SHELL = ["/opt/brokers/bin/zookeeper-node", "client"]
 ROOT = "/cdktf-brokers-drill"
 
 
-def run(*words: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([*SHELL, *words], capture_output=True, text=True, timeout=300, check=False)
+def run(*arguments: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([*SHELL, *arguments], capture_output=True, text=True, timeout=300, check=False)
 
 
-def must(*words: str) -> str:
-    done = run(*words)
+def must(*arguments: str) -> str:
+    done = run(*arguments)
     if done.returncode:
-        raise Trouble(f"{' '.join(words)} fails: {done.stderr.strip().rpartition(chr(10))[2]}")
+        raise Trouble(f"{' '.join(arguments)} fails: {done.stderr.strip().rpartition(chr(10))[2]}")
     return done.stdout
 
 
@@ -39,7 +39,7 @@ def start_shell() -> subprocess.Popen[str]:
 
 
 def create(shell: subprocess.Popen[str], message: str) -> bool:
-    """Makes a znode with a sequence number, so that a repeated message shows. `version` ends the answer."""
+    """Creates a sequential znode, so that duplicates are visible. `version` marks the end of the answer."""
     if shell.stdin is None or shell.stdout is None:
         return False
     try:

@@ -19,7 +19,7 @@ cd "$home"
 # Bash handles a stop during `wait`, but not during a foreground program.
 "${as_server[@]}" /opt/brokers/bin/zookeeper-prepare start &
 wait $!
-# A server that has joined after the loss of its disk takes the id of its cluster again.
+# A server that rejoined after losing its disk gets the cluster id back.
 [[ -s cluster-id ]] || cp /etc/brokers/cluster-id . 2>/dev/null || true
 
 # The server takes this property only from its command line.

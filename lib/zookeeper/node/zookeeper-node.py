@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
 # zookeeper-node ACTION
 # Answers a roll-out's questions about the member in this container, and changes the membership.
-#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it serves
-#   may-stop        exits 0 when a majority serves without it, and 75 when none does yet
+#   ready [--wait SECONDS] [--explain] [--without HOST]...   exits 0 when it is ready
+#   may-stop        exits 0 when a majority is healthy without it, and otherwise 75
 #   leads           exits 0 on the leader
 #   describe        prints its release and role
 #   joined          makes the declared members the voters
 #   drift           prints how the voters differ from the declared members
 #   leave HOST...   takes the votes of these hosts away; exits 3 when they have to stay
 #   accept-loss [HOST]...   lets it vote although its disk is empty, and gives up these silent hosts
-#   client WORD...  runs a command of ZooKeeper's shell, with all rights
+#   client ARG...    runs a command of ZooKeeper's shell, with all permissions
 import argparse
 import os
 import subprocess
@@ -25,7 +25,7 @@ from zookeeper_start_rules import Members, Membership
 
 # A change of the membership may cost an election, and fails while another is under way.
 CHANGE_SECONDS = 90
-# Java makes this file when it ends for lack of heap. Another heap has another one.
+# Java creates this file when it runs out of heap. Each heap size has its own file.
 OUT_OF_HEAP = ensemble.HOME / f"out-of-heap-{os.environ['HEAP_MIB']}"
 
 
@@ -68,13 +68,13 @@ def assert_serving() -> None:
     own_state()
 
 
-def ready(*words: str) -> None:
+def ready(*args: str) -> None:
     parser = argparse.ArgumentParser("zookeeper-node ready")
     parser.add_argument("--wait", type=int, default=0)
     parser.add_argument("--explain", action="store_true")
-    # A member without a leader counts as broken, whoever is to blame. A deploy may then change it at once.
+    # A member without a leader counts as broken, whatever the cause. A deploy may then change it at once.
     parser.add_argument("--without", action="append")
-    until(parser.parse_args(words).wait, assert_serving)
+    until(parser.parse_args(args).wait, assert_serving)
 
 
 def leads() -> None:
@@ -92,7 +92,7 @@ def describe() -> None:
 
 
 def may_stop() -> None:
-    # A member that does not serve is part of no majority, and one with a full disk acknowledges nothing.
+    # A member that is not ready is part of no majority, and one with a full disk acknowledges nothing.
     if disk.is_full() or not rules.members_in(ensemble.ask_myself("conf")):
         return
     try:
@@ -105,7 +105,7 @@ def may_stop() -> None:
     others = ensemble.serving(voters).keys() - {MY_ID}
     if 2 * len(others) <= len(voters):
         missing = ensemble.declared().names(voters.keys() - others - {MY_ID})
-        raise Trouble(f"no majority would be left while {missing} cannot serve", NOT_YET)
+        raise Trouble(f"no majority would be left while {missing} is not ready", NOT_YET)
 
 
 def joined() -> None:
@@ -134,7 +134,7 @@ def leave(*hosts: str) -> None:
         missing = rest.keys() - ensemble.serving(rest).keys()
         if 2 * len(missing) >= len(rest):
             names = ensemble.declared().names(missing)
-            raise Trouble(f"no majority would be left while {names} cannot serve")
+            raise Trouble(f"no majority would be left while {names} is not ready")
 
     try:
         until(15, assert_majority)
@@ -150,9 +150,9 @@ def change(wanted_of: Callable[[Members], Members]) -> None:
     wanted = wanted_of(voters)
     if wanted == voters:
         return
-    words = ["reconfig", "-v", version, "-members", ",".join(ensemble.server_lines(wanted))]
+    args = ["reconfig", "-v", version, "-members", ",".join(ensemble.server_lines(wanted))]
     try:
-        told = subprocess.run(shell(*words), capture_output=True, text=True, timeout=60, check=False).stderr
+        told = subprocess.run(shell(*args), capture_output=True, text=True, timeout=60, check=False).stderr
     except subprocess.TimeoutExpired:
         told = ""
     if until(15, membership).voters != wanted:
@@ -160,17 +160,17 @@ def change(wanted_of: Callable[[Members], Members]) -> None:
         raise Trouble(f"the voters cannot be changed: {reasons[-1]}")
 
 
-def shell(*words: str) -> list[str]:
+def shell(*args: str) -> list[str]:
     return ensemble.java(
         "-Djava.security.auth.login.config=/etc/zookeeper/jaas.conf",
         "-Dzookeeper.fips-mode=false",
-        *["org.apache.zookeeper.ZooKeeperMain", "-server", f"127.0.0.1:{ensemble.local_port()}", *words],
+        *["org.apache.zookeeper.ZooKeeperMain", "-server", f"127.0.0.1:{ensemble.local_port()}", *args],
     )
 
 
-def client(*words: str) -> None:
+def client(*args: str) -> None:
     own_state()
-    os.execvp("java", shell(*words))
+    os.execvp("java", shell(*args))
 
 
 def accept_loss(*gone: str) -> None:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # zookeeper-prepare start
 # Writes the server's configuration: the delivered settings, and the members that it knew last.
-# Holds its start back as zookeeper_start_rules.py decides.
+# Delays its start as zookeeper_start_rules.py decides.
 import contextlib
 import socket
 import threading
@@ -40,13 +40,13 @@ def first_members() -> tuple[Path, Members]:
     if known == "vote":
         return UNVERSIONED, declared.members
     MAY_VOTE.unlink(missing_ok=True)
-    # Without the version it would take over the others' list, and try to listen at its former address.
+    # Without the version it would take over the others' list, and try to listen at its previous address.
     path = Path(f"{UNVERSIONED}.{known.version}") if has_moved(known.voters) else UNVERSIONED
     return path, known.voters
 
 
 def awaited(attempt: Callable[[], Answer]) -> Answer:
-    """Repeats an attempt while it has trouble, and tells `ready` and the log of each new one."""
+    """Retries an attempt until it succeeds, and reports each new error to `ready` and the log."""
     told = ""
     while True:
         try:

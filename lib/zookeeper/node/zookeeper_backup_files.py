@@ -92,7 +92,7 @@ def opened(path: str) -> Iterator[Archive]:
             # Only `take` gives its entries no time.
             yield Archive(files, all(entry.mtime == 0 for entry in tar))
     except tarfile.TarError:
-        raise Trouble("it is no folder of ZooKeeper, and no tar archive of one") from None
+        raise Trouble("it is neither a ZooKeeper data folder nor a tar archive of one") from None
 
 
 def missing_logs(archive: Archive) -> str:
@@ -113,7 +113,7 @@ def missing_logs(archive: Archive) -> str:
 
 def assert_restorable(archive: Archive, without_logs: bool) -> None:
     if not archive.whole_snapshots():
-        raise Trouble("it has no whole snapshot: name the dataDir of a member, with its logs")
+        raise Trouble("it has no complete snapshot: name the dataDir of a member, with its logs")
     sessions(archive)
     if not without_logs and (missing := missing_logs(archive)):
         raise Trouble(
@@ -198,7 +198,7 @@ def unpack(archive: Archive, store: Path, minute: int) -> int:
             shutil.copyfileobj(file, copy)
     logged = (each.zxid for log in archive.logs() for each in transactions(log))
     last = max(itertools.chain(map(zxid_of, archive.files), logged))
-    # Clients refuse a server with a lower zxid than they have seen. No ensemble elects once a minute.
+    # Clients reject a server with a lower zxid than they have seen. No ensemble elects once a minute.
     epoch = max(minute, (last >> 32) + 1)
     if open_sessions := sessions(archive):
         first = epoch << 32 | 1

@@ -45,7 +45,7 @@ def remove_partial_copy() -> None:
 
 
 def load_failure(seconds: float = float("inf")) -> str:
-    """Returns the root cause with which the server has failed to load its data, in so many last seconds."""
+    """Returns the root cause if the server failed to load its data within the last `seconds`."""
     if not ERRORS.exists() or time.time() - ERRORS.stat().st_mtime > seconds:
         return ""
     entries = re.split(r"(?m)^\[.*\n", ERRORS.read_text(errors="replace"))

@@ -18,7 +18,7 @@ RUNNING = HOME / "zoo.cfg"
 DECLARED = Path("/etc/zookeeper/ensemble.json")
 # Lets a server with an empty disk vote. The server removes it.
 MAY_VOTE = HOME / "data/initialize"
-# Has the version of a membership that lists this member at a former address, and that address.
+# Has the version of a membership that lists this member at a previous address, and that address.
 MOVED = HOME / "moved"
 # Says why the server has not been started yet.
 WAITING = Path("/run/zookeeper/waiting")
@@ -51,7 +51,7 @@ def server_lines(members: Members) -> list[str]:
 
 
 def exchange(address: str, port: int, word: str, tls: bool = False) -> str:
-    """Returns the answer to a word. A port with TLS stays silent, since a word is shorter than its header."""
+    """Returns the answer to a four-letter word. A TLS port stays silent, as it waits for a longer header."""
     try:
         connection = socket.create_connection((address, port), ANSWER_SECONDS)
     except OSError:

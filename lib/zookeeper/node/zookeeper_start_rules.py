@@ -1,9 +1,9 @@
 """Decides whether a member may start and vote, and with which data. It asks no server and reads no file.
 
 A member with an empty disk may have acknowledged writes. Its vote could elect a leader without them.
-So it waits for an ensemble that serves, and has no vote until it has that ensemble's data.
-Only when every other member says that its disk is empty too, it becomes a founder, which may vote.
-Founders start once all are founders, so that none waits for the answer of one that has gone on.
+So it waits for a healthy ensemble, and has no vote until it has that ensemble's data.
+Only when every other member reports an empty disk too may it bootstrap the ensemble, and vote.
+Such members (`founders`) start once all have agreed, so that none waits for one that has already started.
 """
 
 import re
@@ -31,7 +31,7 @@ class Membership(NamedTuple):
 
 
 class Roll(NamedTuple):
-    """Sorts the other declared members by what they tell."""
+    """The other declared members, grouped by the state that they report."""
 
     # Those that wait with an empty disk, and those among them that may vote.
     empty: set[int]
@@ -41,12 +41,12 @@ class Roll(NamedTuple):
     silent: set[int]
 
     def membership(self) -> Membership | None:
-        """Returns the newest membership of the ensemble, if a member serves."""
+        """Returns the newest membership of the ensemble, if any member is ready."""
         known = [membership_in(conf) for conf in self.running.values() if members_in(conf)]
         return max(known, key=lambda each: int(each.version or "0", 16), default=None)
 
     def needs_vote(self) -> bool:
-        """Tells whether the members with data are no majority without an empty one."""
+        """Checks whether the members with data need an empty one to form a majority."""
         members = len(self.empty) + len(self.running) + len(self.silent) + 1
         return bool(self.running) and 2 * (len(self.running) + len(self.founders)) <= members
 
@@ -72,7 +72,7 @@ def has_data(epoch: str, files: Collection[str]) -> bool:
 
 
 def is_first_snapshot_blank(heads: Mapping[str, bytes]) -> bool:
-    """Tells whether a loss of power has blanked the snapshot of the empty database, which is never flushed.
+    """Checks whether a loss of power has blanked the snapshot of the empty database, which is never flushed.
 
     The logs then have all data, since a purge deletes that snapshot together with the first of them.
     heads: the first bytes of each snapshot, by its name
@@ -81,7 +81,7 @@ def is_first_snapshot_blank(heads: Mapping[str, bytes]) -> bool:
 
 
 def sets_aside(load_failure: str, is_filled: bool, call_roll: Callable[[], Roll]) -> bool:
-    """Gives up data that cannot be loaded only beside an ensemble that serves, and thus has all writes."""
+    """Discards unloadable data only if the rest of the ensemble is healthy, and thus has all writes."""
     return bool(load_failure and is_filled and call_roll().membership())
 
 
@@ -96,9 +96,9 @@ def start_of_empty(me: int, is_founder: bool, roll: Roll, declared: Declared) ->
     if is_founder and (roll.running or (not roll.silent and roll.founders == roll.empty)):
         return "vote"
     if not roll.running and not roll.silent:
-        raise Trouble("the members agree on a new ensemble")
+        raise Trouble("the members are bootstrapping a new ensemble")
     others = declared.names(roll.silent | roll.running.keys())
-    sentence = f"its disk is empty, so it waits for {others} to serve, or to be empty too"
+    sentence = f"its disk is empty, so it waits for {others} to be ready, or to be empty too"
     if roll.needs_vote() and not roll.silent and min(roll.empty - roll.founders | {me}) == me:
         sentence += ". No other disk has data, so run /opt/brokers/bin/zookeeper-node accept-loss"
     raise Trouble(sentence)

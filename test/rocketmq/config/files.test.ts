@@ -54,7 +54,7 @@ describe('the configuration of RocketMQ', () => {
     await expect(text).toMatchFileSnapshot(`../../golden/rocketmq/${name}`);
   });
 
-  it('writes a delayed message anew before its first copy is deleted', () => {
+  it('rewrites a delayed message before its first copy is deleted', () => {
     const windowOf = (config: Partial<BrokerConfig>): readonly string[] =>
       renderBrokerConf(SUBJECT, { ...BROKER, ...config }).match(/^timerRollWindowSlot=.*$/gm) ?? [];
     expect(windowOf({ retentionHours: 1 })).toEqual(['timerRollWindowSlot=1800']);
@@ -62,7 +62,7 @@ describe('the configuration of RocketMQ', () => {
     expect(windowOf({ given: lines('timerRollWindowSlot=600') })).toEqual(['timerRollWindowSlot=600']);
   });
 
-  it('adds properties to that of a proxy, numbers and truth values as such', () => {
+  it('adds properties to that of a proxy, numbers and booleans as such', () => {
     const given = lines(
       'maxDelayTimeMills=259200000',
       'traceOn=true',
@@ -80,7 +80,7 @@ describe('the configuration of RocketMQ', () => {
   it.each([
     ['grpcServerPort=1', 'extra line must not contradict "grpcServerPort=8081"'],
     ['remotingAccessAddr=mq.example.com', 'use sendRemotingClientsTo'],
-  ])('refuses the extra line %s of a proxy', (line, message) => {
+  ])('rejects the extra line %s of a proxy', (line, message) => {
     expect(() => renderProxyJson(SUBJECT, { ...PROXY, given: lines(line) })).toThrow(message);
   });
 
@@ -89,7 +89,7 @@ describe('the configuration of RocketMQ', () => {
     ['regionId=a\\', 'extra line must not end with a backslash'],
     ['fileReservedTime=1', 'use retentionHours'],
     ['flush disk', 'extra line must be a property, got "flush disk": write name=value'],
-  ])('refuses the extra line %s', (line, message) => {
+  ])('rejects the extra line %s', (line, message) => {
     expect(() => renderBrokerConf(SUBJECT, { ...BROKER, given: lines(line) })).toThrow(message);
   });
 });

@@ -12,7 +12,7 @@ const refusal = (props: object, then: (site: Made) => unknown = () => undefined)
     Testing.synth(site.scope, true);
   });
 
-describe('a KafkaCluster refuses', () => {
+describe('a KafkaCluster rejects', () => {
   it.each<[object, string]>([
     [{ hosts: 2 }, 'hosts must be 1, or 3 or more, got 2'],
     [{ hosts: 10 }, 'hosts must be a whole number from 1 to 9, got 10'],
@@ -65,7 +65,7 @@ describe('a KafkaCluster refuses', () => {
       },
     ],
     [
-      'who may do everything',
+      'who has all permissions',
       ({ cluster }) => {
         cluster.addTopic('a').grantProduce('administrator');
       },
@@ -101,7 +101,7 @@ describe('a KafkaCluster refuses', () => {
       },
     ],
     [
-      'no way to kafka-2, kafka-3: publish or forward broker-2, broker-3 too',
+      'nothing is forwarded to kafka-2, kafka-3: publish or forward broker-2, broker-3 too',
       ({ platform, cluster }) => {
         platform.publish(cluster, { 'broker-1': '127.0.0.1:9001' });
       },
@@ -116,7 +116,7 @@ describe('a KafkaCluster refuses', () => {
     expect(refusal({}, then)).toContain(message);
   });
 
-  it('a certificate that lacks an address which clients are sent to', () => {
+  it('a certificate without an advertised address', () => {
     const { certificate, key } = certificateFor('172.29.0.11', '172.29.0.12');
     expect(refusal({ tls: { certificate, key } })).toContain('tls.certificate must name 172.29.0.13');
   });

@@ -3,7 +3,7 @@ import { ValkeyVersion } from '../../lib/valkey';
 import { refusalOf } from '../refusal';
 import { made } from './replication-fixture';
 
-describe('a ValkeyReplication refuses', () => {
+describe('a ValkeyReplication rejects', () => {
   it.each<[object, string]>([
     [{ hosts: 2 }, 'hosts must be 3 or more, since a new primary needs a replica'],
     [{ hosts: 10 }, 'hosts must be a whole number from 3 to 9, got 10'],
@@ -20,7 +20,7 @@ describe('a ValkeyReplication refuses', () => {
     [{ extraLines: ['"requirepass" hunter2'] }, 'a directive must begin with a name'],
     [{ extraLines: ['SLAVEOF 10.0.0.1 6379'] }, 'must not set replicaof: the sentinels choose the primary'],
     [{ extraLines: ['maxclients'] }, 'maxclients must have a value'],
-    [{ extraLines: [5] }, 'extra line must be a text, got 5'],
+    [{ extraLines: [5] }, 'extra line must be a string, got 5'],
     [{ extraLines: ['hz 20'], settings: { hz: 30 } }, 'hz must have one value, got "20" and "30"'],
     [{ settings: { 'replica-read-only': false } }, 'a write to a replica is acknowledged and lost'],
     [{ extraLines: ['slave-read-only no'] }, 'must not set replica-read-only'],
@@ -28,7 +28,7 @@ describe('a ValkeyReplication refuses', () => {
     [{ settings: { 'tls-key-file-pass': 'hunter2' } }, 'use tls'],
     [{ settings: { hz: '10\nport 1' } }, 'must not contain control characters'],
     [{ settings: { hz: '@@secret:inner-password@@' } }, 'reserved marker'],
-    [{ settings: { hz: [10] } }, 'settings.hz must be a text, a whole number, true or false, got a list'],
+    [{ settings: { hz: [10] } }, 'settings.hz must be a string, a whole number, true or false, got a list'],
     [{ settings: { 'min-slaves-to-write': 2 } }, 'must leave one of 2 replicas to spare'],
   ])('the option %j', (props, message) => {
     const told = refusalOf(() => Testing.synth(made(props).scope, true));
@@ -43,7 +43,7 @@ describe('a ValkeyReplication refuses', () => {
     ['a', { password: 'hunter2' }, 'password of user a must be a Secret'],
     ['a', { key: ['x'] }, 'did you mean keys?'],
     ['a', { keys: 'orders:*' }, 'keys must be a list'],
-    ['a', { keys: ['x +@all'] }, 'keys of user a must be patterns without blanks, got "x +@all"'],
+    ['a', { keys: ['x +@all'] }, 'keys of user a must be patterns without whitespace, got "x +@all"'],
     ['a', { commands: ['get'] }, 'commands of user a must be commands or categories after + or -'],
     ['a', { commands: ['>hunter2'] }, 'got ">…"'],
     ['default', { keys: ['orders:*'] }, 'since a start replays writes under its name, got ["orders:*"]'],

@@ -11,9 +11,9 @@ const refusal = (props: object, then: (site: Made) => unknown = () => undefined)
     Testing.synth(site.scope, true);
   });
 
-describe('a ZooKeeperEnsemble refuses', () => {
+describe('a ZooKeeperEnsemble rejects', () => {
   it.each<[object, string]>([
-    [{ hosts: 4 }, 'hosts must be 3 or 5, since a majority has to live, got 4'],
+    [{ hosts: 4 }, 'hosts must be 3 or 5, since the ensemble needs a majority, got 4'],
     [{ hosts: '3' }, 'hosts must be 3 or 5'],
     [{ host: 3 }, 'got "host": did you mean hosts?'],
     [{ version: '3.9' }, 'version must be a ZooKeeperVersion'],
@@ -29,7 +29,7 @@ describe('a ZooKeeperEnsemble refuses', () => {
     [{ extraLines: ['ssl.keyStore.password=hunter2'] }, 'must not hold a secret'],
     [{ extraLines: ['4lw.commands.whitelist=ruok, srvr'] }, 'got "ruok, srvr": add conf'],
     [{ properties: { forceSync: 'no' } }, 'an acknowledged write must be on disk'],
-    [{ properties: { leaderServes: 'no' } }, 'a deploy asks the leader whether it serves'],
+    [{ properties: { leaderServes: 'no' } }, 'a deploy asks the leader whether it is ready'],
     [{ properties: { skipACL: 'yes' } }, 'use administrator'],
     [{ properties: { 'enforce.auth.schemes': 'digest' } }, 'use anonymousClients'],
     [{ properties: { 'db.autocreate': true } }, 'must not contradict "db.autocreate=false"'],
