@@ -51,8 +51,8 @@ export function clientProperties(
   const servers = Lazy.stringValue({ produce: () => cluster.bootstrap(direct).join(',') });
   const own =
     client === 'java'
-      ? javaLogin(jaasLogin(SCRAM_MODULE, login))
-      : librdkafkaLogin(login.name, login.password.value);
+      ? javaProperties(jaasLogin(SCRAM_MODULE, login))
+      : librdkafkaProperties(login.name, login.password.value);
   return propertiesOf(servers, cluster.securityProtocol, own);
 }
 
@@ -60,8 +60,8 @@ export function clientProperties(
 export function clientTexts(securityProtocol: string): ClientTexts {
   const jaas = `${SCRAM_MODULE} required username="{user}" password="{password:quoted}";`;
   return {
-    java: propertiesOf('{endpoints}', securityProtocol, javaLogin(jaas)),
-    librdkafka: propertiesOf('{endpoints}', securityProtocol, librdkafkaLogin('{user}', '{password}')),
+    java: propertiesOf('{endpoints}', securityProtocol, javaProperties(jaas)),
+    librdkafka: propertiesOf('{endpoints}', securityProtocol, librdkafkaProperties('{user}', '{password}')),
     env: {
       KAFKA_BOOTSTRAP_SERVERS: '{endpoints}',
       KAFKA_SECURITY_PROTOCOL: securityProtocol,
@@ -82,10 +82,10 @@ function propertiesOf(servers: string, securityProtocol: string, own: Properties
   };
 }
 
-function javaLogin(jaas: string): Properties {
+function javaProperties(jaas: string): Properties {
   return { 'sasl.jaas.config': jaas, ...JAVA };
 }
 
-function librdkafkaLogin(user: string, password: string): Properties {
+function librdkafkaProperties(user: string, password: string): Properties {
   return { 'sasl.username': user, 'sasl.password': password, ...LIBRDKAFKA };
 }

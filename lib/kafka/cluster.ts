@@ -19,7 +19,7 @@ import { IListenerTarget } from '../core/listener-target';
 import { clientProperties, clientTexts } from './client-properties';
 import { GivenKafkaProps, KafkaClusterProps, KafkaMemory } from './cluster-props';
 import { clientListeners, endpointText } from './config/listeners';
-import { BrokerPlace, refuseProperties, SASL_MECHANISM } from './config/server-properties';
+import { BrokerPlace, checkProperties, SASL_MECHANISM } from './config/server-properties';
 import { ControlledCluster, ControllerGroup } from './controller-group';
 import { aclRules, KafkaAclOptions } from './declarations/acl';
 import { KafkaDeclarations } from './declarations/declarations';
@@ -333,7 +333,7 @@ export class KafkaCluster extends ServerGroup<KafkaVersion> implements IListener
     const brokers = brokersOn(hosts);
     const dedicated = this.#createControllers({ cluster: this.hostGroupName, settings, brokers, declared });
     const controllers = dedicated?.members ?? controllersOn(hosts.slice(0, settings.controllers));
-    refuseProperties(refusals, settings, controllers, this.#placesOf(brokers));
+    checkProperties(refusals, settings, controllers, this.#placesOf(brokers));
     return { servers: { settings, controllers, brokers }, declared, dedicated };
   }
 

@@ -388,7 +388,7 @@ export class RocketMqCluster
   }
 }
 
-/** Moves the password from its previous option to `administrator`. Leaves bad props to the base class. */
+/** Moves the password from its deprecated option to `administrator`. Leaves bad props to the base class. */
 function withAdministratorPassword(id: string, props: GivenRocketMqProps): typeof props {
   if (!has(props, 'administratorPassword')) return props;
   const given = { ...props, 'administrator.password': props.administrator?.password };

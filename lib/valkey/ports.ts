@@ -13,7 +13,7 @@ export const VALKEY_PORTS = {
 export const EXPORTER_PORTS = { server: 9121, sentinel: 9122 } as const;
 
 /** Returns the port at which the hosts reach each other's program. */
-export function innerPortOf(role: ValkeyRole, tls: ServerTlsOptions | undefined): number {
+export function interNodePortOf(role: ValkeyRole, tls: ServerTlsOptions | undefined): number {
   return VALKEY_PORTS[role][tls?.betweenNodes === undefined ? 'plain' : 'tls'];
 }
 

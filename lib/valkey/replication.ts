@@ -22,7 +22,7 @@ import { renderValkeyConf } from './config/valkey-conf';
 import { METRICS_RULES, valkeyExporter } from './exporter';
 import { valkeyMetrics } from './metrics';
 import { OPTIONS } from './options.generated';
-import { innerPortOf, VALKEY_PORTS } from './ports';
+import { interNodePortOf, VALKEY_PORTS } from './ports';
 import { assertProbeHolds, primaryCheck, PROBE_RULES } from './probe';
 import { VALKEY } from './product';
 import { ValkeyReplicationProps } from './replication-props';
@@ -143,7 +143,7 @@ export class ValkeyReplication
 
   /** Adds to the diagram that the primary, initially on the first host, feeds the replicas. */
   public describeTopology(): Partial<Topology> {
-    const ports = [{ name: 'replication', port: innerPortOf('server', this.#settings.tls) }];
+    const ports = [{ name: 'replication', port: interNodePortOf('server', this.#settings.tls) }];
     const [from, to] = [this.nodes.slice(0, 1), this.nodes.slice(1)];
     return { links: [{ kind: 'messages', name: 'replication', from, to, ports }] };
   }

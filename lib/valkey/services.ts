@@ -9,7 +9,7 @@ import { clientPair, nodePair, ServedPair, withPairs } from '../core/tls/served-
 import { INNER_PASSWORD } from './config/common-lines';
 import { renderLimits } from './config/limits';
 import { renderUsersAcl } from './config/users-acl';
-import { innerPortOf, VALKEY_PORTS, ValkeyRole } from './ports';
+import { interNodePortOf, VALKEY_PORTS, ValkeyRole } from './ports';
 import { VALKEY } from './product';
 import { ValkeyTls } from './replication-props';
 import { ReplicationSettings } from './settings';
@@ -67,7 +67,7 @@ export function valkeyService(
     stores: isServer ? 'replicas' : 'metadata',
     imageNeeds: IMAGE_NEEDS,
     environment: { ROLE: role, ADDRESS: host.address, PRIMARY_NAME: group.primaryName },
-    healthCheck: { command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/${innerPortOf(role, tls)}`] },
+    healthCheck: { command: ['/bin/bash', '-c', `exec 3<>/dev/tcp/127.0.0.1/${interNodePortOf(role, tls)}`] },
     // A primary waits up to 10 s for its replicas, and then flushes its file.
     stopTimeoutSeconds: 60,
     reservedMemoryMiB: isServer ? memoryMiB : SENTINEL_MIB,
@@ -94,7 +94,7 @@ export function valkeyService(
       ...(tls?.plain === true
         ? [tcpPort(`${isServer ? 'valkey' : 'sentinel'}-plain`, ports.plain, 'clients')]
         : []),
-      tcpPort(isServer ? 'replication' : 'votes', innerPortOf(role, tls), 'group'),
+      tcpPort(isServer ? 'replication' : 'votes', interNodePortOf(role, tls), 'group'),
     ],
     operations: {
       ready: [NODE, 'ready'],

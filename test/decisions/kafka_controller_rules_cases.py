@@ -59,7 +59,7 @@ CASES: list[Case] = [
     ("two of three have lost the quorum", lambda: lost(EMPTY, log(1, 5), EMPTY), ["a", "c"]),
     ("one of three has not", lambda: lost(EMPTY, log(1, 5), log(1, 5)), "Trouble: a majority"),
     ("nor two of four", lambda: lost(EMPTY, EMPTY, log(1, 5), log(1, 5)), "Trouble: a majority"),
-    ("one recovery runs at a time", lambda: lost(EMPTY, log(recovers=True)), "Trouble: b recovers"),
+    ("one recovery runs at a time", lambda: lost(EMPTY, log(recovers=True)), "Trouble: b is already"),
     ("its own recovery is no obstacle", lambda: lost(log(recovers=True), EMPTY), ["a", "b"]),
     ("a survivor must run", lambda: lost(EMPTY, EMPTY, log(1, 5), runs=False), "Trouble: c has metadata"),
     ("a broker beats a stale survivor", lambda: newest(EMPTY, EMPTY, log(1, 5), log(1, 6)), "d"),

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 interface Outcome {
   /** Has the title of each case, and what is wrong with its result. */
   readonly cases: readonly (readonly [string, string])[];
-  /** Tells for each inverted condition whether a case has failed. */
+  /** Reports for each inverted condition whether a case has failed. */
   readonly noticed: Readonly<Record<string, boolean>>;
 }
 

@@ -52,7 +52,7 @@ describe('the placement of replicas', () => {
     expect(loadsOf(even, [1, 2, 3, 4])).toEqual([6, 12, 12, 6]);
   });
 
-  it('rejects to leave a topic with fewer replicas', () => {
+  it('fails if a topic would be left with fewer replicas', () => {
     expect(() => placed([{ current: ROUND, racks: { 1: '' }, rebalance: false }])).toThrow(
       'topic t has 3 replicas, and only 1 brokers would be left',
     );

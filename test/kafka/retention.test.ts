@@ -44,9 +44,9 @@ const REFUSED: readonly (readonly [string, Case])[] = [
   ['delete.retention.ms=86400001', { own: { 'delete.retention.ms': '86400001' }, config: COMPACT }],
   ['message.timestamp.type', { own: { 'message.timestamp.type': 'LogAppendTime' } }],
   ["add { 'log.retention.hours': 720 } to settings", { running: HOURS(720) }],
-  ['dropping log.retention.hours=-1', { running: HOURS(-1) }],
-  ['dropping log.cleanup.policy=compact', { running: { 'log.cleanup.policy': 'compact' } }],
-  ['dropping offsets.retention.minutes=20160', { running: { 'offsets.retention.minutes': '20160' } }],
+  ['removing log.retention.hours=-1', { running: HOURS(-1) }],
+  ['removing log.cleanup.policy=compact', { running: { 'log.cleanup.policy': 'compact' } }],
+  ['removing offsets.retention.minutes=20160', { running: { 'offsets.retention.minutes': '20160' } }],
   [
     'log.retention.ms=-1, which was set by hand',
     { running: { ...HOURS(1), 'log.retention.ms': '-1' }, given: HOURS(1), byHand: ['log.retention.ms'] },
@@ -81,7 +81,7 @@ describe('a deploy of Kafka', () => {
     losses = JSON.parse(execFileSync('python3', ['-B', '-c', PROGRAM], options).toString()) as string[];
   });
 
-  it.each(REFUSED)('rejects to delete by an unset option: %s', (message, each) => {
+  it.each(REFUSED)('fails instead of deleting data for an unset option: %s', (message, each) => {
     expect(losses[cases.indexOf(each)]).toContain(message);
   });
 

@@ -10,7 +10,7 @@ import { KAFKA_PORTS, KafkaMember } from '../members';
 import { KafkaSettings } from '../settings';
 import { heapLimitsOf } from './heap';
 import { ClientListener, endpointText } from './listeners';
-import { refuseTimeouts, timeoutsOf } from './timeouts';
+import { checkTimeouts, timeoutsOf } from './timeouts';
 
 /** Name of the secret with the inter-node user's password. The node scripts use the same name. */
 export const INNER_PASSWORD = 'inner-password';
@@ -103,7 +103,7 @@ export function renderBrokerProperties(subject: ErrorSubject, config: BrokerConf
 }
 
 /** Rejects each given property that holds a secret, or that contradicts ours on any server. */
-export function refuseProperties(
+export function checkProperties(
   refusals: Refusals,
   settings: KafkaSettings,
   controllers: readonly KafkaMember[],
@@ -120,7 +120,7 @@ export function refuseProperties(
       assertAllowed(refusals.subject, decided, property);
     });
   }
-  refuseTimeouts(refusals, settings);
+  checkTimeouts(refusals, settings);
 }
 
 /** @throws ValidationError if the library controls `property`, unless it has the same value in all `files` */

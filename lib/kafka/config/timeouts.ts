@@ -91,7 +91,7 @@ export function timeoutsOf(settings: TimeoutSettings, role: Role): Properties {
 }
 
 /** Rejects given timeouts with which a healthy broker would be fenced, or would never end a fetch. */
-export function refuseTimeouts(refusals: Refusals, settings: TimeoutSettings): void {
+export function checkTimeouts(refusals: Refusals, settings: TimeoutSettings): void {
   const { broker } = settings.properties;
   const session = effective(settings, 'controller', SESSION);
   const heartbeat = exceeding(broker, HEARTBEAT, session / 2);

@@ -8,7 +8,7 @@ const OF_AUTHORIZER = ['super.users', 'allow.everyone.if.no.acl.found'];
 const OF_SERVERS = [...OF_BROKERS, ...OF_CONTROLLERS, ...OF_BOTH, ...OF_AUTHORIZER];
 /** Matches what Kafka passes on to plugins, whatever follows. */
 const OF_PLUGINS = /^(?:config\.providers|metrics\.context|rsm\.config|rlmm\.config)\./;
-/** Matches the prefix of a property for one of our listeners, and for one of its logins. */
+/** Matches the prefix of a property for one of our listeners, and for one of its SASL mechanisms. */
 const OF_LISTENER = /^listener\.name\.(?:inner|controller|clients|forwarded)\.(?:(?:plain|scram-sha-512)\.)?/;
 const MOST_NAMED = 20;
 

@@ -16,7 +16,7 @@ from kafka_backup_plan import Plan
 from kafka_offsets import Key
 from kafka_overrides import is_operation
 from kafka_partitions import some
-from kafka_protocol import Connection, Message, Refusal
+from kafka_protocol import Connection, Message, Rejection
 from kafka_topics import SET_ON_TOPIC, TIMEOUT_MILLISECONDS
 from node_command import NOT_YET, Trouble, main, until
 
@@ -177,8 +177,8 @@ def commit(broker: Connection, group: str, positions: dict[Key, int]) -> bool:
     """Returns false for a group with members."""
     try:
         kafka_offsets.commit(kafka_offsets.coordinator(broker, group), group, positions)
-    except Refusal as refusal:
-        if refusal.code != UNKNOWN_MEMBER_ID:
+    except Rejection as rejection:
+        if rejection.code != UNKNOWN_MEMBER_ID:
             raise
         return False
     return True

@@ -18,7 +18,7 @@ import kafka_users
 import ledger
 from kafka_overrides import BrokerConfigs
 from kafka_partitions import some
-from kafka_protocol import Connection, Message, NoAnswer, Refusal
+from kafka_protocol import Connection, Message, NoAnswer, Rejection
 from kafka_retention import broker_losses, file_losses
 from kafka_topics import Topic
 from node_command import Trouble, main, until
@@ -51,7 +51,7 @@ def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[Broke
             # A broker would wait long for controllers that are down.
             cluster.quorum()
             for topic in topics:
-                problems += topic.refusals(broker, DECLARED)
+                problems += topic.rejections(broker, DECLARED)
     if found := list(dict.fromkeys(problems)):
         more = [f"and {len(found) - MOST_PROBLEMS} more"] if found[MOST_PROBLEMS:] else []
         raise Trouble("; ".join(found[:MOST_PROBLEMS] + more))
@@ -60,10 +60,10 @@ def assert_harmless(broker: Connection, topics: list[Topic], brokers: list[Broke
 def check() -> None:
     brokers = []
     for member in cluster.BROKERS:
-        with contextlib.suppress(NoAnswer, Refusal):
+        with contextlib.suppress(NoAnswer, Rejection):
             brokers.append(configs_of(member))
     # A deploy must be able to fix a cluster that does not answer.
-    with contextlib.suppress(NoAnswer, Refusal):
+    with contextlib.suppress(NoAnswer, Rejection):
         broker = cluster.first_answer(cluster.BROKERS, lambda connection: connection, "no broker is ready")
         assert_harmless(broker, kafka_topics.read(broker, DECLARED), brokers)
 
@@ -86,21 +86,21 @@ def attempt() -> list[Topic] | Trouble:
         kafka_users.read(broker, DECLARED, acls).apply(broker)
         for topic in topics:
             topic.apply(broker, DECLARED)
-        take_back(brokers)
+        revert(brokers)
         ledger.tell(kafka_topics.retire(broker, ledger.left(entered, ENTRIES)))
         kafka_acls.delete(broker, kafka_acls.marks_of(entered - ENTRIES))
     except Trouble as trouble:
-        if isinstance(trouble, NoAnswer) or (isinstance(trouble, Refusal) and trouble.code in PASSING):
+        if isinstance(trouble, NoAnswer) or (isinstance(trouble, Rejection) and trouble.code in PASSING):
             raise
         return trouble
     return topics
 
 
-def take_back(brokers: list[BrokerConfigs]) -> None:
+def revert(brokers: list[BrokerConfigs]) -> None:
     """Reverts the configs that override the code. Only a broker itself accepts changes of its configs."""
     members = {str(each.id): each for each in cluster.BROKERS}
     for override in sorted({each for configs in brokers for each in configs.overrides}):
-        override.take_back(members.get(override.broker, cluster.myself()).connect())
+        override.revert(members.get(override.broker, cluster.myself()).connect())
 
 
 def assert_served(before: list[Topic]) -> None:

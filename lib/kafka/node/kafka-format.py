@@ -21,7 +21,7 @@ import kafka_logs as logs
 import kafka_quorum as quorum
 import kafka_refill as refill
 from kafka_cluster import BROKERS, CONTROLLERS, RECOVERING, WAITING
-from kafka_founding import FOUNDING, Founding, joining_options
+from kafka_founding import FOUNDING, Bootstrap, joining_options
 from kafka_last_start import assert_nothing_dropped
 from kafka_logs import DATA, HOME
 from kafka_partitions import some
@@ -41,7 +41,7 @@ FOUNDING_SECONDS = 5
 ME = cluster.myself()
 
 
-def patiently(attempt: Callable[[], None], state: str) -> None:
+def retry(attempt: Callable[[], None], state: str) -> None:
     """Retries forever, and reports each new reason. Restarts itself when a deploy changes its files."""
     told = ""
     while not cluster.is_outdated():
@@ -89,7 +89,7 @@ def start_controller() -> None:
     action = rules.start_of(logs.metadata_end(DATA), bool(logs.properties_of(DATA)))
     if action == "run":
         return
-    options = joining_options if action == "join" else Founding().options
+    options = joining_options if action == "join" else Bootstrap().options
     began = time.monotonic()
 
     def attempt() -> None:
@@ -101,7 +101,7 @@ def start_controller() -> None:
             advice = quorum.advice() if time.monotonic() > began + FOUNDING_SECONDS else None
             raise Trouble(advice or str(trouble)) from None
 
-    patiently(attempt, "has an empty disk")
+    retry(attempt, "has an empty disk")
 
 
 def assert_room() -> None:
@@ -126,8 +126,8 @@ def is_needed() -> bool:
 
 
 def start_broker() -> None:
-    patiently(assert_room, "has a full disk")
-    patiently(assert_nothing_dropped, "keeps its messages")
+    retry(assert_room, "has a full disk")
+    retry(assert_nothing_dropped, "keeps its messages")
     is_empty = logs.is_empty(DATA)
     if not is_empty and not (vanished := logs.vanished_from(DATA)):
         return
@@ -140,7 +140,7 @@ def start_broker() -> None:
 
     # With this file the controllers would take its logs for complete.
     (DATA / ".kafka_cleanshutdown").unlink(missing_ok=True)
-    patiently(attempt, "has an empty disk" if is_empty else f"has lost {some(sorted(vanished))}")
+    retry(attempt, "has an empty disk" if is_empty else f"has lost {some(sorted(vanished))}")
 
 
 def start() -> None:

@@ -48,7 +48,7 @@ def unregister_brokers() -> None:
 
 
 def forget() -> None:
-    until(STOP_SECONDS, cluster.remove_former_voters)
+    until(STOP_SECONDS, cluster.remove_old_voters)
     if cluster.myself() in BROKERS:
         until(STOP_SECONDS, unregister_brokers)
 

@@ -81,7 +81,7 @@ def assert_majority_without(me: Member) -> None:
     """Lets a controller stop if the others that caught up are a majority, or never could be."""
     # Controllers that have left in the same deploy would count against the majority forever.
     if not is_only_asked():
-        until(30, cluster.remove_former_voters)
+        until(30, cluster.remove_old_voters)
     quorum = cluster.quorum()
     voters, others = len(quorum.voters), len(quorum.caught_up() - {me.id})
     if voters > 2 and 2 * others <= voters:

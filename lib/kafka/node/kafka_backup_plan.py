@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from kafka_acls import DENY, OPERATIONS, PREFIXED, RESOURCES, Acl
 from kafka_protocol import Message
-from kafka_retention import SETTINGS, taken_back
+from kafka_retention import SETTINGS, reverted
 from restore_report import Move, Section, offset_sections
 
 Partition = tuple[str, int]
@@ -75,7 +75,7 @@ def topic_change(name: str, saved: Message, cluster: Cluster, is_undo: bool) -> 
         return "" if is_new and is_empty else "more partitions would change the partition of each key"
 
     def config_reason(key: str) -> str:
-        if declared and (key in declared.get("config", {}) or taken_back({key: ""}, declared.get("config"))):
+        if declared and (key in declared.get("config", {}) or reverted({key: ""}, declared.get("config"))):
             return "only the code sets it"
         if not is_undo and (not is_new or key in present["config"]):
             return "the topic keeps its own"

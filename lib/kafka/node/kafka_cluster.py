@@ -10,7 +10,7 @@ from typing import NamedTuple, TypeVar
 
 import kafka_room
 from kafka_partitions import Partition
-from kafka_protocol import Connection, Message, NoAnswer, Refusal, archive
+from kafka_protocol import Connection, Message, NoAnswer, Rejection, archive
 from node_command import Answer, Trouble
 
 SECRETS = Path("/etc/brokers/secrets")
@@ -130,8 +130,8 @@ def first_answer(members: Iterable[Member], ask: Callable[[Connection], Answer],
             return ask(member.connect())
         except NoAnswer:
             continue
-        except Refusal as refusal:
-            if refusal.code == SASL_AUTHENTICATION_FAILED:
+        except Rejection as rejection:
+            if rejection.code == SASL_AUTHENTICATION_FAILED:
                 problem += f", and {member} has another innerPassword"
     raise NoAnswer(problem)
 
@@ -150,7 +150,7 @@ def cluster_id() -> str:
     return str(quorum().connection.ask("DescribeCluster", EndpointType=2)["ClusterId"])
 
 
-def remove_former_voters() -> None:
+def remove_old_voters() -> None:
     """Removes the voters that are no longer declared. Fails for a running one, which would rejoin."""
     state, declared = quorum(), {each.id for each in CONTROLLERS}
     for voter in state.voters:

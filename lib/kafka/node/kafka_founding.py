@@ -41,7 +41,7 @@ def joining_options() -> list[str]:
     return ["--cluster-id", cluster.cluster_id(), "--no-initial-controllers"]
 
 
-class Founding:
+class Bootstrap:
     """One empty controller's part in the bootstrap."""
 
     def __init__(self) -> None:

@@ -123,9 +123,9 @@ def throttle(before: Placement, batch: Placement) -> None:
     wanted += [
         (TOPIC, name, {key: ",".join(ids) for key, ids in own.items()}) for name, own in replicas.items()
     ]
-    former = until(ANSWER_SECONDS, lambda: [as_it_is(kind, name, [*keys]) for kind, name, keys in wanted])
+    previous = until(ANSWER_SECONDS, lambda: [as_it_is(kind, name, [*keys]) for kind, name, keys in wanted])
     draft = UNTHROTTLING.with_suffix(".new")
-    draft.write_text(json.dumps(former))
+    draft.write_text(json.dumps(previous))
     draft.replace(UNTHROTTLING)
     alter([cluster.config_change(*each) for each in wanted])
 

@@ -22,7 +22,7 @@ class Override(NamedTuple):
     def __str__(self) -> str:
         return f"{self.name} of {f'broker {self.broker}' if self.broker else 'all brokers'}"
 
-    def take_back(self, connection: Connection) -> None:
+    def revert(self, connection: Connection) -> None:
         if self.value:
             create(connection, run_time_marks(int(self.broker), [(self.name, self.value)]))
         change = cluster.config_change(BROKER, self.broker, {self.name: self.value or None})

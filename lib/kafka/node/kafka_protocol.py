@@ -68,7 +68,7 @@ class NoAnswer(Trouble):
         super().__init__(sentence, NO_ANSWER)
 
 
-class Refusal(Trouble):
+class Rejection(Trouble):
     """An error code in an answer."""
 
     def __init__(self, text: str, code: int) -> None:
@@ -194,7 +194,7 @@ class Connection:
         self.ask("SaslAuthenticate", AuthBytes=f"\0{user}\0{password}")
 
     def ask(self, api: str, ignoring: tuple[int, ...] = (), **request: Any) -> Message:
-        """Sends a request and returns its answer. Raises Refusal for an error code that is not ignored."""
+        """Sends a request and returns its answer. Raises Rejection for an error code that is not ignored."""
         version = VERSIONS[api]
         asking, answering = Codec(api + "Request", version), Codec(api + "Response", version)
         header = struct.pack(">hhih10s", asking.schema["apiKey"], version, 0, 10, b"kafka-node")
@@ -213,7 +213,7 @@ class Connection:
             if code not in ignoring:
                 name = failure.get("Name") or failure.get("ResourceName") or failure.get("User")
                 text = " ".join((failure.get("ErrorMessage") or f"error {code}").split())
-                raise Refusal(f"{self.title} rejects {api}{f' for {name}' if name else ''}: {text}", code)
+                raise Rejection(f"{self.title} rejects {api}{f' for {name}' if name else ''}: {text}", code)
         return answer
 
     def receive(self, count: int) -> bytes:

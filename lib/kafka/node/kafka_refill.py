@@ -11,7 +11,7 @@ import kafka_watchers as watchers
 from kafka_cluster import BROKERS, Member
 from kafka_logs import DATA, End
 from kafka_partitions import Partition
-from kafka_protocol import Connection, NoAnswer, Refusal
+from kafka_protocol import Connection, NoAnswer, Rejection
 from kafka_refill_rules import Plan
 from node_command import Trouble
 
@@ -21,8 +21,8 @@ def is_registered(me: Member) -> bool:
     change = cluster.config_change(cluster.BROKER, str(me.id), {})
     try:
         cluster.quorum().connection.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=True)
-    except Refusal as refusal:
-        if refusal.code != cluster.BROKER_ID_NOT_REGISTERED:
+    except Rejection as rejection:
+        if rejection.code != cluster.BROKER_ID_NOT_REGISTERED:
             raise
         return False
     return True

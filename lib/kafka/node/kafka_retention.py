@@ -105,7 +105,7 @@ def file_losses(before: Values, after: Values) -> Iterator[str]:
     return broker_losses(Defaults(before, after, after), set())
 
 
-def taken_back(own: Values, declared: Values | None) -> set[str]:
+def reverted(own: Values, declared: Values | None) -> set[str]:
     """Lists the configs that a deploy removes from a topic. Without `declared`, only those in `SETTINGS`."""
     if declared is None:
         return own.keys() & {setting.config for setting in SETTINGS}

@@ -9,8 +9,8 @@ import kafka_cluster as cluster
 from kafka_cluster import TOPIC, UNKNOWN_TOPIC_OR_PARTITION
 from kafka_overrides import is_operation
 from kafka_partitions import some
-from kafka_protocol import Connection, Message, Refusal
-from kafka_retention import Defaults, taken_back, topic_losses
+from kafka_protocol import Connection, Message, Rejection
+from kafka_retention import Defaults, reverted, topic_losses
 from ledger import DELETE, Entry
 from node_command import Trouble
 
@@ -41,7 +41,7 @@ class Topic(NamedTuple):
 
     def changes(self) -> dict[str, str | None]:
         """Lists the configs that differ. None deletes one."""
-        gone: dict[str, str | None] = dict.fromkeys(sorted(taken_back(self.own, self.declared.get("config"))))
+        gone: dict[str, str | None] = dict.fromkeys(sorted(reverted(self.own, self.declared.get("config"))))
         return gone | {key: value for key, value in self.config.items() if value != self.own.get(key)}
 
     def differences(self) -> Iterator[str]:
@@ -83,13 +83,13 @@ class Topic(NamedTuple):
             change = cluster.config_change(TOPIC, self.name, changes)
             broker.ask("IncrementalAlterConfigs", Resources=[change], ValidateOnly=dry_run)
 
-    def refusals(self, broker: Connection, declared: Message) -> Iterator[str]:
+    def rejections(self, broker: Connection, declared: Message) -> Iterator[str]:
         """Asks Kafka whether it accepts the topic. Ignores errors about brokers that are yet to be added."""
         try:
             self.request_config(broker, declared, dry_run=True)
-        except Refusal as refusal:
-            if refusal.code in LASTING:
-                yield f"{refusal}: change topic {self.name} in the code"
+        except Rejection as rejection:
+            if rejection.code in LASTING:
+                yield f"{rejection}: change topic {self.name} in the code"
 
     def apply(self, broker: Connection, declared: Message) -> None:
         self.request_config(broker, declared, dry_run=False)
@@ -137,8 +137,8 @@ def retire(broker: Connection, left: Iterable[Entry]) -> list[str]:
     for name in [entry.name for entry in present if entry.policy == DELETE]:
         try:
             broker.ask("DeleteTopics", (UNKNOWN_TOPIC_OR_PARTITION,), TopicNames=[name], TimeoutMs=60_000)
-        except Refusal as refusal:
-            if refusal.code != TOPIC_DELETION_DISABLED:
+        except Rejection as rejection:
+            if rejection.code != TOPIC_DELETION_DISABLED:
                 raise
             raise Trouble(
                 f"topic {name} cannot be deleted while delete.topic.enable is false: "

@@ -58,20 +58,20 @@ export interface BrokerConfig {
 }
 
 /** The fixes to suggest for metrics properties of a broker or a proxy. */
-export const METRICS_WAYS: Ways = Object.fromEntries(
+export const METRICS_FIXES: Ways = Object.fromEntries(
   Object.keys(metricsProperties('', 0)).map((name) => [name, 'leave it out, metrics and watch set it']),
 );
 
 /** The fixes to suggest for authentication properties of a broker or a proxy. */
-export const AUTHENTICATION_WAYS: Ways = {
+export const AUTHENTICATION_FIXES: Ways = {
   authenticationEnabled: 'use authentication',
   authorizationEnabled: 'use authentication',
   innerClientAuthenticationCredentials: 'use innerPassword',
 };
 
 const FIXES: Ways = {
-  ...AUTHENTICATION_WAYS,
-  ...METRICS_WAYS,
+  ...AUTHENTICATION_FIXES,
+  ...METRICS_FIXES,
   initAuthenticationUser: 'use administrator',
   flushCommitLogLeastPages: 'leave it out, since a power cut would lose more messages',
   cleanFileForciblyEnable: 'leave it out, since a full disk would lose unconsumed messages',

@@ -9,7 +9,7 @@ export interface ControllerConfig {
   readonly self: string;
   /** Absolute path of its data. */
   readonly directory: string;
-  /** Where it serves Prometheus. @default nowhere */
+  /** The address of its Prometheus endpoint. @default none */
   readonly metrics?: { readonly address: string; readonly port: number };
 }
 

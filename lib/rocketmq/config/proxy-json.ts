@@ -2,10 +2,10 @@ import { ErrorSubject } from '../../core/model/errors';
 import { Refusals } from '../../core/model/refusals';
 import { secretPlaceholder } from '../../core/model/secret';
 import {
-  AUTHENTICATION_WAYS,
+  AUTHENTICATION_FIXES,
   INNER_PASSWORD,
   INNER_USER,
-  METRICS_WAYS,
+  METRICS_FIXES,
   metricsProperties,
 } from './broker-conf';
 import { GivenProperty } from '../../core/config/given-properties';
@@ -33,8 +33,8 @@ export interface RocketMqProxyConfig {
 }
 
 const FIXES: Ways = {
-  ...AUTHENTICATION_WAYS,
-  ...METRICS_WAYS,
+  ...AUTHENTICATION_FIXES,
+  ...METRICS_FIXES,
   enableTopicMessageTypeCheck: "use topics: 'declared'",
   remotingAccessAddr: 'use sendRemotingClientsTo',
   remotingListenPort: 'use remotingPort',

@@ -19,7 +19,7 @@ export function byConsumerGroup(selector: string): string {
 }
 
 /** Selects the size of each in-sync set. The service of a broker has the name of its group. */
-export function inSyncCopies(series: Series): string {
+export function inSyncReplicas(series: Series): string {
   return `max by (service) (${series('brokers_rocketmq_in_sync_copies')})`;
 }
 
@@ -79,8 +79,8 @@ function brokerAlerts(series: Series, { copies }: WatchedCluster): readonly Aler
     },
     {
       name: 'InSyncSetShrunk',
-      expression: `${inSyncCopies(series)} < ${copies}`,
-      measuredBy: measured(inSyncCopies(series), 'service'),
+      expression: `${inSyncReplicas(series)} < ${copies}`,
+      measuredBy: measured(inSyncReplicas(series), 'service'),
       forSeconds: 90,
       severity: 'warning',
       role: 'consequence',

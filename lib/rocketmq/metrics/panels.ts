@@ -1,5 +1,5 @@
 import { Panel, Series } from '../../core/model/metrics';
-import { byConsumerGroup, inSyncCopies, WatchedCluster } from './alerts';
+import { byConsumerGroup, inSyncReplicas, WatchedCluster } from './alerts';
 
 /** Lists the dashboard panels of a cluster. */
 export function rocketMqPanels(series: Series, { hasControllers }: WatchedCluster): readonly Panel[] {
@@ -24,7 +24,7 @@ export function rocketMqPanels(series: Series, { hasControllers }: WatchedCluste
     {
       title: 'In-sync replicas',
       unit: 'count',
-      queries: [{ expression: inSyncCopies(series), legend: '{service}' }],
+      queries: [{ expression: inSyncReplicas(series), legend: '{service}' }],
     },
     {
       title: 'Not yet flushed',

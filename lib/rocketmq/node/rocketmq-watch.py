@@ -11,7 +11,7 @@ import rocketmq_remoting as remoting
 from rocketmq_remoting import FULL, Trouble
 from rocketmq_store import CONFIGURATION, GROUP, LOG, STORE, setting
 
-# The retention that the code sets. The file is missing where the code names none.
+# The retention that the code sets. The file is missing where the code sets none.
 DECLARED = Path('/etc/rocketmq/retention-hours')
 # The retention that the broker last had, which may have been set by hand.
 LAST = STORE.parent / 'retention-hours'

@@ -112,7 +112,7 @@ def reason(header: Told) -> str | None:
   return (header.get('remark') or f'code {header["code"]}').split('\n')[0] if header['code'] else None
 
 def told(address: str, code: int, *args: Any, **options: Any) -> Any:
-  """Returns the answer's JSON body, or else its header fields. Raises Refusal if the server rejects."""
+  """Returns the answer's JSON body, or else its header fields. Raises Refusal for an error response."""
   header, body = ask(address, code, *args, **options)
   if reason(header):
     raise Refusal(address, header)

@@ -22,7 +22,7 @@ const WEAKENING: readonly (readonly [string, RegExp, string])[] = [
   ['acl-pubsub-default', /^allchannels$/, 'users without channels can control the sentinels'],
 ];
 
-/** Tells of the `directives` that undo what a default or another option is for. */
+/** Warns about the `directives` that undo what a default or another option is for. */
 export function relianceWarnings(
   directives: readonly Directive[],
   { memoryMiB, openFiles = Infinity }: { readonly memoryMiB: number; readonly openFiles: number | undefined },

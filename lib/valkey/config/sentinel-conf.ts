@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { HostAlias } from '../../core/model/host';
-import { innerPortOf } from '../ports';
+import { interNodePortOf } from '../ports';
 import { ReplicationSettings } from '../settings';
 import { INNER_USER } from '../user';
 import { commonLines, INNER_PLACEHOLDER } from './common-lines';
@@ -21,7 +21,7 @@ export function renderSentinelConf(
   host: HostAlias,
 ): string {
   const { tls, downAfterMilliseconds } = settings;
-  const [server, sentinel] = [innerPortOf('server', tls), innerPortOf('sentinel', tls)];
+  const [server, sentinel] = [interNodePortOf('server', tls), interNodePortOf('sentinel', tls)];
   const majority = Math.floor(hosts.length / 2) + 1;
   const others = hosts.filter((other) => other.name !== host.name);
   const lines = [

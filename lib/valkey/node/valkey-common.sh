@@ -6,10 +6,10 @@
 source /opt/brokers/bin/valkey-rules
 readonly HOME_FOLDER=/var/lib/valkey COPIES=/run/valkey
 # The entry point reads this file before it has installed anything, so the manifest decides.
-readonly NODE_PAIR=/etc/ssl/brokers/node.pem NODE_AUTHORITY=/etc/ssl/brokers/node-authority.pem
+readonly NODE_PEM=/etc/ssl/brokers/node.pem NODE_CA=/etc/ssl/brokers/node-authority.pem
 SERVER=6379 SENTINEL=26379 over_tls=()
-if grep -q " $NODE_PAIR\$" /etc/brokers/manifest; then
-  SERVER=6380 SENTINEL=26380 over_tls=(--tls --cacert "$NODE_AUTHORITY")
+if grep -q " $NODE_PEM\$" /etc/brokers/manifest; then
+  SERVER=6380 SENTINEL=26380 over_tls=(--tls --cacert "$NODE_CA")
 fi
 # A replica has this priority once it has the primary's data. Sentinels prefer lower numbers, and never take 0.
 readonly IN_SYNC=100
@@ -19,7 +19,7 @@ readonly ASIDE=$HOME_FOLDER/set-aside
 readonly LEAST_FREE_MIB=4
 # Holds the users that were created by hand.
 readonly HAND_MADE=$HOME_FOLDER/hand-made-users.acl
-readonly PEM_FILES=(/etc/valkey/tls.pem "$NODE_PAIR" "$NODE_AUTHORITY")
+readonly PEM_FILES=(/etc/valkey/tls.pem "$NODE_PEM" "$NODE_CA")
 CONF=/etc/valkey/valkey.conf
 [[ $ROLE == server ]] || CONF=/etc/valkey/sentinel.conf
 
@@ -117,7 +117,7 @@ free_mib() {
 }
 
 # Prints a message if the disk is full, and otherwise fails.
-disk_trouble() {
+disk_problem() {
   local aside=''
   (($(free_mib) < LEAST_FREE_MIB)) || return
   [[ ! -d $ASIDE ]] || aside=", or delete $ASIDE"

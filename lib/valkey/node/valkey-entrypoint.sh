@@ -77,7 +77,7 @@ $(name_of "$primary") loses the writes of a later primary that only the silent o
 prepare() {
   local full
   rm -f "$HOME_FOLDER"/temp-*.{rdb,aof}
-  while full=$(disk_trouble); do waits "$full" && sleep 1; done
+  while full=$(disk_problem); do waits "$full" && sleep 1; done
   "prepare_$ROLE"
   rm -f "$COPIES/waiting"
 }

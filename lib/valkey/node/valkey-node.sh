@@ -27,7 +27,7 @@ counts() {
 
 # Fails with what the entry point waits for, and for a full disk.
 assert_started() {
-  ! disk_trouble >&2 || exit 1
+  ! disk_problem >&2 || exit 1
   [[ ! -e $COPIES/loss ]] || fail "$(<"$COPIES/loss"): $ACCEPTING"
   [[ ! -e $COPIES/waiting ]] || fail "$(<"$COPIES/waiting")"
 }

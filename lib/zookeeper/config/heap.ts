@@ -16,7 +16,7 @@ export function heapMiBOf(memoryMiB: number): number {
   return Math.floor(Math.max(memoryMiB / 2, Math.min(memoryMiB - 512, memoryMiB * 0.75)));
 }
 
-/** Tells of a `commitLogCount` that ZooKeeper ignores. */
+/** Warns about a `commitLogCount` that ZooKeeper ignores. */
 export function keptWritesWarning(given: readonly GivenProperty[]): string | undefined {
   const writes = Number(valueOf(given, 'commitLogCount') ?? KEPT_WRITES);
   return writes < KEPT_WRITES

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # zookeeper-check ACTION
 # Checks a deploy against the running member, before anything changes.
-#   omissions      exits 0 unless a property that keeps data has left the code
+#   omissions      exits 0 unless a property that keeps data was removed from the code
 #   files FOLDER   exits 0 when the files in FOLDER name only classes of the image
 import json
 import re

@@ -35,13 +35,13 @@ def own_state() -> str:
     except FileNotFoundError:
         state = ensemble.ask_myself("srvr")
     if not state:
-        raise Trouble(load_trouble() or f"the server does not answer{heap_trouble()}")
+        raise Trouble(load_problem() or f"the server does not answer{heap_problem()}")
     if not rules.value_in(state, "Mode"):
-        raise Trouble(load_trouble() or f"this member has no leader{heap_trouble()}")
+        raise Trouble(load_problem() or f"this member has no leader{heap_problem()}")
     return state
 
 
-def load_trouble() -> str:
+def load_problem() -> str:
     cause = disk.load_failure(seconds=30)
     if not cause:
         return ""
@@ -49,7 +49,7 @@ def load_trouble() -> str:
     return f"cannot load its data: {cause}{way}"
 
 
-def heap_trouble() -> str:
+def heap_problem() -> str:
     if not OUT_OF_HEAP.exists():
         return ""
     when = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(OUT_OF_HEAP.stat().st_mtime))
@@ -87,7 +87,7 @@ def describe() -> None:
     release = rules.value_in(state, "Zookeeper version").split("-")[0]
     role = rules.value_in(state, "Mode") + ("" if MY_ID in voters else " without a vote")
     nodes = rules.value_in(state, "Node count")
-    notes = "".join(f", NOT LOADED: {path}" for path in sorted(disk.ASIDE.glob("*"))) + heap_trouble()
+    notes = "".join(f", NOT LOADED: {path}" for path in sorted(disk.ASIDE.glob("*"))) + heap_problem()
     print(f"ZooKeeper {release}, server {MY_ID}, {role}, {len(voters)} voters, {nodes} znodes{notes}")
 
 

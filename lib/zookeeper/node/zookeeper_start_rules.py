@@ -67,7 +67,7 @@ def membership_in(conf: str) -> Membership:
 
 
 def has_data(epoch: str, files: Collection[str]) -> bool:
-    """The epoch stays -1 until the first copy of the leader's data is whole."""
+    """The epoch stays -1 until the first copy of the leader's data is complete."""
     return epoch != "-1" and any(name.startswith(("snapshot.", "log.")) for name in files)
 
 
